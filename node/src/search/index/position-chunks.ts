@@ -3,6 +3,7 @@
  * query reads all documents of a word, but its positions in only a few of them. The positions of rare words are small
  * enough to be stored inline. Pure.
  */
+import { ByteReader } from "./byte-reader.ts";
 import type { ByteWriter } from "./byte-writer.ts";
 import { skipPositions } from "./postings.ts";
 
@@ -42,19 +43,8 @@ export function writeChunk(list: ByteWriter, { id, count }: Chunk): void {
 }
 
 export function readChunks(list: Uint8Array): readonly Chunk[] {
-  const numbers: number[] = [];
-  let value = 0;
-  let shift = 0;
-  for (const byte of list) {
-    value += (byte & 0x7f) * 2 ** shift;
-    shift += 7;
-    if (byte >= 0x80) continue;
-    numbers.push(value);
-    value = 0;
-    shift = 0;
-  }
-  return Array.from({ length: numbers.length / 2 }, (_none, at) => ({
-    id: numbers[2 * at] ?? 0,
-    count: numbers[2 * at + 1] ?? 0,
-  }));
+  const chunks: Chunk[] = [];
+  for (const reader = new ByteReader(list); !reader.isAtEnd; )
+    chunks.push({ id: reader.integer(), count: reader.integer() });
+  return chunks;
 }

@@ -28,23 +28,33 @@ interface UnitImpacts {
 }
 
 /** Searching a list for one document takes as long as reading this many entries. */
-const ENTRIES_PER_SEARCH = 12;
+const ENTRIES_PER_SEARCH = 24;
 
-/** Reads the impacts in some documents, and possibly in others. @param wanted - highest id first */
-function readImpacts({ unit, best }: UnitImpacts, wanted: Uint32Array): void {
+/**
+ * Reads the impacts in some documents, and possibly in others.
+ *
+ * @param wanted - highest id first
+ * @param least - lower impacts may be left unread
+ */
+function readImpacts({ unit, best }: UnitImpacts, wanted: Uint32Array, least = 0): void {
   if (wanted.length === 0) return;
   for (const list of unit.terms) {
     const from = lowerBound(list.docs, wanted.at(-1) ?? 0);
     const to = lowerBound(list.docs, (wanted[0] ?? 0) + 1, from);
     if (to - from > ENTRIES_PER_SEARCH * wanted.length) searchImpacts(list, wanted, from, best);
-    else copyImpacts(list, from, to, best);
+    else copyImpacts(list, { from, to, least }, best);
   }
 }
 
-function copyImpacts({ docs, impacts }: TermList, from: number, to: number, best: Uint8Array): void {
+function copyImpacts(
+  { docs, impacts }: TermList,
+  { from, to, least }: Readonly<Record<"from" | "to" | "least", number>>,
+  best: Uint8Array,
+): void {
   for (let at = from; at < to; at += 1) {
-    const doc = docs[at] ?? 0;
     const impact = impacts[at] ?? 0;
+    if (impact < least) continue;
+    const doc = docs[at] ?? 0;
     if (impact > (best[doc] ?? 0)) best[doc] = impact;
   }
 }
@@ -137,13 +147,13 @@ class ImpactFloor {
    */
   reaching(score: number, docs: Uint32Array): Uint32Array {
     if (this.deciding === undefined) return docs;
-    readImpacts(this.deciding, docs);
     const impacts = this.#impacts;
     let floor = impacts[this.#unit] ?? 0;
     while (floor < IMPACT_MAX && roughScore(impacts, this.#weights) < score) {
       floor += 1;
       impacts[this.#unit] = floor;
     }
+    readImpacts(this.deciding, docs, this.#pages === undefined ? floor : 0);
     return floor === 0 ? docs : this.#kept.subarray(0, this.#keep(docs, this.deciding.best, floor));
   }
 

@@ -6,6 +6,8 @@
 import type { DatabaseSync } from "node:sqlite";
 import { Arrivals } from "./arrivals.ts";
 import { CaptureYears, grown, YEAR_UNIT, YearSets, yearOf } from "./capture-years.ts";
+import { addDoc, grownSet, removeDoc } from "./doc-sets.ts";
+import { LowHashes } from "./low-hashes.ts";
 
 /** Maps strings to small numbers; 0 = none. */
 export class Dictionary {
@@ -36,6 +38,28 @@ export class Dictionary {
 
   value(id: number): string {
     return this.#values[id] ?? "";
+  }
+}
+
+/** The numbers of a document's attributes that have few values. */
+interface Kind {
+  readonly mime: number;
+  readonly language: number;
+  readonly collection: number;
+  readonly yearSet: number;
+}
+
+/** Numbers the combinations of attributes. Documents share few of them, so four facets are counted as one. */
+class Kinds {
+  readonly #ids = new Map<string, number>();
+  readonly all: Kind[] = [];
+
+  id(kind: Kind): number {
+    const key = `${kind.mime} ${kind.language} ${kind.collection} ${kind.yearSet}`;
+    const known = this.#ids.get(key);
+    if (known !== undefined) return known;
+    this.#ids.set(key, this.all.length);
+    return this.all.push(kind) - 1;
   }
 }
 
@@ -81,8 +105,8 @@ export class DocColumns {
   first = new Float64Array(FIRST_CAPACITY);
   last = new Float64Array(FIRST_CAPACITY);
   readonly yearSets = new YearSets();
-  /** The years of all captures. */
-  yearSet = new Uint32Array(FIRST_CAPACITY);
+  readonly kinds = new Kinds();
+  kind = new Uint32Array(FIRST_CAPACITY);
   readonly years = new CaptureYears();
   readonly arrivals = new Arrivals();
   depth = new Uint8Array(FIRST_CAPACITY);
@@ -91,6 +115,9 @@ export class DocColumns {
   titleWords = new Uint8Array(FIRST_CAPACITY);
   /** Tie-breaker for equal scores: the lower value comes first. */
   tie = new Uint32Array(FIRST_CAPACITY);
+  readonly lowTies = new LowHashes(FIRST_CAPACITY);
+  /** The documents that have not been removed. */
+  present = grownSet(new Int32Array(), FIRST_CAPACITY);
   readonly #languageDocs = new Map<number, number>();
   /** Number of documents per page. */
   #texts = new Uint32Array(FIRST_CAPACITY);
@@ -110,6 +137,11 @@ export class DocColumns {
   /** Number of documents of a page: one, unless its text has changed. */
   textsOf(page: number): number {
     return this.#texts[page] ?? 0;
+  }
+
+  /** The number of the set of years in which a document was captured. */
+  yearSetOf(doc: number): number {
+    return this.kinds.all[this.kind[doc] ?? 0]?.yearSet ?? 0;
   }
 
   /** Whether every page has only one document. */
@@ -156,26 +188,33 @@ export class DocColumns {
     if (id >= this.page.length) this.#grow(id);
     const isNew = this.page[id] === 0;
     this.page[id] = page;
-    this.collection[id] = this.collections.id(collection);
+    const kind = {
+      mime: this.mimes.id(mime),
+      language: this.languages.id(language ?? ""),
+      collection: this.collections.id(collection),
+      yearSet: this.yearSets.id(this.years.set(id, captures) ?? [yearOf(last)]),
+    };
+    this.kind[id] = this.kinds.id(kind);
+    this.collection[id] = kind.collection;
     this.host[id] = this.hosts.id(host);
-    this.mime[id] = this.mimes.id(mime);
-    const languageId = this.languages.id(language ?? "");
-    this.language[id] = languageId;
+    this.mime[id] = kind.mime;
+    this.language[id] = kind.language;
     this.first[id] = first;
     this.last[id] = last;
-    this.yearSet[id] = this.yearSets.id(this.years.set(id, captures) ?? [yearOf(last)]);
     this.depth[id] = Math.min(255, depth);
     this.simhashA[id] = simhashA;
     this.simhashB[id] = simhashB;
     this.titleWords[id] = Math.min(255, titleWords);
     this.tie[id] = tie;
+    this.lowTies.add(id, tie);
     this.#rev = Math.max(this.#rev, rev);
     this.maxDoc = Math.max(this.maxDoc, id);
     this.#maxPage = Math.max(this.#maxPage, page);
     if (!isNew) return;
+    addDoc(this.present, id);
     this.count += 1;
     this.#countText(page, 1);
-    this.#languageDocs.set(languageId, (this.#languageDocs.get(languageId) ?? 0) + 1);
+    this.#languageDocs.set(kind.language, (this.#languageDocs.get(kind.language) ?? 0) + 1);
   }
 
   /**
@@ -187,6 +226,7 @@ export class DocColumns {
     const page = this.page[id] ?? 0;
     if (page === 0) return;
     this.page[id] = 0;
+    removeDoc(this.present, id);
     this.count -= 1;
     this.#countText(page, -1);
     const languageId = this.language[id] ?? 0;
@@ -211,11 +251,13 @@ export class DocColumns {
     this.language = grown(this.language, new Uint32Array(size));
     this.first = grown(this.first, new Float64Array(size));
     this.last = grown(this.last, new Float64Array(size));
-    this.yearSet = grown(this.yearSet, new Uint32Array(size));
+    this.kind = grown(this.kind, new Uint32Array(size));
     this.depth = grown(this.depth, new Uint8Array(size));
     this.simhashA = grown(this.simhashA, new Uint32Array(size));
     this.simhashB = grown(this.simhashB, new Uint32Array(size));
     this.titleWords = grown(this.titleWords, new Uint8Array(size));
     this.tie = grown(this.tie, new Uint32Array(size));
+    this.lowTies.grow(size);
+    this.present = grownSet(this.present, size);
   }
 }

@@ -9,12 +9,19 @@ export type DocSet = Int32Array;
 /** The size of a set that can hold every document. */
 export const setBytes = (maxDoc: number): number => ((maxDoc >>> 5) + 1) * Int32Array.BYTES_PER_ELEMENT;
 
-/** Adds all documents. Ids start at 1. */
-export function addEvery(set: DocSet, maxDoc: number): DocSet {
-  set.fill(-1);
-  set[maxDoc >>> 5] = -1 >>> (31 - (maxDoc & 31));
-  set[0] = (set[0] ?? 0) & ~1;
-  return set;
+/** A copy that can hold the ids up to this one. */
+export function grownSet(set: DocSet, maxDoc: number): DocSet {
+  const larger = new Int32Array(setBytes(maxDoc) / Int32Array.BYTES_PER_ELEMENT);
+  larger.set(set);
+  return larger;
+}
+
+export function addDoc(set: DocSet, doc: number): void {
+  set[doc >>> 5] = (set[doc >>> 5] ?? 0) | (1 << doc);
+}
+
+export function removeDoc(set: DocSet, doc: number): void {
+  set[doc >>> 5] = (set[doc >>> 5] ?? 0) & ~(1 << doc);
 }
 
 export function addDocs(set: DocSet, docs: Uint32Array): void {

@@ -69,25 +69,41 @@ function top(counts: Uint32Array, name: (key: number) => string, max: number): F
   return commonest(found, max);
 }
 
-/** How many documents have each value of an attribute, by its number. */
-type Counts = Readonly<Record<"host" | "mime" | "language" | "collection" | "yearSet", Uint32Array>>;
+/** How many documents have each value of each attribute, by its number. */
+function countAttributes(docs: Uint32Array, columns: DocColumns) {
+  const { hosts, mimes, languages, collections, yearSets, kinds } = columns;
+  const counts = {
+    host: new Uint32Array(hosts.size),
+    mime: new Uint32Array(mimes.size),
+    language: new Uint32Array(languages.size),
+    collection: new Uint32Array(collections.size),
+    yearSet: new Uint32Array(yearSets.years.length),
+  };
+  const byKind = new Uint32Array(kinds.all.length);
+  countHostsAndKinds(docs, columns, counts.host, byKind);
+  byKind.forEach((count, id) => {
+    const kind = kinds.all[id];
+    if (count === 0 || kind === undefined) return;
+    for (const name of ["mime", "language", "collection", "yearSet"] as const) {
+      counts[name][kind[name]] = (counts[name][kind[name]] ?? 0) + count;
+    }
+  });
+  return counts;
+}
 
-/** One plain loop for all attributes: it runs for every match, and the processor then fetches them side by side. */
-function countAttributes(docs: Uint32Array, columns: DocColumns, counts: Counts): void {
-  const { host, mime, language, collection, yearSet } = columns;
-  const { host: byHost, mime: byMime, language: byLanguage, collection: byCollection, yearSet: bySet } = counts;
+/** A plain loop, because it runs for every match. */
+function countHostsAndKinds(
+  docs: Uint32Array,
+  { host, kind }: DocColumns,
+  byHost: Uint32Array,
+  byKind: Uint32Array,
+): void {
   for (let at = 0; at < docs.length; at += 1) {
     const doc = docs[at] ?? 0;
     const hostId = host[doc] ?? 0;
-    const mimeId = mime[doc] ?? 0;
-    const languageId = language[doc] ?? 0;
-    const collectionId = collection[doc] ?? 0;
-    const setId = yearSet[doc] ?? 0;
+    const kindId = kind[doc] ?? 0;
     byHost[hostId] = (byHost[hostId] ?? 0) + 1;
-    byMime[mimeId] = (byMime[mimeId] ?? 0) + 1;
-    byLanguage[languageId] = (byLanguage[languageId] ?? 0) + 1;
-    byCollection[collectionId] = (byCollection[collectionId] ?? 0) + 1;
-    bySet[setId] = (bySet[setId] ?? 0) + 1;
+    byKind[kindId] = (byKind[kindId] ?? 0) + 1;
   }
 }
 
@@ -126,7 +142,7 @@ class YearCounts {
 
   /** Counts the match at an index. Those of one page must follow each other. */
   addText(at: number): void {
-    const { page, yearSet, yearSets } = this.#columns;
+    const { page, yearSets } = this.#columns;
     const { docs, newest } = this.#found;
     const doc = docs[at] ?? 0;
     const time = newest === undefined ? Number.POSITIVE_INFINITY : (newest[at] ?? 0);
@@ -135,7 +151,8 @@ class YearCounts {
       this.#visibility.visitYears(doc, time, this.#count);
       return;
     }
-    for (const year of yearSets.years[yearSet[doc] ?? 0] ?? []) if (year * YEAR_UNIT <= time) this.#count(year);
+    for (const year of yearSets.years[this.#columns.yearSetOf(doc)] ?? [])
+      if (year * YEAR_UNIT <= time) this.#count(year);
   }
 
   /** @param bySet - the number of further pages for each set of years */
@@ -198,7 +215,7 @@ function linkTexts(
 /** Moves the pages with several matches or with hidden captures from the counts of sets to those of single years. */
 function countSingly(
   { docs, starts, next }: FoundPages,
-  { yearSet }: DocColumns,
+  columns: DocColumns,
   bySet: Uint32Array,
   years: YearCounts,
 ): void {
@@ -206,7 +223,7 @@ function countSingly(
     const start = starts?.[index] ?? index;
     const second = next?.[start] ?? 0;
     if (second === 0 && years.isWhole(start)) continue;
-    const set = yearSet[docs[index] ?? 0] ?? 0;
+    const set = columns.yearSetOf(docs[index] ?? 0);
     bySet[set] = (bySet[set] ?? 0) - 1;
     years.addText(start);
     for (let at = second; at !== 0; at = next?.[at] ?? 0) years.addText(at);
@@ -235,16 +252,9 @@ export function countFacets(
   visibility: YearSource,
   values = COUNTED_VALUES,
 ): { total: number; facets: MatchResult["facets"] } {
-  const { hosts, mimes, languages, collections, yearSets } = columns;
+  const { hosts, mimes, languages, collections } = columns;
   const pages = byPage(found.docs, columns);
-  const counts = {
-    host: new Uint32Array(hosts.size),
-    mime: new Uint32Array(mimes.size),
-    language: new Uint32Array(languages.size),
-    collection: new Uint32Array(collections.size),
-    yearSet: new Uint32Array(yearSets.years.length),
-  };
-  countAttributes(pages.docs, columns, counts);
+  const counts = countAttributes(pages.docs, columns);
   const years = new YearCounts(found, columns, visibility);
   const isPlain = pages.docs.length === found.docs.length && found.newest === undefined;
   if (!isPlain) countSingly(pages, columns, counts.yearSet, years);

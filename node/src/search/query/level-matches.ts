@@ -4,7 +4,7 @@
  */
 import type { DocColumns } from "./doc-columns.ts";
 import type { DocFilter } from "./doc-filter.ts";
-import { addDocs, addEvery, type DocSet, docsOf, intersect, overlapWith, removeDocs, setBytes } from "./doc-sets.ts";
+import { addDocs, type DocSet, docsOf, intersect, overlapWith, removeDocs, setBytes } from "./doc-sets.ts";
 import type { Level } from "./index-query.ts";
 import { levelsOf, MIN_MATCHES } from "./relaxation.ts";
 import type { ResolvedClause, ResolvedGroup, ResolvedQuery } from "./resolve.ts";
@@ -75,7 +75,8 @@ function combine(
   lend: () => DocSet,
 ): (level: Level) => Uint32Array {
   // The documents that have all phrases, prefixes and fields, and nothing that is excluded.
-  const allowed = addEvery(lend(), columns.maxDoc);
+  const allowed = lend();
+  allowed.set(columns.present.subarray(0, allowed.length));
   for (const docs of unwanted) removeDocs(allowed, docs);
   const plain = { all: lend().fill(-1), allButOne: lend().fill(-1), any: lend() };
   const ofGroup = lend();
@@ -107,7 +108,7 @@ function tryLevels(resolved: ResolvedQuery, parts: MatchingParts, lend: () => Do
 /** @param docs - highest id first; those that are kept move to the start */
 function visibleMatches(
   docs: Uint32Array,
-  { filters, visibility, columns, isLate }: MatchingParts,
+  { filters, visibility, isLate }: MatchingParts,
 ): Pick<Matches, "docs" | "newest"> {
   const newest = visibility.isEveryCapture ? undefined : new Float64Array(docs.length);
   let count = 0;
@@ -115,7 +116,7 @@ function visibleMatches(
     const matching = docs.subarray(from, from + DOCS_PER_BATCH);
     count =
       newest === undefined
-        ? keepPassing(matching, { filters, columns }, { docs, count })
+        ? keepPassing(matching, filters, { docs, count })
         : keepVisible(matching, { filters, visibility }, { docs, newest, count });
   }
   return { docs: docs.subarray(0, count), newest: newest?.subarray(0, count) };
@@ -128,15 +129,14 @@ function visibleMatches(
  */
 function keepPassing(
   matching: Uint32Array,
-  { filters, columns: { page } }: Pick<MatchingParts, "filters" | "columns">,
+  filters: readonly DocFilter[],
   { docs, count: before }: { readonly docs: Uint32Array; readonly count: number },
 ): number {
-  const isFiltered = filters.length > 0;
+  if (filters.length === 0) return before + matching.length;
   let count = before;
   for (let at = 0; at < matching.length; at += 1) {
     const doc = matching[at] ?? 0;
-    // Removed documents have no page.
-    if (page[doc] === 0 || (isFiltered && !passesAll(filters, doc))) continue;
+    if (!passesAll(filters, doc)) continue;
     docs[count] = doc;
     count += 1;
   }

@@ -65,8 +65,6 @@ const TEXTS_PER_PAGE = 10;
 const MAX_LISTED_YEARS = 5_000;
 /** Matches in one part of a list. Each part runs the query again. */
 const LISTED = 5_000;
-/** Lists up to this size stay in memory for the next queries. */
-const LIST_CACHE_BYTES = 16 * 1024 * 1024;
 /** Of a profile or inventory for which the time ran out. It equals no other epoch, so that it is built again. */
 const INCOMPLETE_EPOCH = "";
 /** Time beyond the deadline allowed for computing position features of the best hits. */
@@ -115,7 +113,7 @@ export class Matcher {
   readonly #budgetBytes: number;
   readonly #presenter: Presenter;
   readonly columns = new DocColumns();
-  #lists: TermLists;
+  readonly #lists: TermLists;
   #dataVersion = -1;
 
   /** @param budgetBytes - memory limit for the lists of one query */
@@ -275,7 +273,7 @@ export class Matcher {
     this.columns.refresh(this.#database);
     this.#excluded.forget();
     this.#statistics.forget();
-    this.#lists = new TermLists(this.#sql);
+    this.#lists.forget();
     this.#dataVersion = version;
   }
 
@@ -284,6 +282,7 @@ export class Matcher {
     this.#database.exec("BEGIN");
     try {
       this.refresh();
+      this.#lists.trim();
       return read();
     } finally {
       this.#database.exec("COMMIT");
@@ -291,8 +290,6 @@ export class Matcher {
   }
 
   #read(query: IndexQuery, isLate: () => boolean): LoadedQuery {
-    // Lists stay in memory for the next queries, until the index changes or they use too much memory.
-    if (this.#lists.bytes > LIST_CACHE_BYTES) this.#lists = new TermLists(this.#sql);
     return loadQuery(query, this.#lists, {
       languages: [...new Set([...this.columns.commonLanguages(QUERY_LANGUAGES), ...(query.languages ?? [])])],
       documents: this.columns.maxDoc,

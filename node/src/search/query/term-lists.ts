@@ -6,6 +6,7 @@ import type { DatabaseSync } from "node:sqlite";
 import { MAX_INLINE_POSITION_BYTES, readChunks } from "../index/position-chunks.ts";
 import { PositionBuffer, readDocs, readPositions, skipFar } from "../index/postings.ts";
 import { compareTerms, findInBlock, readBlock, readCounts, type TermPostings } from "../index/term-blocks.ts";
+import { ListMemory } from "./list-memory.ts";
 import type { SeenDocuments } from "./seen-documents.ts";
 
 /** A term with its documents, ids ascending, and its impact in each. */
@@ -62,20 +63,37 @@ export interface Expansion {
   readonly isCut: boolean;
 }
 
+/** Lists up to this size stay in memory for the next queries. */
+const CACHE_BYTES = 16 * 1024 * 1024;
+/** Room for the cached lists, and for those of a usual query. */
+const REUSED_BYTES = CACHE_BYTES + 8 * 1024 * 1024;
+
 export class TermLists {
   readonly #sql: ReturnType<typeof termStatements>;
   readonly #lists = new Map<string, TermList | undefined>();
   readonly #positions = new Map<string, PositionReader>();
   readonly #commonest = new Map<string, Expansion>();
+  #memory = new ListMemory(0);
+  /** Memory of all lists that were read. */
   #bytes = 0;
 
   constructor(sql: ReturnType<typeof termStatements>) {
     this.#sql = sql;
   }
 
-  /** Memory of all lists that were read. */
-  get bytes(): number {
-    return this.#bytes;
+  /** Call it when the index has changed. The lists that were found so far must no longer be used. */
+  forget(): void {
+    for (const cache of [this.#lists, this.#positions, this.#commonest]) cache.clear();
+    this.#memory.clear();
+    this.#bytes = 0;
+  }
+
+  /** Forgets the lists if they take too much memory. Call it between queries. */
+  trim(): void {
+    if (this.#bytes <= CACHE_BYTES) return;
+    // Small indexes never get here, and keep no memory in reserve.
+    if (this.#memory.capacityBytes === 0) this.#memory = new ListMemory(REUSED_BYTES);
+    this.forget();
   }
 
   /** Upper bound for the bytes that the lists of any term take in an index with this many documents. */
@@ -102,7 +120,7 @@ export class TermLists {
   }
 
   #cache(term: string, parts: readonly Postings[]): TermList | undefined {
-    const list = parts.length === 0 ? undefined : join(term, parts);
+    const list = parts.length === 0 ? undefined : join(term, parts, this.#memory);
     this.#lists.set(term, list);
     // Terms that no document has are cached, too.
     this.#bytes += TERM_BYTES + (list === undefined ? 0 : memoryOf(list));
@@ -216,16 +234,18 @@ function memoryOf({ docs, positions }: TermList): number {
 }
 
 /** Joins the parts of a list. They are copied, so that the blocks can be freed, which mostly contain other terms. */
-function join(term: string, parts: readonly Postings[]): TermList {
+function join(term: string, parts: readonly Postings[], memory: ListMemory): TermList {
   const total = parts.reduce((sum, { count }) => sum + count, 0);
-  const list = { docs: new Uint32Array(total), impacts: new Uint8Array(total) };
+  const { buffer, byteOffset } = memory.take(total * Uint32Array.BYTES_PER_ELEMENT);
+  const list = { docs: new Uint32Array(buffer, byteOffset, total), impacts: memory.take(total) };
   let at = 0;
   for (const { docs } of parts) at = readDocs(docs, list, at);
-  return {
-    term,
-    ...list,
-    positions: parts.map(({ count, positions, isApart }) => ({ count, isApart, positions: positions.slice() })),
-  };
+  const positions = parts.map(({ count, positions: packed, isApart }) => {
+    const copy = memory.take(packed.length);
+    copy.set(packed);
+    return { count, isApart, positions: copy };
+  });
+  return { term, docs: list.docs, impacts: list.impacts, positions };
 }
 
 /**
@@ -287,7 +307,7 @@ const ALL_POSITIONS = 2 ** 30 - 1;
  * separately stored positions only the relevant chunk is read.
  */
 export class PositionReader {
-  readonly #runs: readonly Run[];
+  readonly #runs: Run[] = [];
   readonly #readChunk: (id: number) => Uint8Array;
   readonly #found = new PositionBuffer();
   /**
@@ -300,15 +320,14 @@ export class PositionReader {
   constructor(parts: readonly PositionsPart[], readChunk: (id: number) => Uint8Array) {
     this.#readChunk = readChunk;
     let from = 0;
-    this.#runs = parts.flatMap(({ count, positions, isApart }) => {
-      const pieces = isApart
-        ? readChunks(positions).map((chunk) => [chunk.count, chunk.id] as const)
-        : [[count, positions] as const];
-      return pieces.map(([documents, held]) => {
-        from += documents;
-        return { from: from - documents, to: from, positions: held };
-      });
-    });
+    const add = (count: number, positions: Run["positions"]): void => {
+      this.#runs.push({ from, to: from + count, positions });
+      from += count;
+    };
+    for (const { count, positions, isApart } of parts) {
+      if (isApart) for (const chunk of readChunks(positions)) add(chunk.count, chunk.id);
+      else add(count, positions);
+    }
   }
 
   /**

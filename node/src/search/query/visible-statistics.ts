@@ -2,9 +2,8 @@
  * Counts the documents that the caller may see, and how many of them have a term. If all documents are visible, the
  * lengths of the posting lists are used; otherwise the documents are counted.
  */
-import { DOCUMENT_SAMPLE, HASH_SPACE, joinSamples, likelyBound, sampleOf } from "../../protocol/document-samples.ts";
+import { DOCUMENT_SAMPLE, HASH_SPACE, likelyBound, sampleOf } from "../../protocol/document-samples.ts";
 import { SEARCH_LIMITS } from "../../protocol/search-messages.ts";
-import { grown } from "./capture-years.ts";
 import type { DocColumns } from "./doc-columns.ts";
 import type { CollectionScope, UnitFrequencies } from "./index-query.ts";
 import type { Unit } from "./resolve.ts";
@@ -16,16 +15,11 @@ const CACHED_RULE_SETS = 8;
 /** Divides a timestamp into its day and its time of day, which is the last six digits. */
 const DAY_UNIT = 1_000_000;
 
-/** The number of visible documents with a term, and a sample of them. */
-interface TermCount {
-  readonly df: number;
-  readonly sample: Uint32Array;
-}
-
 /** Samples of visible documents. */
 interface Samples {
   readonly documents: Uint32Array;
-  readonly terms: WeakMap<TermList, TermCount>;
+  /** The number of visible documents with each term. */
+  readonly terms: WeakMap<TermList, number>;
   readonly languages: readonly string[];
 }
 
@@ -108,26 +102,27 @@ export class VisibleStatistics {
   }
 
   #count({ terms }: Unit, known: Samples, visible: VisibleDocuments | undefined): UnitCount {
+    const { count, page } = this.#columns;
     const counts = terms.map((list) => {
-      const count = known.terms.get(list) ?? this.#countTerm(list, visible);
-      known.terms.set(list, count);
-      return { term: list.term, ...count };
+      // Terms of removed documents stay in the lists slightly longer than the documents.
+      const df =
+        known.terms.get(list) ?? (visible === undefined ? Math.min(count, list.docs.length) : seen(list.docs, visible));
+      known.terms.set(list, df);
+      return { term: list.term, df };
     });
-    const [first, ...others] = counts;
+    const atMost = Math.min(
+      count,
+      counts.reduce((sum, { df }) => sum + df, 0),
+    );
     return {
       // A term that occurs only in hidden documents is not revealed at all.
-      terms: counts.filter(({ df }) => df > 0).map(({ term, df }) => ({ term, df })),
-      sample: first === undefined || others.length > 0 ? joinSamples(counts.map(({ sample }) => sample)) : first.sample,
+      terms: counts.filter(({ df }) => df > 0),
+      sample: this.#sample(
+        terms.map(({ docs }) => docs),
+        visible?.isVisible ?? page,
+        atMost,
+      ),
       isEstimate: false,
-    };
-  }
-
-  #countTerm({ docs }: TermList, visible: VisibleDocuments | undefined): TermCount {
-    const { count, page } = this.#columns;
-    return {
-      // Terms of removed documents stay in the lists slightly longer than the documents.
-      df: visible === undefined ? Math.min(count, docs.length) : seen(docs, visible),
-      sample: this.#sample(docs, visible?.isVisible ?? page),
     };
   }
 
@@ -152,33 +147,20 @@ export class VisibleStatistics {
     }
     const names = languages.values.filter((_name, at) => isPresent[at + 1] === 1);
     return {
-      documents: this.#sample(docs, isSeen),
+      documents: this.#sample([docs], isSeen, maxDoc),
       terms: new WeakMap(),
       languages: names.sort().slice(0, SEARCH_LIMITS.languages),
     };
   }
 
-  #sample(docs: Uint32Array, isSeen: ArrayLike<number>): Uint32Array {
-    const bound = likelyBound(docs.length);
-    const sample = sampleOf(this.#hashes(docs, isSeen, bound));
-    const isWhole = sample.length >= DOCUMENT_SAMPLE || bound >= HASH_SPACE;
-    return isWhole ? sample : sampleOf(this.#hashes(docs, isSeen, HASH_SPACE));
-  }
-
-  /** Hashes of the visible documents below a bound. A plain loop, because a common word is in most documents. */
-  #hashes(docs: Uint32Array, isSeen: ArrayLike<number>, bound: number): Uint32Array {
-    const { tie } = this.#columns;
-    let hashes = new Uint32Array(Math.min(docs.length, 2 * DOCUMENT_SAMPLE));
-    let count = 0;
-    for (let at = 0; at < docs.length; at += 1) {
-      const doc = docs[at] ?? 0;
-      const hash = tie[doc] ?? 0;
-      if (hash >= bound || (isSeen[doc] ?? 0) === 0) continue;
-      if (count === hashes.length) hashes = grown(hashes, new Uint32Array(2 * count));
-      hashes[count] = hash;
-      count += 1;
+  /** @param atMost - number of visible documents in the lists; the lower it is, the fewer attempts are needed */
+  #sample(lists: readonly Uint32Array[], isSeen: ArrayLike<number>, atMost: number): Uint32Array {
+    const { tie, lowTies } = this.#columns;
+    for (let bound = likelyBound(atMost); ; bound = Math.min(HASH_SPACE, 4 * bound)) {
+      const low = lists.map((docs) => lowTies.among(docs, bound));
+      const sample = sampleOf(hashesBelow(bound, low, tie, isSeen));
+      if (sample.length >= DOCUMENT_SAMPLE || bound >= HASH_SPACE) return sample;
     }
-    return hashes.subarray(0, count);
   }
 
   #visible(scopes: readonly CollectionScope[]): VisibleDocuments {
@@ -218,6 +200,27 @@ export class VisibleStatistics {
     }
     return until;
   }
+}
+
+/** Of the visible documents in some lists. */
+function hashesBelow(
+  bound: number,
+  lists: readonly Uint32Array[],
+  tie: Uint32Array,
+  isSeen: ArrayLike<number>,
+): Uint32Array {
+  const hashes = new Uint32Array(lists.reduce((sum, { length }) => sum + length, 0));
+  let count = 0;
+  for (const docs of lists) {
+    for (let at = 0; at < docs.length; at += 1) {
+      const doc = docs[at] ?? 0;
+      const hash = tie[doc] ?? 0;
+      if (hash >= bound || (isSeen[doc] ?? 0) === 0) continue;
+      hashes[count] = hash;
+      count += 1;
+    }
+  }
+  return hashes.subarray(0, count);
 }
 
 function seen(docs: Uint32Array, { isVisible }: VisibleDocuments): number {

@@ -1,0 +1,50 @@
+/**
+ * Finds the documents of a list that have the lowest hashes, which are its sample. Sets of the lowest half, quarter and
+ * so on rule out most documents. Unlike the hashes themselves, one of these sets fits in the processor's cache.
+ */
+import { grown } from "./capture-years.ts";
+import { addDoc, type DocSet, grownSet } from "./doc-sets.ts";
+
+/** The last set has one document in 2 to the power of this. */
+const SETS = 8;
+
+export class LowHashes {
+  /** By `n`: the documents whose hashes begin with more than `n` zeros. */
+  #sets: readonly DocSet[];
+
+  constructor(docs: number) {
+    this.#sets = Array.from({ length: SETS }, () => grownSet(new Int32Array(), docs));
+  }
+
+  /** @param docs - the number of ids that the sets must be able to hold */
+  grow(docs: number): void {
+    this.#sets = this.#sets.map((set) => grownSet(set, docs));
+  }
+
+  add(doc: number, hash: number): void {
+    for (const set of this.#sets.slice(0, Math.clz32(hash))) addDoc(set, doc);
+  }
+
+  /** Those of some documents whose hashes may be below a bound. */
+  among(docs: Uint32Array, bound: number): Uint32Array {
+    const set = this.#sets[Math.min(SETS, Math.clz32(Math.ceil(bound) - 1)) - 1];
+    return set === undefined ? docs : docsIn(set, docs);
+  }
+}
+
+/** More than a sample usually needs. */
+const FIRST_CAPACITY = 1_024;
+
+/** A plain loop, because a common word is in most documents. */
+function docsIn(set: DocSet, docs: Uint32Array): Uint32Array {
+  let found = new Uint32Array(FIRST_CAPACITY);
+  let count = 0;
+  for (let at = 0; at < docs.length; at += 1) {
+    const doc = docs[at] ?? 0;
+    if (((set[doc >>> 5] ?? 0) & (1 << doc)) === 0) continue;
+    if (count === found.length) found = grown(found, new Uint32Array(4 * count));
+    found[count] = doc;
+    count += 1;
+  }
+  return found.subarray(0, count);
+}
