@@ -1,12 +1,14 @@
 /**
  * Local search under load: throughput and latency of one archive with 1, 4 and 16 clients
  * that search without a pause. Each response has 20 hits with snippets, the total and facets. `BENCH_SEARCH_PAGES` and `BENCH_SEARCH_DIR` are
- * those of the bench `search`, whose index is reused if it exists.
+ * those of the bench `search`, whose indexes are reused if they exist. Tantivy answers the same queries for one client.
  */
+import { join } from "node:path";
 import { openSearcher, openSearchFolder, PAGES } from "./search-index.ts";
 import { QUERY_KINDS, type QueryKind } from "./search-queries.ts";
 import { randomNumbers } from "./synthetic-pages.ts";
 import { percentile, table } from "./table.ts";
+import { openKeptTantivy, TANTIVY_VERSION } from "./tantivy.ts";
 
 /** As many as a node has. */
 const READERS = 2;
@@ -53,19 +55,26 @@ async function load(
   return tookMs;
 }
 
+async function measure(search: Search, one: (typeof LOADS)[number]): Promise<(string | number)[]> {
+  await load(search, one, WARM_UP_MS);
+  const cpu = process.cpuUsage();
+  const tookMs = await load(search, one, LOAD_MS);
+  const { user, system } = process.cpuUsage(cpu);
+  const times = [0.5, 0.95, 0.99, 1].map((share) => percentile(tookMs, share));
+  return [one.name, tookMs.length / (LOAD_MS / 1_000), ...times, (user + system) / 1_000 / tookMs.length];
+}
+
 export async function run(): Promise<void> {
   await using folder = await openSearchFolder();
   await using searcher = openSearcher(folder.index, READERS);
   const rows: (string | number)[][] = [];
-  for (const one of LOADS) {
-    await load(searcher.search, one, WARM_UP_MS);
-    const cpu = process.cpuUsage();
-    const tookMs = await load(searcher.search, one, LOAD_MS);
-    const { user, system } = process.cpuUsage(cpu);
-    const times = [0.5, 0.95, 0.99, 1].map((share) => percentile(tookMs, share));
-    rows.push([one.name, tookMs.length / (LOAD_MS / 1_000), ...times, (user + system) / 1_000 / tookMs.length]);
+  for (const one of LOADS) rows.push(["archive node", ...(await measure(searcher.search, one))]);
+  const tantivy = await openKeptTantivy(join(folder.path, "tantivy"), PAGES);
+  // Its binding blocks the calling thread, so more clients would only wait.
+  for (const one of LOADS.filter(({ clients }) => clients === 1)) {
+    rows.push([`Tantivy ${TANTIVY_VERSION}`, ...(await measure(async (query) => tantivy.search(query), one))]);
   }
   console.log(`${PAGES} pages\n`);
-  const head = ["clients", "queries/s", "p50 ms", "p95 ms", "p99 ms", "longest ms", "CPU ms per query"];
+  const head = ["engine", "clients", "queries/s", "p50 ms", "p95 ms", "p99 ms", "longest ms", "CPU ms per query"];
   console.log(table(head, rows));
 }

@@ -4,7 +4,7 @@
  */
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
-import { mkdir, mkdtemp, rename, rm } from "node:fs/promises";
+import { mkdir, mkdtemp, readFile, rename, rm } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { homedir } from "node:os";
 import { join } from "node:path";
@@ -77,27 +77,49 @@ export interface Tantivy {
   readonly filled: FillTime;
 }
 
-/** @param pages - stored ones, or how many to generate */
+/**
+ * Builds a new index.
+ *
+ * @param pages - stored ones, or how many to generate
+ */
 export async function openTantivy(folder: string, pages: number | StoredPages, threads = 1): Promise<Tantivy> {
   const binding = await loadBinding();
   await rm(folder, { recursive: true, force: true });
   await mkdir(folder, { recursive: true });
-  const builder = new binding.SchemaBuilder();
-  for (const name of ["title", "body"]) builder.addTextField(name, { stored: true, tokenizerName: "en_stem" });
-  builder.addTextField("url", { stored: true, tokenizerName: "raw" });
-  for (const name of FACETS) builder.addTextField(name, { fast: true, tokenizerName: "raw" });
-  const schema = builder.build();
+  const schema = schemaOf(binding);
   const index = new binding.Index(schema, folder, false);
   const cpu = process.cpuUsage();
   const startedMs = performance.now();
   fill(index, typeof pages === "number" ? generate(pages) : readPages(pages), threads);
   const seconds = (performance.now() - startedMs) / 1_000;
   const { user, system } = process.cpuUsage(cpu);
+  return { search: searchOf(binding, schema, index), filled: { seconds, cpuSeconds: (user + system) / 1e6 } };
+}
+
+/** Uses the index of an earlier run if it has this many pages. */
+export async function openKeptTantivy(folder: string, pages: number): Promise<Pick<Tantivy, "search">> {
+  const meta = await readFile(join(folder, "meta.json"), "utf8").catch(() => "{}");
+  const { segments = [] } = JSON.parse(meta) as { readonly segments?: readonly { readonly max_doc: number }[] };
+  if (segments.reduce((sum, segment) => sum + segment.max_doc, 0) !== pages) return openTantivy(folder, pages);
+  const binding = await loadBinding();
+  const schema = schemaOf(binding);
+  return { search: searchOf(binding, schema, new binding.Index(schema, folder, true)) };
+}
+
+function schemaOf(binding: Binding): Schema {
+  const builder = new binding.SchemaBuilder();
+  for (const name of ["title", "body"]) builder.addTextField(name, { stored: true, tokenizerName: "en_stem" });
+  builder.addTextField("url", { stored: true, tokenizerName: "raw" });
+  for (const name of FACETS) builder.addTextField(name, { fast: true, tokenizerName: "raw" });
+  return builder.build();
+}
+
+function searchOf(binding: Binding, schema: Schema, index: Index): Tantivy["search"] {
   const searcher = index.searcher();
   const aggregations = JSON.stringify(
     Object.fromEntries(FACETS.map((field) => [field, { terms: { field, size: 10 } }])),
   );
-  const search = (query: string): number => {
+  return (query) => {
     const parsed = query.endsWith("*")
       ? binding.Query.regexQuery(schema, "body", `${query.slice(0, -1)}.*`)
       : index.parseQuery(toTantivySyntax(query), ["title", "body"]);
@@ -107,7 +129,6 @@ export async function openTantivy(folder: string, pages: number | StoredPages, t
     for (const { docAddress } of hits) snippets.snippetFromDoc(searcher.doc(docAddress)).toHtml();
     return count;
   };
-  return { search, filled: { seconds, cpuSeconds: (user + system) / 1e6 } };
 }
 
 function* generate(pages: number): Generator<SyntheticPage> {

@@ -27,10 +27,12 @@ export interface PostingLists {
 }
 
 const CONTINUES = 0x80;
+/** Set in four bytes of a list unless they are two documents, each with a delta of one byte. */
+const LONG_DELTAS = 0x0080_0080;
 
 /**
  * Reads the documents of a list into arrays, from index `at` on. It is one plain loop because it runs for every word of
- * every query.
+ * every query. Long lists have short deltas, and are read two documents at a time.
  *
  * @returns the index after the last document
  */
@@ -42,7 +44,21 @@ export function readDocs(
   const { docs, impacts } = into;
   let doc = 0;
   let next = at;
-  for (let index = 0; index < packed.length; ) {
+  const length = packed.length | 0;
+  const view = new DataView(packed.buffer, packed.byteOffset, length);
+  for (let index = 0; index < length; ) {
+    const pair = index + 4 <= length ? view.getInt32(index, true) : LONG_DELTAS;
+    if ((pair & LONG_DELTAS) === 0) {
+      doc = (doc + (pair & 0x7f)) | 0;
+      docs[next] = doc;
+      impacts[next] = pair >>> 8;
+      doc = (doc + ((pair >>> 16) & 0x7f)) | 0;
+      docs[next + 1] = doc;
+      impacts[next + 1] = pair >>> 24;
+      index += 4;
+      next += 2;
+      continue;
+    }
     let byte = packed[index] ?? 0;
     let delta = byte & 0x7f;
     for (let shift = 7; byte >= CONTINUES; shift += 7) {
@@ -50,7 +66,7 @@ export function readDocs(
       byte = packed[index] ?? 0;
       delta |= (byte & 0x7f) << shift;
     }
-    doc += delta;
+    doc = (doc + delta) | 0;
     docs[next] = doc;
     impacts[next] = packed[index + 1] ?? 0;
     index += 2;

@@ -9,7 +9,7 @@ import type { DocColumns } from "./doc-columns.ts";
 import { impactShare, presenceFactor, roughScore } from "./ranking.ts";
 import type { Unit } from "./resolve.ts";
 import { asNumbers, withScratchBytes } from "./scratch-bytes.ts";
-import { lowerBound, type TermList } from "./term-lists.ts";
+import { ENTRIES_PER_SEARCH, lowerBound, type TermList } from "./term-lists.ts";
 
 /** A document with the best impact of each unit of the query. */
 export interface ScoredDocument {
@@ -26,9 +26,6 @@ interface UnitImpacts {
   readonly unit: Unit;
   readonly best: Uint8Array;
 }
-
-/** Searching a list for one document takes as long as reading this many entries. */
-const ENTRIES_PER_SEARCH = 24;
 
 /**
  * Reads the impacts in some documents, and possibly in others.

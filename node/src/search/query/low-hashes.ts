@@ -3,7 +3,8 @@
  * so on rule out most documents. Unlike the hashes themselves, one of these sets fits in the processor's cache.
  */
 import { grown } from "./capture-years.ts";
-import { addDoc, type DocSet, grownSet } from "./doc-sets.ts";
+import { addDoc, type DocSet, docsOf, grownSet } from "./doc-sets.ts";
+import { ENTRIES_PER_SEARCH, lowerBound } from "./term-lists.ts";
 
 /** The last set has one document in 2 to the power of this. */
 const SETS = 8;
@@ -27,15 +28,27 @@ export class LowHashes {
 
   /** Those of some documents whose hashes may be below a bound. */
   among(docs: Uint32Array, bound: number): Uint32Array {
-    const set = this.#sets[Math.min(SETS, Math.clz32(Math.ceil(bound) - 1)) - 1];
-    return set === undefined ? docs : docsIn(set, docs);
+    const zeros = Math.min(SETS, Math.clz32(Math.ceil(bound) - 1));
+    const set = this.#sets[zeros - 1];
+    if (set === undefined) return docs;
+    const members = (docs.at(-1) ?? 0) / 2 ** zeros;
+    return docs.length > ENTRIES_PER_SEARCH * members ? searchDocs(docsOf(set).reverse(), docs) : docsIn(set, docs);
   }
+}
+
+/** The documents of a short list that a long one has. Both are ascending. */
+function searchDocs(wanted: Uint32Array, docs: Uint32Array): Uint32Array {
+  let at = 0;
+  return wanted.filter((doc) => {
+    at = lowerBound(docs, doc, at);
+    return at < docs.length && docs[at] === doc;
+  });
 }
 
 /** More than a sample usually needs. */
 const FIRST_CAPACITY = 1_024;
 
-/** A plain loop, because a common word is in most documents. */
+/** A plain loop, because it runs for every word of a query. */
 function docsIn(set: DocSet, docs: Uint32Array): Uint32Array {
   let found = new Uint32Array(FIRST_CAPACITY);
   let count = 0;

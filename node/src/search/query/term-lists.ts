@@ -248,6 +248,9 @@ function join(term: string, parts: readonly Postings[], memory: ListMemory): Ter
   return { term, docs: list.docs, impacts: list.impacts, positions };
 }
 
+/** Searching a list for one document takes as long as reading this many entries. */
+export const ENTRIES_PER_SEARCH = 24;
+
 /**
  * Index of the first of some ascending ids that is not below a given one. The steps double, so a near one is found soon.
  *
