@@ -1,11 +1,13 @@
 /**
  * Bench `first-load`: from adding a folder whose files stay in place until all captures are served, next to `cdxj-indexer`,
- * and from then until their text is searchable. On one core and on two.
+ * and from then until their text is searchable, next to the last release. On one core and on two.
  */
 import { execFile } from "node:child_process";
 import { mkdir, readdir, readFile, stat, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { releasedFolder } from "../cluster/released-program.mjs";
+import { LAST_RELEASE } from "../cluster/releases.mjs";
 import { PYTHON_PINS, pythonEnv } from "../interop/python-env.ts";
 import { inPlaceNode } from "../testkit/in-place-node.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
@@ -37,6 +39,7 @@ export async function run(): Promise<void> {
   const bytes = (await Promise.all(files.map((file) => stat(file)))).reduce((sum, { size }) => sum + size, 0);
   const peer = await indexWithPeer(files, join(temp.path, "index.cdxj"));
   const [one, two] = [await load(folder, 1), await load(folder, 2)];
+  const released = await load(folder, 2, { program: join(await releasedFolder(LAST_RELEASE), "node/bin/archive-node") });
   const rate = ({ captures, elapsedMs }: Measured): number => captures / (elapsedMs / 1e3);
   const row = (name: string, measured: Measured) => {
     const { captures, elapsedMs, usedMs } = measured;
@@ -54,8 +57,10 @@ export async function run(): Promise<void> {
   console.log(
     table(head, [row("cdxj-indexer", peer), row("in place, one core", one), row("in place, two cores", two)]),
   );
-  const texts = [one, two].map(({ cores, captures, text }) => {
-    return [cores, text.elapsedMs / 1e3, text.usedMs / 1e3, rate({ captures, ...text }), text.peakBytes / 1e6];
+  const texts = [one, two, released].map((loaded) => {
+    const { cores, captures, text } = loaded;
+    const name = loaded === released ? `${cores}, ${LAST_RELEASE}` : cores;
+    return [name, text.elapsedMs / 1e3, text.usedMs / 1e3, rate({ captures, ...text }), text.peakBytes / 1e6];
   });
   console.log(`\n${table(["full text, cores", "elapsed s", "processor s", "captures/s", "peak MB"], texts)}`);
   const [ofCaptures, ofText] = [one.elapsedMs / two.elapsedMs, one.text.elapsedMs / two.text.elapsedMs];
@@ -87,9 +92,9 @@ async function indexWithPeer(files: readonly string[], index: string): Promise<M
   return { captures, elapsedMs, usedMs: (await ofChildren()) - usedBefore };
 }
 
-async function load(folder: string, cores: number): Promise<Loaded> {
+async function load(folder: string, cores: number, options: { readonly program?: string } = {}): Promise<Loaded> {
   await using _pinned = await pinToCores(cores);
-  await using node = await inPlaceNode({ allowInBrowser: { folders: [folder] } });
+  await using node = await inPlaceNode({ allowInBrowser: { folders: [folder] } }, options);
   const [usedBefore, beganMs] = [await processorMs(node.pid), performance.now()];
   const source = { collection: "default", inPlace: true, from: { folder } };
   const added = await node.archive.send("PUT", "/api/v1/sources/bench", source);

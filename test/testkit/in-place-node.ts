@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { NodeConfig } from "../../node/src/contract/config-schema.ts";
 import type { SourceConfig } from "../../node/src/contract/settings/sources.ts";
 import type { SourceView } from "../../node/src/contract/source-view.ts";
-import { startArchiveNode } from "./archive-node-process.ts";
+import { type ArchiveNodeOptions, startArchiveNode } from "./archive-node-process.ts";
 import { runCommandInProcess } from "./node-command.ts";
 import { configuredNode } from "./node-config.ts";
 import { tempDir } from "./temp-dir.ts";
@@ -13,17 +13,16 @@ import { waitUntil } from "./wait-until.ts";
 
 export type InPlaceNode = Awaited<ReturnType<typeof inPlaceNode>>;
 
-/** @param launcher - see `ArchiveNodeOptions` */
 export async function inPlaceNode(
   settings: Pick<NodeConfig, "allowInBrowser" | "sources">,
-  launcher: readonly string[] = [],
+  options: Pick<ArchiveNodeOptions, "launcher" | "program"> = {},
 ) {
   const data = await tempDir("in-place-data");
   const configured = await configuredNode({ dataDir: data.path });
   const { configFile } = configured;
   await writeFile(configFile, JSON.stringify({ ...JSON.parse(await readFile(configFile, "utf8")), ...settings }));
   const start = async () => {
-    const process = await startArchiveNode({ dataDir: data.path, args: ["--config", configFile], launcher });
+    const process = await startArchiveNode({ dataDir: data.path, args: ["--config", configFile], ...options });
     return { process, archive: new NodeArchive(process) };
   };
   let running = await start();

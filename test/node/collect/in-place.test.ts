@@ -41,7 +41,7 @@ let node: InPlaceNode;
 
 beforeAll(async () => {
   root = cleanUp.use(await tempDir("in-place")).path;
-  node = cleanUp.use(await inPlaceNode({ allowInBrowser: { folders: [root] } }, canMount ? UNSHARE : []));
+  node = cleanUp.use(await inPlaceNode({ allowInBrowser: { folders: [root] } }, { launcher: canMount ? UNSHARE : [] }));
 });
 afterAll(() => cleanUp.disposeAsync());
 
