@@ -39,7 +39,9 @@ export async function run(): Promise<void> {
   const bytes = (await Promise.all(files.map((file) => stat(file)))).reduce((sum, { size }) => sum + size, 0);
   const peer = await indexWithPeer(files, join(temp.path, "index.cdxj"));
   const [one, two] = [await load(folder, 1), await load(folder, 2)];
-  const released = await load(folder, 2, { program: join(await releasedFolder(LAST_RELEASE), "node/bin/archive-node") });
+  const released = await load(folder, 2, {
+    program: join(await releasedFolder(LAST_RELEASE), "node/bin/archive-node"),
+  });
   const rate = ({ captures, elapsedMs }: Measured): number => captures / (elapsedMs / 1e3);
   const row = (name: string, measured: Measured) => {
     const { captures, elapsedMs, usedMs } = measured;
