@@ -69,3 +69,8 @@ test("the message names the archive, the figure and its values", () => {
 test.each([0, 1, 10])("%i minutes of samples give no verdict", (minutes) => {
   expect(resultsOf(1, { minutes })).toEqual(["unknown"]);
 });
+
+test.each([0, Number.NaN])("a figure that is always %d gives no verdict", (bufferBytes) => {
+  const samples = samplesOf(1, {}).map((sample) => ({ ...sample, bufferBytes }));
+  expect(memoryVerdicts(samples).map(({ result }) => result)).toEqual(["level", "level", "unknown"]);
+});

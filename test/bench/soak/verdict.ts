@@ -49,6 +49,8 @@ type Bytes = (sample: MemorySample) => number;
 function verdictOf(subject: string, periods: readonly (readonly MemorySample[])[], bytesOf: Bytes): Verdict {
   const floorsOf = (bytes: Bytes) => periods.map((period) => percentile(period.map(bytes), FLOOR_SHARE) / 1e6);
   const floors = floorsOf(bytesOf);
+  // A metric that the node does not serve is sampled as 0.
+  if (!floors.every((floor) => floor > 0)) return { result: "unknown", message: `${subject} was not measured` };
   const rises = risesOf(floors);
   // A single step is a thread that has started, or the end of the warm-up.
   const growthMb = sum(rises) - Math.max(...rises);
