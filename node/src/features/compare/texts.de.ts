@@ -20,7 +20,8 @@ export const de: typeof en = {
   displays: { changes: "Änderungen", text: "Ganzer Text", pages: "Beide Seiten" },
   text: "Text beider Aufnahmen",
   pageTitle: "Titel",
-  sameText: "Beide Aufnahmen haben denselben Text und dieselben Links. Bilder oder Layout können sich unterscheiden.",
+  sameText:
+    "Beide Aufnahmen haben denselben Text und dieselben Links. Nicht verglichen: Bilder, Layout, eingebettete Seiten, verborgener Text und was Skripte oder separate Stylesheets ändern.",
   sameBeginning:
     "Ob sich die Seite geändert hat, ist nicht bekannt: Der verglichene Teil ist gleich, der Rest kann abweichen.",
   statusChanged: ({ before, after }) => `Der HTTP-Status hat sich von ${before} zu ${after} geändert.`,

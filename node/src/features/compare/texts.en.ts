@@ -20,7 +20,8 @@ export const en = {
   displays: { changes: "Changes", text: "Full text", pages: "Side by side" },
   text: "Text of both captures",
   pageTitle: "Title",
-  sameText: "Both captures have the same text and links. Their images or layout may differ.",
+  sameText:
+    "Both captures have the same text and links. Not compared: images, layout, framed pages, hidden text, and what scripts or separate style sheets change.",
   sameBeginning: "It is not known whether the page changed: the compared part has no difference, but the rest may.",
   statusChanged: ({ before, after }: StatusChange) => `The HTTP status changed from ${before} to ${after}.`,
   redirects: (time: Html, target: Html | undefined) =>

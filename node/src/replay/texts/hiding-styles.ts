@@ -21,7 +21,7 @@ export interface Hiding {
   readonly isInherited: boolean;
 }
 
-const ZERO = /^(?:0+(?:\.0*)?|\.0+)(?:[a-z]+|%)?$/;
+const ZERO = /^(?:0+(?:\.0*)?|\.0+)(?:px|r?em|pt|v[wh]|%)?$/;
 const FAR = /^-(?:999|\d{4,})(?:px|r?em|pt|%)$/;
 const NO_AREA = /^rect\((?:[01](?:px)?[, ]*){4}\)$/;
 const PLAIN_COLOUR = /^(?:#(?:[\da-f]{3}){1,2}|white|black|rgb\([\d, ]+\))$/;
@@ -29,6 +29,8 @@ const ANIMATION = /^(?:-\w+-)?animation/;
 /** Comments, strings and addresses may contain what looks like declarations. An escape may look like their start. */
 const LITERALS =
   /\\.|\/\*.*?(?:\*\/|$)|"[^"\\\n]*(?:\\.[^"\\\n]*)*"?|'[^'\\\n]*(?:\\.[^'\\\n]*)*'?|url\((?!\s*["'])[^)]*\)?/gis;
+/** Browsers ignore one with another priority. An escape may spell the right one. */
+const DECLARATION = /^([^:]*):([^!]*)(?:![ \t\n\f\r]*(important[ \t\n\f\r]*|[a-z]*\\.*))?$/is;
 const ESCAPE = /\\(?:([\da-f]{1,6})\s?|(.))/gis;
 
 const is = (values: Values, name: string, pattern: RegExp): boolean => pattern.test(values.get(name) ?? "");
@@ -47,7 +49,7 @@ export const NOT_DISPLAYED: Hiding = {
   undoneBy: /^(?:all|display)$/,
   isInherited: false,
 };
-export const TRANSPARENT = hiding("opacity", (values) => is(values, "opacity", ZERO));
+export const TRANSPARENT = hiding("opacity", (values) => is(values, "opacity", /^(?:0+(?:\.0+)?|\.0+)%?$/));
 export const TINY = hiding("font(?:-size)?$", (values) => hasNoSize(values, "font-size") && !values.has("font"), true);
 
 export const HIDINGS: readonly Hiding[] = [
@@ -97,17 +99,22 @@ export function unescaped(name: string): string {
   );
 }
 
+/** Removes only what CSS takes for spaces. Any other makes a declaration invalid. */
+export function trimmed(css: string): string {
+  const start = css.search(/[^ \t\n\f\r]/);
+  return start < 0 ? "" : css.slice(start, start + css.slice(start).search(/(?<![ \t\n\f\r])[ \t\n\f\r]*$/));
+}
+
 /** @param declarations - without literals */
 export function styleOf(declarations: string): Style {
   const values = new Map<string, string>();
   const important = new Set<string>();
   for (const declaration of declarations.split(";")) {
-    const colon = declaration.indexOf(":");
-    if (colon < 0) continue;
-    const name = unescaped(declaration.slice(0, colon).trim()).toLowerCase();
-    const [value = "", priority] = declaration.slice(colon + 1).split("!", 2);
+    const [, property, value = "", priority] = DECLARATION.exec(declaration) ?? [];
+    if (property === undefined) continue;
+    const name = unescaped(trimmed(property)).toLowerCase();
     if (priority !== undefined) important.add(name);
-    if (priority !== undefined || !important.has(name)) values.set(name, value.trim().toLowerCase());
+    if (priority !== undefined || !important.has(name)) values.set(name, trimmed(value).toLowerCase());
   }
   return { values, forced: [...values.keys()].filter((name) => important.has(name) || ANIMATION.test(name)) };
 }

@@ -1,7 +1,10 @@
 /** Reads style sheets, as far as they may hide or show the elements of a page. Pure. */
-import { type Hiding, type Style, styleOf, unescaped, withoutLiterals } from "./hiding-styles.ts";
+import { type Hiding, type Style, styleOf, trimmed, unescaped, withoutLiterals } from "./hiding-styles.ts";
 
 const SIMPLE_SELECTOR = /^([a-z][a-z0-9]*)?([.#][\w-]+)$/i;
+/** Browsers drop a whole rule if one of its selectors is invalid. These parts between combinators never are. */
+const VALID_PART =
+  /^(?=.)(?:[a-z][\w-]*|\*)?(?:[.#]-?[a-z_][\w-]*|\[[a-z][\w-]*\]|:(?:hover|focus|empty|:?before|:?after))*$/i;
 const SELECTED_NAME = /[.#](?:[\w\u0080-\uffff-]|\\[\da-f]{1,6}\s?|\\.)+/gi;
 /** Conditions such as `[open]` and `:not(.a)`. Without them, a selector matches more. */
 const CONDITION = /\\.|\[[^[\]]*\]|\([^()]*\)/g;
@@ -22,7 +25,7 @@ export interface StyledElement {
   readonly names: readonly string[];
   /** Of its attribute. */
   readonly style: Style | undefined;
-  /** A script may change its classes. */
+  /** A script may change its classes, or the rules may not reach it. */
   readonly isScripted: boolean;
 }
 
@@ -64,14 +67,25 @@ export class HidingRules {
     } else if (this.#isUndoneBy(style.values.keys())) {
       const least = this.#isUndoneBy(style.forced) ? RANK.forced : 0;
       for (const [subject, rank] of subjectsOf(selectors))
-        this.#undoing.set(subject, Math.max(least, rank, this.#undoing.get(subject) ?? 0));
+        this.#undoing.set(subject.toLowerCase(), Math.max(least, rank, this.#rankOf(subject)));
     }
   }
 
   /** @param isByDefault - whether the browser or an outer element hides it in this way */
   hides(element: StyledElement, isByDefault: boolean): boolean {
     const needed = this.#rankToUndo(element, isByDefault);
-    return needed > 0 && [...element.names, element.name, "*"].every((one) => (this.#undoing.get(one) ?? 0) < needed);
+    return needed > 0 && [...element.names, element.name, "*"].every((one) => this.#rankOf(one) < needed);
+  }
+
+  /** Whether its own style, or a rule that names it, may undo this way of hiding. */
+  singlesOut({ name, names, style }: StyledElement): boolean {
+    if (style !== undefined && this.#isUndoneBy(style.values.keys())) return !this.way.hides(style.values);
+    return [name, ...names].some((one) => this.#rankOf(one) > 0);
+  }
+
+  /** In a page without a document type, the case of classes and ids does not matter. */
+  #rankOf(subject: string): number {
+    return this.#undoing.get(subject.toLowerCase()) ?? 0;
   }
 
   /** 0 if nothing hides it. */
@@ -87,8 +101,11 @@ export class HidingRules {
   }
 
   #addHiding(selectors: string): void {
-    for (const selector of selectors.includes("(") ? [] : selectors.split(",")) {
-      const [, element = "", name] = SIMPLE_SELECTOR.exec(selector.trim()) ?? [];
+    const list = selectors.split(",").map(trimmed);
+    const partsOf = (selector: string) => selector.replace(/[ \t\n\f\r]+/g, " ").split(/ ?[>+~] ?| /);
+    if (!list.flatMap(partsOf).every((part) => VALID_PART.test(part))) return;
+    for (const selector of list) {
+      const [, element = "", name] = SIMPLE_SELECTOR.exec(selector) ?? [];
       if (name !== undefined) this.#hiding.add(element.toLowerCase() + name);
     }
   }

@@ -6,9 +6,11 @@ import type { BlockKind, ComparedText, PageLink, TextBlock } from "../../archive
 import { jointOf, lengthInFlow } from "../../contract/text-words.ts";
 import { decodeText } from "../../search/text/charset.ts";
 import { DEFAULT_CAPS } from "../../search/text/extraction-caps.ts";
-import { type ElementVisitor, isInline, visitElements } from "../../search/text/html-text.ts";
-import { type ExtractionInput, markupOf } from "../../search/text/text-extractor.ts";
+import { isInline, type Markup } from "../../search/text/html-text.ts";
+import { type ExtractionInput, hasReadableBody, markupOf } from "../../search/text/text-extractor.ts";
 import { targetOf } from "./link-targets.ts";
+import { type Attributes, type PageVisitor, treeOf, type Vocabulary } from "./page-tree.ts";
+import { addressOf, framedDocumentOf, type InlineFile, labelOf } from "./shown-attributes.ts";
 import { PageSight, type Sight } from "./unseen-elements.ts";
 
 /** A comparison shows two such texts on one page. */
@@ -16,6 +18,8 @@ const MAX_CHARS = 500_000;
 const MAX_BLOCKS = 10_000;
 const MAX_LINKS = 30_000;
 const MAX_LINK_CHARS = 2_000_000;
+/** The text of a frame is parsed again for each one around it. */
+const MAX_FRAME_DEPTH = 4;
 
 /**
  * Characters without a shape, such as soft hyphens and marks of direction. A non-joiner shapes Arabic and Indic letters,
@@ -25,12 +29,16 @@ const INVISIBLE =
   /[[\p{Default_Ignorable_Code_Point}\p{Cc}]--[\s\u200c\u202e]]|\ufeff|(?<![\p{sc=Arabic}\p{M}])\u200c/gv;
 const visible = (text: string): string => text.replaceAll("\u0085", " ").replace(INVISIBLE, "");
 
-const SKIPPED: ReadonlySet<string> = new Set(
-  "script style template iframe datalist audio video noembed noframes".split(" "),
+/** Their content is never shown. Titles and the like describe a drawing. */
+const SKIPPED: Readonly<Record<Vocabulary, ReadonlySet<string>>> = {
+  html: new Set(["template", "iframe", "audio", "video"]),
+  svg: new Set(["script", "style", "title", "desc", "metadata"]),
+  other: new Set(),
+};
+/** They do not interrupt a line. */
+const UNBROKEN: ReadonlySet<string> = new Set(
+  "script style template iframe datalist audio video noembed noframes noscript".split(" "),
 );
-/** They describe a drawing, and are not drawn. */
-const DESCRIBING: ReadonlySet<string> = new Set(["title", "desc", "metadata"]);
-const BUTTONS: ReadonlySet<string> = new Set(["submit", "button", "reset"]);
 const FOREIGN: ReadonlySet<string> = new Set(["svg", "math"]);
 /** They separate words, but do not begin a block. */
 const SPACED: ReadonlySet<string> = new Set(
@@ -54,9 +62,8 @@ export function blocksOfPage({ url, mime, contentType, body }: ExtractionInput):
   const markup = markupOf(mime);
   const { text } = decodeText(body, contentType, markup !== undefined);
   if (markup === undefined) return blocksOfLines(text, "lines");
-  // Attributes of other XML vocabularies say nothing about what is shown.
-  const collector = new BlockCollector(url, markup === "xml" ? undefined : new PageSight(text, markup));
-  visitElements(text, markup, collector, () => collector.isFull);
+  const collector = new BlockCollector(url);
+  collector.read(text, markup);
   return collector.result();
 }
 
@@ -89,15 +96,16 @@ class BlockList {
   }
 }
 
-type Attributes = Readonly<Record<string, string>>;
-
 interface OpenElement {
   readonly name: string;
   readonly kind: BlockKind;
   readonly isSkipped: boolean;
   readonly isForeign: boolean;
+  readonly isInShadow: boolean;
   readonly sight: Sight;
   readonly href: string | undefined;
+  /** The length of the text before it. */
+  readonly from: number;
 }
 
 const ROOT: OpenElement = {
@@ -105,33 +113,34 @@ const ROOT: OpenElement = {
   kind: "paragraph",
   isSkipped: false,
   isForeign: false,
+  isInShadow: false,
   sight: "seen",
   href: undefined,
+  from: 0,
 };
-/** A template with `shadowrootmode` is the content of its parent. */
-const isSkipped = (name: string, attributes: Attributes, { isForeign }: OpenElement): boolean =>
-  isForeign && DESCRIBING.has(name)
-    ? true
-    : SKIPPED.has(name) && !(name === "template" && attributes["shadowrootmode"] !== undefined);
 
-/** The text that an element shows in place of content. The values of fields are often generated for each request. */
-function labelOf(name: string, { alt = "", type = "", value = "" }: Attributes): string {
-  if (name === "img") return alt;
-  return name === "input" && BUTTONS.has(type.toLowerCase()) ? value : "";
+/** The page, or a frame whose content it contains. */
+interface OpenDocument {
+  readonly sight: PageSight | undefined;
+  readonly base: string;
+  readonly runsScripts: boolean;
+  readonly depth: number;
 }
 
+/** A refresh also takes effect in a hidden element. */
+const isActiveMeta = (name: string, outer: OpenElement): boolean => name === "meta" && outer.name !== "template";
 const isCell = (name: string): boolean => name === "td" || name === "th";
-const isBlock = (name: string): boolean => !isInline(name) && !SPACED.has(name) && !isCell(name) && !SKIPPED.has(name);
+const isBlock = (name: string): boolean => !isInline(name) && !SPACED.has(name) && !isCell(name) && !UNBROKEN.has(name);
 
-class BlockCollector implements ElementVisitor {
-  readonly wantsAllAttributes = true;
+class BlockCollector implements PageVisitor {
   readonly #url: string;
-  readonly #sight: PageSight | undefined;
   readonly #list = new BlockList();
   readonly #open: OpenElement[] = [];
   readonly #links: PageLink[] = [];
+  #document: OpenDocument;
   #linkChars = 0;
-  #base: string | undefined;
+  #isCut = false;
+  #lacksFrame = false;
   /** Of all text so far, by `lengthInFlow`. */
   #length = 0;
   #text = "";
@@ -139,56 +148,82 @@ class BlockCollector implements ElementVisitor {
   #kind: BlockKind | undefined;
   #separator = "";
 
-  constructor(url: string, sight: PageSight | undefined) {
+  constructor(url: string) {
     this.#url = url;
-    this.#sight = sight;
+    this.#document = { sight: undefined, base: url, runsScripts: true, depth: 0 };
   }
 
   get #current(): OpenElement {
     return this.#open.at(-1) ?? ROOT;
   }
 
-  get isForeign(): boolean {
-    return this.#current.isForeign;
-  }
-
   get isFull(): boolean {
     const hasAllLinks = this.#links.length <= MAX_LINKS && this.#linkChars <= MAX_LINK_CHARS;
-    return this.#list.isCut || this.#open.length > DEFAULT_CAPS.depth || !hasAllLinks;
+    return this.#isCut || this.#list.isCut || this.#open.length > DEFAULT_CAPS.depth || !hasAllLinks;
   }
 
-  closeInnermost(names: ReadonlySet<string>): void {
-    // Browsers also end a paragraph or an item in which inline elements are still open.
-    for (let at = this.#open.length - 1; at >= 0; at -= 1) {
-      const { name, sight } = this.#open[at] ?? ROOT;
-      if (names.has(name)) this.close(name);
-      else if (!isInline(name) || sight === "seen") return;
+  /** Adds a document. The text that its style sheets add follows its own. */
+  read(page: string, markup: Markup, runsScripts = true): void {
+    const [outer, level] = [this.#document, this.#open.length];
+    const tree = treeOf(page, markup, runsScripts);
+    // Attributes of other XML vocabularies say nothing about what is shown.
+    const sight = markup === "xml" ? undefined : new PageSight(tree);
+    const base = URL.parse(sight?.base ?? "", outer.base)?.href ?? outer.base;
+    this.#document = { sight, base, runsScripts, depth: outer.depth + 1 };
+    this.#open.push(ROOT);
+    tree.visit(this);
+    this.#isCut ||= tree.isCut || this.isFull;
+    while (this.#open.length > level + 1) this.close();
+    this.#endBlock();
+    for (const text of this.#isCut ? [] : (sight?.generated.texts ?? [])) {
+      this.#append(text);
+      this.#endBlock();
     }
+    this.#open.pop();
+    this.#document = outer;
   }
 
-  open(name: string, attributes: Attributes): void {
+  open(name: string, attributes: Attributes, vocabulary: Vocabulary): void {
     const outer = this.#current;
-    const sight = this.#sight?.of(name, attributes, outer.sight) ?? "seen";
+    const { sight: page, runsScripts } = this.#document;
+    const isFallback = name === "noscript" && vocabulary === "html" && runsScripts;
+    const placed = { name, attributes, vocabulary, isInShadow: outer.isInShadow };
+    const sight = isFallback ? "hidden" : (page?.of(placed, outer.sight) ?? "seen");
     const isHidden = outer.isSkipped || sight === "hidden";
-    const { href } = attributes;
+    // Such a template is the content of its parent.
+    const isShadow = name === "template" && attributes["shadowrootmode"] !== undefined;
     this.#open.push({
       name,
       kind: this.#kindOf(name),
-      isSkipped: isHidden || isSkipped(name, attributes, outer),
+      isSkipped: isHidden || (SKIPPED[vocabulary].has(name) && !isShadow),
       isForeign: outer.isForeign || FOREIGN.has(name),
+      isInShadow: outer.isInShadow || isShadow,
       sight,
-      href: (name === "a" || name === "area") && !isHidden && sight === "seen" ? href : undefined,
+      href: !isHidden || isActiveMeta(name, outer) ? addressOf(name, attributes) : undefined,
+      from: this.#length,
     });
-    if (name === "base" && href !== undefined) this.#base ??= URL.parse(href, this.#url)?.href;
-    if (!isHidden) this.#begin(name, labelOf(name, attributes), outer.isForeign);
+    if (isHidden) return;
+    this.#begin(name, outer.isForeign);
+    this.#readAttributes(name, attributes);
   }
 
-  close(name: string): void {
-    const at = this.#open.findLastIndex((element) => element.name === name);
-    if (at < 0) return;
-    const closed = this.#closeFrom(at);
-    if (this.#current.isSkipped || closed?.sight === "hidden") return;
-    if (isBlock(name) && !this.isForeign) this.#endBlock();
+  #readAttributes(name: string, attributes: Attributes): void {
+    const generated = this.#document.sight?.generated.attributes;
+    const shown = Object.entries(attributes).flatMap(([one, value]) => (generated?.has(one) ? value : []));
+    const label = [labelOf(name, attributes), ...shown].join(" ");
+    if (label !== "" || SPACED.has(name)) this.text(` ${label} `);
+    const framed = this.#current.sight === "seen" ? framedDocumentOf(name, attributes) : undefined;
+    if (framed !== undefined) this.#readFrame(framed, attributes["sandbox"]);
+  }
+
+  close(): void {
+    const { name, sight, href, from } = this.#open.pop() ?? ROOT;
+    const isSeen = sight === "seen" || name === "meta" || this.#length > from;
+    const link = href !== undefined && isSeen ? targetOf(href, this.#url, this.#document.base) : undefined;
+    if (link !== undefined) this.#links.push({ ...link, at: this.#length });
+    this.#linkChars += link?.target.length ?? 0;
+    if (this.#current.isSkipped || sight === "hidden") return;
+    if (isBlock(name) && !this.#current.isForeign) this.#endBlock();
     else if (SPACED.has(name)) this.text(" ");
   }
 
@@ -206,30 +241,32 @@ class BlockCollector implements ElementVisitor {
   }
 
   result(): ComparedText {
-    const wasFull = this.isFull;
-    this.#closeFrom(0);
-    this.#endBlock();
-    return { blocks: this.#list.blocks, links: this.#links, layout: "elements", isCut: wasFull || this.isFull };
+    return {
+      blocks: this.#list.blocks,
+      links: this.#links,
+      layout: "elements",
+      isCut: this.isFull || this.#lacksFrame,
+    };
   }
 
   /** A drawing or a formula is part of its line. */
-  #begin(name: string, label: string, isForeign: boolean): void {
+  #begin(name: string, isForeign: boolean): void {
     if (isForeign) this.text(name === "tspan" ? "" : " ");
     else if (isBlock(name)) this.#endBlock();
     else if (isCell(name)) this.#separator = " | ";
-    else if (SPACED.has(name)) this.text(` ${label} `);
   }
 
-  /** @returns the outermost of the closed elements */
-  #closeFrom(at: number): OpenElement | undefined {
-    const closed = this.#open.splice(at);
-    for (const { href } of closed) {
-      const link = href === undefined ? undefined : targetOf(href, this.#url, this.#base);
-      if (link === undefined) continue;
-      this.#links.push({ ...link, at: this.#length });
-      this.#linkChars += link.target.length;
-    }
-    return closed[0];
+  /** A document of another type, such as a PDF file, makes the text incomplete. Pictures and sounds have none. */
+  #readFrame({ mime, text }: InlineFile, sandbox = "allow-scripts"): void {
+    const markup = markupOf(mime);
+    const { depth, runsScripts } = this.#document;
+    if (markup === undefined && /^(?:image|audio|video)\//.test(mime)) return;
+    this.#endBlock();
+    if (markup !== undefined && depth <= MAX_FRAME_DEPTH)
+      this.read(text, markup, runsScripts && /(?:^|\s)allow-scripts(?:\s|$)/i.test(sandbox));
+    else if (markup === undefined && hasReadableBody(mime)) this.#append(text);
+    else this.#lacksFrame = true;
+    this.#endBlock();
   }
 
   /** A feed has a title for each entry, and a table that lays out a page has paragraphs in its cells. */

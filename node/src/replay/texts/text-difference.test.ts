@@ -80,6 +80,8 @@ test.each([
   ["characters", "word ".repeat(200_000)],
   ["links", "<a href=x:></a>".repeat(31_000)],
   ["nesting", "<div>".repeat(10_000)],
+  ["frames in frames", [1, 2, 3, 4, 5].reduce((inner) => `<iframe src="data:text/html;base64,${btoa(inner)}">`, "x")],
+  ["readable frames", '<embed src="data:application/pdf,x">'],
 ])("says that a page exceeds the limit of %s", (_limit, page) => {
   expect(read(page).isCut).toBe(true);
 });
@@ -92,6 +94,8 @@ test("phrases match whole words, whatever their case and punctuation", () => {
 
 test.each([
   ["a comment", "<!-- 1 -->"],
+  ["a hidden frame, and a counter", '<iframe hidden srcdoc=1></iframe><iframe width=0 src="/?1"></iframe>'],
+  ["an icon of a style sheet", '<style>b::before{content:"\\f101"} b{font-family:"A1";--x:"1"}</style>'],
   ["a template", "<template><p>1</template>"],
   ["a hidden element", "<div hidden><p>1 <a href=/1><img alt=1></a></div>"],
   ["a hidden field", "<input type=hidden value=1>"],
@@ -142,8 +146,55 @@ test.each([
   ["a shadow tree", "<div><template shadowrootmode=open>"],
   ["an option", "<select><option>"],
   ["a page that waits for its scripts", "<body hidden>"],
+  ["what follows a false CDATA section", "<![CDATA[ >"],
+  ["a CDATA section in a drawing", "<svg><text><![CDATA["],
+  ["what follows a comment in a fallback", "<noscript><!--</noscript>"],
+  ["what follows markup in a script", "<script><!--<script></script><div hidden></script>"],
+  ["what a browser moves out of a table", "<table hidden>"],
+  ["what follows an ignored tag", "<tr hidden>"],
+  ["what breaks out of a drawing", "<svg><style><p>"],
+  ["`hidden` in a drawing", "<svg><text hidden>"],
+  ["a description that is none", "<svg><foreignObject><desc>"],
+  ["a script that a rule displays", "<style>script{display:block}</style><body><script type=x>"],
+  ["what an invalid rule hides", "<style>.a,:x{display:none}</style><div class=a>"],
+  ["what an invalid declaration hides", '<div style="display:none!x;opacity:0px;visibility:&nbsp;hidden">'],
+  [
+    "what a forbidden style hides",
+    `<meta http-equiv=Content-Security-Policy content="style-src 'none'"><p style=display:none>`,
+  ],
+  ["what a rule cannot reach", "<style>.a{display:none}</style><div><template shadowrootmode=open><p class=a>"],
+  ["what a sheet in an address shows", '<link rel=stylesheet href="data:text/css,p{display:block}"><p hidden>'],
 ])("%s is compared", (_what, markup) => {
   expect(marked(`${markup}Entry is 4 euros`, `${markup}Entry is 5 euros`)).toEqual(["Entry is [-4][+5] euros"]);
+});
+
+test.each([
+  '<iframe srcdoc="<p>TEXT"></iframe>',
+  `<iframe srcdoc="<iframe srcdoc='TEXT'></iframe>"></iframe>`,
+  '<iframe sandbox srcdoc="<noscript>TEXT</noscript>"></iframe>',
+  '<frameset><frame src="data:text/html,<p>TEXT">',
+  '<object data="data:image/svg+xml,<svg><text>TEXT</text></svg>"></object>',
+  '<embed src="data:,TEXT">',
+  '<input readonly value="TEXT">',
+  '<textarea placeholder="TEXT"></textarea>',
+  '<select><option label="TEXT"></select>',
+  '<style>p::after{content:"TEXT"}</style><p>',
+  `<style>p::after{content:var(--a)}</style><p style="--a:'TEXT'">`,
+  '<style>p::after{content:attr(data-a)}</style><p data-a="TEXT">',
+])("the text in %s is compared", (page) => {
+  const withPrice = (price: number) => page.replace("TEXT", `Entry is ${price} euros`);
+  expect(marked(withPrice(4), withPrice(5))).toEqual(["Entry is [-4][+5] euros"]);
+});
+
+test.each([
+  "<iframe src=/PATH></iframe>",
+  "<form action=/PATH><button>Pay</button></form>",
+  '<meta http-equiv=refresh content="0; url=/PATH">',
+  "<svg><a xlink:href=/PATH><text>rules",
+  "<a href=x>rules</a><base href=/PATH/>",
+  '<a href=/PATH style="visibility:hidden"><b style="visibility:visible">rules',
+])("the target in %s is compared", (page) => {
+  expect(compare(page.replace("PATH", "a"), page.replace("PATH", "b")).amount.changedLinks).toBe(1);
 });
 
 test.each([

@@ -1,0 +1,103 @@
+/**
+ * Reads the elements of a page as a browser builds them. The tokenizer of the search index is faster, but a page could hide
+ * text from it with markup that browsers repair in another way. Pure.
+ */
+import { type DefaultTreeAdapterTypes, defaultTreeAdapter, html, parse } from "parse5";
+import { DEFAULT_CAPS } from "../../search/text/extraction-caps.ts";
+import { type Markup, visitElements } from "../../search/text/html-text.ts";
+
+export type Attributes = Readonly<Record<string, string>>;
+/** `other`: MathML, and XML that is not a page. */
+export type Vocabulary = "html" | "svg" | "other";
+
+export interface PageVisitor {
+  readonly open: (name: string, attributes: Attributes, vocabulary: Vocabulary) => void;
+  /** Ends the innermost element. */
+  readonly close: () => void;
+  readonly text: (text: string) => void;
+  readonly isFull?: boolean;
+}
+
+export interface PageTree {
+  readonly visit: (visitor: PageVisitor) => void;
+  /** It has too many elements, or too deeply nested ones. */
+  readonly isCut: boolean;
+}
+
+/** The thread has 384 MB. */
+const MAX_ELEMENTS = 400_000;
+const CUT = new Error("the page exceeds a limit");
+
+/** @param runsScripts - otherwise the content of `noscript` is markup */
+export function treeOf(page: string, markup: Markup, runsScripts = true): PageTree {
+  if (markup !== "html") return { visit: (visitor) => visitXml(page, markup, visitor), isCut: false };
+  const document = defaultTreeAdapter.createDocument();
+  const count = { depth: 0, elements: 0 };
+  const treeAdapter = {
+    ...defaultTreeAdapter,
+    createDocument: () => document,
+    createElement: (...element: Parameters<typeof defaultTreeAdapter.createElement>) => {
+      count.elements += 1;
+      if (count.elements > MAX_ELEMENTS) throw CUT;
+      return defaultTreeAdapter.createElement(...element);
+    },
+    onItemPush: () => {
+      count.depth += 1;
+      if (count.depth > DEFAULT_CAPS.depth) throw CUT;
+    },
+    onItemPop: () => {
+      count.depth -= 1;
+    },
+  };
+  const visit = (visitor: PageVisitor): void => visitNodes(document.childNodes, visitor);
+  try {
+    parse(page, { treeAdapter, scriptingEnabled: runsScripts });
+    return { visit, isCut: false };
+  } catch (error) {
+    if (error !== CUT) throw error;
+    return { visit, isCut: true };
+  }
+}
+
+function visitNodes(nodes: readonly DefaultTreeAdapterTypes.ChildNode[], visitor: PageVisitor): void {
+  // Without recursion, because the repair of misnested tags can deepen a tree beyond the limit.
+  const open = [nodes.values()];
+  while (open.length > 0 && visitor.isFull !== true) {
+    const node = open.at(-1)?.next().value;
+    if (node === undefined) {
+      open.pop();
+      if (open.length > 0) visitor.close();
+    } else if ("value" in node) visitor.text(node.value);
+    else if ("tagName" in node) {
+      const attributes = Object.fromEntries(node.attrs.map(({ name, value }) => [name, value]));
+      visitor.open(node.tagName.toLowerCase(), attributes, vocabularyOf(node.namespaceURI));
+      open.push(childrenOf(node).values());
+    }
+  }
+}
+
+const childrenOf = (node: DefaultTreeAdapterTypes.Element | DefaultTreeAdapterTypes.Template) =>
+  ("content" in node ? node.content : node).childNodes;
+
+function vocabularyOf(namespace: string): Vocabulary {
+  return namespace === html.NS.HTML ? "html" : namespace === html.NS.SVG ? "svg" : "other";
+}
+
+function visitXml(page: string, markup: Markup, visitor: PageVisitor): void {
+  const open: Vocabulary[] = [];
+  const inherited = (): Vocabulary => open.at(-1) ?? (markup === "xml" ? "other" : "html");
+  const elements = {
+    isForeign: false,
+    closeInnermost: () => {},
+    open: (name: string, attributes: Attributes) => {
+      const { xmlns = name === "svg" ? html.NS.SVG : undefined } = attributes;
+      open.push(xmlns === undefined ? inherited() : vocabularyOf(xmlns));
+      visitor.open(name, attributes, inherited());
+    },
+    close: () => {
+      if (open.pop() !== undefined) visitor.close();
+    },
+    text: (text: string) => visitor.text(text),
+  };
+  visitElements(page, markup, elements, () => visitor.isFull === true);
+}
