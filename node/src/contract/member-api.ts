@@ -106,6 +106,8 @@ export const CAPTURE_USE_HEADER = "archive-capture-use";
 
 /** A replica or a peer requests the capture for replay in a browser, so it is chosen as for replay, with `Accept`. */
 export const CAPTURE_REPLAY_HEADER = "archive-capture-replay";
+/** As its value: only among the captures of this URL. The sender tries similar ones itself, and tells the reader. */
+export const SAME_URL = "same-url";
 
 /** The replica admitted its reader because the collection is public there, which may be outdated. */
 export const CAPTURE_PUBLIC_HEADER = "archive-capture-public";

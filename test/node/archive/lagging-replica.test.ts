@@ -1,16 +1,29 @@
 /**
- * A read replica with outdated rules asks its primary for the captures of a divided collection.
+ * A read replica asks its primary for captures: with outdated rules, and for the variant that a browser wants.
  *
  * @module-tag system
  */
 import { Readable } from "node:stream";
+import { text } from "node:stream/consumers";
 import { expect, test } from "vitest";
-import { throughPrimary } from "../../../node/src/federation/captures/through-primary.ts";
+import { type Primary, throughPrimary } from "../../../node/src/federation/captures/through-primary.ts";
 import { CALLERS, configOf, localWebApp, startedArchive, storeFile } from "../../testkit/archive-in-process.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { sampleFile } from "../../testkit/uploads.ts";
+import { exchangeRecords, gzipEach } from "../../testkit/warc-builder.ts";
 
 const DEADLINE_MS = 60_000;
+
+function primaryOf(app: Awaited<ReturnType<typeof localWebApp>>): Primary {
+  return {
+    isUnreachable: () => false,
+    send: async ({ path, headers }) => {
+      const response = await app.inject({ url: path, headers });
+      const fields = response.headers as Record<string, string>;
+      return { status: response.statusCode, headers: fields, body: Readable.from([response.rawPayload]) };
+    },
+  };
+}
 
 test("the primary refuses what a replica still takes for public", async () => {
   await using dir = await tempDir("lagging-replica");
@@ -27,14 +40,7 @@ test("the primary refuses what a replica still takes for public", async () => {
   const isShown = async (name: string, isPublicAtReplica: boolean) => {
     const replica = throughPrimary({
       local: { ...archive.services.captures, nearest: async () => undefined },
-      primary: {
-        isUnreachable: () => false,
-        send: async ({ path, headers }) => {
-          const response = await app.inject({ url: path, headers });
-          const fields = response.headers as Record<string, string>;
-          return { status: response.statusCode, headers: fields, body: Readable.from([response.rawPayload]) };
-        },
-      },
+      primary: primaryOf(app),
       divisionOf: () => "policy",
       isPublic: () => isPublicAtReplica,
       token: async () => CALLERS.token.authorization.replace("Bearer ", ""),
@@ -46,4 +52,31 @@ test("the primary refuses what a replica still takes for public", async () => {
   expect(await isShown("open", true)).toBe(true);
   expect(await isShown("closed", false)).toBe(true);
   expect(await isShown("closed", true)).toBe(false);
+});
+
+test("the primary chooses the variant for a replica's reader, or says that it has none", async () => {
+  await using dir = await tempDir("variants");
+  const config = configOf(dir.path, [{ name: "open", access: "Public", embargoSeconds: 0, exclude: [] }]);
+  const archive = await startedArchive(config);
+  await using stack = new AsyncDisposableStack();
+  stack.defer(() => archive.stop(AbortSignal.timeout(DEADLINE_MS)));
+  const uri = "https://town.example/hours";
+  const records = ["text/csv", "application/json"].flatMap((type) =>
+    exchangeRecords({ uri, headers: { Vary: "Accept", "Content-Type": type }, body: type }, { Accept: type }),
+  );
+  await storeFile(archive, "open", gzipEach(records));
+  const replica = throughPrimary({
+    local: { nearest: async () => undefined },
+    primary: primaryOf(await localWebApp(archive, config)),
+    divisionOf: () => undefined,
+    isPublic: () => true,
+    token: async () => "",
+  });
+  const shownFor = async (accept: string) => {
+    const view = { name: "open", collections: ["open"], audience: "public", accept } as const;
+    await using capture = await replica.nearest(view, "2026", uri, AbortSignal.timeout(DEADLINE_MS), "resource");
+    return capture && [await text(capture.body), capture.variant];
+  };
+  for (const type of ["text/csv", "application/json"]) expect(await shownFor(type)).toEqual([type, "requested"]);
+  expect((await shownFor("text/xml"))?.[1]).toBe("other");
 });

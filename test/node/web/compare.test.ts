@@ -5,7 +5,7 @@ import { pdfFile } from "../../testkit/document-builder.ts";
 import { MirrorArchive } from "../../testkit/mirror-archives.ts";
 import { nodeClient } from "../../testkit/node-client.ts";
 import { sha256Of } from "../../testkit/uploads.ts";
-import { gzipEach, type HttpSpec, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
+import { exchangeRecords, gzipEach, type HttpSpec, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
 
 const HOME = "http://town.example.org/";
 const SENTENCE = "Dogs are <welcome> here.";
@@ -280,4 +280,14 @@ test("a change that may lie beyond a limit, or in what cannot be read, is never 
     "It is not known whether the page changed",
   );
   for (const url of [`${HOME}map.gif`, scan]) expect((await feedOf(url))[0], url).toContain("The file differs");
+});
+
+test("side by side, a frame says that it shows another variant", async () => {
+  const uri = `${HOME}tabs`;
+  const recorded = (date: string, body: string, request: Readonly<Record<string, string>>) =>
+    exchangeRecords({ uri, date, body, headers: { Vary: "HX-Request" } }, request);
+  const part = recorded("2020-01-01T00:00:00Z", "<p>Part", { "HX-Request": "true" });
+  await store(archives.library, "town", ...part, ...recorded("2020-01-02T00:00:00Z", "<h1>Whole</h1>", {}));
+  const { text } = await get(`/_compare?${query({ url: uri, before: timeOf(2020), show: "pages" })}`);
+  expect(text.match(/is a response to a script/g)).toHaveLength(1);
 });

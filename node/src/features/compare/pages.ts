@@ -8,8 +8,8 @@ import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { COMPARE_PATH, citePath, comparePath, pagePath, type Step, stepPath } from "../../web/ui/paths.ts";
-import type { NoFrame } from "../replay/framed.ts";
-import { type Frame, rewrittenFrame } from "../replay/pages.ts";
+import type { DescribedFrame, NoFrame } from "../replay/framed.ts";
+import { REPLAY_TEXTS, rewrittenFrame } from "../replay/pages.ts";
 import {
   COMPARE_TEXTS,
   capturePath,
@@ -37,7 +37,7 @@ interface ComparePage extends ShownPage {
   readonly show: (typeof DISPLAYS)[number];
   /** The change that concerns it can be linked to. */
   readonly phrase: string | undefined;
-  readonly content: Comparison | { readonly frames: Pair<Frame | NoFrame> };
+  readonly content: Comparison | { readonly frames: Pair<DescribedFrame | NoFrame> };
 }
 
 export function comparePage(page: ComparePage, language: Language): string {
@@ -108,9 +108,14 @@ function content(page: ComparePage, language: Language): Html {
     const frame = shown.frames[side];
     const link = html`<a href="${capturePath(page.collection, page.pair[side])}">${t.open}</a>`;
     return html`<figure><figcaption><b>${t[side]}</b> <bdi>${name}</bdi></figcaption>
-${typeof frame === "string" ? html`<p class="empty">${t.notShown[frame]} ${link}</p>` : rewrittenFrame(frame, `${side}-page`, `${t[side]}: ${name}`)}</figure>`;
+${typeof frame === "string" ? html`<p class="empty">${t.notShown[frame]} ${link}</p>` : [noticesOf(frame, language), rewrittenFrame(frame, `${side}-page`, `${t[side]}: ${name}`)]}</figure>`;
   });
   return html`<div class="side-by-side">${figures}</div>`;
+}
+
+function noticesOf({ isTruncated, notes }: DescribedFrame, language: Language): Html {
+  const lines = [...(isTruncated ? [REPLAY_TEXTS[language].truncated] : []), ...(notes?.[language] ?? [])];
+  return html`${lines.map((line) => html`<p class="notice" role="status">${line}</p>`)}`;
 }
 
 function changes({ show, phrase }: ComparePage, { amount, blocks }: TextDifference, language: Language): Html {

@@ -15,7 +15,12 @@ import type { ViewReader } from "../../archive/reader.ts";
 import type { PageService } from "../../archive/services/page-service.ts";
 import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
 import { fieldOf } from "../../contract/header-field.ts";
-import { CAPTURE_PUBLIC_HEADER, CAPTURE_REPLAY_HEADER, CAPTURE_USE_HEADER } from "../../contract/member-api.ts";
+import {
+  CAPTURE_PUBLIC_HEADER,
+  CAPTURE_REPLAY_HEADER,
+  CAPTURE_USE_HEADER,
+  SAME_URL,
+} from "../../contract/member-api.ts";
 import { archivedPath, PEER_ARCHIVES, type Purpose } from "../../contract/replay-path.ts";
 import { SUBSTITUTE_HEADER } from "../../contract/substitution.ts";
 import { takeSlot } from "../../web/limits/caller-slots.ts";
@@ -307,17 +312,17 @@ async function leavesView(
 
 interface RecordedChoice {
   readonly use: "page" | "resource";
-  /** It is chosen as for a browser. */
-  readonly isReplayed: boolean;
+  /** Set if it is chosen as for a browser. */
+  readonly replayed: string | string[] | undefined;
 }
 
 /** A read replica or a peer says in headers what it needs a recorded capture for. */
 function recordedChoice({ headers }: FastifyRequest, reply: FastifyReply): RecordedChoice {
   const use = headers[CAPTURE_USE_HEADER] === "resource" ? "resource" : "page";
-  const isReplayed = headers[CAPTURE_REPLAY_HEADER] !== undefined;
+  const replayed = headers[CAPTURE_REPLAY_HEADER];
   // A cache would send this choice to those who ask for the exact time.
-  if (use === "resource" || isReplayed) reply.header("cache-control", "no-store");
-  return { use, isReplayed };
+  if (use === "resource" || replayed !== undefined) reply.header("cache-control", "no-store");
+  return { use, replayed };
 }
 
 function openRecorded(
@@ -325,8 +330,9 @@ function openRecorded(
   wanted: RecordedChoice & { readonly url: string; readonly timestamp: string; readonly accept: string | undefined },
   signal: AbortSignal,
 ): Promise<RawCapture | undefined> {
-  if (wanted.isReplayed) return findRequestedCapture(view, wanted, signal);
-  return view.nearest(wanted.timestamp, wanted.url, signal, wanted.use);
+  const { replayed, accept = "*/*", timestamp, url, use } = wanted;
+  if (replayed !== undefined && replayed !== SAME_URL) return findRequestedCapture(view, wanted, signal);
+  return (replayed === undefined ? view : view.accepting(accept)).nearest(timestamp, url, signal, use);
 }
 
 function notFound(isIncomplete: boolean): HttpProblem {

@@ -20,7 +20,7 @@ import { pagePath } from "../../web/ui/paths.ts";
 import type { CalendarRequest } from "../calendar/routes.ts";
 import type { ConsoleRoutesOptions } from "../options.ts";
 import { sendNotArchived } from "./not-archived.ts";
-import { type Frame, replayPage, type SiteHost } from "./pages.ts";
+import { type Frame, type ReplayPage, replayPage, type SiteHost } from "./pages.ts";
 
 const DOCUMENT_TYPES: ReadonlySet<string> = new Set(DOCUMENT_SUFFIXES.values());
 
@@ -82,23 +82,28 @@ export async function sendFramed(
 /** `document`: browsers show no PDF or office file in a sandboxed frame. */
 export type NoFrame = "unavailable" | "document";
 
-/** The frame of the capture with exactly this time, for another page of the archive. */
+/** A page in a frame of the archive leaves its notices to the page around it. */
+export interface DescribedFrame extends Frame, Pick<ReplayPage, "isTruncated" | "notes"> {}
+
+/** The frame that replay shows for exactly this time, for another page of the archive. */
 export async function frameOf(
   requested: ViewReader,
   { url, timestamp }: Pick<RawCapture, "url" | "timestamp">,
   options: ConsoleRoutesOptions,
   signal: AbortSignal,
-): Promise<Frame | NoFrame> {
-  const capture = await requested.nearest(timestamp, url, signal);
+): Promise<DescribedFrame | NoFrame> {
+  const capture = await requested.accepting("*/*").nearest(timestamp, url, signal);
   await capture?.[Symbol.asyncDispose]();
-  if (capture?.timestamp !== timestamp) return "unavailable";
+  const askedAt = capture?.insteadOf?.reason === "variant" ? capture.insteadOf.timestamp : capture?.timestamp;
+  if (capture === undefined || askedAt !== timestamp) return "unavailable";
   const [type = ""] = fieldOf(capture.headers, "content-type")?.split(";", 1) ?? [];
   if (DOCUMENT_TYPES.has(type.trim().toLowerCase())) return "document";
   const view = await viewOfPage(requested, capture, options, signal);
   const restricted = await restrictedCollection(view, capture, options, signal);
   const place = restricted === undefined ? view.name : options.logins.ticketFor(restricted);
   const isRestricted = restricted !== undefined || (capture.heldBy !== undefined && view.audience === "member");
-  return { place: place ?? view.name, timestamp, address: capture.url, isRestricted };
+  const notices = { isTruncated: isTruncated(capture), notes: substituteNotes(capture) };
+  return { place: place ?? view.name, timestamp, address: capture.url, isRestricted, ...notices };
 }
 
 /** The view for its resources and links. Those of a page of a Memento or CDX archive come from the same archive. */

@@ -12,7 +12,12 @@ import type {
 } from "../../archive/archive.ts";
 import { type CaptureUse, isAvoidableError, isError, replacesError } from "../../archive/captures/capture-choice.ts";
 import type { DividedCollection } from "../../archive/services/divided-collections.ts";
-import { CAPTURE_PUBLIC_HEADER, CAPTURE_REPLAY_HEADER, CAPTURE_USE_HEADER } from "../../contract/member-api.ts";
+import {
+  CAPTURE_PUBLIC_HEADER,
+  CAPTURE_REPLAY_HEADER,
+  CAPTURE_USE_HEADER,
+  SAME_URL,
+} from "../../contract/member-api.ts";
 import { FORWARDED_LOOKUP_HEADER, replayPath } from "../../contract/replay-path.ts";
 import { substitutionIn } from "../../contract/substitution.ts";
 import { includesHolders, isFinal } from "./divided-view.ts";
@@ -97,7 +102,8 @@ async function ofHolders(
   const headers = {
     authorization: `Bearer ${await token()}`,
     ...(isForAnyone && { [CAPTURE_PUBLIC_HEADER]: "1" }),
-    ...(view.holders === "of-all" && { [CAPTURE_REPLAY_HEADER]: "1", accept: view.accept ?? "*/*" }),
+    ...variantHeaders(view),
+    ...(view.holders === "of-all" && { [CAPTURE_REPLAY_HEADER]: "1" }),
   };
   const other = await ofPrimary(primary, { ...wanted, collection, headers }, signal);
   if (other !== undefined) return other;
@@ -114,7 +120,8 @@ async function ofAllArchives(
   const { timestamp, use } = wanted;
   if (own !== undefined && !isAvoidableError(own, timestamp, use)) return own;
   // Memento and CDX archives do not replace even an error.
-  const headers = view.otherArchives === undefined || own !== undefined ? { [FORWARDED_LOOKUP_HEADER]: "1" } : {};
+  const isForPeers = view.otherArchives === undefined || own !== undefined;
+  const headers = { ...variantHeaders(view), ...(isForPeers && { [FORWARDED_LOOKUP_HEADER]: "1" }) };
   const other = await ofPrimary(primary, { ...wanted, collection: view.name, headers }, signal).catch(
     async (error: unknown) => {
       await own?.[Symbol.asyncDispose]();
@@ -122,6 +129,11 @@ async function ofAllArchives(
     },
   );
   return own === undefined || other === undefined ? (own ?? other) : betterOf(own, other, use);
+}
+
+/** `Accept` also carries the other headers that a script has set (`variant-choice.ts`). */
+function variantHeaders({ accept }: View): Readonly<Record<string, string>> {
+  return accept === undefined ? {} : { accept, [CAPTURE_REPLAY_HEADER]: SAME_URL };
 }
 
 /** Closes the capture that is not chosen. */
