@@ -15,7 +15,6 @@ import type {
 } from "./archive.ts";
 import { ANONYMOUS, type Caller } from "./caller.ts";
 import type { CaptureUse } from "./captures/capture-choice.ts";
-import { missingStreams } from "./captures/missing-streams.ts";
 import { type CurrentCaller, originalSources } from "./original-sources.ts";
 import type { WantedText } from "./services/capture-text-service.ts";
 import type { ExportBatch, ExportContent } from "./services/export-service.ts";
@@ -202,11 +201,6 @@ class ViewReader {
   /** For one request of a browser. */
   accepting(accept: string): ViewReader {
     return this.#with({ ...this.#view, accept });
-  }
-
-  /** @param find - looks up a URL in this view */
-  missingStreams(...[playlist, find]: Parameters<typeof missingStreams>): ReturnType<typeof missingStreams> {
-    return missingStreams(playlist, find);
   }
 
   /** The view that is sure to show a capture of `listAll`. */

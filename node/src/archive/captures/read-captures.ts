@@ -7,6 +7,7 @@
  */
 
 import { fieldOf } from "../../contract/header-field.ts";
+import { isRedirect } from "../../contract/is-redirect.ts";
 import { WarcError } from "../warc/errors.ts";
 import { inspectRecord } from "../warc/inspect-record.ts";
 import type {
@@ -165,7 +166,7 @@ function captureRow(item: Inspected, request: Inspected | undefined): CaptureRow
     type,
     method: appended?.method,
     requestBody: appended?.query,
-    redirect: isRedirect(status) ? fieldOf(found.http?.headers ?? [], "location") : undefined,
+    redirect: isRedirect({ status }) ? fieldOf(found.http?.headers ?? [], "location") : undefined,
   };
 }
 
@@ -182,10 +183,6 @@ function appendedTo(url: string, { found }: Inspected): AppendedRequest | undefi
 function statusOf({ record, found }: Inspected): number | undefined {
   if (record.type !== "response" && record.type !== "revisit") return undefined;
   return (found.http?.status ?? 0) > 0 ? found.http?.status : undefined;
-}
-
-function isRedirect(status: number | undefined): boolean {
-  return status !== undefined && status >= 300 && status < 400;
 }
 
 function mimeOf(record: RecordMetadata, found: InspectedRecord): string {

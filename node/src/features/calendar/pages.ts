@@ -2,6 +2,7 @@
 
 import type { ChangeAmount } from "../../archive/services/capture-text-service.ts";
 import type { ShownArchive } from "../../archive/services/view.ts";
+import { isRedirect } from "../../contract/is-redirect.ts";
 import type { ListedCapture } from "../../web/responses/listed-captures.ts";
 import { joined, table, urlText } from "../../web/ui/elements.ts";
 import { clockOf, FORMATS } from "../../web/ui/formats.ts";
@@ -281,8 +282,6 @@ function amountFacts({ addedWords, removedWords, changedLinks, isCut }: ChangeAm
   const words = links !== undefined && addedWords + removedWords === 0 ? undefined : t.words(addedWords, removedWords);
   return joined([words, links, isCut ? t.inPart : undefined], ", ");
 }
-
-const isRedirect = ({ status = "" }: ListedCapture): boolean => status.startsWith("3") && status !== "304";
 
 function statusOf({ status }: ListedCapture, language: Language): string {
   const t = TEXTS[language];

@@ -6,6 +6,7 @@
 
 import type { FastifyRequest } from "fastify";
 import type { CaptureUse } from "../../archive/captures/capture-choice.ts";
+import { missingStreams } from "../../archive/captures/missing-streams.ts";
 import type { ViewReader } from "../../archive/reader.ts";
 import type { PageRequest, PageService } from "../../archive/services/page-service.ts";
 import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
@@ -59,20 +60,15 @@ export async function findInView(
   const find = (url: string) => trusted.nearest(timestamp, url, signal, use);
   const found = await (use === "page"
     ? findPage(find, trusted, wanted.url, signal)
-    : findResource((url) => findAnswer(trusted, find, url, wanted.url), trusted, wanted, signal));
+    : findResource((url) => findAnswer(find, url, wanted.url), trusted, wanted, signal));
   return found ?? (hasOthers ? view.nearest(timestamp, wanted.url, signal, use) : undefined);
 }
 
 /** Looks up a URL in place of the requested one, and notes what must change for the capture to answer that request. */
-async function findAnswer(
-  view: ViewReader,
-  find: Find<RawCapture>,
-  url: string,
-  requestedUrl: string,
-): Promise<RawCapture | undefined> {
+async function findAnswer(find: Find<RawCapture>, url: string, requestedUrl: string): Promise<RawCapture | undefined> {
   const capture = await find(url);
   if (capture === undefined) return undefined;
-  const missing = await view.missingStreams(capture, find);
+  const missing = await missingStreams(capture, find);
   if (missing !== undefined) {
     const again = await find(url);
     return again === undefined || missing.length === 0
