@@ -35,8 +35,9 @@ export interface ExportedPackage {
 export async function exportedPackage(
   webUrl: string | undefined,
   headers: Readonly<Record<string, string>> = {},
+  collection = "default",
 ): Promise<ExportedPackage> {
-  const answer = await fetch(`${webUrl}/api/v1/collections/default/wacz`, { headers });
+  const answer = await fetch(`${webUrl}/api/v1/collections/${collection}/wacz`, { headers });
   if (answer.status !== 200) throw new Error(`the package was answered with ${answer.status}`);
   await using folder = await tempDir("exported");
   const path = join(folder.path, "default.wacz");

@@ -3,7 +3,14 @@ import { readdir, readFile, stat, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { SourceConfig } from "../../node/src/contract/settings/sources.ts";
 import { tempDir } from "./temp-dir.ts";
-import { type SampleFile, sha256Of } from "./uploads.ts";
+import { type SampleFile, sampleFile, sha256Of } from "./uploads.ts";
+
+/** The file with a page appended. It keeps its name. */
+export function grown(file: SampleFile, name: string): SampleFile {
+  const added = sampleFile({ name, pages: 1 });
+  const bytes = Buffer.concat([file.bytes, added.bytes]);
+  return { ...file, bytes, sha256: sha256Of(bytes), urls: [...file.urls, ...added.urls] };
+}
 
 export async function sourceFolder(...files: readonly SampleFile[]) {
   const folder = await tempDir("source");

@@ -14,6 +14,7 @@ import type { CollectionList } from "./collections/collection-list.ts";
 import type { TotalsService } from "./collections/collection-totals.ts";
 import type { MirrorStates } from "./collections/mirror-states.ts";
 import type { NameCheck } from "./collections/new-collection.ts";
+import type { LacksFiles } from "./collections/partial-mirrors.ts";
 import type { SiteNoteService } from "./collections/site-notes.ts";
 import type { EditService } from "./edits/edits.ts";
 import type { Tags } from "./edits/tags.ts";
@@ -289,6 +290,7 @@ export interface ArchiveServices extends CaptureServices {
   readonly collectionList: CollectionList;
   readonly nameConflictOf: NameCheck;
   readonly mirrorStates: MirrorStates;
+  readonly lacksFiles: LacksFiles;
   readonly contents: BlobContents;
   readonly checksums: ChecksumThread;
   readonly packages: PackageService;

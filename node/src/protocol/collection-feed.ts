@@ -18,6 +18,8 @@ const ChangeSchema = Type.Union([
   Type.Object({ type: Type.Literal("page-tags"), url: Type.String({ maxLength: 16_384 }), tags: TagList }),
   Type.Object({ type: Type.Literal("file-tags"), file: Sha256Hex, tags: TagList }),
   Type.Object({ type: Type.Literal("file-withdrawal"), file: Sha256Hex, withdrawn: Type.Boolean() }),
+  /** `by` begins with `file`. A type of its own, so that a holder that does not know it keeps the shorter file. */
+  Type.Object({ type: Type.Literal("file-replacement"), file: Sha256Hex, by: Sha256Hex }),
   Type.Object({
     type: Type.Literal("page-withdrawal"),
     address: Type.String({ minLength: 1, maxLength: 2048 }),
@@ -63,15 +65,17 @@ export function filesIn({ changes }: FeedBlock): readonly string[] {
 /** A later change replaces an earlier one with the same subject. */
 export function subjectOf(change: CollectionChange): string {
   if (change.type === "page-withdrawal") return JSON.stringify([change.address, change.from ?? "", change.to ?? ""]);
+  if (change.type === "file-replacement") return `file-withdrawal ${change.file}`;
   return `${change.type} ${change.type === "page-tags" ? change.url : change.file}`;
 }
 
 /** Whether the change only reverses an earlier one. */
 export function isReversal(change: CollectionChange): boolean {
-  return "tags" in change ? change.tags.length === 0 : !change.withdrawn;
+  return "tags" in change ? change.tags.length === 0 : "withdrawn" in change && !change.withdrawn;
 }
 
 export function reversalOf(change: CollectionChange): CollectionChange {
+  if (change.type === "file-replacement") return { type: "file-withdrawal", file: change.file, withdrawn: false };
   return "tags" in change ? { ...change, tags: [] } : { ...change, withdrawn: false };
 }
 

@@ -10,7 +10,7 @@ import { MEMBER_PATHS } from "../../../node/src/contract/member-api.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { isOnVolume } from "../../testkit/archive-with-bucket.ts";
 import { type OperatedArchive, type OperatedMember, operatedArchive } from "../../testkit/operated-archive.ts";
-import { sourceFolder } from "../../testkit/source-folder.ts";
+import { grown, sourceFolder } from "../../testkit/source-folder.ts";
 import { type NodeArchive, type SampleFile, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
@@ -63,6 +63,8 @@ test("a promoted replica goes on with the source, and the former primary follows
   await replays(atOne, kept);
   await archive.publish({ primary: { term: 1, state: "Active", name: one.name, url: one.url } });
   await one.until("to be the primary", ({ member, sources }) => member === "primary" && sources?.[0]?.isKnown === true);
+  await rm(folder.pathOf(secret));
+  await folder.put({ ...grown(secret, "more"), word: "disguised" });
   await folder.put(late);
   await check(one);
   atZero = await zero.start();
@@ -82,4 +84,22 @@ test("when the primary copies them, so does the replica, and the source can go",
   await one.until("to have nothing left", ({ sources }) => sources?.[0]?.files === 0);
   await rm(folder.path, { recursive: true });
   for (const sample of files) for (const at of [atZero, atOne]) await replays(at, sample);
+});
+
+test("after a failover, a source that copies replaces a file that has grown, and keeps out a withdrawn one", async () => {
+  await using copied = await sourceFolder(kept, secret);
+  await using pair = await operatedArchive(2, { sources: [{ ...copied.source, inPlace: false }] });
+  const [first, second] = pair.members as [OperatedMember, OperatedMember];
+  const [atFirst, atSecond] = await Promise.all([first.start(), second.start()]);
+  for (const sample of [kept, secret]) await replays(atSecond, sample);
+  await atFirst.withdraw(secret.sha256);
+  await replays(atSecond, secret, 404);
+  await first.place.kill();
+  const longer = grown(kept, "longer");
+  await rm(copied.pathOf(secret));
+  for (const sample of [longer, { ...grown(secret, "more"), word: "disguised" }]) await copied.put(sample);
+  await pair.publish({ primary: { term: 1, state: "Active", name: second.name, url: second.url } });
+  const isChecked = async () => (await second.place.ask("source-show", { name: "old" })).problems?.join();
+  await waitUntil("the refusal", async () => (await isChecked())?.includes("begins with the withdrawn file"), SOON);
+  expect(await atSecond.hashes()).toEqual([longer.sha256]);
 });

@@ -13,6 +13,7 @@ import { type OperatedMember, operatedArchive } from "../../testkit/operated-arc
 import { peersOf } from "../../testkit/running-node.ts";
 import { type S3Bucket, s3Bucket } from "../../testkit/s3-bucket.ts";
 import { type S3Proxy, s3Proxy } from "../../testkit/s3-proxy.ts";
+import { grown, sourceFolder } from "../../testkit/source-folder.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
@@ -256,6 +257,38 @@ test("a backup has the files that enter or leave the trash while it runs", async
   await loseVolume(member);
   expect(await (await member.start()).hashes()).toEqual([kept.sha256, later.sha256]);
   expect(await place.ask("trash-list", {})).toMatchObject([{ hash: withdrawn.sha256 }]);
+});
+
+test("a backup has the longer file if a source replaces one before it is copied", async () => {
+  await using proxy = await proxied();
+  await using folder = await sourceFolder(later);
+  const backup = { destination: s3.secrets.all, schedule: "0 0 29 2 *" };
+  const sources = [{ ...folder.source, inPlace: false }];
+  await using archive = await operatedArchive(1, {
+    backup,
+    sources,
+    restoreFrom: s3.secrets.all,
+    restoreIfPresent: true,
+  });
+  const [member] = archive.members as [OperatedMember];
+  const { place } = member;
+  const api = await member.start();
+  const holds = (hash: string) => waitUntil(hash, async () => String(await api.hashes()) === hash, SOON);
+  await holds(later.sha256);
+  const { ended } = await place.ask("backup-status", {});
+  // The backup lists the files in the bucket after it has noted the end of the journal.
+  proxy.fault = (request) => (request.includes(`prefix=files/${place.node.nodeId}`) ? "hang" : undefined);
+  await place.ask("backup-start", {});
+  await waitUntil("the backup to hang", () => proxy.held.length > 0, SOON);
+  const longer = grown(later, "longer");
+  await folder.put(longer);
+  await place.ask("source-check", { name: "old" });
+  await holds(longer.sha256);
+  proxy.release();
+  await waitUntil("the backup", async () => (await place.ask("backup-status", {})).ended > ended, SOON);
+  await loseVolume(member);
+  await rm(folder.pathOf(longer));
+  expect(await (await member.start()).hashes()).toEqual([longer.sha256]);
 });
 
 test("a backup that is cancelled after the bucket has stored it gets the later restrictions", async () => {

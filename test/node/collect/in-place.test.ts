@@ -381,6 +381,7 @@ test("a node that has only the journal keeps out a withdrawn file that has grown
       if (/^(?:in-place|catalog)\.db/.test(name)) await rm(join(node.dataDir, name));
     await put({
       "heir/secret.warc.gz": joined("secret", "later"),
+      "heir/renamed.warc.gz": joined("secret", "renamed"),
       "heir/open.warc.gz": joined("open1", "open2", "open3"),
       "heir/other/secret.warc.gz": joined("namesake", "longer"),
     });

@@ -24,6 +24,10 @@ const MirrorStateSchema = Type.Object({
   /** Of the record that is completely applied. */
   version: Type.Optional(Type.Integer()),
   feedHead: Type.Optional(Type.String()),
+  /** Of the files that it lists as current. See `sumWith`. */
+  fileSum: Type.Optional(Type.Integer()),
+  /** It shows files that the owner has replaced, because it lacks the longer ones. */
+  isReplacing: Type.Optional(Type.Boolean()),
   /** The node id that signed it, unless that is `owner`. */
   signer: Type.Optional(Type.String()),
   /** The owner's rules, and earlier ones that it lifted without consent. Absent before the first record. */

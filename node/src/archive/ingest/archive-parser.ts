@@ -14,6 +14,7 @@ import type { LocationSettings } from "../locations/file-locations.ts";
 import type { Place } from "../locations/in-place/place.ts";
 import { StorageError } from "../storage/errors.ts";
 import type { CaptureRow } from "../warc/record.ts";
+import type { FileHashes } from "./start-hashes.ts";
 
 /** Heap limit of a thread, MiB. The parser needs far less; the limit guards against pathological files. */
 const HEAP_MB = 512;
@@ -35,11 +36,8 @@ export interface PlaceInput {
   readonly place: Place;
   /** Of a `ReadProgress`. */
   readonly progress: SharedArrayBuffer;
-}
-
-interface StartsInput extends PlaceInput {
-  /** Ascending. */
-  readonly sizes: readonly number[];
+  /** The beginnings that are hashed too. */
+  readonly startSizes: readonly number[];
 }
 
 /** A stored file has a hash, and one that is being received a path. */
@@ -56,7 +54,7 @@ interface Parsed {
   /** For a file without records: its detected type and what to do with it; absent if the type is not recognised. */
   readonly advice: string | undefined;
   /** Of a place, unless reading ended early. */
-  readonly hash?: string;
+  readonly hashes?: FileHashes;
 }
 
 export interface SmallParseResult {
@@ -69,8 +67,7 @@ export type ParseCalls = {
   /** Parses in-memory files; `undefined` for one with so many captures that it must be parsed individually. */
   readonly parseSmall: (files: readonly Uint8Array[]) => Promise<readonly (SmallParseResult | undefined)[]>;
   readonly parse: (input: ParseInput) => Promise<Parsed>;
-  readonly hash: (input: PlaceInput) => Promise<string>;
-  readonly hashStarts: (input: StartsInput) => Promise<readonly string[]>;
+  readonly hash: (input: PlaceInput) => Promise<FileHashes>;
 };
 
 export interface ParseOutcome extends Parsed {
@@ -126,14 +123,9 @@ export class ArchiveParser {
     }
   }
 
-  /** The SHA-256 of a place, hex. @throws {StorageError} `SOURCE_UNAVAILABLE` */
-  hash(input: PlaceInput): Promise<string> {
+  /** @throws {StorageError} `SOURCE_UNAVAILABLE` */
+  hash(input: PlaceInput): Promise<FileHashes> {
     return this.#stored.run("hash", input, input.place.size);
-  }
-
-  /** The SHA-256 of the first bytes of a place, for each size, from one read. @throws as `hash` */
-  hashStarts(input: StartsInput): Promise<readonly string[]> {
-    return this.#stored.run("hashStarts", input, input.place.size);
   }
 
   async close(): Promise<void> {

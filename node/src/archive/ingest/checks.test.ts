@@ -16,14 +16,16 @@ function archive(outcome: object, beforeCommit = async (_collection: string): Pr
   const steps: string[] = [];
   const step = (name: string) => async () => void steps.push(name);
   const received = { ...FILE, keep: step("keep"), settle: step("settle"), discard: step("discard") };
-  const index = { read: async () => undefined };
+  const read = async (call: string, { collection }: { readonly collection: string }) =>
+    call === "blob" ? { public: FILE }[collection] : call.endsWith("Of") ? [] : undefined;
+  const index = { read };
   const deps = {
-    blobs: { claim: () => received, locations: { inPlace: { release: () => {} } } },
+    blobs: { claim: () => received, keepAll: step("keep"), locations: { inPlace: { release: () => {} } } },
     room: { admit: async () => new DisposableStack() },
     index: { ...index, commit: async () => ({ sequence: steps.push("commit") }) },
-    parser: { parse: async () => outcome },
+    parser: { parse: async () => outcome, parseSmall: async () => [{ ...outcome, rows: [] }] },
     metrics: { outcome: () => {}, indexed: () => {}, stored: () => {} },
-    integrity: { replaced: async () => {} },
+    integrity: { damaged: new Set(), replaced: async () => {} },
     spoolFolder: "none",
     beforeCommit,
     committed: () => {},
@@ -64,5 +66,10 @@ test("a sound file is accepted even if one of its digests cannot be computed", a
 test("a file is not added if the restrictions of its collection cannot be stored first", async () => {
   const { service, steps } = archive(parsed({}), (collection) => Promise.reject(new Error(`rules of ${collection}`)));
   await expect(service.take(FILE, { collection: "letters", filename: undefined })).rejects.toThrow("rules of letters");
+  const small = [{ ...FILE, filename: undefined, bytes: new Uint8Array(1) }];
+  const together = service.ingestSmallFiles(small, { collection: "letters", onlySound: false });
+  await expect(together).rejects.toThrow("rules of letters");
+  const moving = service.addStored({ hash: FILE.hash, from: "public", to: "letters" });
+  await expect(moving).rejects.toThrow("rules of letters");
   expect(steps).toEqual(["discard"]);
 });

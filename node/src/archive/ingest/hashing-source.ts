@@ -1,7 +1,7 @@
 /** Computes the hash of a file from the reads of its parser, so that the file is read only once. */
-import { createHash } from "node:crypto";
 import { READ_BYTES } from "../warc/byte-source.ts";
 import type { ByteSource } from "../warc/record.ts";
+import { type FileHashes, StartHashes } from "./start-hashes.ts";
 
 /** Memory that a parser thread shares with its caller. */
 export class ReadProgress {
@@ -36,11 +36,16 @@ export class HashingSource implements ByteSource {
   readonly #source: ByteSource;
   readonly #progress: Pick<ReadProgress, "add" | "isCancelled">;
   readonly #interrupted: () => Error;
-  readonly #digest = createHash("sha256");
-  #hashed = 0;
+  readonly #digest: StartHashes;
 
   /** @param interrupted - the error for a cancelled read, and for a file that ends early */
-  constructor(source: ByteSource, progress: Pick<ReadProgress, "add" | "isCancelled">, interrupted: () => Error) {
+  constructor(
+    source: ByteSource,
+    startSizes: readonly number[],
+    progress: Pick<ReadProgress, "add" | "isCancelled">,
+    interrupted: () => Error,
+  ) {
+    this.#digest = new StartHashes(startSizes);
     this.size = source.size;
     this.#source = source;
     this.#progress = progress;
@@ -59,16 +64,14 @@ export class HashingSource implements ByteSource {
     return this.#readInto(position, buffer);
   }
 
-  /** The SHA-256 of the first bytes, hex. Nothing after them may have been read. */
-  async hashOfStart(size: number): Promise<string> {
-    await this.#hashUpTo(size);
-    return this.#digest.copy().digest("hex");
+  /** Reads what is left. */
+  async finish(): Promise<FileHashes> {
+    await this.#hashUpTo(this.size);
+    return this.#digest.finish();
   }
 
-  /** Reads what is left. @returns the SHA-256, hex */
-  async finish(): Promise<string> {
-    await this.#hashUpTo(this.size);
-    return this.#digest.digest("hex");
+  get #hashed(): number {
+    return this.#digest.hashedBytes;
   }
 
   async #readInto(position: number, buffer: Uint8Array): Promise<number> {
@@ -97,7 +100,6 @@ export class HashingSource implements ByteSource {
     if (position > this.#hashed) return;
     const fresh = bytes.subarray(this.#hashed - position);
     this.#digest.update(fresh);
-    this.#hashed += fresh.length;
     this.#progress.add(fresh.length);
   }
 }

@@ -12,6 +12,7 @@ import type { CatalogBlob } from "../catalog/blob-row.ts";
 import type { Commit, ParseResult, SameName, WithdrawnFile } from "../catalog/calls.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
 import type { FileIntegrity } from "../integrity/file-integrity.ts";
+import type { Place } from "../locations/in-place/place.ts";
 import type { OffloadMark } from "../locations/offload-mark.ts";
 import type { WithdrawOptions } from "../services/withdrawal-service.ts";
 import type { BlobStore, ReceivedBlob } from "../storage/blob-store.ts";
@@ -20,13 +21,14 @@ import type { DamagedRange } from "../warc/record.ts";
 import type { ArchiveParser, ParseOutcome } from "./archive-parser.ts";
 import { checkAnnounced, checkSound, checkWithdrawn } from "./checks.ts";
 import { IngestError } from "./errors.ts";
+import type { ReadProgress } from "./hashing-source.ts";
 import { ingestSmallFiles, type SmallFile, type SmallFilesRequest, type SmallOutcome } from "./ingest-small-files.ts";
 import type { IngestMetrics } from "./metrics.ts";
 import type { NewFile } from "./new-file.ts";
-import { type Content, heldStart, namesakesOf, outgrownBy, type PlacedFile } from "./outgrown.ts";
+import { addInPlaceOf, type Content, longestStart, type OutgrownDeps, possibleStarts } from "./outgrown.ts";
 import type { Room } from "./room.ts";
 import { type WithdrawalDeps, withdrawFile } from "./withdrawal.ts";
-import { WithdrawnNames } from "./withdrawn-names.ts";
+import { WithdrawnFiles } from "./withdrawn-files.ts";
 
 export interface IngestRequest extends Pick<NewFile, "isExempt"> {
   readonly collection: string;
@@ -61,7 +63,7 @@ export interface IngestReceipt {
 export interface IngestDeps extends WithdrawalDeps {
   readonly blobs: BlobStore;
   readonly room: Pick<Room, "check" | "admit">;
-  readonly parser: Pick<ArchiveParser, "parse" | "parseSmall" | "hash" | "hashStarts">;
+  readonly parser: Pick<ArchiveParser, "parse" | "parseSmall" | "hash">;
   readonly index: Pick<CaptureIndex, "read" | "commit" | "withdraw" | "replaceReading">;
   readonly integrity: Pick<FileIntegrity, "damaged" | "replaced">;
   /** Folder for spools, on the same volume. */
@@ -87,9 +89,17 @@ export interface FinishedFile {
   /**
    * Finds an earlier state of the file, with which it begins. It takes the place of that one.
    *
-   * @param named - the held and the withdrawn files of its name
+   * @param known - the files that the archive takes for candidates
    */
-  readonly findStart?: (named: readonly Content[]) => Promise<Content | undefined>;
+  readonly findStart?: (known: readonly Content[]) => Promise<Content | undefined>;
+}
+
+/** An archive file that stays at its source. */
+interface PlacedFile {
+  readonly place: Place;
+  readonly progress: ReadProgress;
+  /** See `InPlaceRequest`. */
+  readonly formers?: readonly Content[];
 }
 
 /** A complete file that is not in the catalog yet. */
@@ -127,7 +137,7 @@ export interface IngestService {
   link(file: PlacedFile, request: IngestRequest): Promise<IngestReceipt>;
   /** See `ingestSmallFiles`. @throws {StorageError} as `ingest` */
   ingestSmallFiles(files: readonly SmallFile[], request: SmallFilesRequest): Promise<ReadonlyMap<string, SmallOutcome>>;
-  readonly withdrawnNamesIn: WithdrawnNames["namesIn"];
+  readonly withdrawnFiles: Pick<WithdrawnFiles, "in" | "replacementsIn">;
   /** See `IntakeService`. */
   addStored(file: {
     readonly hash: string;
@@ -179,42 +189,20 @@ export interface IngestService {
 
 export function createIngestService(deps: IngestDeps): IngestService {
   const locks = new Semaphore();
-  const withdrawnNames = new WithdrawnNames(deps.index);
+  const withdrawnFiles = new WithdrawnFiles(deps.index);
   const withdraw: IngestService["withdraw"] = async (file, options) => {
-    const withdrawn = await withdrawFile({ ...deps, withdrawnNames }, locks, file, options);
+    const withdrawn = await withdrawFile({ ...deps, withdrawnFiles }, locks, file, options);
     const isListed = deps.integrity.damaged.has(file.hash);
     if (isListed && !(await deps.index.read("holds", file.hash))) await deps.integrity.replaced(file.hash);
     return withdrawn;
   };
+  const ofSources = { ...deps, withdrawnFiles, withdraw };
   return {
     ingest: (body, request, signal) => withMetrics(deps, () => ingest(deps, locks, body, request, signal)),
-    take: (file, request) =>
-      withMetrics(deps, async () => {
-        const { collection } = request;
-        const start = file.findStart && (await file.findStart(await namesakesOf({ ...deps, withdrawnNames }, request)));
-        const whole = async () => file.hash;
-        const former = start && (await heldStart({ ...deps, withdrawnNames }, { collection, hash: start.hash, whole }));
-        const receipt = await settle(deps, locks, onVolume(deps, deps.blobs.claim(file), request), {
-          sizeBytes: undefined,
-          sha256: undefined,
-          again: false,
-          ...request,
-        });
-        // A source must neither remove what others have added, nor captures that the longer file does not give.
-        const isOwn = former?.origin?.kind === "source" && former.origin.source === request.origin?.source;
-        if (isOwn && receipt.captures >= former.captures)
-          await withdraw({ collection, hash: former.hash }, { replacedBy: receipt.hash });
-        return receipt;
-      }),
-    link: (file, request) =>
-      withMetrics(deps, async () => {
-        const outgrown = await outgrownBy({ ...deps, withdrawnNames }, file, request);
-        const receipt = await link(deps, locks, file, request);
-        if (outgrown !== undefined) await withdraw(outgrown, { replacedBy: receipt.hash });
-        return receipt;
-      }),
+    take: (file, request) => withMetrics(deps, () => take(ofSources, locks, file, request)),
+    link: (file, request) => withMetrics(deps, () => link(ofSources, locks, file, request)),
     ingestSmallFiles: (files, request) => ingestSmallFiles(deps, locks, files, request),
-    withdrawnNamesIn: (collection) => withdrawnNames.namesIn(collection),
+    withdrawnFiles,
     addStored: async ({ hash, from, to, receivedAt }) => {
       using _held = await locks.acquire(hash);
       const stored = await deps.index.read("blob", { collection: from, hash });
@@ -346,20 +334,37 @@ function onVolume(deps: IngestDeps, received: ReceivedBlob, { origin }: Pick<Ing
   };
 }
 
+async function take(
+  deps: IngestDeps & OutgrownDeps,
+  locks: Semaphore,
+  ...[file, request]: Parameters<IngestService["take"]>
+): Promise<IngestReceipt> {
+  const start = file.findStart && (await file.findStart(await possibleStarts(deps, request)));
+  const complete = { sizeBytes: undefined, sha256: undefined, again: false, ...request };
+  return addInPlaceOf(deps, start, { ...request, hash: file.hash }, () =>
+    settle(deps, locks, onVolume(deps, deps.blobs.claim(file), request), complete),
+  );
+}
+
 async function link(
-  deps: IngestDeps,
+  deps: IngestDeps & OutgrownDeps,
   locks: Semaphore,
   file: PlacedFile,
   request: IngestRequest,
 ): Promise<IngestReceipt> {
   const { parser, blobs, integrity } = deps;
-  const { place } = file;
-  const input = { place, progress: file.progress.memory };
+  const { place, formers = [] } = file;
+  const shorter = [...formers, ...(await possibleStarts(deps, request))].filter(({ size }) => size < place.size);
+  const input = { place, progress: file.progress.memory, startSizes: shorter.map(({ size }) => size) };
   await blobs.checkRoom(0);
   await deps.room.check(0, { ...request, sizeBytes: place.size });
   return withSpool(deps, async (spool) => {
     const parsed = await parser.parse({ ...input, spool }, place.size);
-    const hash = parsed.hash ?? (await parser.hash(input));
+    const { hash, starts } = parsed.hashes ?? (await parser.hash(input));
+    const start = longestStart(shorter, starts);
+    // It may stay, here or in other collections.
+    if (start !== undefined && (await blobs.locations.stateOf(start.hash))?.source !== undefined)
+      blobs.locations.inPlace.add(start.hash, { ...place, size: start.size });
     const arrival: Arrival = {
       hash,
       size: place.size,
@@ -377,7 +382,7 @@ async function link(
       },
       discard: async ({ named }) => (named ? blobs.locations.inPlace.release(hash) : undefined),
     };
-    return settle(deps, locks, arrival, request);
+    return addInPlaceOf(deps, start, { ...request, hash }, () => settle(deps, locks, arrival, request));
   });
 }
 

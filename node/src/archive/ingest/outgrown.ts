@@ -1,121 +1,73 @@
-/** Recognises a file at a source that is a known file with records appended. */
+/**
+ * Handles a file of a source that is a known file with records appended. It replaces that file, because the captures would
+ * otherwise be there twice. If that file was taken down, it stays out, whatever its name is now.
+ */
 import type { CatalogBlob } from "../catalog/blob-row.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
-import type { Place } from "../locations/in-place/place.ts";
-import type { BlobStore } from "../storage/blob-store.ts";
-import type { ArchiveParser } from "./archive-parser.ts";
+import type { JournalEntry } from "../catalog/journal.ts";
+import type { WithdrawOptions } from "../services/withdrawal-service.ts";
 import { checkWithdrawn } from "./checks.ts";
-import type { ReadProgress } from "./hashing-source.ts";
-import type { WithdrawnNames } from "./withdrawn-names.ts";
+import type { WithdrawnFiles } from "./withdrawn-files.ts";
 
-export interface Content {
-  readonly hash: string;
-  readonly size: number;
-}
+export type Content = Pick<JournalEntry, "hash" | "size">;
+type FileName = Pick<JournalEntry, "collection" | "hash">;
 
-/** The beginning of a file, which was once a file of its own. */
-interface Start {
-  readonly collection: string;
-  readonly hash: string;
-  /** The hash of the file that begins with it. */
-  readonly whole: () => Promise<string>;
-}
-
-/** An archive file that stays at its source. */
-export interface PlacedFile {
-  readonly place: Place;
-  readonly progress: ReadProgress;
-  /** See `InPlaceRequest`. */
-  readonly formers?: readonly Content[];
-}
-
-interface OutgrownDeps {
-  readonly blobs: BlobStore;
-  readonly parser: Pick<ArchiveParser, "hash" | "hashStarts">;
+export interface OutgrownDeps {
   readonly index: Pick<CaptureIndex, "read">;
-  readonly withdrawnNames: WithdrawnNames;
+  readonly withdrawnFiles: WithdrawnFiles;
+  readonly withdraw: (file: FileName, options: WithdrawOptions) => Promise<unknown>;
 }
 
-type StartDeps = Pick<OutgrownDeps, "index" | "withdrawnNames">;
+/** The files with which a new one may begin. The archive also knows them after a promotion or a restore. */
+export async function possibleStarts(
+  { index, withdrawnFiles }: OutgrownDeps,
+  { collection, filename }: Pick<JournalEntry, "collection" | "filename">,
+): Promise<readonly Content[]> {
+  const namesakes = filename === undefined ? [] : await index.read("blobsNamed", { collection, filename });
+  return [...namesakes, ...(await withdrawnFiles.in(collection))];
+}
 
-interface Name {
-  readonly collection: string;
-  readonly filename: string | undefined;
+/** @param starts - the hashes of a file's first bytes, by their number */
+export function longestStart(candidates: readonly Content[], starts: ReadonlyMap<number, string>): Content | undefined {
+  return candidates.filter(({ hash, size }) => starts.get(size) === hash).sort((a, b) => b.size - a.size)[0];
 }
 
 /**
- * If records were appended to a file, the whole replaces the former file in the collection. Otherwise the captures
- * would be there twice.
- *
- * @returns the file to withdraw afterwards
- * @throws {IngestError} `WITHDRAWN` if the former file was withdrawn, whose captures must not come back
+ * @param start - the longest known file with which it begins
+ * @param add - adds the file to its collection
+ * @throws {IngestError} `WITHDRAWN` if the captures of `start` were taken down, unless the collection has the file
  */
-export async function outgrownBy(
+export async function addInPlaceOf<R extends Pick<CatalogBlob, "captures">>(
   deps: OutgrownDeps,
-  placed: PlacedFile,
-  { collection, filename }: Name,
-): Promise<{ readonly collection: string; readonly hash: string } | undefined> {
-  const { parser, blobs } = deps;
-  const { place, progress } = placed;
-  const former = await formerOf(deps, placed, { collection, filename });
-  if (former === undefined || former.size === place.size) return undefined;
-  const { hash, size } = former;
-  const whole = () => parser.hash({ place, progress: progress.memory });
-  const isHeld = (await heldStart(deps, { collection, hash, whole })) !== undefined;
-  // Other collections may hold it.
-  if ((await blobs.locations.stateOf(hash))?.source !== undefined)
-    blobs.locations.inPlace.add(hash, { ...place, size });
-  return isHeld ? { collection, hash } : undefined;
+  start: Content | undefined,
+  { collection, hash, origin }: FileName & Pick<JournalEntry, "origin">,
+  add: () => Promise<R>,
+): Promise<R> {
+  if (start === undefined) return add();
+  const shorter = { collection, hash: start.hash };
+  const held = await deps.index.read("blob", shorter);
+  if (await isTakenDown(deps, shorter)) await refuseUnlessHeld(deps, { collection, hash }, shorter);
+  const receipt = await add();
+  // A source must neither remove what others have added, nor captures that the longer file does not give.
+  const isOwn = held?.origin?.kind === "source" && held.origin.source === origin?.source;
+  if (isOwn && receipt.captures >= held.captures) await deps.withdraw(shorter, { replacedBy: hash });
+  return receipt;
 }
 
-/** @throws {IngestError} `WITHDRAWN` if its captures were taken down, unless the collection has the whole file */
-export async function heldStart(deps: StartDeps, { collection, hash, whole }: Start): Promise<CatalogBlob | undefined> {
-  const { index } = deps;
-  const held = await index.read("blob", { collection, hash });
-  if (held !== undefined || !(await isTakenDown(deps, collection, hash))) return held;
-  const file = { collection, hash: await whole() };
-  if ((await index.read("blob", file)) !== undefined) return undefined;
+async function refuseUnlessHeld({ index }: OutgrownDeps, file: FileName, shorter: FileName): Promise<void> {
+  if ((await index.read("blob", file)) !== undefined) return;
   await checkWithdrawn(index, file);
-  await checkWithdrawn(index, { collection, hash });
-  return undefined;
+  await checkWithdrawn(index, shorter);
 }
 
 /** Also if a longer file replaced it, and that one was taken down. */
-async function isTakenDown({ index, withdrawnNames }: StartDeps, collection: string, start: string): Promise<boolean> {
-  const hashes = new Set([start]);
+async function isTakenDown({ index, withdrawnFiles }: OutgrownDeps, start: FileName): Promise<boolean> {
+  const { collection } = start;
+  const replacements = await withdrawnFiles.replacementsIn(collection);
+  const hashes = new Set([start.hash]);
   for (const hash of hashes) {
     if ((await index.read("withdrawn", { collection, hash })) === undefined) return false;
-    hashes.add((await withdrawnNames.replacementOf({ collection, hash })) ?? hash);
+    hashes.add(replacements.get(hash) ?? hash);
   }
   return true;
-}
-
-/** The held and the withdrawn files of a name, which the archive also knows after a promotion or a restore. */
-export async function namesakesOf(
-  { index, withdrawnNames }: StartDeps,
-  { collection, filename }: Name,
-): Promise<readonly Content[]> {
-  if (filename === undefined) return [];
-  const name = { collection, filename };
-  return [...(await index.read("blobsNamed", name)), ...(await withdrawnNames.of(name))];
-}
-
-/** The source knows no former file after a promotion or a restore. Withdrawn files are then found by their name. */
-async function formerOf(deps: OutgrownDeps, placed: PlacedFile, name: Name): Promise<Content | undefined> {
-  const { formers = [], place } = placed;
-  const known = formers.filter(({ size }) => size < place.size);
-  const named = (await deps.withdrawnNames.of(name)).filter(({ size }) => size <= place.size);
-  return longestStart(deps, placed, [...known, ...named]);
-}
-
-/** The longest of the candidates with which the file begins. */
-async function longestStart(
-  { parser }: OutgrownDeps,
-  { place, progress }: PlacedFile,
-  candidates: readonly Content[],
-): Promise<Content | undefined> {
-  if (candidates.length === 0) return undefined;
-  const sorted = candidates.toSorted((a, b) => a.size - b.size);
-  const hashes = await parser.hashStarts({ place, progress: progress.memory, sizes: sorted.map(({ size }) => size) });
-  return sorted.findLast(({ hash }, at) => hash === hashes[at]);
 }

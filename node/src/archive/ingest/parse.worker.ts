@@ -63,13 +63,13 @@ async function parse(source: ByteSource, spool: string, isIndexFile = false): Re
 }
 
 async function withHashing<T>(
-  { place, progress }: PlaceInput,
+  { place, startSizes, progress }: PlaceInput,
   work: (source: HashingSource) => Promise<T>,
 ): Promise<T> {
   await using opened = await files.inPlace.open(place);
   const interrupted = () =>
     new StorageError("SOURCE_UNAVAILABLE", { source: place.file.source, reason: "reading it was interrupted" });
-  return await work(new HashingSource(opened, new ReadProgress(progress), interrupted));
+  return await work(new HashingSource(opened, startSizes, new ReadProgress(progress), interrupted));
 }
 
 const calls: ParseCalls = {
@@ -80,17 +80,11 @@ const calls: ParseCalls = {
   },
   parse: async ({ spool, isIndexFile, ...file }) => {
     if ("place" in file)
-      return withHashing(file, async (source) => ({ ...(await parse(source, spool)), hash: await source.finish() }));
+      return withHashing(file, async (source) => ({ ...(await parse(source, spool)), hashes: await source.finish() }));
     await using source = await ("hash" in file ? files.open(file.hash) : openFileSource(file.path));
     return await parse(source, spool, isIndexFile);
   },
   hash: (input) => withHashing(input, (source) => source.finish()),
-  hashStarts: (input) =>
-    withHashing(input, async (source) => {
-      const hashes: string[] = [];
-      for (const size of input.sizes) hashes.push(await source.hashOfStart(size));
-      return hashes;
-    }),
 };
 
 handleCalls(() => calls, {

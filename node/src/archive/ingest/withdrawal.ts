@@ -10,7 +10,7 @@ import type { WithdrawnFile } from "../catalog/calls.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
 import type { WithdrawOptions } from "../services/withdrawal-service.ts";
 import type { BlobStore } from "../storage/blob-store.ts";
-import type { WithdrawnNames } from "./withdrawn-names.ts";
+import type { WithdrawnFiles } from "./withdrawn-files.ts";
 
 export interface WithdrawalDeps {
   readonly blobs: Pick<BlobStore, "markUnsettled">;
@@ -28,23 +28,25 @@ export interface WithdrawalDeps {
  * @returns the withdrawal; `undefined` when the collection never held the file
  */
 export async function withdrawFile(
-  deps: WithdrawalDeps & { readonly withdrawnNames: WithdrawnNames },
+  deps: WithdrawalDeps & { readonly withdrawnFiles: WithdrawnFiles },
   locks: Semaphore,
   file: { readonly collection: string; readonly hash: string },
   { evenIfUnknown = false, unlessHeld = false, isRenewed = false, replacedBy }: WithdrawOptions = {},
 ): Promise<WithdrawnFile | undefined> {
   const { collection, hash } = file;
   using _held = await locks.acquire(hash);
-  const { index, withdrawnNames } = deps;
+  const { index, withdrawnFiles } = deps;
   const stored = await index.read("blob", file);
   if (stored !== undefined && unlessHeld) return undefined;
   const isKnown = stored ?? (await index.read("withdrawn", file));
   if (isKnown === undefined && !evenIfUnknown) return undefined;
-  if (stored !== undefined) withdrawnNames.note(stored);
+  if (stored !== undefined) withdrawnFiles.note(stored);
   const isRepeated = stored === undefined && isKnown !== undefined;
   // The takedown of a file that was only replaced needs a line of its own.
   const needsLine =
-    isRepeated && replacedBy === undefined && (isRenewed || (await withdrawnNames.replacementOf(file)) !== undefined);
+    isRepeated &&
+    replacedBy === undefined &&
+    (isRenewed || (await withdrawnFiles.replacementsIn(collection)).has(hash));
   const note = await deps.blobs.markUnsettled(hash);
   const leave = async (): Promise<void> =>
     (await index.read("holds", hash)) ? note.settle() : note.discard({ named: true });

@@ -5,6 +5,7 @@ import type { CollectionRules } from "../../contract/collection-rules.ts";
 import type { HiddenPreview } from "../../contract/page-withdrawal.ts";
 import type { Loss } from "../withdrawals/hidden-preview.ts";
 import type { OtherCollections } from "../withdrawals/other-collections.ts";
+import type { Replacements } from "../withdrawals/replacements.ts";
 import type { WithdrawalCounts } from "../withdrawals/withdrawal-counts.ts";
 import type { WithdrawnPage, WithdrawnPages } from "../withdrawals/withdrawn-pages.ts";
 
@@ -76,6 +77,8 @@ export interface WithdrawalService {
   ): Promise<WithdrawnBlob | undefined>;
   /** The names that the withdrawn files of a collection had, by hash. */
   namesIn(collection: string): Promise<ReadonlyMap<string, string>>;
+  /** The files that were last withdrawn because a longer one replaced them. The collection may have some again. */
+  replacementsIn(collection: string): Promise<Replacements>;
   readonly countsIn: WithdrawalCounts["of"];
   readonly stillHeldIn: OtherCollections["holding"];
   /** Position in the commit order up to which the text of withdrawn files is removed from the search index. */

@@ -7,13 +7,16 @@ import type { CaptureIndex } from "../catalog/capture-index.ts";
 import type { CaptureReader } from "../catalog/stored-capture.ts";
 import type { CollectionList } from "../collections/collection-list.ts";
 import type { EditService } from "../edits/edits.ts";
+import type { IngestService } from "../ingest/ingest-service.ts";
 import { isFreed } from "../withdrawals/freed-copies.ts";
 import { hiddenCaptures } from "../withdrawals/hidden-captures.ts";
 import { showsAny } from "../withdrawals/hidden-preview.ts";
+import { latestVersions } from "../withdrawals/replacements.ts";
 import type { WithdrawnPage, WithdrawnPages } from "../withdrawals/withdrawn-pages.ts";
 
 export interface MissedParts {
   readonly index: Pick<CaptureIndex, "read"> & CaptureReader;
+  readonly ingest: Pick<IngestService, "withdrawnFiles">;
   readonly edits: Pick<EditService, "get" | "write">;
   readonly collectionList: Pick<CollectionList, "withTrashed">;
   readonly withdrawnPages: Pick<WithdrawnPages, "of" | "hiddenIn">;
@@ -67,14 +70,18 @@ export async function missedFiles<F extends { readonly hash: string }>(
   files: readonly F[],
   signal: AbortSignal,
 ): Promise<readonly F[]> {
-  const { index, edits } = parts;
+  const { index, edits, ingest } = parts;
   const others = new Set(othersThan(parts, deleted));
   const asked = files.map(({ hash }) => ({ urlkey: "", file: hash }));
   const missed = new Set<string>();
   for (const { collection, hash } of await index.read("withdrawnAmong", asked, signal)) {
-    const withdrawn = others.has(collection) ? await index.read("withdrawn", { collection, hash }, signal) : undefined;
+    if (!others.has(collection)) continue;
+    // A replacement is no takedown, unless the longer file was taken down.
+    const replacements = await ingest.withdrawnFiles.replacementsIn(collection);
+    const file = { collection, hash: latestVersions(replacements, [hash]).get(hash) ?? hash };
+    const withdrawn = await index.read("withdrawn", file, signal);
     if (withdrawn === undefined || !isMissed(withdrawn.withdrawnAt, deleted)) continue;
-    if ((await isFreed(edits, { collection, hash })) !== true) missed.add(hash);
+    if ((await isFreed(edits, file)) !== true) missed.add(hash);
   }
   return files.filter(({ hash }) => missed.has(hash));
 }

@@ -1,9 +1,31 @@
 /**
- * Decides which withdrawals of another journal apply. That of a file which a longer one replaced hides nothing, so it must
- * not remove the only copy of the captures.
+ * Follows files to the longer ones that replaced them. Such a withdrawal hides nothing, so in another journal or archive it
+ * must not remove the only copy of the captures. Pure.
  */
 import type { Withdrawal } from "../catalog/journal.ts";
 import { keyOf } from "../catalog/superseded-lines.ts";
+
+/** The hash of the longer file, by that of the file that it replaced. */
+export type Replacements = ReadonlyMap<string, string>;
+
+/** For each of the files that was replaced: the end of its chain of replacements. A cycle, which a peer can send, has none. */
+export function latestVersions(replacements: Replacements, files: Iterable<string>): Replacements {
+  const ends = new Map<string, string | undefined>();
+  const latest = new Map<string, string>();
+  for (const file of files) {
+    const chain: string[] = [];
+    let at = file;
+    for (let next = replacements.get(at); next !== undefined && !ends.has(at); next = replacements.get(at)) {
+      ends.set(at, undefined);
+      chain.push(at);
+      at = next;
+    }
+    const end = replacements.has(at) ? ends.get(at) : at;
+    for (const one of chain) ends.set(one, end);
+    if (end !== undefined && end !== file) latest.set(file, end);
+  }
+  return latest;
+}
 
 export const isReplacement = ({ replacedBy }: Withdrawal): boolean => replacedBy !== undefined;
 

@@ -13,13 +13,34 @@ import type { LocalCapture } from "../catalog/calls.ts";
 import { ruleSetOf } from "../catalog/rule-set.ts";
 import { quarantineOf } from "../collections/mirror-states.ts";
 import type { Audience } from "../services/view.ts";
+import type { WithdrawalService } from "../services/withdrawal-service.ts";
 import type { Hiding } from "./hidden-captures.ts";
+import { latestVersions } from "./replacements.ts";
 
 /**
  * Returns those of a collection's withdrawn files that were only freed because peers keep them. Their content is not
  * hidden.
  */
 export type LeftToPeers = (collection: string, hashes: readonly string[]) => Promise<ReadonlySet<string>>;
+
+/** Adds the files that a longer one has replaced. Their captures belong to the collection like those of a freed file. */
+export function withReplacedFiles(
+  services: {
+    readonly holdings: Pick<HoldingQueries, "withdrawnOf">;
+    readonly withdrawals: Pick<WithdrawalService, "replacementsIn">;
+  },
+  leftToPeers: LeftToPeers,
+): LeftToPeers {
+  return async (collection, hashes) => {
+    const latest = latestVersions(await services.withdrawals.replacementsIn(collection), hashes);
+    if (latest.size === 0) return leftToPeers(collection, hashes);
+    const versionOf = (hash: string): string => latest.get(hash) ?? hash;
+    const versions = [...new Set(hashes.map(versionOf))];
+    const gone = await services.holdings.withdrawnOf(collection, versions, new AbortController().signal);
+    const freed = await leftToPeers(collection, [...gone]);
+    return new Set(hashes.filter((hash) => !gone.has(versionOf(hash)) || freed.has(versionOf(hash))));
+  };
+}
 
 export interface CheckedCapture extends CaptureOfPeer {
   /** A peer offers it for display without naming its file, so it may be a copy from any mirrored collection. */

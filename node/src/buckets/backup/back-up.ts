@@ -11,6 +11,7 @@ import { copyConcurrently } from "../../archive/bucket/copy-concurrently.ts";
 import { BucketError } from "../../archive/bucket/errors.ts";
 import { openBucketOfSecret } from "../../archive/bucket/open-bucket.ts";
 import { inParts, PART_BYTES, sendFile } from "../../archive/bucket/send-file.ts";
+import { keyOf } from "../../archive/catalog/superseded-lines.ts";
 import type { SealedSecret } from "../../archive/secrets/sealed-secrets.ts";
 import type { SecretStore } from "../../archive/secrets/secret-store.ts";
 import { StorageError } from "../../archive/storage/errors.ts";
@@ -26,7 +27,7 @@ import {
   findingsOf,
   type Inspected,
 } from "./inspect-bucket.ts";
-import { firstFileAt, heldFiles, journalOfBackup, journalUpTo, namesFiles } from "./journal-lines.ts";
+import { firstFileAt, heldFiles, journalOfBackup, journalUpTo, namesFiles, replacingFiles } from "./journal-lines.ts";
 import { removeOldBackups } from "./remove-old.ts";
 import { type BackupOrigin, writeSummary } from "./summary.ts";
 
@@ -127,12 +128,14 @@ async function sendArchive(parts: Sending, signal: AbortSignal): Promise<Omissio
   const damaged: string[] = [];
   const gone = new Set<string>();
   let leftAtSources = 0;
-  await copyConcurrently(missing, async ([hash, size]) => {
+  const sendOne = async ([hash, size]: readonly [string, number]): Promise<void> => {
     const outcome = await send(parts, { hash, size }, signal);
     if (outcome === "damaged") damaged.push(hash);
     if (outcome === "gone") gone.add(hash);
     if (outcome === "left") leftAtSources += 1;
-  });
+  };
+  await copyConcurrently(missing, sendOne);
+  const added = await sendLongerFiles(parts, gone, sendOne);
   const first = await firstFileAt(journalUpTo(journal, end));
   const summary = {
     files: held - damaged.length - leftAtSources,
@@ -150,9 +153,29 @@ async function sendArchive(parts: Sending, signal: AbortSignal): Promise<Omissio
   const hasFiles = await namesFiles(journalUpTo(journal, end));
   if (!hasFiles && end > 0)
     await bucket.write(settingsKey(archive, at), inParts(journalUpTo(journal, end), PART_BYTES), signal);
-  const lines = hasFiles ? journalOfBackup(journal, end, gone) : journalUpTo(journal, 0);
+  const lines = hasFiles ? journalOfBackup(journal, end, { gone, added }) : journalUpTo(journal, 0);
   await bucket.write(journalKey(archive, at), inParts(lines, PART_BYTES), signal);
   return { damaged, leftAtSources };
+}
+
+/**
+ * Otherwise the backup would have neither version of a file that has grown meanwhile.
+ *
+ * @param gone - `sendOne` may add to it
+ * @returns the files by `keyOf`
+ */
+async function sendLongerFiles(
+  { journal, end }: Sending,
+  gone: ReadonlySet<string>,
+  sendOne: (file: readonly [hash: string, size: number]) => Promise<void>,
+): Promise<ReadonlySet<string>> {
+  const added = new Set<string>();
+  for (;;) {
+    const longer = (await replacingFiles(journal, end, gone)).filter((entry) => !added.has(keyOf(entry)));
+    if (longer.length === 0) return added;
+    for (const entry of longer) added.add(keyOf(entry));
+    await copyConcurrently(new Map(longer.map(({ hash, size }) => [hash, size])), sendOne);
+  }
 }
 
 async function send(

@@ -4,7 +4,8 @@ import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { expect, test } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
-import { heldFiles, journalOfBackup, namesFiles } from "./journal-lines.ts";
+import { keyOf } from "../../archive/catalog/superseded-lines.ts";
+import { heldFiles, journalOfBackup, namesFiles, replacingFiles } from "./journal-lines.ts";
 
 const first = "a".repeat(64);
 const second = "b".repeat(64);
@@ -43,12 +44,19 @@ test("an archive with nothing but edits has no files to restore", async () => {
   expect([...(await heldFiles(Readable.from([line(first, "a.warc"), set])))]).toEqual([[first, 7]]);
 });
 
-test("a file that is replaced during a backup stays in it, if it was copied", async () => {
-  const replaced = `${JSON.stringify({ collection: "default", hash: first, replacedBy: second, withdrawnAt: "2026-12-01T00:00:00Z" })}\n`;
+test("a file that is replaced during a backup stays in it if it was copied, and else its latest version is added", async () => {
+  const replaced = (hash: string, replacedBy: string) =>
+    `${JSON.stringify({ collection: "default", hash, replacedBy, withdrawnAt: "2026-12-01T00:00:00Z" })}\n`;
+  const third = "c".repeat(64);
   const before = line(first, "a.warc");
+  const later = replaced(first, second) + line(third, "a.warc") + replaced(second, third);
   await using folder = await tempDir("journal");
   const path = join(folder.path, "journal.ndjson");
-  await writeFile(path, before + line(second, "a.warc") + replaced);
+  await writeFile(path, before + line(second, "a.warc") + later);
   expect(await text(journalOfBackup(path, before.length))).toBe(before);
-  expect(await text(journalOfBackup(path, before.length, new Set([first])))).toBe(before + replaced);
+  const gone = new Set([first]);
+  const longer = await replacingFiles(path, before.length, gone);
+  expect(longer).toMatchObject([{ hash: third }]);
+  const added = new Set(longer.map(keyOf));
+  expect(await text(journalOfBackup(path, before.length, { gone, added }))).toBe(before + later);
 });

@@ -2,13 +2,14 @@
  * Reads the journal of the archive or of a backup: which files are stored, and which were withdrawn or moved during a backup.
  */
 import { createReadStream } from "node:fs";
+import { stat } from "node:fs/promises";
 import { Readable } from "node:stream";
-import { type Edit, parseLine } from "../../archive/catalog/journal.ts";
+import { type Edit, type JournalEntry, parseLine } from "../../archive/catalog/journal.ts";
 import { finalState, linesOf, parsedLines } from "../../archive/catalog/journal-state.ts";
 import { keyOf } from "../../archive/catalog/superseded-lines.ts";
 import { quarantineOf } from "../../archive/collections/mirror-states.ts";
 import { trashOf, withoutTrash } from "../../archive/trash/trashed-files.ts";
-import { applicable } from "../../archive/withdrawals/replacements.ts";
+import { applicable, latestVersions } from "../../archive/withdrawals/replacements.ts";
 
 interface Held {
   readonly size: number;
@@ -59,27 +60,50 @@ export function journalUpTo(journal: string, end: number): Readable {
   return end === 0 ? Readable.from([]) : createReadStream(journal, { end: end - 1 });
 }
 
+/** The files that came after a position, and that have replaced some of these. */
+export async function replacingFiles(
+  journal: string,
+  end: number,
+  gone: ReadonlySet<string>,
+): Promise<readonly JournalEntry[]> {
+  if (gone.size === 0) return [];
+  const { files, withdrawals } = await finalState(createReadStream(journal, { start: end }));
+  const replacements = new Map<string, string>();
+  for (const [key, one] of withdrawals)
+    if (one.replacedBy !== undefined) replacements.set(key, keyOf({ ...one, hash: one.replacedBy }));
+  const lost = [...withdrawals].flatMap(([key, { hash }]) => (gone.has(hash) ? key : []));
+  return [...new Set(latestVersions(replacements, lost).values())].flatMap((key) => files.get(key) ?? []);
+}
+
+interface ChangedFiles {
+  /** Hashes of the files that were deleted before they were copied. */
+  readonly gone: ReadonlySet<string>;
+  /** By `keyOf`: the files that replaced some of them, and that were copied instead. */
+  readonly added: ReadonlySet<string>;
+}
+
 /**
  * The journal up to a position, followed by the later withdrawals: those files may have been deleted before they were
  * copied. A move into or out of the trash or a mirror's quarantine ends with a withdrawal, so its entry follows, too.
  * A file that was copied stays if the backup lacks the longer one that replaced it.
- *
- * @param gone - hashes of the files that were deleted before they were copied
  */
 export async function* journalOfBackup(
   journal: string,
   end: number,
-  gone: ReadonlySet<string> = new Set(),
+  { gone, added }: ChangedFiles = { gone: new Set(), added: new Set() },
 ): AsyncGenerator<Buffer, void> {
   const held = new Set((await finalState(journalUpTo(journal, end))).files.keys());
-  const later = [...(await finalState(createReadStream(journal, { start: end }))).withdrawals.values()];
-  const applied = new Set(applicable(later, { holds: (key) => held.has(key) }));
+  // The journal still grows, and both passes must see the same lines.
+  const { size } = await stat(journal);
+  const laterLines = () => (size > end ? createReadStream(journal, { start: end, end: size - 1 }) : Readable.from([]));
+  const later = [...(await finalState(laterLines())).withdrawals.values()];
+  const applied = new Set(applicable(later, { holds: (key) => held.has(key) || added.has(key) }));
   const spared = new Set(later.filter((one) => !applied.has(one) && !gone.has(one.hash)).map(keyOf));
   yield* journalUpTo(journal, end) as AsyncIterable<Buffer>;
-  for await (const line of linesOf(createReadStream(journal, { start: end }))) {
+  for await (const line of linesOf(laterLines())) {
     const { entry, withdrawal } = parseLine(line);
     const isMove = entry && placesOf(entry.collection).some((collection) => held.has(keyOf({ ...entry, collection })));
-    if (isMove) held.add(keyOf(entry));
+    if (entry !== undefined && (isMove || added.has(keyOf(entry)))) held.add(keyOf(entry));
     else if (withdrawal === undefined) continue;
     else if (withdrawal.replacedBy !== undefined && spared.has(keyOf(withdrawal))) continue;
     else held.delete(keyOf(withdrawal));

@@ -109,7 +109,7 @@ export const exportRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (ap
     },
     async (request, reply) => {
       const { query } = request;
-      return send(reply, query, exportedCollection(sourceOf(request), request.params.name, query.rows));
+      return send(reply, query, await exportedCollection(sourceOf(request), request.params.name, query.rows));
     },
   );
 

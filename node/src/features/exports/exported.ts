@@ -5,12 +5,11 @@ import { AccessError } from "../../archive/errors.ts";
 import type { CurrentCaller } from "../../archive/original-sources.ts";
 import type { Reader } from "../../archive/reader.ts";
 import type { ExportBatch, ExportContent } from "../../archive/services/export-service.ts";
-import { holdsSomeFiles } from "../../replay/partial-mirrors.ts";
 import { searchOf } from "../../web/requests/search-request.ts";
 import type { Shortfall } from "./json-lines.ts";
 
 export interface ExportSource {
-  readonly services: Pick<ArchiveServices, "pendingText" | "settings">;
+  readonly services: Pick<ArchiveServices, "pendingText" | "lacksFiles">;
   readonly reader: Reader;
   readonly signal: AbortSignal;
   readonly currentCaller?: CurrentCaller;
@@ -27,9 +26,9 @@ export interface Exported {
 type Matches = Omit<Parameters<typeof searchOf>[0], "limit" | "offset" | "scope" | "collapse">;
 
 /** @throws {AccessError} */
-export function exportedCollection(source: ExportSource, name: string, rows: ExportContent): Exported {
+export async function exportedCollection(source: ExportSource, name: string, rows: ExportContent): Promise<Exported> {
   const batches = source.reader.export(name, rows, source.signal, source.currentCaller);
-  return { name, collections: [name], batches, shortfalls: dividedOf(source, [name]) };
+  return { name, collections: [name], batches, shortfalls: await dividedOf(source, [name]) };
 }
 
 /** @throws {AccessError} */
@@ -42,14 +41,14 @@ export async function exportedSearch(source: ExportSource, matches: Matches, row
   const shortfalls = [
     ...shortfall("without-full-text", "full text is switched off for", withoutFullText),
     ...shortfall("indexing", "text is still being indexed in", await services.pendingText(collections, signal)),
-    ...dividedOf(source, collections),
+    ...(await dividedOf(source, collections)),
   ];
   return { name: "search", collections, batches: search.export(rows, signal, source.currentCaller), shortfalls };
 }
 
-function dividedOf({ services }: ExportSource, collections: readonly string[]): readonly Shortfall[] {
-  const mirrors = services.settings.list("mirrors").filter(holdsSomeFiles);
-  const divided = collections.filter((one) => mirrors.some((mirror) => mirror.name === one));
+async function dividedOf({ services }: ExportSource, collections: readonly string[]): Promise<readonly Shortfall[]> {
+  const divided: string[] = [];
+  for (const name of collections) if (await services.lacksFiles(name)) divided.push(name);
   return shortfall("divided", "other archives hold parts of", divided);
 }
 

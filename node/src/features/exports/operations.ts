@@ -34,7 +34,7 @@ export const EXPORT_OPERATIONS = {
       const { toProblem } = await import("../../web/responses/error-mapping.ts");
       const { collections, batches, shortfalls } =
         q === undefined
-          ? exportedCollection(source, named[0] ?? "default", rows)
+          ? await exportedCollection(source, named[0] ?? "default", rows)
           : await exportedSearch(source, { q, ...search, ...(named.length > 0 && { collection: named }) }, rows);
       const hasNewRestriction = access.watchRestrictions(collections);
       const lines = jsonLines(batches, {

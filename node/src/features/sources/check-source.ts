@@ -150,8 +150,8 @@ async function importFile(
       signal.throwIfAborted();
       found.whole = whole;
       if (await isZipFile(whole.path)) return await intake.ingestWacz(whole, declared, signal);
-      const findStart = async (named: readonly Content[]) => {
-        found.start = await contents.startOf(whole, names, named, signal);
+      const findStart = async (known: readonly Content[]) => {
+        found.start = await contents.startOf(whole, names, known, signal);
         return found.start;
       };
       return await intake.take({ ...whole, findStart }, declared);

@@ -2,10 +2,10 @@
  * Remembers what a source has imported under each name. So it knows a file again that was renamed or linked, and one that
  * has grown because its writer had only paused.
  */
-import { createHash } from "node:crypto";
 import { createReadStream } from "node:fs";
 import type { FinishedFile } from "../../archive/ingest/ingest-service.ts";
-import type { Content } from "../../archive/ingest/outgrown.ts";
+import { type Content, longestStart } from "../../archive/ingest/outgrown.ts";
+import { StartHashes } from "../../archive/ingest/start-hashes.ts";
 import { inTransaction, openForWriting, prepared } from "../../archive/storage/database.ts";
 import { keyDigest } from "./imported-files.ts";
 
@@ -13,8 +13,6 @@ const MIGRATIONS = [
   `CREATE TABLE contents (
      hash BLOB NOT NULL, name TEXT NOT NULL, size INTEGER NOT NULL, PRIMARY KEY (hash, name)) WITHOUT ROWID;
    CREATE INDEX contents_by_name ON contents (name, size)`,
-  // Not used: the journal names the file that replaces another.
-  "CREATE TABLE growth (start BLOB NOT NULL, whole BLOB NOT NULL, PRIMARY KEY (start, whole)) WITHOUT ROWID",
 ];
 /** A name may have had many unrelated contents. */
 const SHORTER = `SELECT lower(hex(hash)) AS hash, size FROM contents
@@ -43,17 +41,13 @@ export class ImportedContents implements Disposable {
     const candidates = names
       .flatMap((name) => prepared(this.#database, SHORTER).all({ name: keyDigest(name), size }))
       .map((row) => ({ hash: String(row["hash"]), size: Number(row["size"]) }))
-      .concat(others.filter((other) => other.size < size))
-      .sort((one, other) => one.size - other.size);
-    const digest = createHash("sha256");
-    let [start, longest]: [number, Content | undefined] = [0, undefined];
-    for (const candidate of candidates) {
-      const chunks = candidate.size > start ? createReadStream(path, { start, end: candidate.size - 1, signal }) : [];
-      for await (const chunk of chunks) digest.update(chunk as Buffer);
-      start = candidate.size;
-      if (digest.copy().digest("hex") === candidate.hash) longest = candidate;
-    }
-    return longest;
+      .concat(others.filter((other) => other.size < size));
+    if (candidates.length === 0) return undefined;
+    const sizes = candidates.map((candidate) => candidate.size);
+    const hashes = new StartHashes(sizes);
+    const end = sizes.reduce((longest, one) => Math.max(longest, one), 1) - 1;
+    for await (const chunk of createReadStream(path, { end, signal })) hashes.update(chunk as Buffer);
+    return longestStart(candidates, hashes.starts);
   }
 
   add({ hash, size }: Content, names: readonly string[]): void {

@@ -31,7 +31,7 @@ interface PackageParts extends OriginalParts {
   readonly stored: Pick<StoredFiles, "read" | "sizeOf">;
   readonly open: OpenFile;
   /** Whether other archives hold content of the collection that this one does not. */
-  readonly holdsPart: (collection: string) => boolean;
+  readonly holdsPart: (collection: string) => Promise<boolean>;
   /** Page titles by key. */
   readonly titles: (
     collection: string,
@@ -65,6 +65,8 @@ async function* packageOf(
 ): AsyncGenerator<Uint8Array, void> {
   const { index, stored, open, titles, signer, memory } = given;
   const created = new Date();
+  // Before the files are listed: those that arrive later are not in the package.
+  const isPart = await given.holdsPart(collection);
   const zip = new ZipWriter(created);
   const described = new Description();
   using kept = new KeptDigests(memory);
@@ -111,7 +113,7 @@ async function* packageOf(
   const digest = createHash("sha256");
   const keys = signer?.();
   const about = { title: collection, created, ...(keys === undefined ? {} : { signer: packageOwner(keys) }) };
-  const lacks = { revisits: originals.lacking, isPart: given.holdsPart(collection) };
+  const lacks = { revisits: originals.lacking, isPart };
   yield* zip.entry(DESCRIPTION, described.json({ ...about, ...lacks }, digest), PACKED);
   const hash = `sha256:${digest.digest("hex")}`;
   const signedData = keys && signPackage({ hash, created, software: SOFTWARE }, keys);

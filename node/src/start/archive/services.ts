@@ -11,6 +11,7 @@ import type { CollectionList } from "../../archive/collections/collection-list.t
 import { createTotals } from "../../archive/collections/collection-totals.ts";
 import type { MirrorStates } from "../../archive/collections/mirror-states.ts";
 import { nameCheck } from "../../archive/collections/new-collection.ts";
+import { createLacksFiles } from "../../archive/collections/partial-mirrors.ts";
 import { siteNoteService } from "../../archive/collections/site-notes.ts";
 import type { Edits } from "../../archive/edits/edits.ts";
 import type { Tags } from "../../archive/edits/tags.ts";
@@ -41,7 +42,6 @@ import { createWatchService } from "../../features/watches/watch-service.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { PackageSigner } from "../../protocol/package-signature.ts";
 import { previewLoss } from "../../replay/loss-preview.ts";
-import { holdsSomeFiles } from "../../replay/partial-mirrors.ts";
 import { createPackageService } from "../../replay/wacz/wacz-export.ts";
 import { createCaptureRecords } from "../../replay/warc-records.ts";
 import { captureServices } from "./capture-services.ts";
@@ -89,6 +89,7 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
   const stored = storedFiles(engines);
   const blobs = blobQueries(engines);
   const ofCaptures = captureServices(engines, scopeOf);
+  const lacksFiles = createLacksFiles(engines);
   const trash = new Trash({ ...engines, write: (change) => guardWrite(engines, change) });
   const others = otherCollections({
     captures: index,
@@ -117,6 +118,7 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
       return first?.blobs.length !== 0;
     }),
     mirrorStates: engines.mirrorStates,
+    lacksFiles,
     tags: engines.tags,
     siteList: engines.siteList,
     siteNotes: siteNoteService(engines.settings),
@@ -127,10 +129,8 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
       stored,
       scopeOf,
       integrity: engines.integrity,
-      holdsPart: (collection) => {
-        const mirror = engines.settings.list("mirrors").find(({ name }) => name === collection);
-        return mirror !== undefined && (holdsSomeFiles(mirror) || mirror.indexOnly === true);
-      },
+      holdsPart: async (collection) =>
+        engines.mirrorStates.all.get(collection)?.isIndexOnly === true || (await lacksFiles(collection)),
       open: engines.integrity.openToCopy,
       titles: fullText.titles,
       signer: engines.signer,
@@ -202,7 +202,13 @@ function withdrawalService(engines: Engines, others: OtherCollections, trash: Tr
         const { sequence, withdrawnAt } = withdrawn;
         return { withdrawnAt, isTextOut: await isTextOut(fullText, sequence, signal), ...(remainsAt && { remainsAt }) };
       }),
-    namesIn: (collection) => engines.ingest.withdrawnNamesIn(collection),
+    namesIn: async (collection) => {
+      const files = await engines.ingest.withdrawnFiles.in(collection);
+      return new Map(
+        files.flatMap(({ hash, filename }) => (filename === undefined ? [] : [[hash, filename] as const])),
+      );
+    },
+    replacementsIn: (collection) => engines.ingest.withdrawnFiles.replacementsIn(collection),
     countsIn: engines.withdrawalCounts.of,
     stillHeldIn: others.holding,
     textRemovedUpTo: () => fullText.textRemovedUpTo(),

@@ -1,6 +1,6 @@
 /** The third stage of a primary: copies of files in buckets, at peers and in mirrors, and the search across them. */
 import { exceptIntoMirrors } from "../../archive/ingest/except-into-mirrors.ts";
-import { createWithheld } from "../../archive/withdrawals/withheld.ts";
+import { createWithheld, withReplacedFiles } from "../../archive/withdrawals/withheld.ts";
 import { createBuckets } from "../../buckets/create-buckets.ts";
 import type { IndexProgress } from "../../contract/copy-map.ts";
 import { createCopyReporting } from "../../features/copies/create-copy-reporting.ts";
@@ -110,7 +110,7 @@ export function addCopies(node: WithPeers) {
     collections: services.collectionList.withTrashed,
     holdings,
     withdrawnPages,
-    leftToPeers,
+    leftToPeers: withReplacedFiles(services, leftToPeers),
     signedOf: followed.signedOf,
   });
   const search = createSearch({

@@ -18,11 +18,13 @@ import { type Terms, termsInForce, termsOf } from "./consent.ts";
 import { followSiteNotes } from "./follow-site-notes.ts";
 import type { OwnerWithdrawals } from "./owner-withdrawals.ts";
 import type { PlacedMirrors } from "./placed-mirrors.ts";
+import type { ReplacedFiles } from "./replaced-files.ts";
 import { moveOwnFiles, type TakeOverParts } from "./take-over.ts";
 
 export interface ApplyParts extends TakeOverParts {
   readonly records: CollectionRecords;
   readonly withdrawals: OwnerWithdrawals;
+  readonly replaced: ReplacedFiles;
   readonly placed: Pick<PlacedMirrors, "all" | "showOf">;
   readonly nodeId: () => string;
   /** Follows changes of identity. */
@@ -85,12 +87,14 @@ export async function applyRecord(
   const hasWithdrawals = await applyChanges(parts, name, before, record, signal);
   const hasDropped = await endDroppedWithdrawals(parts, name, before, record, signal);
   if (before.isDeleted === true && record.deleted !== true) await endDeletion(parts, name, refOf(before), signal);
+  const { hasReplaced, ...ofFiles } = await applyReplacements(parts, name, before, stored, signal);
   await moveOwnFiles(parts, name, signal);
   if (before.version !== record.version) await describe(parts, name, refOf(before), record, signal);
   await updateState(services, name, {
     ...termsInForce(before, wanted, accepted, nodeId()),
     version: record.version,
     feedHead: record.feed?.head,
+    ...ofFiles,
     signer: record.owner === before.owner ? undefined : record.owner,
     isDeleted: record.deleted || undefined,
     liveVersion: isDeletion(record) ? before.liveVersion : record.version,
@@ -98,7 +102,23 @@ export async function applyRecord(
     takingOver: undefined,
     isHandingOver: undefined,
   });
-  return hasWithdrawals || hasDropped;
+  return hasWithdrawals || hasDropped || hasReplaced;
+}
+
+async function applyReplacements(
+  { records, replaced }: ApplyParts,
+  name: string,
+  state: MirrorState,
+  stored: StoredRecord,
+  signal: AbortSignal,
+) {
+  const { feed, excerpt } = stored.record;
+  // Reading a long feed takes time and memory, so a start does without it.
+  const needsFeed = feed?.head !== state.feedHead || state.fileSum === undefined || state.isReplacing === true;
+  const hasReplaced = needsFeed && (await replaced.apply(name, refOf(state), stored, signal));
+  const { fileSum } = needsFeed ? await records.feed(refOf(state), signal) : state;
+  const isReplacing = replaced.isWaiting(stored) || undefined;
+  return { hasReplaced, isReplacing, fileSum: excerpt === true ? undefined : fileSum };
 }
 
 /** Gives a local collection the withdrawals, tags and description of a record. It can be repeated. */
@@ -166,7 +186,7 @@ async function applyChanges(
 ): Promise<boolean> {
   const { services, records, withdrawals } = parts;
   if (record.feed === undefined || record.feed.head === state.feedHead) return false;
-  const total = { pages: 0, files: 0, bytes: 0 };
+  const total = { pages: 0, files: 0, bytes: 0, replaced: 0 };
   const continuesFeed = state.feedHead !== undefined && (await records.hasBlock(refOf(state), state.feedHead, signal));
   for await (const changes of records.changes(refOf(state), record, state.feedHead, signal)) {
     const pages = changes.filter((change) => change.type === "page-withdrawal");
@@ -182,9 +202,12 @@ async function applyChanges(
       await withdrawals.applyFile(name, change, signal);
       await withdrawals.noteReturn(name, change, continuesFeed);
     }
+    const replaced = changes.filter((change) => change.type === "file-replacement");
+    total.replaced += replaced.length;
+    await Promise.all(replaced.map(({ file }) => withdrawals.forgetReopening(name, file)));
     await Promise.all(changes.map((change) => applyTags(services, name, change)));
   }
-  return total.pages + total.files > 0;
+  return total.pages + total.files + total.replaced > 0;
 }
 
 async function applyTags({ tags }: Pick<ArchiveServices, "tags">, name: string, change: CollectionChange) {

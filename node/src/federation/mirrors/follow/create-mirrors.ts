@@ -12,10 +12,11 @@ import { listMirrors, offersOf } from "./mirror-reports.ts";
 import type { Mirrors } from "./mirrors.ts";
 import { OwnerWithdrawals, type OwnerWithdrawalsParts } from "./owner-withdrawals.ts";
 import { PlacedMirrors } from "./placed-mirrors.ts";
+import { ReplacedFiles } from "./replaced-files.ts";
 
 export type MirrorsParts = Omit<
   FollowerParts & MirrorEditorParts & OwnerWithdrawalsParts & IndexMirrorsParts,
-  "indexFiles" | "keeper" | "follower" | "withdrawals" | "entries" | "placed"
+  "indexFiles" | "keeper" | "follower" | "withdrawals" | "replaced" | "entries" | "placed"
 >;
 
 export function createMirrors(given: MirrorsParts): {
@@ -37,7 +38,8 @@ export function createMirrors(given: MirrorsParts): {
     indexes.get(name)?.wake(true);
   };
   const placed = new PlacedMirrors(services);
-  const shared = { ...given, entries, placed, withdrawals: new OwnerWithdrawals({ ...given, indexFiles, compare }) };
+  const withdrawals = new OwnerWithdrawals({ ...given, indexFiles, compare });
+  const shared = { ...given, entries, placed, withdrawals, replaced: new ReplacedFiles({ ...given, indexFiles }) };
   const keeper = new MirrorKeeper(shared);
   const follower = new Follower({ ...shared, keeper });
   const parts = { ...shared, keeper, follower };
@@ -61,7 +63,7 @@ export function createMirrors(given: MirrorsParts): {
     pendingOf: (name) => keeper.appliedTo(name) && keeper.pendingOf(name),
     declinedOf: (name) => keeper.declinedOf(name),
     hasDoubtfulWithdrawals: async (name) =>
-      keeper.isUndoneDeletion(name) || (await shared.withdrawals.hasDoubtful(name, follower.lifetime)),
+      keeper.isUndoneDeletion(name) || (await withdrawals.hasDoubtful(name, follower.lifetime)),
     checkChange: editor.checkChange,
     checkRemoval,
     consent,

@@ -10,7 +10,7 @@ import { type Placement, placedMembers } from "../../../contract/placement.ts";
 import { isAmong, type PresentId } from "../../../contract/present-id.ts";
 import type { MirrorSetting } from "../../../contract/settings/mirrors.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
-import { unlessAborted } from "../../../platform/lifecycle/unless-aborted.ts";
+import { unlessAborted, untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import { background } from "../../../platform/scheduling/background.ts";
 import { admittedBy, type CollectionRef, recordRules } from "../../../protocol/collection-record.ts";
@@ -25,7 +25,7 @@ import type { FollowedMirror, FollowedMirrors } from "./mirrors.ts";
 import type { PlacedMirrors } from "./placed-mirrors.ts";
 
 export interface FollowerParts
-  extends Pick<KeeperParts, "services" | "records" | "presentId" | "entries" | "nodeId" | "trust"> {
+  extends Pick<KeeperParts, "services" | "records" | "presentId" | "entries" | "nodeId" | "trust" | "replaced"> {
   readonly keeper: MirrorKeeper;
   readonly placed: PlacedMirrors;
   readonly client: CollectionClient;
@@ -61,6 +61,7 @@ export class Follower implements Component, FollowedMirrors {
   #mirrors = new Map<string, FollowedMirror>();
   #tasks: FollowedEntries | undefined;
   #sweeping: Promise<void> = Promise.resolve();
+  #watchingFiles: Promise<void> | undefined;
 
   constructor(parts: FollowerParts) {
     this.#parts = parts;
@@ -84,11 +85,12 @@ export class Follower implements Component, FollowedMirrors {
     });
     this.#tasks = followEntries(settings, "mirrors", ({ value }, signal) => this.#run(value, signal));
     this.#entriesChanged();
+    this.#watchingFiles = this.#watchFiles(this.lifetime);
   }
 
   async stop(): Promise<void> {
     this.#lifetime.abort();
-    await Promise.all([this.#tasks?.stop(), this.#sweeping, ...this.#keptTasks]);
+    await Promise.all([this.#tasks?.stop(), this.#sweeping, this.#watchingFiles, ...this.#keptTasks]);
   }
 
   readonly all = (): readonly FollowedMirror[] => [...this.#mirrors.values()];
@@ -263,6 +265,21 @@ export class Follower implements Component, FollowedMirrors {
     return [...(watch?.holders ?? []), ...listed]
       .filter(({ nodeID }) => nodeID !== nodeId() && (admitted?.includes(nodeID) ?? true))
       .toSorted((one, other) => one.nodeID.localeCompare(other.nodeID));
+  }
+
+  /** Applies a record again when a file arrives that replaces another. */
+  async #watchFiles(signal: AbortSignal): Promise<void> {
+    const { services, keeper, replaced } = this.#parts;
+    while (!signal.aborted) {
+      const changed = services.holdings.nextChange();
+      for (const name of [...this.#mirrors.keys()]) {
+        const stored = keeper.appliedTo(name);
+        if (stored === undefined || !(await replaced.hasArrived(name, stored, signal).catch(() => false))) continue;
+        await this.#update(name, {}, undefined, signal);
+        this.#watches.get(name)?.recheck();
+      }
+      await untilAborted(changed, signal);
+    }
   }
 
   #entriesChanged(): void {

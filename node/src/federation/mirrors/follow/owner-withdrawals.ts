@@ -178,6 +178,10 @@ export class OwnerWithdrawals {
     this.#parts.compare(name);
   }
 
+  forgetReopening(name: string, file: string): Promise<void> {
+    return this.#note(name, file, null);
+  }
+
   /** The withdrawals stay, and no longer wait for consent to their end. */
   async forgetReopenings(name: string, signal: AbortSignal): Promise<void> {
     for await (const { key } of this.#reopenings(name, signal)) {

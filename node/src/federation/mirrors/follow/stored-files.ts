@@ -40,8 +40,9 @@ export async function moveFile(
   hash: string,
   from: string,
   to: string,
+  replacedBy?: string,
 ): Promise<void> {
-  if (await services.intake.addStored({ hash, from, to })) await withdraw(from, hash, WITHOUT_WAITING);
+  if (await services.intake.addStored({ hash, from, to })) await withdraw(from, hash, WITHOUT_WAITING, { replacedBy });
 }
 
 /** @throws {StorageError} */

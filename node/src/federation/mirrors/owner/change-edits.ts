@@ -9,9 +9,9 @@ export const PUBLISHED_KINDS = [TAGS, WITHDRAWN_PAGE] as const;
 /** Reasons are internal notes, so no mirror has them. */
 const REASON = "Restored from a mirror";
 
-/** @returns `undefined` for the withdrawal of a file, which is no edit */
+/** @returns `undefined` for the withdrawal or replacement of a file, which is no edit */
 export function editOfChange(collection: string, change: CollectionChange): NewEdit | undefined {
-  if (change.type === "file-withdrawal") return undefined;
+  if (change.type === "file-withdrawal" || change.type === "file-replacement") return undefined;
   if (change.type === "page-tags") return tagsEdit(collection, { url: change.url }, change.tags, "");
   if (change.type === "file-tags") return tagsEdit(collection, { file: change.file }, change.tags, "");
   const { address, from, to, tell_readers: tellReaders } = change;

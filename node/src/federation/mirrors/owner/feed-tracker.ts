@@ -4,6 +4,7 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import type { ArchiveServices } from "../../../archive/archive.ts";
+import { latestVersions } from "../../../archive/withdrawals/replacements.ts";
 import type { LeftToPeers } from "../../../archive/withdrawals/withheld.ts";
 import {
   type CollectionChange,
@@ -55,6 +56,7 @@ export class FeedTracker {
   async *entries(feed: FeedState, signal: AbortSignal): AsyncGenerator<readonly FeedEntry[], void, void> {
     const { holdings } = this.#parts.services;
     const last = await this.#revokedFreeings(signal);
+    let hasGone = last.length > 0;
     if (performance.now() - this.#cursor.startedMs > RESCAN_MS) this.#restart(this.#cursor.epoch);
     for (;;) {
       const page = await holdings.inventory(this.#collection, this.#cursor.after, signal);
@@ -64,8 +66,12 @@ export class FeedTracker {
       }
       const entries = await this.#fileEntries(feed, hashesIn(page.ids), page.withdrawn);
       this.#cursor = { ...this.#cursor, epoch: page.epoch, after: page.through };
-      if (!page.more) return yield [...last, ...entries, ...this.#editEntries()];
-      yield entries;
+      hasGone ||= page.withdrawn.length > 0;
+      if (page.more) yield entries;
+      else {
+        const shorter = hasGone ? await this.#takenDownStarts(feed, signal) : [];
+        return yield [...last, ...entries, ...shorter, ...this.#editEntries()];
+      }
     }
   }
 
@@ -78,11 +84,37 @@ export class FeedTracker {
     for (const file of freed) this.#freed.add(file);
     // A withdrawn file counts as freed once an administrator has asked to get it back from the mirrors.
     const present = [...held, ...freed];
+    const replaced =
+      gone.length === 0 ? undefined : await this.#parts.services.withdrawals.replacementsIn(this.#collection);
+    const removal = (file: string): CollectionChange | readonly [] => {
+      const by = replaced?.get(file);
+      if (by === undefined) return withdrawal(file, true);
+      return feed.replacements.get(file) === by ? [] : { type: "file-replacement", file, by };
+    };
     return [
       ...fileLists(present.filter((file) => !feed.isListed(file))),
-      ...present.flatMap((file) => (feed.isWithdrawn(file) ? withdrawal(file, false) : [])),
-      ...gone.flatMap((file) => (freed.has(file) || feed.isWithdrawn(file) ? [] : withdrawal(file, true))),
+      ...present.flatMap((file) => (feed.isGone(file) ? withdrawal(file, false) : [])),
+      ...gone.flatMap((file) => (freed.has(file) || feed.isWithdrawn(file) ? [] : removal(file))),
     ];
+  }
+
+  /** Holders may still show a replaced file, so it is withdrawn together with any longer version. */
+  async #takenDownStarts(feed: FeedState, signal: AbortSignal): Promise<readonly FeedEntry[]> {
+    const { services, leftToPeers } = this.#parts;
+    const own = await services.withdrawals.replacementsIn(this.#collection);
+    // The journal of a collection that was rebuilt from its mirrors lacks earlier replacements.
+    const replacements = new Map([...feed.replacements, ...own]);
+    const longer = [...replacements.values()].filter((file) => !own.has(file));
+    if (longer.length === 0) return [];
+    const gone = [...(await services.holdings.withdrawnOf(this.#collection, longer, signal))];
+    const freed = await leftToPeers(this.#collection, gone);
+    const takenDown = new Set(gone.filter((file) => !freed.has(file)));
+    for (const file of takenDown) replacements.delete(file);
+    const starts = [...latestVersions(replacements, replacements.keys())].flatMap(([file, latest]) =>
+      takenDown.has(latest) && !feed.isWithdrawn(file) ? file : [],
+    );
+    const held = await services.holdings.heldOf(this.#collection, starts, signal);
+    return starts.flatMap((file) => (held.has(file) ? [] : withdrawal(file, true)));
   }
 
   /** Withdrawing a freed copy for good adds nothing to the inventory. */

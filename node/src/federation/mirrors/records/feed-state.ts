@@ -1,10 +1,11 @@
 /** What the blocks of a feed add up to: the listed files, and the latest change of each subject. */
+import { sumWith } from "../../../archive/collections/file-sum.ts";
+import type { Replacements } from "../../../archive/withdrawals/replacements.ts";
 import {
   type CollectionChange,
   changesIn,
   type FeedBlock,
   filesIn,
-  isReversal,
   subjectOf,
 } from "../../../protocol/collection-feed.ts";
 import { RecordError } from "./errors.ts";
@@ -20,7 +21,19 @@ export class FeedState {
   readonly #positions = new Map<string, number>();
   readonly #files = new HashSet();
   readonly #latest = new Map<string, { readonly change: CollectionChange; readonly position: number }>();
+  readonly #replacements = new Map<string, string>();
   #chars = 0;
+  #fileSum = 0;
+  #fileCount = 0;
+
+  get replacements(): Replacements {
+    return this.#replacements;
+  }
+
+  /** Of the current files. See `sumWith`. */
+  get fileSum(): number {
+    return this.#fileSum;
+  }
 
   get chain(): readonly string[] {
     return this.#chain;
@@ -38,15 +51,35 @@ export class FeedState {
   /** @throws {RecordError} */
   append(hash: string, block: FeedBlock): void {
     const position = this.#chain.length;
-    for (const file of filesIn(block)) this.#files.add(file);
+    for (const file of filesIn(block)) {
+      const before = this.#files.size;
+      this.#files.add(file);
+      if (this.#files.size > before && !this.isGone(file)) this.#count(file, 1);
+    }
     for (const change of changesIn(block)) {
       const subject = subjectOf(change);
       this.#chars += charsOf(change) - charsOf(this.#latest.get(subject)?.change);
       if (this.#chars > MAX_CHANGE_CHARS) throw new RecordError("RECORD_INVALID", { reason: "its feed is too large" });
-      this.#latest.set(subject, { change, position });
+      const isOfFile = change.type === "file-withdrawal" || change.type === "file-replacement";
+      if (isOfFile) this.#changeFile(change, position);
+      else this.#latest.set(subject, { change, position });
     }
     this.#chain.push(hash);
     this.#positions.set(hash, position);
+  }
+
+  #changeFile(change: Extract<CollectionChange, { file: string }>, position: number): void {
+    const { file } = change;
+    if (this.isCurrent(file)) this.#count(file, -1);
+    this.#latest.set(subjectOf(change), { change, position });
+    if (change.type === "file-replacement") this.#replacements.set(file, change.by);
+    else this.#replacements.delete(file);
+    if (this.isCurrent(file)) this.#count(file, 1);
+  }
+
+  #count(file: string, sign: 1 | -1): void {
+    this.#fileSum = sumWith(this.#fileSum, file, sign);
+    this.#fileCount += sign;
   }
 
   /** Even if it is withdrawn. */
@@ -56,7 +89,16 @@ export class FeedState {
 
   isWithdrawn(file: string): boolean {
     const found = this.#latest.get(subjectOf({ type: "file-withdrawal", file, withdrawn: true }));
-    return found !== undefined && !isReversal(found.change);
+    return found?.change.type === "file-withdrawal" && found.change.withdrawn;
+  }
+
+  /** Whether it is withdrawn or replaced. */
+  isGone(file: string): boolean {
+    return this.#replacements.has(file) || this.isWithdrawn(file);
+  }
+
+  isCurrent(file: string): boolean {
+    return this.isListed(file) && !this.isGone(file);
   }
 
   hasWithdrawals(): boolean {
@@ -70,9 +112,9 @@ export class FeedState {
     );
   }
 
-  /** The files that are listed and not withdrawn. */
+  /** The current files. */
   countFiles(): number {
-    return this.#files.size - this.withdrawnFiles().length;
+    return this.#fileCount;
   }
 
   /** @param since - only those after this block, if it is part of the chain */

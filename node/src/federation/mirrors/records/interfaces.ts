@@ -5,6 +5,7 @@ import type { CollectionChange } from "../../../protocol/collection-feed.ts";
 import type { CollectionOffer, HolderReport } from "../../../protocol/collection-messages.ts";
 import type { CollectionRecord, CollectionRef, SignedNotice } from "../../../protocol/collection-record.ts";
 import type { Pulled } from "../../documents/document-follower.ts";
+import type { FeedState } from "./feed-state.ts";
 
 export interface StoredRecord {
   /** Verified. Its feed and its image are stored too. */
@@ -43,10 +44,12 @@ export interface CollectionRecords {
     since: string | undefined,
     signal: AbortSignal,
   ) => AsyncIterable<readonly string[]>;
-  /** Those of the hashes that the stored record lists as files of the collection, and has not withdrawn. */
+  /** Those of the hashes that the stored record lists as files of the collection, and has neither withdrawn nor replaced. */
   readonly signedFiles: FileLookup;
-  /** Those that it has withdrawn. */
+  /** Those that it has withdrawn or replaced. */
   readonly withdrawnFiles: FileLookup;
+  /** Of the stored record. The object may advance to later ones. */
+  readonly feed: (ref: CollectionRef, signal: AbortSignal) => Promise<Pick<FeedState, "replacements" | "fileSum">>;
   /** The image of the stored record, accepted by `checkImage`. */
   readonly image: (ref: CollectionRef, signal: AbortSignal) => Promise<CollectionImage | undefined>;
   /** Deletes the record with its feed and image. */

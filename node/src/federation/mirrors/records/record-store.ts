@@ -62,12 +62,12 @@ export class RecordStore implements CollectionRecords {
 
   readonly signedFiles: CollectionRecords["signedFiles"] = async (ref, hashes, signal) => {
     const feed = await this.feed(ref, signal);
-    return new Set(hashes.filter((hash) => feed.isListed(hash) && !feed.isWithdrawn(hash)));
+    return new Set(hashes.filter((hash) => feed.isCurrent(hash)));
   };
 
   readonly withdrawnFiles: CollectionRecords["withdrawnFiles"] = async (ref, hashes, signal) => {
     const feed = await this.feed(ref, signal);
-    return new Set(hashes.filter((hash) => feed.isWithdrawn(hash)));
+    return new Set(hashes.filter((hash) => feed.isGone(hash)));
   };
 
   readonly image = async (ref: CollectionRef, signal: AbortSignal): Promise<CollectionImage | undefined> => {

@@ -6,7 +6,7 @@ import { RecordError } from "../records/errors.ts";
 import type { FeedState } from "../records/feed-state.ts";
 import { ownRef, type RecordStore } from "../records/record-store.ts";
 
-/** Yields one list for each block, without the files that the feed withdraws. @throws {RecordError} */
+/** Yields one list for each block, without the files that the feed withdraws or replaces. @throws {RecordError} */
 export async function* absentFiles(
   { store, services }: { readonly store: RecordStore; readonly services: Pick<ArchiveServices, "holdings"> },
   collection: string,
@@ -19,7 +19,7 @@ export async function* absentFiles(
     if (block === undefined) throw new RecordError("RECORD_INVALID", { reason: "a block of its feed is not stored" });
     const files = filesIn(block);
     const held = await services.holdings.heldOf(collection, files, signal);
-    yield files.filter((file) => !held.has(file) && !feed.isWithdrawn(file));
+    yield files.filter((file) => !held.has(file) && !feed.isGone(file));
   }
 }
 

@@ -3,6 +3,7 @@ import Type, { type Static } from "typebox";
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import type { CachedEdits, Edit, NewEdit } from "../../../archive/edits/edits.ts";
+import { latestVersions } from "../../../archive/withdrawals/replacements.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
 import { MISSING_REASONS } from "../../../contract/federation-reports.ts";
 import { isAmong, type PresentId } from "../../../contract/present-id.ts";
@@ -148,8 +149,18 @@ export class ReturningFiles implements MirrorSource {
 
   readonly versionOf: MirrorSource["versionOf"] = (collection) => this.#parts.store.own(collection)?.version;
 
-  readonly signedFiles: MirrorSource["signedFiles"] = (collection, hashes, signal) =>
-    this.#parts.store.signedFiles(ownRef(collection), hashes, signal);
+  /** With the replaced files whose latest version is not back. No holder may have received that. */
+  readonly signedFiles: MirrorSource["signedFiles"] = async (collection, hashes, signal) => {
+    const { store, services } = this.#parts;
+    const feed = await store.feed(ownRef(collection), signal);
+    const latest = latestVersions(feed.replacements, hashes);
+    const held = await services.holdings.heldOf(collection, [...latest.values()], signal);
+    const isNeeded = (longest: string | undefined) =>
+      longest !== undefined && feed.isCurrent(longest) && !held.has(longest);
+    return new Set(
+      hashes.filter((hash) => feed.isCurrent(hash) || (feed.isListed(hash) && isNeeded(latest.get(hash)))),
+    );
+  };
 
   /** Gives up the files that are still missing, and the holders that are not trusted. @returns whether there were any */
   async end(collection: string): Promise<boolean> {
