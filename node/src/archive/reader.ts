@@ -15,6 +15,7 @@ import type {
 } from "./archive.ts";
 import { ANONYMOUS, type Caller } from "./caller.ts";
 import type { CaptureUse } from "./captures/capture-choice.ts";
+import { missingStreams } from "./captures/missing-streams.ts";
 import { type CurrentCaller, originalSources } from "./original-sources.ts";
 import type { WantedText } from "./services/capture-text-service.ts";
 import type { ExportBatch, ExportContent } from "./services/export-service.ts";
@@ -24,6 +25,7 @@ import type {
   ListedCapture,
   ListPage,
   NamedCapture,
+  RawCapture,
   RecordFile,
   SharedCaptureService,
 } from "./services/raw-capture-service.ts";
@@ -201,6 +203,11 @@ class ViewReader {
   /** For one request of a browser. */
   accepting(accept: string): ViewReader {
     return this.#with({ ...this.#view, accept });
+  }
+
+  /** The streams of a playlist that this view cannot show for a page of that time. Consumes a playlist. */
+  missingStreams(playlist: RawCapture, timestamp: string, signal: AbortSignal) {
+    return missingStreams(playlist, (url) => this.nearest(timestamp, url, signal, "resource"));
   }
 
   /** The view that is sure to show a capture of `listAll`. */

@@ -6,7 +6,6 @@
 
 import type { FastifyRequest } from "fastify";
 import type { CaptureUse } from "../../archive/captures/capture-choice.ts";
-import { missingStreams } from "../../archive/captures/missing-streams.ts";
 import type { ViewReader } from "../../archive/reader.ts";
 import type { PageRequest, PageService } from "../../archive/services/page-service.ts";
 import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
@@ -60,17 +59,23 @@ export async function findInView(
   const find = (url: string) => trusted.nearest(timestamp, url, signal, use);
   const found = await (use === "page"
     ? findPage(find, trusted, wanted.url, signal)
-    : findResource((url) => findAnswer(find, url, wanted.url), trusted, wanted, signal));
+    : findResource((url) => findAnswer(trusted, url, wanted, signal), trusted, wanted, signal));
   return found ?? (hasOthers ? view.nearest(timestamp, wanted.url, signal, use) : undefined);
 }
 
 /** Looks up a URL in place of the requested one, and notes what must change for the capture to answer that request. */
-async function findAnswer(find: Find<RawCapture>, url: string, requestedUrl: string): Promise<RawCapture | undefined> {
-  const capture = await find(url);
+async function findAnswer(
+  view: ViewReader,
+  url: string,
+  { url: requestedUrl, timestamp, use }: WantedCapture,
+  signal: AbortSignal,
+): Promise<RawCapture | undefined> {
+  const find = () => view.nearest(timestamp, url, signal, use);
+  const capture = await find();
   if (capture === undefined) return undefined;
-  const missing = await missingStreams(capture, find);
+  const missing = await view.missingStreams(capture, timestamp, signal);
   if (missing !== undefined) {
-    const again = await find(url);
+    const again = await find();
     return again === undefined || missing.length === 0
       ? again
       : { ...again, missingStreams: missing, variant: "other" };
