@@ -21,7 +21,7 @@ const UNDISPLAYED: ReadonlySet<string> = new Set(["script", "style", "datalist",
 /** Style sheets in them do not apply to the page. */
 const INERT: ReadonlySet<string> = new Set(["noscript", "template"]);
 
-export interface PlacedElement {
+interface PlacedElement {
   readonly name: string;
   readonly attributes: Attributes;
   readonly vocabulary: Vocabulary;
