@@ -213,6 +213,8 @@ function replaceReading({ sequence, readAt, ...read }: NewReading): number | und
   });
 }
 
+/** A line may have 256 KiB. */
+const UNREAD_BYTES = 1024 ** 2;
 let superseded: SupersededLines | undefined;
 
 const writes: CatalogWrites = {
@@ -235,7 +237,7 @@ const writes: CatalogWrites = {
     const lines: UnappliedLine[] = [];
     for (const line of journal.linesFrom(from)) {
       lines.push({ ...line, isSuperseded: superseded.has(line) });
-      if (lines.length >= limit) break;
+      if (lines.length >= limit || line.end - from >= UNREAD_BYTES) break;
     }
     return lines;
   },

@@ -13,7 +13,7 @@ export interface RecoveryParts {
   readonly report: (event: RecoveryEvent) => void;
 }
 
-const UNREAD_PER_CALL = 100;
+const UNREAD_PER_CALL = 1_000;
 
 export function recoveryDeps(
   { blobs, index, ingest, edited, report }: RecoveryParts,

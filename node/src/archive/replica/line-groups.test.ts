@@ -21,3 +21,9 @@ test("groups contain all lines in order", () => {
   expect(Buffer.concat(groups.map((group) => group.lines))).toEqual(lines);
   expect(groups.map(({ start }) => start)).toEqual([7, 7 + (groups[0]?.lines.length ?? 0)]);
 });
+
+test("values do not fill a group", () => {
+  const edit = `${JSON.stringify({ kind: "change", key: "a", value: 1, author: "", editedAt: receivedAt })}\n`;
+  const lines = Buffer.concat([Buffer.from(edit.repeat(200)), linesOf(Array.from({ length: 65 }, () => 1))]);
+  expect(Array.from(lineGroups({ start: 0, lines }), ({ count }) => count)).toEqual([264, 1]);
+});

@@ -6,9 +6,9 @@ import { keyOf } from "../catalog/superseded-lines.ts";
 const LINE_FEED = 10;
 /**
  * A few files at a time, so that large ones are readable soon after they arrive. Files of an incomplete group are
- * dropped at startup.
+ * dropped at startup. Values do not count: they need no transfer, and each group costs two flushes.
  */
-const GROUP_LIMITS = { lines: 64, fileBytes: 1024 ** 3 } as const;
+const GROUP_LIMITS = { files: 64, fileBytes: 1024 ** 3 } as const;
 
 /** @param lines - complete lines */
 export function* lineGroups({
@@ -18,10 +18,13 @@ export function* lineGroups({
   for (let from = 0; from < lines.length; ) {
     let to = from;
     let count = 0;
+    let files = 0;
     let fileBytes = 0;
-    while (to < lines.length && count < GROUP_LIMITS.lines && fileBytes < GROUP_LIMITS.fileBytes) {
+    while (to < lines.length && files < GROUP_LIMITS.files && fileBytes < GROUP_LIMITS.fileBytes) {
       const end = lines.indexOf(LINE_FEED, to) + 1;
-      fileBytes += parseLine(textOf(lines.subarray(to, end))).entry?.size ?? 0;
+      const { entry, edit } = parseLine(textOf(lines.subarray(to, end)));
+      if (edit === undefined) files += 1;
+      fileBytes += entry?.size ?? 0;
       to = end;
       count += 1;
     }
