@@ -227,6 +227,10 @@ class ViewReader {
     return this.#sources.services.captureLists.list(this.#view, url, page, signal);
   }
 
+  localTimes(url: string, limit: number, signal: AbortSignal) {
+    return this.#sources.services.captureLists.times(this.#view, url, limit, signal);
+  }
+
   bestLocal(url: string, timestamp: string, signal: AbortSignal) {
     return this.#sources.services.captureLists.best(this.#view, url, timestamp, signal);
   }

@@ -2,7 +2,7 @@
 import { dataFiles } from "../../platform/config/data-files.ts";
 import type { CaptureRow, Compression, DamagedRange } from "../warc/record.ts";
 import type { CatalogBlob, DigestCounts } from "./blob-row.ts";
-import type { CaptureTimesInput } from "./capture-times.ts";
+import type { AllTimesInput, CaptureTimesInput } from "./capture-times.ts";
 import type { FilesByTime, FilesInput } from "./files-by-time.ts";
 import type { FilesWithCapturesInput } from "./files-with-captures.ts";
 import type { CatalogInventory, InventoryInput } from "./inventory.ts";
@@ -157,7 +157,7 @@ export type CatalogWrites = {
   readonly replaceReading: (input: NewReading) => number | undefined;
   /** Stores all of these values or none. */
   readonly edit: (input: WriteEdits) => void;
-  /** Journal lines that are not in the catalog yet, at most `limit`. */
+  /** Journal lines that are not in the catalog yet, at most `limit`, and fewer if they are long. */
   readonly unread: (limit: number) => readonly UnappliedLine[];
   /** Skips the line that ends at this offset, because its file is missing or the line is unreadable. */
   readonly skip: (journalEnd: number) => void;
@@ -235,6 +235,7 @@ export type CatalogReads = JournalReads & {
   readonly edit: (input: Pick<Edit, "kind" | "key">) => Edit | undefined;
   readonly edits: (input: EditsInput) => readonly Edit[];
   readonly scan: (input: ScanInput) => ScanBatch;
+  readonly allTimes: (input: AllTimesInput) => Float64Array;
   readonly captureTimes: (input: CaptureTimesInput) => readonly (readonly number[])[];
   readonly blob: (input: { readonly collection: string; readonly hash: string }) => CatalogBlob | undefined;
   /** Newest first, before a sequence. */
@@ -249,6 +250,11 @@ export type CatalogReads = JournalReads & {
   readonly sequenceOf: (input: { readonly collection: string; readonly hash: string }) => number | undefined;
   /** Oldest first, after a sequence, of all collections. */
   readonly blobsAfter: (input: { readonly sequence: number; readonly limit: number }) => readonly CatalogBlob[];
+  /** The same with only the hashes and sizes, which is several times faster. */
+  readonly sizesAfter: (input: {
+    readonly sequence: number;
+    readonly limit: number;
+  }) => readonly Pick<CatalogBlob, "sequence" | "hash" | "size">[];
   /** The same for the files that were not read to their end, unless they are beyond the limits. */
   readonly unfinishedAfter: (input: { readonly sequence: number; readonly limit: number }) => readonly CatalogBlob[];
   /** Captures of one file in stored order, from a capture on. */

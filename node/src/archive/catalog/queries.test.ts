@@ -119,3 +119,20 @@ test.each([
   const used = part.keyTo === undefined ? /urlkey=\? AND timestamp[<>]\?/ : /\(urlkey,timestamp\)[<>]\(\?,\?\)/;
   expect(plan[0]?.detail).toMatch(used);
 });
+
+test("the pages of the times of a key add up to one time for each capture", () => {
+  fc.assert(
+    fc.property(captures, fc.integer({ min: 1, max: 7 }), (made, limit) => {
+      using database = catalogOf(made.map((row, at) => ({ ...row, id: at + 1 })));
+      const { allTimes } = catalogQueries(database);
+      const urlkey = "org,a)/";
+      const found: number[] = [];
+      for (let length = limit; length >= limit; ) {
+        const page = allTimes({ collection: "web", urlkey, after: found.at(-1) ?? -1, limit });
+        found.push(...page);
+        length = page.length;
+      }
+      expect(found).toEqual(made.flatMap((row) => (row.urlkey === urlkey ? row.timestamp : [])).sort());
+    }),
+  );
+});

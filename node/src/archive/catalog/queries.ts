@@ -14,7 +14,7 @@ import type {
   ScanPosition,
   WithdrawnFile,
 } from "./calls.ts";
-import { captureTimes } from "./capture-times.ts";
+import { allTimes, captureTimes } from "./capture-times.ts";
 import { editOf, editsOf } from "./edits.ts";
 import { defineCrawlOf, filesByTime } from "./files-by-time.ts";
 import { filesWithCaptures } from "./files-with-captures.ts";
@@ -345,6 +345,7 @@ export function catalogQueries(
     ...withdrawn,
     scan: (input) => scan(database, input, passedPerCall),
     revisits: revisits(database, passedPerCall),
+    allTimes: (input) => allTimes(database, input),
     captureTimes: (input) => captureTimes(database, input),
     blob: ({ collection, hash }) =>
       blobs(BLOB_COLUMNS, "c.name = :collection AND b.hash = :hash", { collection, hash })[0],
@@ -360,6 +361,13 @@ export function catalogQueries(
     },
     blobsAfter: ({ sequence, limit }) =>
       blobs(LISTED_COLUMNS, "b.sequence > :sequence ORDER BY b.sequence LIMIT :limit", { sequence, limit }),
+    sizesAfter: (page) =>
+      prepared(
+        database,
+        "SELECT sequence, hash, size FROM blobs WHERE sequence > :sequence ORDER BY sequence LIMIT :limit",
+      )
+        .all(page)
+        .map((row) => ({ sequence: Number(row["sequence"]), hash: String(row["hash"]), size: Number(row["size"]) })),
     blobsNamed: (name) => blobs(LISTED_COLUMNS, NAMED, name),
     unfinishedAfter: (page) => blobs(LISTED_COLUMNS, UNFINISHED_AFTER, page),
     blobCaptures: ({ sequence, skip, limit }) =>

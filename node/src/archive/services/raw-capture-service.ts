@@ -94,6 +94,8 @@ export interface CaptureListService {
   ): Promise<ListedCapture | undefined>;
   /** All captures of a URL, oldest first. */
   list(view: View, url: string, page: ListPage, signal: AbortSignal): Promise<readonly ListedCapture[]>;
+  /** Only their times, which is much faster. */
+  times(view: View, url: string, limit: number, signal: AbortSignal): Promise<readonly string[]>;
   /** The captures in a range of the index that the collection shows. Ending the loop early stops reading. */
   scan(collection: string, range: CaptureRange, signal: AbortSignal): AsyncIterable<readonly StoredCapture[]>;
   /** Those of these URLs of which the collection shows a capture. */

@@ -6,7 +6,7 @@ import type { CaptureSearch } from "../../archive/services/raw-capture-service.t
 import { reportHolders } from "../../web/responses/holder-coverage.ts";
 import { listAddresses } from "../../web/responses/listed-addresses.ts";
 import type { ListedCapture } from "../../web/responses/listed-captures.ts";
-import { allCaptures, capturesOf } from "../../web/responses/listed-captures.ts";
+import { allCaptures } from "../../web/responses/listed-captures.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import type { ConsoleRoutesOptions } from "../options.ts";
 import { sendNotArchived } from "../replay/not-archived.ts";
@@ -25,8 +25,8 @@ interface CalendarOptions extends ConsoleRoutesOptions {
   readonly meter: ChangeMeter;
 }
 
-/** Maximum captures that a calendar counts: one every five minutes for a year. */
-const COUNTED = 100_000;
+/** Maximum captures that a calendar counts: one every hour for 28 years. */
+const COUNTED = 250_000;
 /** The size limit of the lists that peers send. */
 const COUNTED_OF_ALL = 10_000;
 const LISTED = 200;
@@ -104,10 +104,7 @@ interface FoundCaptures {
 
 async function listHere(view: ViewReader, url: string, signal: AbortSignal): Promise<FoundCaptures> {
   const exact = { url, matchType: "exact" } as const;
-  const timestamps: string[] = [];
-  for await (const part of capturesOf(view, { ...exact, fields: "timestamp" }, signal)) {
-    for (const { timestamp } of part) timestamps.push(timestamp);
-  }
+  const timestamps = await view.localTimes(url, COUNTED, signal);
   const listing = { ...exact, fields: "url,timestamp,status,mime,digest", limit: String(LISTED) };
   const during = async (period: string) => {
     const from = timestamps[Math.max(0, timestamps.findIndex((time) => time.startsWith(period)) - PRECEDING)];

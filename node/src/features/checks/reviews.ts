@@ -4,18 +4,20 @@
  */
 import { createHash } from "node:crypto";
 import Type from "typebox";
-import Value from "typebox/value";
 import type { CachedEdits, Edit, EditService } from "../../archive/edits/edits.ts";
+import { lazyValidator } from "../../platform/lazy-validator.ts";
 import { type PageRef, pageKey } from "./page-ref.ts";
 
 const KIND = "capture-review";
 
-const Stored = Type.Object({
-  url: Type.String(),
-  timestamp: Type.String({ pattern: "^\\d{14}$" }),
-  verdict: Type.Union([Type.Literal("good"), Type.Literal("bad")]),
-  note: Type.String(),
-});
+const isStored = lazyValidator(
+  Type.Object({
+    url: Type.String(),
+    timestamp: Type.String({ pattern: "^\\d{14}$" }),
+    verdict: Type.Union([Type.Literal("good"), Type.Literal("bad")]),
+    note: Type.String(),
+  }),
+);
 
 export interface Review extends PageRef {
   readonly verdict: "good" | "bad";
@@ -65,6 +67,6 @@ function keyOf(page: PageRef): string {
 
 /** Other versions may have written other values. */
 function reviewIn({ value, collection, author, editedAt }: Edit): readonly Review[] {
-  if (collection === undefined || !Value.Check(Stored, value)) return [];
+  if (collection === undefined || !isStored(value)) return [];
   return [{ ...value, collection, author, reviewedAt: editedAt }];
 }

@@ -38,7 +38,8 @@ export const tagPageRoutes: Routes = async (app, options) => {
       const { tag } = request.query;
       const signal = deadlineSignal(request, options.deadlineMs);
       const isWhole = access.isDownloadable(caller, collection);
-      const urls = tags.all([collection]).flatMap(({ url }) => url ?? []);
+      const stored = tags.all([collection]);
+      const urls = stored.flatMap(({ url }) => url ?? []);
       // Leaves out pages that are withdrawn, excluded or under embargo.
       const visible = await options.readerFor(caller).shownOf(collection, urls, signal);
       const shown = async (all: readonly Tagged[]): Promise<TaggedItems> => ({
@@ -46,7 +47,7 @@ export const tagPageRoutes: Routes = async (app, options) => {
         files: isWhole ? await taggedFiles(all, services.blobs, signal) : [],
       });
       const having = tag === undefined ? undefined : { tag, tagged: await shown(tags.having([collection], tag)) };
-      const tagged = await shown(tags.all([collection]));
+      const tagged = await shown(stored);
       const head = await headOf(options, caller, collection);
       return sendPage(reply, (language) => tagsPage({ head, tagged, having }, language));
     }

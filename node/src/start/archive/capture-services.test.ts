@@ -9,6 +9,7 @@ const URL = "http://example.com/";
 const CAPTURES = ["20190101000000", "20200101000000", "20210101000000"].map((timestamp) =>
   captureOf({ urlkey: "com,example)/", timestamp }),
 );
+const read = async () => Float64Array.from(CAPTURES, ({ timestamp }) => Number(timestamp));
 
 test.each([
   ["under embargo", { cutoff: "20200601000000" }, ["20190101000000", "20200101000000"]],
@@ -16,7 +17,7 @@ test.each([
 ])("captures that are %s are in no list, of their collection or of all", async (_why, rules, shown) => {
   const { captureLists } = captureServices(
     {
-      index: memoryCaptures(CAPTURES) as CaptureIndex,
+      index: { ...memoryCaptures(CAPTURES), read } as unknown as CaptureIndex,
       integrity: { open: () => Promise.reject(new Error("not read")), suspect: () => {}, damaged: new Set() },
     },
     (name) => ({ name, ...rules }),
@@ -25,5 +26,6 @@ test.each([
     const view = { name, collections: ["web"], audience: undefined };
     const found = await captureLists.list(view, URL, { from: undefined, limit: 10 }, AbortSignal.timeout(10_000));
     expect(found.map(({ timestamp }) => timestamp)).toEqual(shown);
+    expect(await captureLists.times(view, URL, 10, AbortSignal.timeout(10_000))).toEqual(shown);
   }
 });

@@ -6,6 +6,7 @@ import { originsStartingWith } from "../../archive/captures/captured-origins.ts"
 import { surt } from "../../archive/captures/surt.ts";
 import { type AccessScope, isVisible } from "../../archive/catalog/access.ts";
 import type { CaptureIndex } from "../../archive/catalog/capture-index.ts";
+import type { AllTimesInput } from "../../archive/catalog/capture-times.ts";
 import type { CaptureReader, StoredCapture } from "../../archive/catalog/stored-capture.ts";
 import type { FileIntegrity } from "../../archive/integrity/file-integrity.ts";
 import { preferringIntact } from "../../archive/integrity/intact-captures.ts";
@@ -24,6 +25,7 @@ import { BusyFiles } from "../../replay/busy-files.ts";
 import { CdxError } from "../../replay/cdx/errors.ts";
 import { joinCaptures, openScope } from "../../replay/cdx/joined-captures.ts";
 import { createCdxService } from "../../replay/cdx/pywb/dialect.ts";
+import { keyRange } from "../../replay/cdx/pywb/range.ts";
 import { waybackResponse } from "../../replay/cdx/wayback/dialect.ts";
 import { bestCapture } from "../../replay/nearest.ts";
 import { preferringCopies } from "../../replay/prefer-copies.ts";
@@ -159,8 +161,40 @@ async function shownUrls(
   return shown;
 }
 
+const TIMES_PER_CALL = 25_000;
+
+/** The times of the visible captures of a key, oldest first, in batches. */
+async function* timesOf(
+  index: CaptureIndex,
+  { captures, scope }: Reading,
+  urlkey: string,
+  signal: AbortSignal,
+): AsyncGenerator<readonly string[], void> {
+  // The index alone shows neither which records several collections share, nor the URL by which a POST is hidden.
+  if (captures !== index || /__wb_method=/i.test(urlkey)) {
+    const range = { keyFrom: urlkey, keyTo: undefined, timeFrom: undefined, timeTo: undefined, descending: false };
+    for await (const batch of captures.scan(scope.name, range, signal))
+      yield batch.filter((capture) => isVisible(scope, capture)).map(({ timestamp }) => timestamp);
+    return;
+  }
+  for (let after: number | undefined = -1; after !== undefined; ) {
+    const page: AllTimesInput = { collection: scope.name, urlkey, after, limit: TIMES_PER_CALL };
+    const times = await index.read("allTimes", page, signal);
+    yield Array.from(times, timestampText).filter((timestamp) => isVisible(scope, { urlkey, timestamp }));
+    after = times.length < TIMES_PER_CALL ? undefined : times.at(-1);
+  }
+}
+
 function listService(index: CaptureIndex, reading: (view: View) => Reading): CaptureListService {
   return {
+    times: async (view, url, limit, signal) => {
+      const found: string[] = [];
+      for await (const batch of timesOf(index, reading(view), keyRange(url, "exact").keyFrom, signal)) {
+        for (const time of batch) found.push(time);
+        if (found.length >= limit) return found.slice(0, limit);
+      }
+      return found;
+    },
     scan: (collection, range, signal) =>
       joinCaptures(index, [reading(localView(collection)).scope]).scan(collection, range, signal),
     shownOf: async (collection, urls, signal) => {

@@ -73,7 +73,7 @@ function rememberedFiles(index: CaptureIndex, fileEvents: FileEvents): WatchPart
 export async function* catalogFilesOf(index: CaptureIndex, signal: AbortSignal): AsyncGenerator<CatalogFile, void> {
   for (let sequence: number | undefined = 0; sequence !== undefined; ) {
     const files: readonly (CatalogFile & { readonly sequence: number })[] = await index.read(
-      "blobsAfter",
+      "sizesAfter",
       { sequence, limit: FILES_PER_CALL },
       signal,
     );
