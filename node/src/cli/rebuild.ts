@@ -109,9 +109,9 @@ async function checkCollection({ config, entries }: LoadedConfig, adopt: string 
   const names = new Set(acceptEntries("collections", entries.collections ?? [DEFAULT_COLLECTION]).values.keys());
   const { journal } = dataFiles(config.dataDir);
   if (existsSync(journal)) {
-    const { files, edits } = await finalState(createReadStream(journal));
+    const { files, edits } = await finalState(createReadStream(journal), new Set([COLLECTIONS.editKind]));
     for (const { collection } of files.values()) names.add(withoutTrash(collection));
-    const stored = [...edits.values()].filter(({ kind }) => kind === COLLECTIONS.editKind);
+    const stored = [...edits.values()];
     for (const { key } of stored) names.add(key);
     for (const { key } of stored.filter(({ value }) => isDeletedCollection(value))) names.delete(key);
   }

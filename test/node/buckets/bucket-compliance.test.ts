@@ -72,6 +72,17 @@ for (const [provider, start] of Object.entries(SERVERS)) {
       expect(await keysOf(bucket)).toEqual(keys);
     });
 
+    test("an object is as written, whether or not a similar one begins with the same bytes", async () => {
+      await using bucket = await open("similar a+b/");
+      const first = randomBytes(5 * MIB);
+      const similar = await written(bucket, "12:00", first, "old end");
+      for (const part of [first, randomBytes(5 * MIB)]) {
+        await bucket.write("13:00", content(part, "the new end"), signal, similar);
+        const stored = await buffer(bucket.read((await bucket.find("13:00", signal)) as StoredObject, signal));
+        expect(stored.equals(Buffer.concat([part, Buffer.from("the new end")]))).toBe(true);
+      }
+    });
+
     test("an empty object, and one of several parts, are read as written: whole, from a position and in ranges", async () => {
       await using bucket = await open("sizes/");
       expect(await written(bucket, "empty")).toMatchObject({ sizeBytes: 0 });

@@ -60,8 +60,17 @@ export interface BucketService extends AsyncDisposable {
   /** @throws {BucketError} `CHANGED` if the object was replaced or deleted */
   readonly get: (object: ObjectVersion, range: ObjectRange | undefined, limits: RequestLimits) => Promise<Download>;
   readonly put: (key: string, body: Buffer, limits: RequestLimits) => Promise<void>;
-  /** The object appears only after the last of the two or more parts. */
-  readonly putParts: (key: string, parts: AsyncIterable<Buffer>, limits: RequestLimits) => Promise<void>;
+  /**
+   * The object appears only after the last of the two or more parts.
+   *
+   * @param similar - may begin with the same bytes, which a service can then copy instead of receiving them
+   */
+  readonly putParts: (
+    key: string,
+    parts: AsyncIterable<Buffer>,
+    limits: RequestLimits,
+    similar?: StoredObject,
+  ) => Promise<void>;
   /** May throw `CHANGED` if there is no such object. */
   readonly delete: (key: string, limits: RequestLimits) => Promise<void>;
 }

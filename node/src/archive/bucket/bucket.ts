@@ -100,17 +100,22 @@ export class Bucket implements AsyncDisposable {
     }
   }
 
-  /** Durable when it returns. Parts must have 5 MiB or more each, except the last one. */
-  async write(key: string, parts: AsyncIterable<Buffer>, signal: AbortSignal): Promise<void> {
+  /**
+   * Durable when it returns. Parts must have 5 MiB or more each, except the last one.
+   *
+   * @param similar - an object that may begin with the same bytes. It saves traffic, and never changes the result
+   */
+  async write(key: string, parts: AsyncIterable<Buffer>, signal: AbortSignal, similar?: StoredObject): Promise<void> {
     const iterator = parts[Symbol.asyncIterator]();
     const fullKey = `${this.#prefix}${key}`;
+    const source = similar && { ...similar, key: `${this.#prefix}${similar.key}` };
     try {
       if (!this.#access.mayWrite) throw new BucketError("READ_ONLY", { bucket: this.name, action: "writing" });
       const first = await iterator.next();
       const body = first.done === true ? NOTHING : first.value;
       const second = await iterator.next();
       if (second.done === true) await this.#service.put(fullKey, body, limitsOf(signal));
-      else await this.#service.putParts(fullKey, joined([body, second.value], iterator), limitsOf(signal));
+      else await this.#service.putParts(fullKey, joined([body, second.value], iterator), limitsOf(signal), source);
     } catch (error) {
       throw signal.aborted ? signal.reason : error;
     } finally {

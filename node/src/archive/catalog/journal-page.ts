@@ -4,7 +4,8 @@
  */
 import { hash } from "node:crypto";
 import { closeSync, openSync, readSync } from "node:fs";
-import { type JournalEntry, parseLine, type Withdrawal } from "./journal.ts";
+import type { JournalEntry, Withdrawal } from "./journal.ts";
+import { lineSelector, ONLY_FILES } from "./selected-lines.ts";
 
 /** A position in a journal. */
 export interface JournalPosition {
@@ -85,7 +86,7 @@ export interface FileLines {
 export function journalEntries(path: string, from: number, end: number): FileLines {
   const { lines = new Uint8Array() } =
     journalPage(path, journalPosition(path, from), { end, maxBytes: ENTRIES_BYTES }) ?? {};
-  const parsed = new TextDecoder().decode(lines).split("\n").map(parseLine);
+  const parsed = lineSelector(ONLY_FILES)(Buffer.from(lines.buffer, lines.byteOffset, lines.length), from);
   const next = from + lines.length;
   return {
     entries: parsed.flatMap(({ entry }) => entry ?? []),

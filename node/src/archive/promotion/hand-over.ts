@@ -1,4 +1,5 @@
 /** Finds where a member's journal diverged from that of a promoted primary, and sends the primary what came after that point. */
+
 import { createReadStream } from "node:fs";
 import { open } from "node:fs/promises";
 import { Readable } from "node:stream";
@@ -10,7 +11,8 @@ import type { MemberConnection, MemberRequest } from "../../platform/outgoing/me
 import type { StoredFiles } from "../archive.ts";
 import type { Edit, JournalEntry, Withdrawal } from "../catalog/journal.ts";
 import { journalPosition } from "../catalog/journal-page.ts";
-import { finalState, parsedLines } from "../catalog/journal-state.ts";
+import { finalState, journalPart, parsedLines } from "../catalog/journal-state.ts";
+import { ONLY_FILES } from "../catalog/selected-lines.ts";
 import { keyOf } from "../catalog/superseded-lines.ts";
 import { quarantineOf } from "../collections/mirror-states.ts";
 import { identitiesFirst } from "../edits/identity-edits.ts";
@@ -157,8 +159,8 @@ async function withdrawalTimes(
   keys: ReadonlySet<string>,
 ): Promise<ReadonlyMap<string, string>> {
   const times = new Map<string, string>();
-  if (keys.size === 0 || end === 0) return times;
-  for await (const { withdrawal } of parsedLines(createReadStream(journal, { end: end - 1 }))) {
+  if (keys.size === 0) return times;
+  for await (const { withdrawal } of parsedLines(journalPart(journal, 0, end), ONLY_FILES)) {
     if (withdrawal !== undefined && keys.has(keyOf(withdrawal))) times.set(keyOf(withdrawal), withdrawal.withdrawnAt);
   }
   return times;

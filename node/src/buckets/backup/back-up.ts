@@ -19,7 +19,7 @@ import { storedRules } from "../../contract/collection-rules.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import { readBackups } from "./backup-reader.ts";
-import { fileKey, filesFolder, journalKey, secretsKey, settingsKey } from "./bucket-layout.ts";
+import { fileKey, filesFolder, journalKey, type StoredBackup, secretsKey, settingsKey } from "./bucket-layout.ts";
 import {
   type BucketFindings,
   type Comparison,
@@ -28,6 +28,7 @@ import {
   type Inspected,
 } from "./inspect-bucket.ts";
 import { firstFileAt, heldFiles, journalOfBackup, journalUpTo, namesFiles, replacingFiles } from "./journal-lines.ts";
+import type { OwnJournal } from "./own-journal.ts";
 import { removeOldBackups } from "./remove-old.ts";
 import { type BackupOrigin, writeSummary } from "./summary.ts";
 
@@ -66,6 +67,13 @@ interface Sending extends BackupParts {
   /** The secrets at that time. */
   readonly sealed: readonly SealedSecret[];
   readonly origin: BackupOrigin;
+  readonly ownJournal: OwnJournal;
+  readonly previous: StoredBackup | undefined;
+}
+
+interface Sent extends Omissions {
+  /** Hashes of the files that the bucket had, and that the archive did not hold when the backup began. */
+  readonly unheld: readonly string[];
 }
 
 /** @throws {BucketError} {PeerError} no backup was created */
@@ -80,7 +88,7 @@ export async function backUp(parts: BackupParts, signal: AbortSignal): Promise<M
   const { backups, predecessors, firstBackup } = compared.history;
   const at = nameOf(parts.at, backups.at(-1)?.at);
   const uncontinued = compared.uncontinued.filter((backup) => !supersede.includes(backup.at));
-  const { lastUnchecked, end } = compared;
+  const { lastUnchecked, end, ownJournal } = compared;
   const origin = {
     name: own.name,
     ...(own.namespace === undefined ? {} : { namespace: own.namespace }),
@@ -90,10 +98,14 @@ export async function backUp(parts: BackupParts, signal: AbortSignal): Promise<M
     uncontinued: uncontinued.map((backup) => ({ archive: backup.archive, at: backup.at })),
     ...(lastUnchecked === undefined ? {} : { lastUnchecked }),
   };
-  const omissions = await sendArchive({ ...parts, at, bucket, end, sealed, origin }, signal);
+  const sending = { ...parts, at, bucket, end, sealed, origin, ownJournal, previous: backups.at(-1) };
+  const { unheld, ...omissions } = await sendArchive(sending, signal);
   parts.onComplete();
   if (parts.mayDeleteOld()) {
-    await removeOldBackups({ bucket, archive, keep: place, at, nowMs: Date.parse(parts.at) }, signal);
+    await removeOldBackups(
+      { bucket, archive, keep: place, at, ownJournal, unheld, nowMs: Date.parse(parts.at) },
+      signal,
+    );
   }
   onFindings(await findingsOf({ reader: await readBackups(bucket, signal), uncontinued, lastUnchecked }, archive));
   return { name: at, ...omissions };
@@ -115,14 +127,16 @@ export function nameOf(at: string, newest: string | undefined): string {
   return wholeSeconds(new Date(Date.parse(newest) + 1_000));
 }
 
-async function sendArchive(parts: Sending, signal: AbortSignal): Promise<Omissions> {
+async function sendArchive(parts: Sending, signal: AbortSignal): Promise<Sent> {
   const { bucket, journal, at, end, origin } = parts;
   const archive = parts.own.nodeId;
-  const missing = await heldFiles(journalUpTo(journal, end));
-  const held = missing.size;
+  const held = await heldFiles(journalUpTo(journal, end));
+  const missing = new Map(held);
   const folder = filesFolder(archive);
+  const unheld: string[] = [];
   for await (const { key, sizeBytes } of bucket.list(folder, signal)) {
     const hash = key.slice(folder.length);
+    if (!held.has(hash)) unheld.push(hash);
     if (missing.get(hash) === sizeBytes) missing.delete(hash);
   }
   const damaged: string[] = [];
@@ -138,9 +152,10 @@ async function sendArchive(parts: Sending, signal: AbortSignal): Promise<Omissio
   const added = await sendLongerFiles(parts, gone, sendOne);
   const first = await firstFileAt(journalUpTo(journal, end));
   const summary = {
-    files: held - damaged.length - leftAtSources,
+    files: held.size - damaged.length - leftAtSources,
     ...(leftAtSources > 0 && { leftAtSources }),
     ...(first === undefined ? {} : { firstFileAt: first }),
+    copied: { bytes: end, sha256: await parts.ownJournal.digestOf(end) },
     origin,
   };
   await writeSummary(bucket, { archive, at }, summary, signal);
@@ -154,8 +169,8 @@ async function sendArchive(parts: Sending, signal: AbortSignal): Promise<Omissio
   if (!hasFiles && end > 0)
     await bucket.write(settingsKey(archive, at), inParts(journalUpTo(journal, end), PART_BYTES), signal);
   const lines = hasFiles ? journalOfBackup(journal, end, { gone, added }) : journalUpTo(journal, 0);
-  await bucket.write(journalKey(archive, at), inParts(lines, PART_BYTES), signal);
-  return { damaged, leftAtSources };
+  await bucket.write(journalKey(archive, at), inParts(lines, PART_BYTES), signal, parts.previous?.journal);
+  return { damaged, leftAtSources, unheld };
 }
 
 /**

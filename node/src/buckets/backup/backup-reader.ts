@@ -18,6 +18,7 @@ export interface BackupReader {
   /** Computed from the journal if none is stored. */
   readonly summary: (backup: StoredBackup) => Promise<BackupSummary>;
   readonly origin: (backup: StoredBackup) => Promise<BackupOrigin | undefined>;
+  readonly copied: (backup: StoredBackup) => Promise<BackupSummary["copied"]>;
 }
 
 const READ_ATTEMPTS = 3;
@@ -38,6 +39,7 @@ export async function readBackups(bucket: Pick<Bucket, "list" | "read">, signal:
     secrets: async ({ secrets }) => (secrets === undefined ? "[]" : text(bucket.read(secrets, signal))),
     summary: async (backup) => (await stored(backup)) ?? computed(backup),
     origin: async (backup) => (await stored(backup))?.origin,
+    copied: async (backup) => (await stored(backup))?.copied,
   };
 }
 

@@ -17,6 +17,7 @@ import { knownFacts } from "./continuity.ts";
 import { BackupError } from "./errors.ts";
 import { type ArchiveIdentity, type History, lastUncheckedBackup, readHeads, readHistory } from "./history.ts";
 import { journalUpTo } from "./journal-lines.ts";
+import { OwnJournal } from "./own-journal.ts";
 import { selectBackup } from "./select-backup.ts";
 
 export interface Inspected {
@@ -41,6 +42,7 @@ export interface Comparison {
   readonly lastUnchecked: string | undefined;
   /** Length of the journal that was compared. */
   readonly end: number;
+  readonly ownJournal: OwnJournal;
 }
 
 export async function compareWithBucket(
@@ -51,15 +53,18 @@ export async function compareWithBucket(
   const reader = await readBackups(bucket, signal);
   const history = await readHistory(reader, own);
   const lastUnchecked = await lastUncheckedBackup(reader, history);
-  const uncontinuedBy = await readHeads(reader, history);
+  const ownJournal = new OwnJournal(journal);
+  const heads: StoredBackup[] = [];
+  for (const head of history.heads) if (!(await ownJournal.contains(reader, head))) heads.push(head);
+  const uncontinuedBy = await readHeads(reader, { ...history, heads });
   // Only now, because the archive keeps adding restrictions to the newest backup.
   const end = (await stat(journal)).size;
-  const uncontinued = history.heads.length === 0 ? [] : uncontinuedBy(await knownFacts(journalUpTo(journal, end)));
-  return { reader, history, lastUnchecked, uncontinued, end };
+  const uncontinued = heads.length === 0 ? [] : uncontinuedBy(await knownFacts(journalUpTo(journal, end)));
+  return { reader, history, lastUnchecked, uncontinued, end, ownJournal };
 }
 
 export async function findingsOf(
-  { reader, uncontinued, lastUnchecked }: Omit<Comparison, "history" | "end">,
+  { reader, uncontinued, lastUnchecked }: Omit<Comparison, "history" | "end" | "ownJournal">,
   nodeId: string,
 ): Promise<BucketFindings> {
   const own = reader.backups.filter(({ archive }) => archive === nodeId);

@@ -3,9 +3,10 @@
  */
 import { createReadStream } from "node:fs";
 import { stat } from "node:fs/promises";
-import { Readable } from "node:stream";
+import type { Readable } from "node:stream";
 import { type Edit, type JournalEntry, parseLine } from "../../archive/catalog/journal.ts";
-import { finalState, linesOf, parsedLines } from "../../archive/catalog/journal-state.ts";
+import { finalState, journalPart, linesOf, parsedLines } from "../../archive/catalog/journal-state.ts";
+import { ONLY_FILES } from "../../archive/catalog/selected-lines.ts";
 import { keyOf } from "../../archive/catalog/superseded-lines.ts";
 import { quarantineOf } from "../../archive/collections/mirror-states.ts";
 import { trashOf, withoutTrash } from "../../archive/trash/trashed-files.ts";
@@ -20,8 +21,7 @@ interface Held {
 /** Sizes of the files that some collection holds, by hash. It uses about 250 bytes of memory per file while it runs. */
 export async function heldFiles(journal: Readable): Promise<Map<string, number>> {
   const files = new Map<string, Held>();
-  for await (const line of linesOf(journal)) {
-    const { entry, withdrawal } = parseLine(line);
+  for await (const { entry, withdrawal } of parsedLines(journal, ONLY_FILES)) {
     const { hash, collection } = entry ?? withdrawal ?? {};
     if (hash === undefined) continue;
     const before = files.get(hash);
@@ -35,29 +35,26 @@ export async function heldFiles(journal: Readable): Promise<Map<string, number>>
 
 /** Whether a file was ever added. The journal of an archive without files may still have settings. */
 export async function namesFiles(journal: Readable): Promise<boolean> {
-  for await (const line of linesOf(journal)) {
-    const { entry, withdrawal } = parseLine(line);
-    if (entry !== undefined || withdrawal !== undefined) return true;
-  }
+  for await (const _line of parsedLines(journal, ONLY_FILES)) return true;
   return false;
 }
 
 /** When the first file was added; `undefined` if none was. */
 export async function firstFileAt(journal: Readable): Promise<string | undefined> {
-  for await (const { entry } of parsedLines(journal)) if (entry !== undefined) return entry.receivedAt;
+  for await (const { entry } of parsedLines(journal, ONLY_FILES)) if (entry !== undefined) return entry.receivedAt;
   return undefined;
 }
 
 /** All values of these kinds, oldest first. */
 export async function editsIn(journal: Readable, kinds: ReadonlySet<string>): Promise<readonly Edit[]> {
   const edits: Edit[] = [];
-  for await (const { edit } of parsedLines(journal)) if (edit !== undefined && kinds.has(edit.kind)) edits.push(edit);
+  for await (const { edit } of parsedLines(journal, kinds)) if (edit !== undefined) edits.push(edit);
   return edits;
 }
 
 /** The lines of a journal up to a position. */
 export function journalUpTo(journal: string, end: number): Readable {
-  return end === 0 ? Readable.from([]) : createReadStream(journal, { end: end - 1 });
+  return journalPart(journal, 0, end);
 }
 
 /** The files that came after a position, and that have replaced some of these. */
@@ -92,10 +89,11 @@ export async function* journalOfBackup(
   end: number,
   { gone, added }: ChangedFiles = { gone: new Set(), added: new Set() },
 ): AsyncGenerator<Buffer, void> {
-  const held = new Set((await finalState(journalUpTo(journal, end))).files.keys());
-  // The journal still grows, and both passes must see the same lines.
+  // The journal still grows, and all passes must see the same lines.
   const { size } = await stat(journal);
-  const laterLines = () => (size > end ? createReadStream(journal, { start: end, end: size - 1 }) : Readable.from([]));
+  const laterLines = (): Readable => journalPart(journal, end, size);
+  if (!(await namesFiles(laterLines()))) return yield* journalUpTo(journal, end) as AsyncIterable<Buffer>;
+  const held = new Set((await finalState(journalUpTo(journal, end), ONLY_FILES)).files.keys());
   const later = [...(await finalState(laterLines())).withdrawals.values()];
   const applied = new Set(applicable(later, { holds: (key) => held.has(key) || added.has(key) }));
   const spared = new Set(later.filter((one) => !applied.has(one) && !gone.has(one.hash)).map(keyOf));

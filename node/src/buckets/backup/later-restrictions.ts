@@ -97,7 +97,7 @@ async function restrictionsIn(journal: Readable): Promise<Restrictions> {
   const current = new Map<string, ParsedLine>();
   const lifted = new Set<string>();
   const held = new Map<string, JournalEntry>();
-  for await (const line of parsedLines(journal)) {
+  for await (const line of parsedLines(journal, RESTRICTING_KINDS)) {
     const subject = subjectOf(line);
     if (subject === undefined) continue;
     const before = current.get(subject);

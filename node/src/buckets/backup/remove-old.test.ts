@@ -1,6 +1,11 @@
+import { hash as digest } from "node:crypto";
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
 import { Readable } from "node:stream";
 import { expect, test } from "vitest";
-import { fileKey, journalKey, restrictionsKey } from "./bucket-layout.ts";
+import { tempDir } from "../../../../test/testkit/temp-dir.ts";
+import { fileKey, journalKey, restrictionsKey, summaryKey } from "./bucket-layout.ts";
+import { OwnJournal } from "./own-journal.ts";
 import { oldBackups, type Retention, removeOldBackups } from "./remove-old.ts";
 
 const DAYS = [1, 2, 3, 4].map((day) => ({ at: `2026-12-0${day}T00:00:00Z` }));
@@ -26,7 +31,10 @@ const journalOf = (...hashes: readonly string[]) =>
     .map((hash) => `${JSON.stringify({ collection: "default", hash, size: 1, receivedAt: "2026-12-01T00:00:00Z" })}\n`)
     .join("");
 
-/** @returns what is left of these backups, one a day; only the newest is to be kept, unless `keep` says otherwise */
+/**
+ * @param own - the archive's journal. With it, the backups have summaries
+ * @returns what is left of these backups, one a day; only the newest is to be kept, unless `keep` says otherwise
+ */
 async function leftOf(
   journals: readonly string[],
   at = `2026-12-0${journals.length}T00:00:00Z`,
@@ -35,20 +43,34 @@ async function leftOf(
     nowMs: Date.parse(at),
   },
   restrictionsOfFirst = "",
+  own?: { readonly text: string; readonly unheld: readonly string[]; readonly downloads: string[] },
 ) {
   const files = [LOST, FIRST, LATER].map((hash) => [fileKey(NODE, hash), ""] as const);
   const backups = journals.map((text, day) => [journalKey(NODE, `2026-12-0${day + 1}T00:00:00Z`), text] as const);
   const objects = new Map([...files, ...backups]);
   if (restrictionsOfFirst !== "") objects.set(restrictionsKey(NODE, "2026-12-01T00:00:00Z"), restrictionsOfFirst);
+  for (const [day, text] of own === undefined ? [] : journals.entries()) {
+    const copied = { bytes: text.length, sha256: digest("sha256", text) };
+    objects.set(summaryKey(NODE, `2026-12-0${day + 1}T00:00:00Z`), JSON.stringify({ files: 1, copied }));
+  }
+  await using folder = await tempDir("remove-old");
+  await writeFile(join(folder.path, "journal"), own?.text ?? "");
+  const known = {
+    ownJournal: new OwnJournal(join(folder.path, "journal")),
+    unheld: own?.unheld ?? [LOST, FIRST, LATER],
+  };
   const bucket = {
     list: async function* (beginning: string) {
       const keys = [...objects.keys()].filter((key) => key.startsWith(beginning));
       for (const key of keys) yield { key, sizeBytes: objects.get(key)?.length ?? 0, etag: "" };
     },
-    read: ({ key }: { readonly key: string }) => Readable.from([Buffer.from(objects.get(key) ?? "")]),
+    read: ({ key }: { readonly key: string }) => {
+      if (key.endsWith("/journal.ndjson")) own?.downloads.push(key);
+      return Readable.from([Buffer.from(objects.get(key) ?? "")]);
+    },
     delete: async (key: string) => void objects.delete(key),
   };
-  await removeOldBackups({ bucket, archive: NODE, keep, at, nowMs }, new AbortController().signal);
+  await removeOldBackups({ bucket, archive: NODE, keep, at, nowMs, ...known }, new AbortController().signal);
   return {
     backups: backups.flatMap(([key], day) => (objects.has(key) ? [day + 1] : [])),
     files: [LOST, FIRST, LATER].filter((hash) => objects.has(fileKey(NODE, hash))),
@@ -88,4 +110,29 @@ test("a backup dated in the future does not make the others expire", async () =>
   const journals = [journalOf(FIRST), journalOf(FIRST), journalOf(FIRST)];
   const now = { keep: { ageSeconds: 86_400 }, nowMs: Date.parse("2026-12-01T06:00:00Z") };
   expect((await leftOf(journals, undefined, now)).backups).toEqual([1, 2, 3]);
+});
+
+const WITHDRAWN = `${JSON.stringify({ collection: "default", hash: FIRST, withdrawnAt: "2026-12-02T00:00:00Z" })}\n`;
+
+test.each([
+  [2, { backups: [2, 3], files: [FIRST, LATER] }],
+  [1, { backups: [3], files: [LATER] }],
+])("with %i copies of the archive's own journal, none is downloaded, and needed files stay", async (copies, left) => {
+  const text = journalOf(FIRST, LATER) + WITHDRAWN;
+  const own = { text, unheld: [LOST, FIRST], downloads: [] };
+  const journals = [journalOf(FIRST), journalOf(FIRST, LATER), text];
+  expect(await leftOf(journals, undefined, { keep: { copies }, nowMs: 0 }, WITHDRAWN, own)).toEqual(left);
+  expect(own.downloads).toEqual([]);
+});
+
+const LONG = journalOf(...Array.from({ length: 100 }, () => FIRST));
+
+test.each([
+  ["is damaged far from its end", journalOf(LOST) + LONG, journalOf(LOST).replace("{", "?") + LONG, ""],
+  ["was rolled back, and has grown again", journalOf(FIRST, LOST), journalOf(FIRST, LATER, FIRST), ""],
+  ["lacks a later withdrawal", journalOf(FIRST), journalOf(FIRST, LATER), WITHDRAWN],
+])("a backup is kept if the archive's own journal %s", async (_name, before, text, restrictions) => {
+  const own = { text, unheld: [LOST], downloads: [] };
+  const { backups, files } = await leftOf([before, text], undefined, undefined, restrictions, own);
+  expect({ backups, files }).toEqual({ backups: [1, 2], files: [LOST, FIRST, LATER] });
 });

@@ -7,9 +7,10 @@
 import type { Bucket } from "../../archive/bucket/bucket.ts";
 import type { BackupConfig } from "../../contract/config-schema.ts";
 import { type BackupReader, readBackups } from "./backup-reader.ts";
-import { filesFolder, journalKey, type StoredBackup } from "./bucket-layout.ts";
-import { continues, finalFacts, knownFacts } from "./continuity.ts";
+import { fileKey, journalKey, type StoredBackup } from "./bucket-layout.ts";
+import { continues, finalFacts, type KnownFacts, knownFacts } from "./continuity.ts";
 import { heldFiles } from "./journal-lines.ts";
+import type { OwnJournal } from "./own-journal.ts";
 
 export type Retention = Pick<BackupConfig, "copies" | "ageSeconds">;
 
@@ -34,10 +35,13 @@ interface Removal {
   readonly at: string;
   /** Epoch milliseconds. */
   readonly nowMs: number;
+  readonly ownJournal: OwnJournal;
+  /** Hashes of files in the bucket. None of them was held when that backup began, and no others are deleted. */
+  readonly unheld: readonly string[];
 }
 
 export async function removeOldBackups(
-  { bucket, archive, keep, at, nowMs }: Removal,
+  { bucket, archive, keep, at, nowMs, ownJournal, unheld }: Removal,
   signal: AbortSignal,
 ): Promise<void> {
   const reader = await readBackups(bucket, signal);
@@ -45,17 +49,31 @@ export async function removeOldBackups(
   const newest = backups.at(-1);
   // Without the new backup in the list, the files that only it needs would be unknown.
   if (newest?.at !== at) return;
-  const old = new Set(await continued(oldBackups(backups, keep, nowMs), newest, reader));
+  const old = new Set(await continued(oldBackups(backups, keep, nowMs), newest, reader, ownJournal));
   if (old.size === 0) return;
   for (const key of [...old].flatMap(keysOf)) await bucket.delete(key, signal);
-  const needed = new Set<string>();
-  for (const { journal } of backups.filter((one) => !old.has(one))) {
-    for (const hash of (await heldFiles(bucket.read(journal, signal))).keys()) needed.add(hash);
+  const kept = backups.filter((one) => !old.has(one));
+  for (const hash of await unneeded(unheld, kept, reader, ownJournal))
+    await bucket.delete(fileKey(archive, hash), signal);
+}
+
+/** Those of these files that none of the backups needs. */
+async function unneeded(
+  unheld: readonly string[],
+  backups: readonly StoredBackup[],
+  reader: BackupReader,
+  ownJournal: OwnJournal,
+): Promise<ReadonlySet<string>> {
+  const hashes = new Set(unheld);
+  let earliest = Number.POSITIVE_INFINITY;
+  for (const backup of backups) {
+    if (hashes.size === 0) return hashes;
+    if (await ownJournal.beginsWith(reader, backup)) earliest = Math.min(earliest, backup.journal.sizeBytes);
+    else for (const hash of (await heldFiles(reader.journal(backup))).keys()) hashes.delete(hash);
   }
-  const folder = filesFolder(archive);
-  for await (const { key } of bucket.list(folder, signal)) {
-    if (!needed.has(key.slice(folder.length))) await bucket.delete(key, signal);
-  }
+  // A file that the archive held at the end of one of these journals, and no longer holds, was withdrawn after it.
+  for (const hash of await ownJournal.withdrawnAfter(earliest)) hashes.delete(hash);
+  return hashes;
 }
 
 /** The first key is the one that marks the backup as complete. */
@@ -69,10 +87,18 @@ async function continued(
   backups: readonly StoredBackup[],
   newest: StoredBackup,
   reader: BackupReader,
+  ownJournal: OwnJournal,
 ): Promise<readonly StoredBackup[]> {
   if (backups.length === 0) return [];
-  const known = await knownFacts(reader.journal(newest));
+  const end = (await ownJournal.beginsWith(reader, newest)) ? newest.journal.sizeBytes : -1;
+  let known: KnownFacts | undefined;
   const found: StoredBackup[] = [];
-  for (const one of backups) if (continues(known, await finalFacts(reader, one))) found.push(one);
+  for (const one of backups) {
+    if (!(await ownJournal.contains(reader, one, end))) {
+      known ??= await knownFacts(reader.journal(newest));
+      if (!continues(known, await finalFacts(reader, one))) continue;
+    }
+    found.push(one);
+  }
   return found;
 }

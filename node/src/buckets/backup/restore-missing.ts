@@ -13,6 +13,7 @@ import { optionalSetting } from "../../archive/bucket/secret-files.ts";
 import type { JournalEntry, Withdrawal } from "../../archive/catalog/journal.ts";
 import { finalState, type JournalState } from "../../archive/catalog/journal-state.ts";
 import { keyOf } from "../../archive/catalog/superseded-lines.ts";
+import { kindsWhere } from "../../archive/edits/edit-states.ts";
 import { IngestError } from "../../archive/ingest/errors.ts";
 import { lockedSecretsMessage } from "../../archive/secrets/locked-secrets.ts";
 import type { SecretStore } from "../../archive/secrets/secret-store.ts";
@@ -117,7 +118,8 @@ async function prepare(
   signal: AbortSignal,
 ): Promise<RestorePlan> {
   const { backup } = selected;
-  const state = withoutFreeing(await finalState(reader.journal(backup)));
+  const kinds = kindsWhere(({ liveRestore }) => liveRestore !== "skipped");
+  const state = withoutFreeing(await finalState(reader.journal(backup), kinds));
   const { withdrawals: lines, edits: laterEdits } = await laterRestrictions(reader, selected, () =>
     createReadStream(parts.journal),
   );

@@ -2,24 +2,28 @@
  * The part of a restore into a running archive that comes before the files: settings, withdrawals and the rules of
  * collections. Where the archive and the backup differ, the stricter one wins.
  */
+
 import { createReadStream } from "node:fs";
+import { stat } from "node:fs/promises";
 import { Readable } from "node:stream";
 import type { ArchiveServices } from "../../archive/archive.ts";
 import { copyConcurrently } from "../../archive/bucket/copy-concurrently.ts";
 import type { Edit, Withdrawal } from "../../archive/catalog/journal.ts";
-import { editKey, finalState, parsedLines } from "../../archive/catalog/journal-state.ts";
+import { editKey, finalState, journalPart, parsedLines } from "../../archive/catalog/journal-state.ts";
+import { ONLY_FILES } from "../../archive/catalog/selected-lines.ts";
 import { keyOf } from "../../archive/catalog/superseded-lines.ts";
 import { kindsWhere } from "../../archive/edits/edit-states.ts";
 import { IDENTITY_KINDS } from "../../archive/edits/identity-edits.ts";
 import { restrictedEdits } from "../../archive/edits/merge-edits.ts";
 import { trashOf } from "../../archive/trash/trashed-files.ts";
 import { isFreed, withoutFreeing } from "../../archive/withdrawals/freed-copies.ts";
+import { FREED_COPY } from "../../archive/withdrawals/freed-copy-edit.ts";
 import { applicable, isReplacement } from "../../archive/withdrawals/replacements.ts";
 import { trashedIn } from "../../contract/collection-rules.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { knownFacts, replacementFact, withdrawalFact } from "./continuity.ts";
 import { BackupError } from "./errors.ts";
-import { editsIn } from "./journal-lines.ts";
+import { hasLines } from "./own-journal.ts";
 import { reportedMessage } from "./requests.ts";
 import { closedInsteadOfDeleted, madeCollections, neededRules } from "./required-rules.ts";
 
@@ -42,6 +46,8 @@ export interface RestoredEdits {
 }
 
 const PER_CALL = 1_000;
+/** Usually more than was written since the last backup. */
+const RECENT_BYTES = 8 * 1024 ** 2;
 
 /**
  * Adds the values that the archive never had, and the restrictions of those that it has not seen. A value that it has
@@ -55,24 +61,39 @@ export async function restoreSettings(
 ): Promise<readonly CollectionConfig[]> {
   const kinds = kindsWhere(({ liveRestore }) => (isOwn ? liveRestore !== "skipped" : liveRestore === "content"));
   const addedKinds = kindsWhere(({ liveRestore }) => liveRestore === "content" || liveRestore === "settings");
-  const own = await editsIn(createReadStream(journal), new Set([...kinds, ...IDENTITY_KINDS]));
-  const version = (edit: Edit): string => `${editKey(edit)} ${edit.editedAt} ${JSON.stringify(edit.value)}`;
-  const seen = new Set(own.map(version));
-  const keys = new Set(own.map(editKey));
+  const offered = [...restored, ...later].filter(({ kind }) => kinds.has(kind));
+  const { own, seen } = await ownValues(journal, offered);
   const isUnseen = (edit: Edit) => kinds.has(edit.kind) && !seen.has(version(edit));
   // A restore deletes no file, so a collection that this archive has is closed instead.
   const filled = (await services.collections.totals()).keys();
   const live = new Set([...filled, ...services.collectionList.all().map(({ name }) => name)]);
   const withoutDeletion = (edit: Edit): Edit => closedInsteadOfDeleted(edit, live);
   const isAdded = (edit: Edit) =>
-    isUnseen(edit) && addedKinds.has(edit.kind) && edit.value !== null && !keys.has(editKey(edit));
+    isUnseen(edit) && addedKinds.has(edit.kind) && edit.value !== null && !own.has(editKey(edit));
   const added = restored.filter(isAdded).map(withoutDeletion);
-  const unseen = [...restored, ...later].filter(isUnseen).map(withoutDeletion).filter(isUnseen);
-  const changes = [...added, ...restrictedEdits([...own, ...added], unseen)];
+  const unseen = offered.filter(isUnseen).map(withoutDeletion).filter(isUnseen);
+  const changes = [...added, ...restrictedEdits([...own.values(), ...added], unseen)];
   // Only the last value of each, so that no collection is open in between.
   const values = new Map(changes.map((edit) => [editKey(edit), edit]));
   for (const batch of batches([...values.values()])) await services.edits.write(...batch);
   return madeCollections(unseen);
+}
+
+const moment = (edit: Edit): string => `${editKey(edit)} ${edit.editedAt}`;
+const version = (edit: Edit): string => `${moment(edit)} ${JSON.stringify(edit.value)}`;
+
+/** @returns the journal's last values of the offered kinds by `editKey`, and its versions from the moments of the offered ones */
+async function ownValues(journal: string, offered: readonly Edit[]) {
+  const moments = new Set(offered.map(moment));
+  const kinds = new Set([...offered.map(({ kind }) => kind), ...IDENTITY_KINDS]);
+  const own = new Map<string, Edit>();
+  const seen = new Set<string>();
+  for await (const { edit } of parsedLines(journalPart(journal), kinds)) {
+    if (edit === undefined) continue;
+    own.set(editKey(edit), edit);
+    if (moments.has(moment(edit))) seen.add(version(edit));
+  }
+  return { own, seen };
 }
 
 /**
@@ -113,6 +134,9 @@ export async function restoreWithdrawals(
  */
 export async function applyRestrictions(target: RestoreTarget, lines: string): Promise<readonly Withdrawal[]> {
   const { journal, services } = target;
+  // This runs at each start, and nothing is lost as a rule.
+  const recent = Math.max(0, (await stat(journal)).size - RECENT_BYTES);
+  if (await hasLines(lines, () => journalPart(journal, recent))) return [];
   const { files, edits, withdrawals } = withoutFreeing(await finalState(Readable.from(lines, { objectMode: false })));
   await restoreSettings(target, { restored: [], later: [...edits.values()], isOwn: true });
   const repeated: Withdrawal[] = [];
@@ -131,7 +155,7 @@ export async function applyRestrictions(target: RestoreTarget, lines: string): P
 
 async function applicableTo(journal: string, lost: readonly Withdrawal[]): Promise<readonly Withdrawal[]> {
   if (!lost.some(isReplacement)) return lost;
-  const { files, withdrawals } = withoutFreeing(await finalState(createReadStream(journal)));
+  const { files, withdrawals } = withoutFreeing(await finalState(journalPart(journal), new Set([FREED_COPY])));
   return applicable(lost, { holds: (key) => files.has(key), withdrawals: withdrawals.values() });
 }
 
@@ -145,7 +169,7 @@ async function lostWithdrawals(
   const seconds = (time: string): number => Math.floor(Date.parse(time) / 1_000);
   const covers = (own: Withdrawal, other: Withdrawal): boolean =>
     seconds(own.withdrawnAt) >= seconds(other.withdrawnAt) && (!isReplacement(own) || isReplacement(other));
-  for await (const { entry, withdrawal } of parsedLines(createReadStream(journal))) {
+  for await (const { entry, withdrawal } of parsedLines(journalPart(journal), ONLY_FILES)) {
     const file = entry ?? withdrawal;
     const other = file && lost.get(keyOf(file));
     if (other === undefined) continue;

@@ -86,7 +86,7 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
   const source = isReplicated ? { ...reader, restrictions: async () => "" } : reader;
   const { withdrawals, edits: later } = await laterRestrictions(source, selected);
   await appendFile(draft, withdrawals, { flush: true });
-  const { files, edits } = await finalState(createReadStream(draft));
+  const { files, edits } = await finalState(createReadStream(draft), new Set([COLLECTIONS.editKind]));
   const required = await requiredRules(reader, selected, madeCollections([...edits.values(), ...later]));
   const filled = new Set([...files.values()].map(({ collection }) => collection));
   const { edits: deferredEdits } = await finalState(Readable.from(deferred, { objectMode: false }));

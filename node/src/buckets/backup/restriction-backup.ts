@@ -2,24 +2,34 @@
  * Adds each new restriction to the newest backup, so that a restore does not undo it. A whole backup for each would take
  * long, and displace the older ones.
  */
+
 import { createReadStream } from "node:fs";
 import { stat } from "node:fs/promises";
 import { Readable } from "node:stream";
 import { FULL_ACCESS } from "../../archive/bucket/access.ts";
 import { openBucketOfSecret } from "../../archive/bucket/open-bucket.ts";
 import { inParts, PART_BYTES } from "../../archive/bucket/send-file.ts";
-import { parseLine } from "../../archive/catalog/journal.ts";
-import { editKey, finalState, type ParsedLine, parsedLines } from "../../archive/catalog/journal-state.ts";
+import type { JournalLine } from "../../archive/catalog/journal.ts";
+import {
+  editKey,
+  finalState,
+  journalPart,
+  lineText,
+  type ParsedLine,
+  parsedLines,
+} from "../../archive/catalog/journal-state.ts";
+import { lineSelector, ONLY_FILES } from "../../archive/catalog/selected-lines.ts";
 import { keyOf } from "../../archive/catalog/superseded-lines.ts";
 import { quarantineOf } from "../../archive/collections/mirror-states.ts";
 import { editStateOf } from "../../archive/edits/edit-states.ts";
-import { mayRestrict } from "../../archive/edits/merge-edits.ts";
+import { RESTRICTING_KINDS } from "../../archive/edits/merge-edits.ts";
 import { isTrash } from "../../archive/trash/trashed-files.ts";
 import { COLLECTIONS } from "../../contract/settings/collections.ts";
 import { readBackups, readCurrent } from "./backup-reader.ts";
 import { restrictionsKey, type StoredBackup, storedBackups } from "./bucket-layout.ts";
 import { collectionsOfUnknown, knownFacts } from "./continuity.ts";
 import { namesFiles } from "./journal-lines.ts";
+import { OwnJournal } from "./own-journal.ts";
 import { closedInsteadOfDeleted } from "./required-rules.ts";
 
 interface Parts {
@@ -64,7 +74,7 @@ export class RestrictionBackup {
   /** `null` if the archive has none. */
   #backup: StoredBackup | null | undefined;
   #readBytes = 0;
-  #unsent: ParsedLine[] = [];
+  #unsent: JournalLine[] = [];
   /** By `keyOf`: the files that the journal has withdrawn so far, and those that a mirror keeps in spite of that. */
   readonly #withdrawn = new Set<string>();
   readonly #quarantined = new Set<string>();
@@ -97,7 +107,7 @@ export class RestrictionBackup {
     );
     const key = restrictionsKey(backup.archive, backup.at);
     // Read each time, because a former primary may have added lines.
-    const text = (await readCurrent(bucket, key, signal)) + due.map(textOf).join("");
+    const text = (await readCurrent(bucket, key, signal)) + due.map(lineText).join("");
     await bucket.write(key, inParts(Readable.from([Buffer.from(text)]), PART_BYTES), signal);
     this.#unsent = [...waiting];
     return true;
@@ -110,7 +120,7 @@ export class RestrictionBackup {
   async #sparingUnknownFiles(lines: readonly ParsedLine[], backedUp: () => Readable): Promise<readonly ParsedLine[]> {
     if (!lines.some(({ edit }) => COLLECTIONS.tombstone?.is(edit?.value))) return lines;
     const known = await knownFacts(createReadStream(this.#parts.journal));
-    const spared = collectionsOfUnknown((await finalState(backedUp())).files, known);
+    const spared = collectionsOfUnknown((await finalState(backedUp(), ONLY_FILES)).files, known);
     return lines.flatMap((line) => {
       const edit = line.edit && closedInsteadOfDeleted(line.edit, spared);
       return edit === line.edit ? line : [line, { ...line, edit }];
@@ -120,21 +130,21 @@ export class RestrictionBackup {
   async #readJournal(): Promise<void> {
     const { journal } = this.#parts;
     if ((await stat(journal)).size <= this.#readBytes) return;
+    const select = lineSelector(RESTRICTING_KINDS);
     let rest = Buffer.alloc(0);
-    for await (const chunk of createReadStream(journal, { start: this.#readBytes }) as AsyncIterable<Buffer>) {
+    for await (const chunk of journalPart(journal, this.#readBytes) as AsyncIterable<Buffer>) {
       const bytes = Buffer.concat([rest, chunk]);
       // The last line may still be incomplete.
       const length = bytes.lastIndexOf("\n") + 1;
-      this.#unsent.push(...linesIn(bytes.toString("utf8", 0, length)).filter((line) => this.#isWanted(line)));
+      this.#unsent.push(...select(bytes.subarray(0, length), this.#readBytes).filter((line) => this.#isWanted(line)));
       this.#readBytes += length;
       rest = bytes.subarray(length);
     }
   }
 
   /** Must see each line once, in order. */
-  #isWanted(line: ParsedLine): boolean {
-    const { entry, withdrawal, edit } = line;
-    if (edit !== undefined) return mayRestrict(line) && editStateOf(edit.kind)?.waitsForBackup !== true;
+  #isWanted({ entry, withdrawal, edit }: ParsedLine): boolean {
+    if (edit !== undefined) return editStateOf(edit.kind)?.waitsForBackup !== true;
     const file = entry ?? withdrawal;
     if (file === undefined) return false;
     if (file.collection.startsWith(quarantineOf(""))) {
@@ -150,18 +160,20 @@ export class RestrictionBackup {
     return true;
   }
 
-  /** Drops the lines that the bucket has. Positions cannot tell, because a restore or a promotion changes the journal. */
+  /** Drops the lines that the bucket has. Positions alone cannot tell, because a restore or a promotion changes the journal. */
   async #compare(signal: AbortSignal): Promise<StoredBackup | null> {
-    const { destination, ownIds } = this.#parts;
+    const { journal, destination, ownIds } = this.#parts;
     await using bucket = await openBucketOfSecret(destination, FULL_ACCESS);
     const reader = await readBackups(bucket, signal);
     const backup = newestOwnBackup(reader.backups, ownIds());
     if (backup === undefined) return null;
     const text = await reader.restrictions(backup);
-    const unsent = new Set(this.#unsent.map(textOf));
-    for await (const line of parsedLines(reader.journal(backup))) unsent.delete(textOf(line));
-    for (const line of linesIn(text)) unsent.delete(textOf(line));
-    this.#unsent = this.#unsent.filter((line) => unsent.has(textOf(line)));
+    const isBeginning = await new OwnJournal(journal).beginsWith(reader, backup);
+    const later = this.#unsent.filter(({ end }) => !isBeginning || end > backup.journal.sizeBytes);
+    const unsent = new Set(later.map(lineText));
+    for (const stored of [Readable.from([text]), ...(isBeginning ? [] : [reader.journal(backup)])])
+      for await (const line of parsedLines(stored, RESTRICTING_KINDS)) unsent.delete(lineText(line));
+    this.#unsent = later.filter((line) => unsent.has(lineText(line)));
     return backup;
   }
 }
@@ -171,8 +183,8 @@ function newestOwnBackup(backups: readonly StoredBackup[], ownIds: readonly stri
 }
 
 /** The removals whose delay has not passed, and that no later value has replaced. */
-function waitingRemovals(lines: readonly ParsedLine[], nowMs: number): ReadonlySet<ParsedLine> {
-  const waiting = new Map<string, ParsedLine>();
+function waitingRemovals(lines: readonly JournalLine[], nowMs: number): ReadonlySet<JournalLine> {
+  const waiting = new Map<string, JournalLine>();
   for (const line of lines) {
     const { edit } = line;
     if (edit === undefined) continue;
@@ -181,12 +193,4 @@ function waitingRemovals(lines: readonly ParsedLine[], nowMs: number): ReadonlyS
     else waiting.delete(editKey(edit));
   }
   return new Set(waiting.values());
-}
-
-function linesIn(text: string): readonly ParsedLine[] {
-  return text.split("\n").map(parseLine);
-}
-
-function textOf({ entry, withdrawal, edit }: ParsedLine): string {
-  return `${JSON.stringify(entry ?? withdrawal ?? edit)}\n`;
 }

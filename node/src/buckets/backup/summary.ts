@@ -38,6 +38,8 @@ const SummarySchema = Type.Object({
   leftAtSources: Type.Optional(Type.Integer({ minimum: 0 })),
   /** When the archive received its first file, RFC 3339. */
   firstFileAt: Type.Optional(Type.String()),
+  /** The part of the archive's journal with which that of the backup begins. Absent if an earlier version made it. */
+  copied: Type.Optional(Type.Object({ bytes: Type.Integer({ minimum: 0 }), sha256: Type.String() })),
   /** Absent if an earlier version made the backup. */
   origin: Type.Optional(OriginSchema),
 });

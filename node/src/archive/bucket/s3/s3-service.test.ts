@@ -247,3 +247,23 @@ test.each([
   expect(error.message).toContain(`${code}: ${message.replace(" | ", " ").replace("123456789012", "*")}`);
   expect(causeForReaders(error)).toContain(`${status} ${code}`);
 });
+
+test.each([
+  ["has the same bytes", "aabb", ["cc"]],
+  ["is damaged", "aaXb", ["bb", "cc"]],
+  ["cannot be copied", undefined, ["aa", "bb", "cc"]],
+])("only equal parts are taken from a similar object that %s", async (_name, source, uploaded) => {
+  const received: string[] = [];
+  await using service = await bucketOf(async (request, response) => {
+    const body = Buffer.concat(await request.toArray()).toString();
+    const [start, end = 0] = String(request.headers["x-amz-copy-source-range"]).match(/\d+/g)?.map(Number) ?? [];
+    if (request.method === "POST") return response.end("<Result><UploadId>1</UploadId></Result>");
+    if (start === undefined) return response.setHeader("etag", `"${received.push(body)}"`).end();
+    if (source === undefined) return response.writeHead(501).end();
+    const md5 = createHash("md5").update(source.slice(start, end + 1));
+    return response.end(`<CopyPartResult><ETag>"${md5.digest("hex")}"</ETag></CopyPartResult>`);
+  });
+  const parts = Readable.from(["aa", "bb", "cc"].map((part) => Buffer.from(part)));
+  await service.bucket.write("two", parts, service.signal, { ...OBJECT, sizeBytes: 4 });
+  expect(received).toEqual(uploaded);
+});

@@ -13,6 +13,8 @@ import {
   S3Client,
   type S3ClientConfig,
   UploadPartCommand,
+  UploadPartCopyCommand,
+  type UploadPartRequest,
 } from "@aws-sdk/client-s3";
 import type {
   BucketService,
@@ -32,6 +34,8 @@ import { toBucketError } from "./service-errors.ts";
 
 /** Timeout for removing the parts of a failed upload. */
 const ABORT_MS = 10_000;
+/** A part that is not copied is uploaded. */
+const COPY_ATTEMPTS = 2;
 
 /** Without explicit credentials, the SDK would search this machine and its network for some. */
 const UNSIGNED: S3ClientConfig = {
@@ -102,7 +106,12 @@ export class S3Service implements BucketService {
     await this.#result(this.#client(limits).send(command, { abortSignal: limits.signal }), { action: "writing", key });
   }
 
-  async putParts(key: string, parts: AsyncIterable<Buffer>, limits: RequestLimits): Promise<void> {
+  async putParts(
+    key: string,
+    parts: AsyncIterable<Buffer>,
+    limits: RequestLimits,
+    similar?: StoredObject,
+  ): Promise<void> {
     const client = this.#client(limits);
     const object = this.#object(key);
     const writing = { action: "writing", key } as const;
@@ -110,9 +119,19 @@ export class S3Service implements BucketService {
     const { UploadId } = await this.#result(client.send(new CreateMultipartUploadCommand(object), options), writing);
     const upload = { ...object, UploadId };
     const stored: CompletedPart[] = [];
+    // Google Cloud Storage cannot copy parts.
+    let source = this.#isGoogle ? undefined : similar;
+    let start = 0;
     try {
       for await (const body of parts) {
         const PartNumber = stored.length + 1;
+        const copied = source && (await this.#copyPart({ ...upload, PartNumber }, { source, start, body }, limits));
+        start += body.length;
+        if (copied !== undefined) {
+          stored.push({ PartNumber, ETag: copied });
+          continue;
+        }
+        source = undefined;
         const sent = client.send(new UploadPartCommand({ ...upload, PartNumber, ...contentOf(body) }), options);
         stored.push({ PartNumber, ETag: (await this.#result(sent, writing)).ETag });
       }
@@ -133,6 +152,26 @@ export class S3Service implements BucketService {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.#connections.close();
+  }
+
+  /**
+   * A copy counts only if its `ETag` is the MD5 of the wanted bytes, so damage of the source is never passed on. With some
+   * kinds of encryption it never is.
+   *
+   * @returns that `ETag`; `undefined` if the part has to be uploaded
+   */
+  async #copyPart(
+    part: Pick<UploadPartRequest, "Bucket" | "Key" | "UploadId" | "PartNumber">,
+    { source, start, body }: { readonly source: StoredObject; readonly start: number; readonly body: Buffer },
+    { signal }: RequestLimits,
+  ): Promise<string | undefined> {
+    if (start + body.length > source.sizeBytes) return undefined;
+    const CopySource = [part.Bucket ?? "", ...source.key.split("/")].map(encodeURIComponent).join("/");
+    const range = `bytes=${start}-${start + body.length - 1}`;
+    const command = new UploadPartCopyCommand({ ...part, CopySource, CopySourceRange: range });
+    const sent = this.#client({ signal, attempts: COPY_ATTEMPTS }).send(command, { abortSignal: signal });
+    const etag = (await sent.catch(() => undefined))?.CopyPartResult?.ETag;
+    return etag?.replaceAll('"', "") === createHash("md5").update(body).digest("hex") ? etag : undefined;
   }
 
   #client({ attempts }: RequestLimits): S3Client {

@@ -2,11 +2,13 @@
  * Reads the folders of crawls outside the crawl thread. A read replica keeps a checkpoint of each: a copy of its database
  * and of the file that it is writing.
  */
-import { createReadStream, existsSync } from "node:fs";
+
+import { existsSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import type { JournalEntry } from "../../../archive/catalog/journal.ts";
-import { parsedLines } from "../../../archive/catalog/journal-state.ts";
+import { journalPart, parsedLines } from "../../../archive/catalog/journal-state.ts";
+import { ONLY_FILES } from "../../../archive/catalog/selected-lines.ts";
 import { openForReading } from "../../../archive/storage/database.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";
 import type { Run } from "../frontier/frontier.ts";
@@ -36,7 +38,7 @@ export async function storedCrawlFiles(
   dataDir: string,
 ): Promise<ReadonlyMap<string, Pick<JournalEntry, "hash" | "size">>> {
   const files = new Map<string, Pick<JournalEntry, "hash" | "size">>();
-  for await (const { entry } of parsedLines(createReadStream(dataFiles(dataDir).journal))) {
+  for await (const { entry } of parsedLines(journalPart(dataFiles(dataDir).journal), ONLY_FILES)) {
     if (entry?.filename !== undefined && (entry.origin?.kind ?? "crawl") === "crawl") {
       files.set(nameOfFile(entry.filename), { hash: entry.hash, size: entry.size });
     }
