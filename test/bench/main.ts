@@ -10,6 +10,7 @@ const BENCHES: Readonly<Record<string, () => Promise<{ readonly run: () => Promi
   search: () => import("./search.ts"),
   "search-load": () => import("./search-load.ts"),
   scale: () => import("./scale.ts"),
+  "old-archive": () => import("./old-archive.ts"),
   "shared-engines": () => import("./shared-engines.ts"),
   "reader-start": () => import("./reader-start.ts"),
   relevance: () => import("./relevance.ts"),

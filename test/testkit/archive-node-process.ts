@@ -18,6 +18,8 @@ export interface ArchiveNodeOptions extends TestNodeOptions {
   readonly launcher?: readonly string[];
   /** Kills the process with SIGKILL when it aborts, also before it is ready. */
   readonly killed?: AbortSignal;
+  /** Default: two minutes. */
+  readonly readyMs?: number;
 }
 
 export interface ArchiveNodeProcess extends TestNode {
@@ -31,7 +33,7 @@ export interface ArchiveNodeProcess extends TestNode {
 /**
  * Starts a node and waits until it reports that it is ready.
  *
- * @throws {Error} with its standard error if it exits first, or is not ready within two minutes
+ * @throws {Error} with its standard error if it exits first, or is not ready in time
  */
 export async function startArchiveNode(options: ArchiveNodeOptions = {}): Promise<ArchiveNodeProcess> {
   const { args, temporary, describe } = await prepareNode(options);
@@ -47,7 +49,7 @@ export async function startArchiveNode(options: ArchiveNodeOptions = {}): Promis
   });
   // "close" fires after all output was read, so `log` is complete; "exit" may fire earlier.
   const exited = once(child, "close").then(([code]) => code as number | null);
-  const announcement = await untilReady(child, exited, () => log);
+  const announcement = await untilReady(child, exited, () => log, options.readyMs ?? READY_MS);
   const end = async (signal: NodeJS.Signals) => {
     if (child.exitCode === null && child.signalCode === null) child.kill(signal);
     const timer = setTimeout(() => child.kill("SIGKILL"), STOP_MS);
@@ -67,7 +69,7 @@ export async function startArchiveNode(options: ArchiveNodeOptions = {}): Promis
   };
 }
 
-async function untilReady(child: ChildProcess, exited: Promise<number | null>, log: () => string) {
+async function untilReady(child: ChildProcess, exited: Promise<number | null>, log: () => string, readyMs: number) {
   if (child.stdout === null) throw new Error("standard output is piped");
   const lines = createInterface({ input: child.stdout });
   const ready = (async () => {
@@ -78,7 +80,7 @@ async function untilReady(child: ChildProcess, exited: Promise<number | null>, l
     }
     throw new Error(`archive-node ended with ${await exited} before it was ready:\n${log()}`);
   })();
-  const late = setTimeout(() => child.kill("SIGKILL"), READY_MS);
+  const late = setTimeout(() => child.kill("SIGKILL"), readyMs);
   try {
     return await ready;
   } finally {
