@@ -97,11 +97,13 @@ export async function* journalOfBackup(
   const later = [...(await finalState(laterLines())).withdrawals.values()];
   const applied = new Set(applicable(later, { holds: (key) => held.has(key) || added.has(key) }));
   const spared = new Set(later.filter((one) => !applied.has(one) && !gone.has(one.hash)).map(keyOf));
+  const belongs = (entry: JournalEntry): boolean =>
+    added.has(keyOf(entry)) ||
+    placesOf(entry.collection).some((collection) => held.has(keyOf({ ...entry, collection })));
   yield* journalUpTo(journal, end) as AsyncIterable<Buffer>;
   for await (const line of linesOf(laterLines())) {
     const { entry, withdrawal } = parseLine(line);
-    const isMove = entry && placesOf(entry.collection).some((collection) => held.has(keyOf({ ...entry, collection })));
-    if (entry !== undefined && (isMove || added.has(keyOf(entry)))) held.add(keyOf(entry));
+    if (entry !== undefined && belongs(entry)) held.add(keyOf(entry));
     else if (withdrawal === undefined) continue;
     else if (withdrawal.replacedBy !== undefined && spared.has(keyOf(withdrawal))) continue;
     else held.delete(keyOf(withdrawal));
