@@ -57,3 +57,35 @@ test("a visible capture is found behind many hidden ones, and follows changes of
   renewal.noteDone(1);
   expect(reader.unreadFiles()).toMatchObject({ done: 1, last: 1 });
 });
+
+test("a capture counts from the second in which its embargo ends, and so does a new capture of a hidden text", async () => {
+  await using dir = await tempDir("omissions");
+  const file = join(dir.path, "fulltext.db");
+  using database = openWriter(file);
+  const writer = new IndexWriter(database);
+  const at = (name: string, time: string) => entryOf(`https://${name}.example/`, `example,${name})/`, time);
+  writer.commit(BLOB, [at("a", "20200101010000"), at("b", "20200101130000"), at("c", "20200101120000")], writer.cursor);
+  const reader = new OmissionReader(file);
+  const isAffectedAt = (cutoff: string) => isAffected(reader, ["example,a)/"], cutoff);
+  expect(await isAffectedAt("20200101115959")).toBe(false);
+  expect(await isAffectedAt("20200101120000")).toBe(true);
+  expect(await isAffectedAt("20200101110000")).toBe(false);
+  writer.commit(BLOB, [at("b", "20190101000000")], writer.cursor);
+  reader.changed();
+  expect(await isAffectedAt("20200101110000")).toBe(true);
+});
+
+test("a collection is named until all its omissions are known to be hidden", async () => {
+  await using dir = await tempDir("omissions");
+  const file = join(dir.path, "fulltext.db");
+  using database = openWriter(file);
+  const writer = new IndexWriter(database);
+  writer.commit(BLOB, [entryOf("https://a.example/", "example,a)/")], writer.cursor);
+  // Copies of the document, without captures.
+  database.exec(`WITH RECURSIVE copies(n) AS (SELECT 2 UNION ALL SELECT n + 1 FROM copies WHERE n < 20000)
+    INSERT INTO docs(page, digest, url, host, mime, title, title_words, length, depth, first, last, simhash_a, simhash_b,
+      tie, blob, rev) SELECT page, n, url, host, mime, '', 0, 0, 0, first, last, 0, 0, 0, blob, rev FROM copies, docs;
+    INSERT OR IGNORE INTO omissions(doc, collection, reason, retries) SELECT id, 'web', 'encrypted', 0 FROM docs`);
+  const reader = new OmissionReader(file);
+  expect([await isAffected(reader, ["example,a)/"]), await isAffected(reader, ["example,a)/"])]).toEqual([true, false]);
+});

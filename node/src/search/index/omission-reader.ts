@@ -16,13 +16,16 @@ const OLDEST = `SELECT doc, url, urlkey,
     (SELECT group_concat(timestamp) FROM sightings s WHERE s.page = d.page AND s.doc = d.id AND text > 0) AS times
   FROM omissions o CROSS JOIN docs d ON d.id = doc CROSS JOIN pages p ON p.id = d.page
   WHERE o.collection = :collection AND doc > :after AND doc NOT IN (SELECT doc FROM borrowed) ORDER BY doc LIMIT :limit`;
+const LAST_REV = "SELECT coalesce(max(rev), 0) AS rev FROM docs";
+const FIRST_CHANGED = `SELECT min(doc) AS doc FROM docs d INDEXED BY docs_rev CROSS JOIN omissions o ON o.doc = d.id
+  WHERE rev > :rev AND o.collection = :collection`;
+/** After more revisions, a scan begins again without looking which documents have changed. */
+const MAX_REVISIONS = 20_000;
 const COUNT = "SELECT count(*) AS total FROM omissions WHERE collection = ?";
 /** Usually the first is visible. A further batch blocks the thread for a few milliseconds. */
 const BATCH_ROWS = { first: 20, further: 1_000 } as const;
 /** For one search. The next one continues from there. */
 const MAX_BATCHES = 20;
-/** Of a timestamp. */
-const DAY_DIGITS = 8;
 
 interface OmittedDocument {
   readonly doc: number;
@@ -34,6 +37,10 @@ interface Scan {
   /** The rules under which all documents up to `after` are hidden. */
   rules: string;
   after: number;
+  /** Their earliest capture that only the embargo hides. */
+  embargoed: string | undefined;
+  /** The revision of the index when documents were last read. */
+  rev: number;
   /** The next documents; `undefined` if they have to be read. */
   next: readonly OmittedDocument[] | undefined;
 }
@@ -49,11 +56,24 @@ function documentOf(row: Readonly<Record<string, unknown>>): OmittedDocument {
   };
 }
 
-/** An embargo moves with the clock, so times count by their day. */
-function rulesOf(scope: AccessScope): string {
-  const ranges = hiddenRangesOf(scope);
-  const day = (time: string): string => time.slice(0, DAY_DIGITS);
-  return JSON.stringify(ranges.map((one) => [one.keyFrom, one.keyTo, day(one.timeFrom), day(one.timeTo)]));
+/** Goes back to the first document that has changed, because it may have gained a visible capture. */
+function rewind(database: DatabaseSync, collection: string, scan: Scan): void {
+  const rev = Number(database.prepare(LAST_REV).get()?.["rev"]);
+  if (rev - scan.rev > MAX_REVISIONS) scan.after = 0;
+  if (scan.after > 0 && rev > scan.rev) {
+    const doc = database.prepare(FIRST_CHANGED).get({ collection, rev: scan.rev })?.["doc"];
+    if (typeof doc === "number") scan.after = Math.min(scan.after, doc - 1);
+  }
+  scan.rev = rev;
+}
+
+/** The next documents are known to be hidden. */
+function noteEmbargoed(scan: Scan, unembargoed: AccessScope): void {
+  if (scan.after === 0) scan.embargoed = undefined;
+  for (const capture of (scan.next ?? []).flatMap(({ captures }) => captures)) {
+    const isEarlier = scan.embargoed === undefined || capture.timestamp < scan.embargoed;
+    if (isEarlier && isVisible(unembargoed, capture)) scan.embargoed = capture.timestamp;
+  }
 }
 
 /** @returns whether a visible document was found. Otherwise `scan.next` is empty at the end, or has to be read */
@@ -61,9 +81,13 @@ function advance(scan: Scan, scope: AccessScope): boolean {
   const { next = [] } = scan;
   const visible = next.find(({ captures }) => captures.some((capture) => isVisible(scope, capture)));
   if (visible !== undefined) return true;
-  const rules = rulesOf(scope);
+  // The cutoff moves every second, the rules at most every hour.
+  const unembargoed = { ...scope, cutoff: undefined };
+  const rules = JSON.stringify(hiddenRangesOf(unembargoed));
+  noteEmbargoed(scan, unembargoed);
+  const isReleased = scan.embargoed !== undefined && (scope.cutoff === undefined || scan.embargoed <= scope.cutoff);
   const last = next.at(-1);
-  if (scan.after > 0 && rules !== scan.rules) Object.assign(scan, { after: 0, next: undefined });
+  if (scan.after > 0 && (rules !== scan.rules || isReleased)) Object.assign(scan, { after: 0, next: undefined });
   else if (last !== undefined) Object.assign(scan, { after: last.doc, next: undefined });
   scan.rules = rules;
   return false;
@@ -107,7 +131,8 @@ export class OmissionReader {
   }
 
   /**
-   * The collections in which a reader can see such a capture. Each search asks, so what was read is cached.
+   * The collections in which a reader can see such a capture, or in which that is not known yet. Each search asks, so what
+   * was read is cached.
    *
    * @param scopeOf - `undefined` for a collection that is not searched
    */
@@ -124,6 +149,7 @@ export class OmissionReader {
         const scan = this.#scanOf(name);
         const scope = scan.after === 0 && scan.next?.length === 0 ? undefined : scopeOf(name);
         if (scope !== undefined && advance(scan, scope)) found.add(name);
+        if (scan.next === undefined && batch === MAX_BATCHES - 1) found.add(name);
         return scan.next === undefined;
       });
     }
@@ -136,7 +162,7 @@ export class OmissionReader {
   }
 
   #scanOf(collection: string): Scan {
-    const scan = this.#scans.get(collection) ?? { rules: "", after: 0, next: undefined };
+    const scan = this.#scans.get(collection) ?? { rules: "", after: 0, embargoed: undefined, rev: 0, next: undefined };
     this.#scans.set(collection, scan);
     return scan;
   }
@@ -153,6 +179,7 @@ export class OmissionReader {
       const oldest = database?.prepare(OLDEST);
       for (const collection of collections.filter(isUnread)) {
         const scan = this.#scanOf(collection);
+        if (database !== undefined) rewind(database, collection, scan);
         scan.next = oldest?.all({ collection, after: scan.after, limit }).map(documentOf) ?? [];
       }
     });
