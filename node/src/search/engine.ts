@@ -16,7 +16,7 @@ export interface Indexing {
   readonly searchableUpTo: () => number;
   /** Why a file that was already processed is not searchable; `undefined` if it is searchable. */
   readonly setAside: (sequence: number) => string | undefined;
-  /** The sequence numbers of those files. */
+  /** The sequence numbers of those files, newest first, up to `MAX_SET_ASIDE`. */
   readonly allSetAside: () => readonly number[];
   /** `undefined` on a read replica without an index. */
   readonly omitted: () => Pick<OmissionReader, "list" | "withVisible" | "unreadFiles"> | undefined;

@@ -16,3 +16,10 @@ test("a full list keeps the newest", () => {
   expect(withSetAside(full, blob(1))).toEqual(full);
   expect(withSetAside(full, blob(20_000))).toEqual([blob(20_000), ...full.slice(0, -1)]);
 });
+
+test("a blob beyond a full list does not count as searchable", () => {
+  const full = Array.from({ length: MAX_SET_ASIDE }, (_, at) => blob(2 * (MAX_SET_ASIDE - at)));
+  expect([3, 2].map((one) => reasonSetAside(full, one))).toEqual([undefined, "missing"]);
+  expect(reasonSetAside(full, 1)).toContain("assumed");
+  expect(reasonSetAside(full.slice(1), 1)).toBeUndefined();
+});

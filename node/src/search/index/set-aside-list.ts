@@ -10,8 +10,11 @@ export function withSetAside(list: readonly SetAside[], blob: SetAside): readonl
   return list.toSpliced(at, Number(list[at]?.sequence === blob.sequence), blob).slice(0, MAX_SET_ASIDE);
 }
 
+/** A blob that is older than all those of a full list may be set aside, too. */
 export function reasonSetAside(list: readonly SetAside[], sequence: number): string | undefined {
-  const blob = list[placeOf(list, sequence)];
+  const at = placeOf(list, sequence);
+  if (at >= MAX_SET_ASIDE) return `this is assumed, because ${MAX_SET_ASIDE} or more newer files were set aside`;
+  const blob = list[at];
   return blob?.sequence === sequence ? blob.reason : undefined;
 }
 

@@ -13,6 +13,7 @@ import type { PackageSigner } from "../../protocol/package-signature.ts";
 import { SEARCH_LIMITS } from "../../protocol/search-messages.ts";
 import type { FullTextEngine } from "../../search/engine.ts";
 import { createFullTextMetrics, type FullTextMetrics } from "../../search/index/metrics.ts";
+import { MAX_SET_ASIDE } from "../../search/index/set-aside-list.ts";
 import { createLeafSearch } from "../../search/leaf-search.ts";
 import { createLocalSearch, type LocalSearchDeps } from "../../search/local-search.ts";
 import { createMatchListing, type MatchListing } from "../../search/match-listing.ts";
@@ -90,13 +91,17 @@ export function createFullText(
         const sequences = indexing.allSetAside();
         const unread = sequences.length === 0 ? [] : await parts.catalog.read("withFiles", { sequences }, signal);
         const searched = collections.filter((name) => !isOff(name));
+        // Files that are older than all those of a full list may be set aside, too.
+        const last = sequences[MAX_SET_ASIDE - 1];
+        const older = last === undefined ? undefined : { collections: searched, sequence: 0, last };
+        const unlisted = older === undefined ? [] : await parts.catalog.read("withFilesAfter", older, signal);
         const omitted = indexing.omitted();
         // What the earlier version has left out of a file is not known before it is read again.
         const files = indexing.isRenewing() ? omitted?.unreadFiles() : undefined;
         const range = files && { collections: searched, sequence: files.done, last: files.last };
         const outdated = range === undefined ? [] : await parts.catalog.read("withFilesAfter", range, signal);
         const visible = (await omitted?.withVisible(searched, scopeOf)) ?? [];
-        return searched.filter((name) => [unread, outdated, visible].some((names) => names.includes(name)));
+        return searched.filter((name) => [unread, unlisted, outdated, visible].some((names) => names.includes(name)));
       },
     },
     isOff,

@@ -14,7 +14,7 @@ import type { SetAside } from "../../search/index/index-writer.ts";
 import { Indexer, type IndexerEvent, type IndexerOptions } from "../../search/index/indexer.ts";
 import type { FullTextMetrics } from "../../search/index/metrics.ts";
 import { OmissionReader } from "../../search/index/omission-reader.ts";
-import { reasonSetAside } from "../../search/index/set-aside-list.ts";
+import { MAX_SET_ASIDE, reasonSetAside } from "../../search/index/set-aside-list.ts";
 
 export interface IndexingParts {
   /** Called for a file that could not be indexed, which may be missing or damaged. */
@@ -187,6 +187,7 @@ function logDocumentEvent(logger: Logger, event: IndexerEvent & { readonly kind:
 function setAsideText(blobs: readonly SetAside[]): string | undefined {
   const [newest] = blobs;
   if (newest === undefined) return undefined;
-  const others = blobs.length === 1 ? "" : ` and ${blobs.length - 1} more`;
+  const others =
+    blobs.length === 1 ? "" : ` and ${blobs.length < MAX_SET_ASIDE ? "" : "at least "}${blobs.length - 1} more`;
   return `not all pages of ${newest.hash}${others} are searchable (${newest.reason}): failed reads from a bucket or a source are retried soon, stalled documents within a day; other failures after an upgrade or archive-node rebuild`;
 }
