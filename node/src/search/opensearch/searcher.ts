@@ -138,7 +138,8 @@ export class Searcher {
         return { collection: document.collection, url: document.url, timestamp: document.timestamp, urlkey, digest };
       }),
       next: last && { index: INDEX, level, doc: last.doc },
-      isCut: session.isCut || words.isSampled,
+      // The sample of a prefix's words is only for ranking: the query matches all of them.
+      isCut: session.isCut,
     };
   }
 
