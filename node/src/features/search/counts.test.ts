@@ -246,6 +246,21 @@ test("a download says that its batches may have shifted", async () => {
   expect((await get("/api/v1/search?q=ivy&offset=20", {}, { federated })).body).toContain("hits may have moved");
 });
 
+test.each([
+  ["its order", { moved: 1, added: 0 }],
+  ["its total", { moved: 0, added: 1 }],
+])("a download is marked if %s changes between two batches", async (_name, { moved, added }) => {
+  const search: FullTextArchive["search"] = {
+    search: async (request, signal) => {
+      if (request.offset === 0) return own.search.search(request, signal);
+      const found = await own.search.search({ ...request, offset: request.offset - moved }, signal);
+      return { ...found, total: found.total + added, hits: found.hits.concat(found.hits.slice(0, added)) };
+    },
+  };
+  const federated = federationOf({ ...own, search }, { settings: { timeoutMs: 60_000 } });
+  expect((await get("/search.csv?q=ivy", {}, { federated })).headers["results-incomplete"]).toBe("incomplete");
+});
+
 test("the reader is told how OR was read beside AND", async () => {
   expect((await search("moss AND w10 OR w11", {})).notice).toContain("read as moss AND (w10 OR w11)");
   expect((await search("moss AND (w10 OR w11)", {})).notice).toBeUndefined();

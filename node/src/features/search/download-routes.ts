@@ -104,11 +104,11 @@ async function allHits(search: Search, signal: AbortSignal): Promise<AllHits> {
   // All hits are of this archive. Its own order may differ from one in which the words of peers count.
   const isLocal = first.snapshot !== undefined;
   const start = isLocal ? first : await search.run(signal, { scope: "local" });
-  const keyOf = ({ collection, timestamp, url }: FederatedHit): string => `${collection} ${timestamp} ${url}`;
   const hits = [...start.hits];
   let { coverage, totalIsLowerBound } = start;
   for (let offset = BATCH_SIZE; offset < Math.min(start.total, MAX_PAGED_HITS); offset += BATCH_SIZE) {
     const next = await search.run(signal, { scope: "local", offset, snapshot: start.snapshot });
+    totalIsLowerBound ||= next.total !== start.total || repeatsAny(hits, next.hits);
     // Hits that have moved can be repeated. In an exact list, equal keys are those of different responses to a form.
     const earlier = new Set(next.totalIsLowerBound ? hits.map(keyOf) : []);
     hits.push(...next.hits.filter((hit) => !earlier.has(keyOf(hit))));
@@ -116,6 +116,18 @@ async function allHits(search: Search, signal: AbortSignal): Promise<AllHits> {
     if (next.coverage.local.status !== "ok") ({ coverage } = next);
   }
   return { hits, response: { ...start, coverage, totalIsLowerBound, peers: first.peers } };
+}
+
+const keyOf = ({ collection, timestamp, url }: FederatedHit): string => `${collection} ${timestamp} ${url}`;
+
+/**
+ * A list whose order has changed repeats one hit and skips another. Responses to a form share their key, so their text is
+ * compared too, unless it was incomplete and may have been read again.
+ */
+function repeatsAny(earlier: readonly FederatedHit[], batch: readonly FederatedHit[]): boolean {
+  const withText = (hit: FederatedHit): string => `${keyOf(hit)} ${hit.simhash?.join()} ${hit.snippet}`;
+  const seen = new Set(earlier.map((hit) => (hit.omission === undefined ? withText(hit) : keyOf(hit))));
+  return batch.some((hit) => seen.has(withText(hit)) || seen.has(keyOf(hit)));
 }
 
 /**
