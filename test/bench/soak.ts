@@ -2,7 +2,7 @@
  * Bench `soak`: whether memory, disk overhead and open files level off. Two archives, each limited to the memory that a pod
  * requests by default, take uploads, copy each other's files and answer federated searches for two hours.
  * Bench `soak-report`: the table of a run that is under way or has ended, from its file of samples.
- * Both exit with 1 if memory keeps growing.
+ * Both exit with 1 if memory keeps growing, and otherwise with 2 if a verdict is unknown.
  */
 import { appendFile, readFile, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -15,7 +15,7 @@ import { preload, repeat, runLoad } from "./soak/load.ts";
 import { memoryLimit } from "./soak/memory-limit.ts";
 import { type Sample, soakReport } from "./soak/report.ts";
 import { usageOf } from "./soak/samples.ts";
-import { memoryVerdicts } from "./soak/verdict.ts";
+import { exitCodeOf, memoryVerdicts } from "./soak/verdict.ts";
 
 const DURATION_MS = Math.round(Number(process.env["BENCH_SOAK_MINUTES"] ?? 120) * 60_000);
 const RATE = Number(process.env["BENCH_SOAK_RATE"] ?? 1);
@@ -57,8 +57,9 @@ export async function printReport(): Promise<void> {
   const lines = (await readFile(SAMPLES_FILE, "utf8")).split("\n").slice(0, -1);
   const samples = lines.map((line) => JSON.parse(line) as Sample);
   console.log(`${soakReport(samples)}\n`);
-  for (const { result, message } of memoryVerdicts(samples)) {
-    if (result === "growing") process.exitCode = 1;
+  const verdicts = memoryVerdicts(samples);
+  process.exitCode ||= exitCodeOf(verdicts);
+  for (const { result, message } of verdicts) {
     console.log(result === "growing" ? `FAILED: ${message}` : message);
   }
 }

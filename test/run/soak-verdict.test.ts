@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type MemorySample, memoryVerdicts } from "../bench/soak/verdict.ts";
+import { exitCodeOf, type MemorySample, memoryVerdicts } from "../bench/soak/verdict.ts";
 import { randomFrom } from "../testkit/seeded-random.ts";
 
 const SEEDS = Array.from({ length: 50 }, (_none, at) => at + 1);
@@ -73,4 +73,12 @@ test.each([0, 1, 10])("%i minutes of samples give no verdict", (minutes) => {
 test.each([0, Number.NaN])("a figure that is always %d gives no verdict", (bufferBytes) => {
   const samples = samplesOf(1, {}).map((sample) => ({ ...sample, bufferBytes }));
   expect(memoryVerdicts(samples).map(({ result }) => result)).toEqual(["level", "level", "unknown"]);
+});
+
+test.each([
+  [["level", "level"], 0],
+  [["level", "unknown"], 2],
+  [["unknown", "growing"], 1],
+] as const)("the verdicts %j give the exit code %i", (results, code) => {
+  expect(exitCodeOf(results.map((result) => ({ result })))).toBe(code);
 });

@@ -44,6 +44,11 @@ export function memoryVerdicts(samples: readonly MemorySample[]): readonly Verdi
   });
 }
 
+export function exitCodeOf(verdicts: readonly Pick<Verdict, "result">[]): number {
+  if (verdicts.some(({ result }) => result === "growing")) return 1;
+  return verdicts.some(({ result }) => result === "unknown") ? 2 : 0;
+}
+
 type Bytes = (sample: MemorySample) => number;
 
 function verdictOf(subject: string, periods: readonly (readonly MemorySample[])[], bytesOf: Bytes): Verdict {
