@@ -2,7 +2,7 @@
  * Reads the elements of a page as a browser builds them. The tokenizer of the search index is faster, but a page could hide
  * text from it with markup that browsers repair in another way. Pure.
  */
-import { type DefaultTreeAdapterTypes, defaultTreeAdapter, html, parse } from "parse5";
+import { type DefaultTreeAdapterMap, type DefaultTreeAdapterTypes, defaultTreeAdapter, html, Parser } from "parse5";
 import { DEFAULT_CAPS } from "../../search/text/extraction-caps.ts";
 import { type Markup, visitElements } from "../../search/text/html-text.ts";
 
@@ -26,6 +26,10 @@ export interface PageTree {
 
 /** The thread has 384 MB. */
 const MAX_ELEMENTS = 400_000;
+/** The strings of a page are compacted after each piece. */
+const PIECE_CHARS = 500_000;
+/** Where the tokenizer keeps what it has begun to read. */
+const OPEN_TOKENS = ["currentToken", "currentAttr", "currentCharacterToken"];
 const CUT = new Error("the page exceeds a limit");
 
 /** @param runsScripts - otherwise the content of `noscript` is markup */
@@ -51,12 +55,35 @@ export function treeOf(page: string, markup: Markup, runsScripts = true): PageTr
   };
   const visit = (visitor: PageVisitor): void => visitNodes(document.childNodes, visitor);
   try {
-    parse(page, { treeAdapter, scriptingEnabled: runsScripts });
+    const { tokenizer } = new Parser<DefaultTreeAdapterMap>({ treeAdapter, scriptingEnabled: runsScripts });
+    let at = 0;
+    for (; at + PIECE_CHARS < page.length; at += PIECE_CHARS) {
+      tokenizer.write(page.slice(at, at + PIECE_CHARS), false);
+      compactStrings([document, ...OPEN_TOKENS.map((name): unknown => Reflect.get(tokenizer, name))]);
+    }
+    tokenizer.write(page.slice(at), true);
     return { visit, isCut: false };
   } catch (error) {
     if (error !== CUT) throw error;
     return { visit, isCut: true };
   }
+}
+
+/** The parser appends single characters to its strings. V8 needs 32 bytes for each, until the string is read. */
+function compactStrings(pending: unknown[]): void {
+  while (pending.length > 0) {
+    const value = pending.pop();
+    if (typeof value === "string") /^/.test(value);
+    else for (const part of partsOf(value)) pending.push(part);
+  }
+}
+
+/** Of a list, a node, an attribute or a token. */
+function partsOf(holder: unknown): readonly unknown[] {
+  if (Array.isArray(holder)) return holder as readonly unknown[];
+  if (typeof holder !== "object" || holder === null) return [];
+  const { value, chars, data, attrs, childNodes, content } = holder as Readonly<Record<string, unknown>>;
+  return [value ?? chars ?? data ?? attrs, content ?? childNodes];
 }
 
 function visitNodes(nodes: readonly DefaultTreeAdapterTypes.ChildNode[], visitor: PageVisitor): void {

@@ -273,3 +273,11 @@ test("what lies beyond the end of a cut text is neither added nor removed", () =
   expect(linesOf(differenceOf(cut("<p>Entry is dear.<p>Do"), whole))).toEqual(["Entry is [-dear][+free]."]);
   expect(marked(`<img alt="${"a ".repeat(500)}b">`, `<img alt="${"a ".repeat(500)}c">`).join()).toContain("[-b][+c]");
 });
+
+test("a page that is parsed in pieces has the same text wherever a piece ends", () => {
+  const ending = "<p>a&amp;\u{1F600}\r\n<i>b</i>";
+  for (const before of [1, 6, 9, 11, 14]) {
+    const { blocks, isCut } = read(`<!--${"x".repeat(500_000 - 7 - before)}-->${ending}`);
+    expect([blocks.map(({ text }) => text), isCut]).toEqual([["a&\u{1F600} b"], false]);
+  }
+});
