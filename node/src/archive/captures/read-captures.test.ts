@@ -59,3 +59,10 @@ test.each(["response", "revisit"])("requests before and after their %s are paire
   const rows = await rowsOf(records.map((record) => gzipSync(record)));
   expect(rows.map(({ requestBody }) => requestBody)).toEqual(["a=1", "c=3", undefined]);
 });
+
+test("a row has the location of every status from 300 to 399", async () => {
+  const records = [201, 302, 304].map((status) =>
+    warcRecord({ uri: URI, block: `HTTP/1.1 ${status} Status\r\nLocation: /new\r\n\r\n` }),
+  );
+  expect((await rowsOf(records)).map(({ redirect }) => redirect)).toEqual([undefined, "/new", "/new"]);
+});

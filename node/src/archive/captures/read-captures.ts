@@ -166,7 +166,8 @@ function captureRow(item: Inspected, request: Inspected | undefined): CaptureRow
     type,
     method: appended?.method,
     requestBody: appended?.query,
-    redirect: isRedirect({ status }) ? fieldOf(found.http?.headers ?? [], "location") : undefined,
+    // CDX lists the location for every status from 300 to 399.
+    redirect: isRedirect({ status }) || status === 304 ? fieldOf(found.http?.headers ?? [], "location") : undefined,
   };
 }
 
