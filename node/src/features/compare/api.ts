@@ -49,7 +49,10 @@ const Unknown = Type.Enum(["no-text", "unreadable", "unavailable", "pending"], {
     "Why a result is absent. `unreadable`: also if it depends on text beyond a limit. `pending`: there was no time; repeat the request",
 });
 const Changed = Type.Optional(
-  Type.Boolean({ description: "Whether the status, the text or a link target changed; absent if that is unknown" }),
+  Type.Boolean({
+    description:
+      "Whether the status, the text or a link target changed; absent if that is unknown. Not compared: images, layout, framed pages, hidden text, and what scripts or separate style sheets change",
+  }),
 );
 const Side = Type.Object({
   ...Capture.properties,

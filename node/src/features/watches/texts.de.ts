@@ -58,7 +58,7 @@ export const de: typeof en = {
 
   card: { title: "Beobachtungen", text: "Benachrichtigungen zu geänderten Seiten und neuen Suchtreffern" },
   introduction: (path) =>
-    html`Eine Beobachtung sendet eine <a href="${path}">Benachrichtigung</a>, wenn sich Status, Text oder Links einer Seite ändern oder eine neue Seite zu einer Suche passt. Sie prüft, was das Archiv aufnimmt, und startet keine Crawls.`,
+    html`Eine Beobachtung sendet eine <a href="${path}">Benachrichtigung</a>, wenn sich Status, Text oder Links einer Seite ändern oder eine neue Seite zu einer Suche passt. Sie prüft, was das Archiv aufnimmt, und startet keine Crawls. Änderungen an Bildern, eingebetteten Seiten oder Text, den Skripte laden, bemerkt sie nicht.`,
   noDestinations: (path) => html`Niemand wird benachrichtigt, bis Sie <a href="${path}">ein Ziel hinzufügen</a>.`,
   empty: "Noch keine Beobachtungen.",
   newWatch: { page: "Eine Seite beobachten", search: "Eine Suche beobachten" },

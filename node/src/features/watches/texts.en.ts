@@ -57,7 +57,7 @@ export const en = {
 
   card: { title: "Watches", text: "Notifications when a page changes or a new page matches a search" },
   introduction: (path: string) =>
-    html`A watch sends a <a href="${path}">notification</a> when the status, text or links of a page change, or when a new page matches a search. It looks at what the archive captures, and does not start crawls.`,
+    html`A watch sends a <a href="${path}">notification</a> when the status, text or links of a page change, or when a new page matches a search. It looks at what the archive captures, and does not start crawls. It does not notice changes to images, framed pages or text that scripts load.`,
   noDestinations: (path: string) => html`Nobody is notified until you <a href="${path}">add a destination</a>.`,
   empty: "No watches yet.",
   newWatch: { page: "Watch a page", search: "Watch a search" },
