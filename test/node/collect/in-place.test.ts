@@ -222,7 +222,7 @@ test.each([true, false])("a file that grows under changing names counts once (in
   for (const number of [3, 4]) {
     const status = await grow(number);
     expect(await node.archive.cdx(urlOf(`${name}1`))).toEqual([]);
-    if (!inPlace) expect(JSON.stringify(status)).toContain("it begins with the withdrawn file");
+    expect(JSON.stringify(status)).toContain("it begins with the withdrawn file");
   }
 });
 

@@ -1,11 +1,19 @@
 /** Why a file was rejected. Codes are wire- and log-stable: add, never rename. */
 import { errorKind } from "../../contract/coded-error.ts";
 
+type WithdrawnDetails = {
+  hash: string;
+  collection: string;
+  withdrawnAt: string;
+  /** The rejected file of a source is a longer one, which begins with this file. */
+  isStart?: true;
+};
+
 export const IngestError = errorKind("IngestError", {
   DIGEST_MISMATCH: ({ expected, actual }: { expected: string; actual: string }) =>
     `expected SHA-256 ${expected}, received ${actual}: send the file again`,
   /** The file was withdrawn from the collection. */
-  WITHDRAWN: ({ hash, collection, withdrawnAt }: { hash: string; collection: string; withdrawnAt: string }) =>
+  WITHDRAWN: ({ hash, collection, withdrawnAt }: WithdrawnDetails) =>
     `${hash} was withdrawn from collection "${collection}" at ${withdrawnAt}: upload it with ?again=true to restore it`,
   /** The collection is a mirror. */
   READ_ONLY: ({ collection }: { collection: string }) =>

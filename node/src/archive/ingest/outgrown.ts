@@ -7,6 +7,7 @@ import type { CaptureIndex } from "../catalog/capture-index.ts";
 import type { JournalEntry } from "../catalog/journal.ts";
 import type { WithdrawOptions } from "../services/withdrawal-service.ts";
 import { checkWithdrawn } from "./checks.ts";
+import { IngestError } from "./errors.ts";
 import type { WithdrawnFiles } from "./withdrawn-files.ts";
 
 export type Content = Pick<JournalEntry, "hash" | "size">;
@@ -57,7 +58,9 @@ export async function addInPlaceOf<R extends Pick<CatalogBlob, "captures">>(
 async function refuseUnlessHeld({ index }: OutgrownDeps, file: FileName, shorter: FileName): Promise<void> {
   if ((await index.read("blob", file)) !== undefined) return;
   await checkWithdrawn(index, file);
-  await checkWithdrawn(index, shorter);
+  const withdrawn = await index.read("withdrawn", shorter);
+  if (withdrawn !== undefined)
+    throw new IngestError("WITHDRAWN", { ...shorter, withdrawnAt: withdrawn.withdrawnAt, isStart: true });
 }
 
 /** Also if a longer file replaced it, and that one was taken down. */

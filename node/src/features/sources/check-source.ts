@@ -168,9 +168,6 @@ async function importFile(
   const content = refusal === undefined ? whole : [whole, start].find((one) => one && one.hash === withdrawn);
   const isRepeat = content !== undefined && [start, content].some((one) => one && contents.has(one.hash));
   if (content !== undefined) contents.add(content, names);
-  // Nobody has decided that its further captures stay out.
-  if (start !== undefined && content === start)
-    await imported.add(file.key, `${NOT_STORED}it begins with the withdrawn file ${start.hash}`);
-  else await imported.add(file.key, problem, isRepeat);
+  await imported.add(file.key, problem, isRepeat && problem?.startsWith(NOT_STORED) !== true);
   await fetched.remove(file);
 }

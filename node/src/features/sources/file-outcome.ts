@@ -1,6 +1,7 @@
 /** Counts, logs and describes what the archive did with a file of a source. */
 
 import type { WaczReceipt } from "../../archive/archive.ts";
+import { IngestError } from "../../archive/ingest/errors.ts";
 import type { IngestReceipt } from "../../archive/ingest/ingest-service.ts";
 import { CodedError } from "../../contract/coded-error.ts";
 import { warningsOf } from "../../contract/upload-warnings.ts";
@@ -47,9 +48,15 @@ export async function outcomeOf<R extends Receipt>(
     if (!(error instanceof CodedError) || !PERMANENT_ERRORS.has(`${error.name}.${error.code}`)) throw error;
     parts.logger.warn({ ...about, err: error }, "skipped a file of a source");
     parts.metrics.countFile(about.source, "refused");
-    const problem = error.code === "WITHDRAWN" ? undefined : `${NOT_STORED}${error.message}`;
-    return { refusal: error, problem: problem?.slice(0, MAX_PROBLEM_CHARS) };
+    const reason = error.code === "WITHDRAWN" ? withdrawnStartOf(error) : error.message;
+    return { refusal: error, problem: reason && `${NOT_STORED}${reason}`.slice(0, MAX_PROBLEM_CHARS) };
   }
+}
+
+/** A withdrawn file is meant to stay out, but nobody has decided that about the further captures of a longer one. */
+function withdrawnStartOf(error: unknown): string | undefined {
+  if (!(error instanceof IngestError) || error.code !== "WITHDRAWN" || error.details.isStart !== true) return undefined;
+  return `it begins with the withdrawn file ${error.details.hash}`;
 }
 
 function countStored(
@@ -66,9 +73,9 @@ function countStored(
   }
 }
 
-/** A withdrawn file is meant to stay out. */
 function problemOf(receipt: Receipt): string | undefined {
-  const isMeant = ({ error }: WaczReceipt["refused"][number]): boolean => error.code === "WITHDRAWN";
+  const isMeant = ({ error }: WaczReceipt["refused"][number]): boolean =>
+    error.code === "WITHDRAWN" && withdrawnStartOf(error) === undefined;
   const relevant =
     "files" in receipt ? { ...receipt, refused: receipt.refused.filter((one) => !isMeant(one)) } : receipt;
   const { warnings } = warningsOf(relevant);

@@ -137,7 +137,7 @@ export class Load implements Disposable {
     if (!(refusal instanceof IngestError) || refusal.code !== "WITHDRAWN") return { problem };
     // Remembered, so that the file stays out if it grows.
     const { hash } = refusal.details;
-    return { content: formers.find((former) => former.hash === hash) ?? { hash, size: file.size } };
+    return { content: formers.find((former) => former.hash === hash) ?? { hash, size: file.size }, problem };
   }
 
   #begin(): void {
