@@ -83,7 +83,7 @@ export class FolderBucket implements AsyncDisposable {
   }
 
   async #storePart(number: string, body: Buffer, { headers }: IncomingMessage, response: ServerResponse) {
-    const source = headers["x-amz-copy-source"];
+    const source = headers["x-amz-copy-source"]?.toString();
     const range = String(headers["x-amz-copy-source-range"]);
     const bytes = source === undefined ? body : await buffer(this.#read(keyIn(`/${source}`), range));
     this.#parts.set(number, bytes);

@@ -132,7 +132,7 @@ test("the pages of the times of a key add up to one time for each capture", () =
         found.push(...page);
         length = page.length;
       }
-      expect(found).toEqual(made.flatMap((row) => (row.urlkey === urlkey ? row.timestamp : [])).sort());
+      expect(found).toEqual(made.flatMap((row) => (row.urlkey === urlkey ? row.timestamp : [])).sort((a, b) => a - b));
     }),
   );
 });

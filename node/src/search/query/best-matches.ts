@@ -6,10 +6,11 @@
 
 import { IMPACT_MAX } from "../index/impact.ts";
 import type { DocColumns } from "./doc-columns.ts";
+import { ENTRIES_PER_SEARCH, lowerBound } from "./list-search.ts";
 import { impactShare, presenceFactor, roughScore } from "./ranking.ts";
 import type { Unit } from "./resolve.ts";
 import { asNumbers, withScratchBytes } from "./scratch-bytes.ts";
-import { ENTRIES_PER_SEARCH, lowerBound, type TermList } from "./term-lists.ts";
+import type { TermList } from "./term-lists.ts";
 
 /** A document with the best impact of each unit of the query. */
 export interface ScoredDocument {

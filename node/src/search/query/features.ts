@@ -4,9 +4,10 @@
  * needed.
  */
 import { POSITIONS } from "../index/postings.ts";
+import { lowerBound } from "./list-search.ts";
 import type { PositionFeatures, TitleFeature } from "./ranking.ts";
 import type { Unit } from "./resolve.ts";
-import { lowerBound, type TermList, type TermLists } from "./term-lists.ts";
+import type { TermList, TermLists } from "./term-lists.ts";
 
 /** An occurrence of a query word in a document. */
 export interface Occurrence {

@@ -4,7 +4,7 @@
  */
 import { grown } from "./capture-years.ts";
 import { addDoc, type DocSet, docsOf, grownSet } from "./doc-sets.ts";
-import { ENTRIES_PER_SEARCH, lowerBound } from "./term-lists.ts";
+import { ENTRIES_PER_SEARCH, lowerBound } from "./list-search.ts";
 
 /** The last set has one document in 2 to the power of this. */
 const SETS = 8;

@@ -1,6 +1,7 @@
 /** Finds the documents in which words follow each other: phrases, and words in titles. */
 import { POSITIONS, PositionBuffer } from "../index/postings.ts";
-import { lowerBound, type PositionReader, type TermList, type TermLists } from "./term-lists.ts";
+import { lowerBound } from "./list-search.ts";
+import type { PositionReader, TermList, TermLists } from "./term-lists.ts";
 
 const TITLE_END = POSITIONS.title.from + POSITIONS.title.words;
 /** Beyond all positions, and all documents. */
