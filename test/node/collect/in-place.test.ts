@@ -411,7 +411,12 @@ test("with only the journal, sources tell a replaced file from one that was take
   await write("1");
   for (const kind of kinds) {
     await node.check(kind);
-    await node.archive.withdraw(sha256Of(content(kind, "short")));
+    const [shorter, longer] = [sha256Of(content(kind, "short")), sha256Of(content(kind, "short", "1"))];
+    for (const query of ["", "?trash=true"]) {
+      const refusal = await node.archive.send("DELETE", `/api/v1/collections/default/warcs/${shorter}${query}`);
+      expect([refusal.status, refusal.text.includes(`withdraw ${longer}`)]).toEqual([409, true]);
+    }
+    for (const hash of [longer, shorter]) await node.archive.withdraw(hash);
     await node.archive.withdraw(sha256Of(content(kind, "long", "1")));
   }
   await node.restart(async () => {

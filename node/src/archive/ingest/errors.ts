@@ -15,6 +15,9 @@ export const IngestError = errorKind("IngestError", {
   /** The file was withdrawn from the collection. */
   WITHDRAWN: ({ hash, collection, withdrawnAt }: WithdrawnDetails) =>
     `${hash} was withdrawn from collection "${collection}" at ${withdrawnAt}: upload it with ?again=true to restore it`,
+  /** The file cannot be withdrawn by itself. */
+  REPLACED: ({ hash, collection, longer }: { hash: string; collection: string; longer: string }) =>
+    `nothing was withdrawn: ${hash} has grown, and collection "${collection}" has its captures in a longer file: withdraw ${longer}, which also removes the captures that were added, or withdraw single pages`,
   /** The collection is a mirror. */
   READ_ONLY: ({ collection }: { collection: string }) =>
     `"${collection}" is a mirror, which takes files only from its owner: choose another collection`,

@@ -137,7 +137,8 @@ export interface IngestService {
   link(file: PlacedFile, request: IngestRequest): Promise<IngestReceipt>;
   /** See `ingestSmallFiles`. @throws {StorageError} as `ingest` */
   ingestSmallFiles(files: readonly SmallFile[], request: SmallFilesRequest): Promise<ReadonlyMap<string, SmallOutcome>>;
-  readonly withdrawnFiles: Pick<WithdrawnFiles, "in" | "replacementsIn">;
+  readonly withdrawnFiles: Pick<WithdrawnFiles, "in" | "replacementsIn" | "everReplacedIn">;
+  readonly lockVersion: OutgrownDeps["lockVersion"];
   /** See `IntakeService`. */
   addStored(file: {
     readonly hash: string;
@@ -196,13 +197,17 @@ export function createIngestService(deps: IngestDeps): IngestService {
     if (isListed && !(await deps.index.read("holds", file.hash))) await deps.integrity.replaced(file.hash);
     return withdrawn;
   };
-  const ofSources = { ...deps, withdrawnFiles, withdraw };
+  const versionLocks = new Semaphore();
+  const lockVersion: OutgrownDeps["lockVersion"] = ({ collection, hash }) =>
+    versionLocks.acquire(`${collection}/${hash}`);
+  const ofSources = { ...deps, withdrawnFiles, withdraw, lockVersion };
   return {
     ingest: (body, request, signal) => withMetrics(deps, () => ingest(deps, locks, body, request, signal)),
     take: (file, request) => withMetrics(deps, () => take(ofSources, locks, file, request)),
     link: (file, request) => withMetrics(deps, () => link(ofSources, locks, file, request)),
     ingestSmallFiles: (files, request) => ingestSmallFiles(deps, locks, files, request),
     withdrawnFiles,
+    lockVersion,
     addStored: async ({ hash, from, to, receivedAt }) => {
       using _held = await locks.acquire(hash);
       const stored = await deps.index.read("blob", { collection: from, hash });

@@ -17,6 +17,8 @@ export interface OutgrownDeps {
   readonly index: Pick<CaptureIndex, "read">;
   readonly withdrawnFiles: WithdrawnFiles;
   readonly withdraw: (file: FileName, options: WithdrawOptions) => Promise<unknown>;
+  /** Keeps a source from replacing the file, and users from withdrawing it. Take it before other locks. */
+  readonly lockVersion: (file: FileName) => Promise<Disposable>;
 }
 
 /** The files with which a new one may begin. The archive also knows them after a promotion or a restore. */
@@ -46,6 +48,7 @@ export async function addInPlaceOf<R extends Pick<CatalogBlob, "captures">>(
 ): Promise<R> {
   if (start === undefined) return add();
   const shorter = { collection, hash: start.hash };
+  using _turn = await deps.lockVersion(shorter);
   const held = await deps.index.read("blob", shorter);
   if (await isTakenDown(deps, shorter)) await refuseUnlessHeld(deps, { collection, hash }, shorter);
   const receipt = await add();

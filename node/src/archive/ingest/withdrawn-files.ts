@@ -13,6 +13,7 @@ interface OfCollection {
   /** By hash. */
   readonly files: Map<string, FormerFile>;
   readonly replacements: Map<string, string>;
+  readonly everReplaced: Map<string, string>;
 }
 
 export class WithdrawnFiles {
@@ -42,15 +43,26 @@ export class WithdrawnFiles {
     return this.#of(collection).replacements;
   }
 
+  /** Also of the files that were taken down afterwards. */
+  async everReplacedIn(collection: string): Promise<Replacements> {
+    await this.#read();
+    return this.#of(collection).everReplaced;
+  }
+
   #of(collection: string): OfCollection {
-    const found = this.#collections.get(collection) ?? { files: new Map(), replacements: new Map() };
+    const found = this.#collections.get(collection) ?? {
+      files: new Map(),
+      replacements: new Map(),
+      everReplaced: new Map(),
+    };
     this.#collections.set(collection, found);
     return found;
   }
 
   #noteKind({ collection, hash, replacedBy }: Withdrawal): void {
-    if (replacedBy === undefined) this.#of(collection).replacements.delete(hash);
-    else this.#of(collection).replacements.set(hash, replacedBy);
+    const { replacements, everReplaced } = this.#of(collection);
+    if (replacedBy === undefined) replacements.delete(hash);
+    else for (const known of [replacements, everReplaced]) known.set(hash, replacedBy);
   }
 
   async #read(): Promise<void> {

@@ -126,8 +126,8 @@ async function sendWithdrawal(
   if (!isInCollection(withdrawal)) return;
   if (trashedAt !== undefined && (await put(`?trashedAt=${trashedAt}`, [204, 404])) === 204) return;
   const request = { method: "DELETE", path: `${filesPath(withdrawal)}/${withdrawal.hash}`, headers: {} };
-  // 403: the collection is a mirror. 404: the primary never had the file.
-  if ((await send(parts, request, [202, 204, 403, 404], signal)) >= 400) await put("", [204]);
+  // 403: the collection is a mirror. 404: the primary never had the file. 409: a longer file has replaced it there.
+  if ((await send(parts, request, [202, 204, 403, 404, 409], signal)) >= 400) await put("", [204]);
 }
 
 /**

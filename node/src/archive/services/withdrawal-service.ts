@@ -50,6 +50,10 @@ export interface WithdrawOptions {
   readonly replacedBy?: string | undefined;
   /** Keeps the bytes in the trash, as of this time (RFC 3339). Without it and `unlessHeld`, they also leave the trash. */
   readonly trashedAt?: string | undefined;
+  /** For the requests of users: see `file-versions.ts`. The call can then throw the `IngestError` `REPLACED`. */
+  readonly withVersions?: boolean;
+  /** For `withVersions`: the replacements in the collection's records. A rebuilt archive lacks them in its journal. */
+  readonly published?: Replacements | undefined;
 }
 
 export interface WithdrawalService {
@@ -75,6 +79,8 @@ export interface WithdrawalService {
     signal: AbortSignal,
     options?: WithdrawOptions,
   ): Promise<WithdrawnBlob | undefined>;
+  /** @throws {IngestError} `REPLACED`, as a withdrawal `withVersions` would */
+  checkLongest(collection: string, hash: string, isForGood: boolean): Promise<void>;
   /** The names that the withdrawn files of a collection had, by hash. */
   namesIn(collection: string): Promise<ReadonlyMap<string, string>>;
   /** The files that were last withdrawn because a longer one replaced them. The collection may have some again. */

@@ -31,7 +31,7 @@ export interface FileWithdrawalNeeds extends ReachNeeds {
   readonly blobs: Pick<BlobQueries, "blob">;
   readonly trash: Pick<Trash, "file">;
   readonly collectionList: ReachNeeds["collectionList"] & { readonly trashed: CollectionList["trashed"] };
-  readonly withdrawals: Pick<WithdrawalService, "withdraw" | "stillHeldIn">;
+  readonly withdrawals: Pick<WithdrawalService, "withdraw" | "stillHeldIn" | "checkLongest">;
 }
 
 /** @throws {OperationError} if the archive lacks the bytes, so that the file could not be restored */
@@ -105,9 +105,10 @@ export const FILE_OPERATIONS = {
       const { author, signal } = call;
       const peers = checked(needs, { collection, reason, askPeers }, call);
       const file = await needs.blobs.blob(collection, hash, signal);
+      await withdrawals.checkLongest(collection, hash, !trash);
       const trashedAt = trash ? await trashTime(needs, { collection, hash }, file) : undefined;
       const stillIn = await stillHeldIn(needs, collection, hash, call);
-      const withdrawn = await withdrawals.withdraw(collection, hash, signal, { trashedAt });
+      const withdrawn = await withdrawals.withdraw(collection, hash, signal, { trashedAt, withVersions: true });
       if (withdrawn === undefined) throw new OperationError("FILE_UNKNOWN", { collection, hash });
       const what = reason === undefined ? hash : `${file?.filename ?? hash}: ${reason}`;
       const remains = withdrawn.remainsAt === undefined ? "" : ` (its bytes remain at source ${withdrawn.remainsAt})`;
@@ -122,6 +123,7 @@ export const FILE_OPERATIONS = {
       const { withdrawals } = needs;
       const { signal } = call;
       checked(needs, { collection, reason, askPeers }, call);
+      await withdrawals.checkLongest(collection, hash, trash !== true);
       if (trash) await trashTime(needs, { collection, hash }, await needs.blobs.blob(collection, hash, signal));
       const effects = await fileEffects(needs, collection, hash, call);
       if (effects === undefined && (await withdrawals.withdrawnAt(collection, hash, signal)) === undefined)

@@ -146,6 +146,7 @@ const PROBLEM_CODES: { readonly [Kind in keyof Codes]: Readonly<Record<Codes[Kin
     SIZE_MISMATCH: "upload-incomplete",
     OFFSET_MISMATCH: "upload-offset",
     WITHDRAWN: "withdrawn-before",
+    REPLACED: "operation-refused",
   },
   KeyExportError: { WEAK_PASSPHRASE: "bad-request", BAD_EXPORT: "bad-request" },
   MementoError: { OVERLOADED: "overloaded", HOLDER_FAILED: "overloaded", TOO_LARGE: "peer-answer-too-large" },

@@ -22,12 +22,18 @@ export class FeedState {
   readonly #files = new HashSet();
   readonly #latest = new Map<string, { readonly change: CollectionChange; readonly position: number }>();
   readonly #replacements = new Map<string, string>();
+  readonly #everReplaced = new Map<string, string>();
   #chars = 0;
   #fileSum = 0;
   #fileCount = 0;
 
   get replacements(): Replacements {
     return this.#replacements;
+  }
+
+  /** Also the replacements that have ended, as when a rebuilt owner got the shorter file back. */
+  get everReplaced(): Replacements {
+    return this.#everReplaced;
   }
 
   /** Of the current files. See `sumWith`. */
@@ -74,6 +80,7 @@ export class FeedState {
     this.#latest.set(subjectOf(change), { change, position });
     if (change.type === "file-replacement") this.#replacements.set(file, change.by);
     else this.#replacements.delete(file);
+    if (change.type === "file-replacement") this.#everReplaced.set(file, change.by);
     if (this.isCurrent(file)) this.#count(file, 1);
   }
 

@@ -1,0 +1,25 @@
+import { expect, test } from "vitest";
+import { Semaphore } from "../../platform/limits/semaphore.ts";
+import { addInPlaceOf, type OutgrownDeps } from "./outgrown.ts";
+import { WithdrawnFiles } from "./withdrawn-files.ts";
+
+test("a request that arrives while the longer file is added waits for the replacement", async () => {
+  const origin = { kind: "source", source: "old" } as const;
+  const answers: Record<string, unknown> = { blob: { origin, captures: 1 }, withdrawnAfter: [] };
+  const index = { read: async (call: string) => answers[call] } as unknown as OutgrownDeps["index"];
+  const lock = new Semaphore();
+  const steps: string[] = [];
+  const deps: OutgrownDeps = {
+    index,
+    withdrawnFiles: new WithdrawnFiles(index),
+    withdraw: async () => steps.push("replaced"),
+    lockVersion: ({ hash }) => lock.acquire(hash),
+  };
+  let request: Promise<unknown> | undefined;
+  await addInPlaceOf(deps, { hash: "short", size: 1 }, { collection: "web", hash: "long", origin }, async () => {
+    request = lock.acquire("short").then(() => steps.push("request"));
+    return { captures: 2 };
+  });
+  await request;
+  expect(steps).toEqual(["replaced", "request"]);
+});
