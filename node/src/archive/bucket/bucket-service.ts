@@ -61,7 +61,7 @@ export interface BucketService extends AsyncDisposable {
   readonly get: (object: ObjectVersion, range: ObjectRange | undefined, limits: RequestLimits) => Promise<Download>;
   readonly put: (key: string, body: Buffer, limits: RequestLimits) => Promise<void>;
   /**
-   * The object appears only after the last of the two or more parts.
+   * The object appears only after the last of the two or more parts. Each is stored before the next is requested.
    *
    * @param similar - may begin with the same bytes, which a service can then copy instead of receiving them
    */

@@ -101,7 +101,8 @@ export class Bucket implements AsyncDisposable {
   }
 
   /**
-   * Durable when it returns. Parts must have 5 MiB or more each, except the last one.
+   * Durable when it returns. Parts must have 5 MiB or more each, except the last one. It has finished with a part before
+   * it requests the next but one, so two buffers may alternate.
    *
    * @param similar - an object that may begin with the same bytes. It saves traffic, and never changes the result
    */

@@ -168,8 +168,8 @@ async function sendArchive(parts: Sending, signal: AbortSignal): Promise<Sent> {
   const hasFiles = await namesFiles(journalUpTo(journal, end));
   if (!hasFiles && end > 0)
     await bucket.write(settingsKey(archive, at), inParts(journalUpTo(journal, end), PART_BYTES), signal);
-  const lines = hasFiles ? journalOfBackup(journal, end, { gone, added }) : journalUpTo(journal, 0);
-  await bucket.write(journalKey(archive, at), inParts(lines, PART_BYTES), signal, parts.previous?.journal);
+  const journalParts = hasFiles ? journalOfBackup(journal, end, { gone, added }) : journalUpTo(journal, 0);
+  await bucket.write(journalKey(archive, at), journalParts, signal, parts.previous?.journal);
   return { damaged, leftAtSources, unheld };
 }
 

@@ -1,9 +1,11 @@
+import { randomBytes } from "node:crypto";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { expect, test } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
+import { PART_BYTES } from "../../archive/bucket/send-file.ts";
 import { keyOf } from "../../archive/catalog/superseded-lines.ts";
 import { heldFiles, journalOfBackup, namesFiles, replacingFiles } from "./journal-lines.ts";
 
@@ -59,4 +61,30 @@ test("a file that is replaced during a backup stays in it if it was copied, and 
   expect(longer).toMatchObject([{ hash: third }]);
   const added = new Set(longer.map(keyOf));
   expect(await text(journalOfBackup(path, before.length, { gone, added }))).toBe(before + later);
+});
+
+test.each([0, 5])(
+  "a long journal is complete if each part is used before the next but one is read (+%i)",
+  async (more) => {
+    const bytes = randomBytes(3 * PART_BYTES + more);
+    await using folder = await tempDir("journal");
+    const path = join(folder.path, "journal.ndjson");
+    await writeFile(path, bytes);
+    const parts: Buffer[] = [];
+    for await (const part of journalOfBackup(path, bytes.length)) {
+      const before = parts.pop();
+      parts.push(...(before === undefined ? [] : [Buffer.from(before)]), part);
+    }
+    expect(parts.slice(0, 3).map(({ length }) => length)).toEqual([PART_BYTES, PART_BYTES, PART_BYTES]);
+    expect(Buffer.concat(parts).equals(bytes)).toBe(true);
+  },
+);
+
+test("a file is held until each of its collections has withdrawn it", async () => {
+  const time = "2026-12-01T00:00:00Z";
+  const added = (collection: string) => `${JSON.stringify({ collection, hash: first, size: 7, receivedAt: time })}\n`;
+  const withdrawn = (collection: string) => `${JSON.stringify({ collection, hash: first, withdrawnAt: time })}\n`;
+  const lines = [...["a", "b", "b", "c"].map(added), ...["b", "d", "a"].map(withdrawn)];
+  expect([...(await heldFiles(Readable.from(lines)))]).toEqual([[first, 7]]);
+  expect([...(await heldFiles(Readable.from([...lines, withdrawn("c")])))]).toEqual([]);
 });

@@ -2,8 +2,9 @@
  * Reads the journal of the archive or of a backup: which files are stored, and which were withdrawn or moved during a backup.
  */
 import { createReadStream } from "node:fs";
-import { stat } from "node:fs/promises";
+import { open, stat } from "node:fs/promises";
 import type { Readable } from "node:stream";
+import { inParts, PART_BYTES } from "../../archive/bucket/send-file.ts";
 import { type Edit, type JournalEntry, parseLine } from "../../archive/catalog/journal.ts";
 import { finalState, journalPart, linesOf, parsedLines } from "../../archive/catalog/journal-state.ts";
 import { ONLY_FILES } from "../../archive/catalog/selected-lines.ts";
@@ -12,25 +13,26 @@ import { quarantineOf } from "../../archive/collections/mirror-states.ts";
 import { trashOf, withoutTrash } from "../../archive/trash/trashed-files.ts";
 import { applicable, latestVersions } from "../../archive/withdrawals/replacements.ts";
 
-interface Held {
-  readonly size: number;
-  /** Few files are in more than one. */
-  readonly collections: readonly string[];
-}
-
-/** Sizes of the files that some collection holds, by hash. It uses about 250 bytes of memory per file while it runs. */
+/** Sizes of the files that some collection holds, by hash. */
 export async function heldFiles(journal: Readable): Promise<Map<string, number>> {
-  const files = new Map<string, Held>();
+  const sizes = new Map<string, number>();
+  // Few files are in more than one collection, so the others get no array.
+  const holders = new Map<string, string | readonly string[]>();
+  const othersThan = ({ hash, collection }: Pick<JournalEntry, "hash" | "collection">): readonly string[] =>
+    [holders.get(hash) ?? []].flat().filter((name) => name !== collection);
+  const add = (entry: JournalEntry): void => {
+    const others = othersThan(entry);
+    sizes.set(entry.hash, entry.size);
+    holders.set(entry.hash, others.length === 0 ? entry.collection : [...others, entry.collection]);
+  };
   for await (const { entry, withdrawal } of parsedLines(journal, ONLY_FILES)) {
-    const { hash, collection } = entry ?? withdrawal ?? {};
-    if (hash === undefined) continue;
-    const before = files.get(hash);
-    const others = before?.collections.filter((name) => name !== collection) ?? [];
-    if (entry !== undefined) files.set(hash, { size: entry.size, collections: [...others, entry.collection] });
-    else if (others.length === 0) files.delete(hash);
-    else if (before !== undefined) files.set(hash, { ...before, collections: others });
+    if (entry !== undefined) add(entry);
+    if (withdrawal === undefined) continue;
+    const others = othersThan(withdrawal);
+    holders.set(withdrawal.hash, others);
+    if (others.length === 0) sizes.delete(withdrawal.hash);
   }
-  return new Map([...files].map(([hash, { size }]) => [hash, size]));
+  return sizes;
 }
 
 /** Whether a file was ever added. The journal of an archive without files may still have settings. */
@@ -80,27 +82,54 @@ interface ChangedFiles {
 }
 
 /**
- * The journal up to a position, followed by the later withdrawals: those files may have been deleted before they were
- * copied. A move into or out of the trash or a mirror's quarantine ends with a withdrawal, so its entry follows, too.
- * A file that was copied stays if the backup lacks the longer one that replaced it.
+ * The journal up to a position, followed by some later lines, in parts for `Bucket.write`. A part is overwritten when the
+ * next but one is requested: new buffers would keep about 60 MB of garbage.
  */
 export async function* journalOfBackup(
   journal: string,
   end: number,
-  { gone, added }: ChangedFiles = { gone: new Set(), added: new Set() },
+  changed: ChangedFiles = { gone: new Set(), added: new Set() },
 ): AsyncGenerator<Buffer, void> {
+  const whole = Math.floor(end / PART_BYTES);
+  const buffers: Buffer[] = [];
+  await using file = await open(journal);
+  for (let index = 0; index < whole; index += 1) {
+    const part = buffers[index % 2] ?? Buffer.allocUnsafe(PART_BYTES);
+    buffers[index % 2] = part;
+    for (let at = 0; at < PART_BYTES; ) {
+      const { bytesRead } = await file.read(part, at, PART_BYTES - at, index * PART_BYTES + at);
+      if (bytesRead === 0) throw new Error("the journal has become shorter during the backup");
+      at += bytesRead;
+    }
+    yield part;
+  }
+  async function* rest(): AsyncGenerator<Buffer, void> {
+    yield* journalPart(journal, whole * PART_BYTES, end) as AsyncIterable<Buffer>;
+    yield* linesAfter(journal, end, changed);
+  }
+  yield* inParts(rest(), PART_BYTES);
+}
+
+/**
+ * The withdrawals after a position: those files may have been deleted before they were copied. A move into or out of the
+ * trash or a mirror's quarantine ends with a withdrawal, so its entry follows, too. A file that was copied stays if the
+ * backup lacks the longer one that replaced it.
+ */
+async function* linesAfter(journal: string, end: number, { gone, added }: ChangedFiles): AsyncGenerator<Buffer, void> {
   // The journal still grows, and all passes must see the same lines.
   const { size } = await stat(journal);
   const laterLines = (): Readable => journalPart(journal, end, size);
-  if (!(await namesFiles(laterLines()))) return yield* journalUpTo(journal, end) as AsyncIterable<Buffer>;
-  const held = new Set((await finalState(journalUpTo(journal, end), ONLY_FILES)).files.keys());
-  const later = [...(await finalState(laterLines())).withdrawals.values()];
+  const { files, withdrawals } = await finalState(laterLines(), ONLY_FILES);
+  const later = [...withdrawals.values()];
+  const named = [...files.values(), ...later].map(({ hash }) => hash);
+  if (named.length === 0) return;
+  const hashes = new Set([...named, ...later.flatMap(({ replacedBy }) => replacedBy ?? [])]);
+  const held = await heldKeys(journalUpTo(journal, end), hashes);
   const applied = new Set(applicable(later, { holds: (key) => held.has(key) || added.has(key) }));
   const spared = new Set(later.filter((one) => !applied.has(one) && !gone.has(one.hash)).map(keyOf));
   const belongs = (entry: JournalEntry): boolean =>
     added.has(keyOf(entry)) ||
     placesOf(entry.collection).some((collection) => held.has(keyOf({ ...entry, collection })));
-  yield* journalUpTo(journal, end) as AsyncIterable<Buffer>;
   for await (const line of linesOf(laterLines())) {
     const { entry, withdrawal } = parseLine(line);
     if (entry !== undefined && belongs(entry)) held.add(keyOf(entry));
@@ -109,6 +138,16 @@ export async function* journalOfBackup(
     else held.delete(keyOf(withdrawal));
     yield Buffer.from(`${line}\n`);
   }
+}
+
+/** By `keyOf`: where the files with these hashes are held. */
+async function heldKeys(journal: Readable, hashes: ReadonlySet<string>): Promise<Set<string>> {
+  const keys = new Set<string>();
+  for await (const { entry, withdrawal } of parsedLines(journal, ONLY_FILES)) {
+    if (entry !== undefined && hashes.has(entry.hash)) keys.add(keyOf(entry));
+    if (withdrawal !== undefined) keys.delete(keyOf(withdrawal));
+  }
+  return keys;
 }
 
 /** The names under which a collection holds files, given one of them. */

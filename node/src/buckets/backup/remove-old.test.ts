@@ -43,14 +43,20 @@ async function leftOf(
     nowMs: Date.parse(at),
   },
   restrictionsOfFirst = "",
-  own?: { readonly text: string; readonly unheld: readonly string[]; readonly downloads: string[] },
+  own?: {
+    readonly text: string;
+    readonly unheld: readonly string[];
+    readonly downloads: string[];
+    readonly end?: number;
+  },
 ) {
   const files = [LOST, FIRST, LATER].map((hash) => [fileKey(NODE, hash), ""] as const);
   const backups = journals.map((text, day) => [journalKey(NODE, `2026-12-0${day + 1}T00:00:00Z`), text] as const);
   const objects = new Map([...files, ...backups]);
   if (restrictionsOfFirst !== "") objects.set(restrictionsKey(NODE, "2026-12-01T00:00:00Z"), restrictionsOfFirst);
   for (const [day, text] of own === undefined ? [] : journals.entries()) {
-    const copied = { bytes: text.length, sha256: digest("sha256", text) };
+    const beginning = text.slice(0, own?.end);
+    const copied = { bytes: beginning.length, sha256: digest("sha256", beginning) };
     objects.set(summaryKey(NODE, `2026-12-0${day + 1}T00:00:00Z`), JSON.stringify({ files: 1, copied }));
   }
   await using folder = await tempDir("remove-old");
@@ -123,6 +129,13 @@ test.each([
   const journals = [journalOf(FIRST), journalOf(FIRST, LATER), text];
   expect(await leftOf(journals, undefined, { keep: { copies }, nowMs: 0 }, WITHDRAWN, own)).toEqual(left);
   expect(own.downloads).toEqual([]);
+});
+
+test("a longer file that was added during the backup stays, although the bucket had it before", async () => {
+  const before = journalOf(FIRST);
+  const text = before + journalOf(LATER) + WITHDRAWN.replace("{", `{"replacedBy":"${LATER}",`);
+  const own = { text, end: before.length, unheld: [LOST, LATER], downloads: [] };
+  expect(await leftOf([before, text], undefined, undefined, "", own)).toEqual({ backups: [2], files: [FIRST, LATER] });
 });
 
 const LONG = journalOf(...Array.from({ length: 100 }, () => FIRST));
