@@ -49,7 +49,10 @@ export function createFileBlobStore(options: FileBlobStoreOptions): BlobStore {
     prepare: () =>
       withReserve(incoming, async () => {
         await prepare(options.dataDir);
-        await packs.complete((hash) => markUnsettled(hash, places));
+        await packs.complete(async (hashes) => {
+          for (const hash of hashes) await writeNote(pendingPath(incoming, hash));
+          await syncFolder(incoming);
+        });
       }),
     keepAll: (files) => packs.keep(files),
     stop: async () => {
@@ -225,11 +228,15 @@ function receivedBlob(file: ReceivedFile, { pathOf, locations, listed }: StorePa
   };
 }
 
+const pendingPath = (incoming: string, hash: string): string => join(incoming, `${hash}.${randomUUID()}`);
+
+const writeNote = (path: string): Promise<void> => withReserve(path, () => writeFile(`${path}${KEPT}`, ""));
+
 /** Creates the same note that a kept file gets. A start that finds it checks whether a row refers to the file. */
 async function markUnsettled(hash: string, places: StorePaths): Promise<ReceivedBlob> {
-  const path = join(places.incoming, `${hash}.${randomUUID()}`);
+  const path = pendingPath(places.incoming, hash);
   try {
-    await withReserve(path, () => writeFile(`${path}${KEPT}`, ""));
+    await writeNote(path);
     await syncFolder(places.incoming);
     return receivedBlob({ hash, size: 0, path }, places);
   } catch (error) {
@@ -253,7 +260,7 @@ async function link(hash: string, mark: OffloadMark, places: StorePaths): Promis
 
 /** A file from elsewhere on the volume. `keep` moves it into `incoming/`, and from then on it is like a received one. */
 function claimed(file: ReceivedFile, places: StorePaths): ReceivedBlob {
-  const received = receivedBlob({ ...file, path: join(places.incoming, `${file.hash}.${randomUUID()}`) }, places);
+  const received = receivedBlob({ ...file, path: pendingPath(places.incoming, file.hash) }, places);
   const leave = () => rm(file.path, { force: true });
   return {
     ...file,

@@ -66,19 +66,19 @@ export class Packs {
   /**
    * Completes the files of packs that a crash left, and removes the packs.
    *
-   * @param doubt - marks a file for a later decision on whether it is kept
+   * @param markUnsettled - durably marks files for a later decision on whether they are kept
    * @throws {StorageError} as `keep`; the packs stay
    */
-  async complete(markUnsettled: (hash: string) => Promise<unknown>): Promise<void> {
+  async complete(markUnsettled: (hashes: readonly string[]) => Promise<void>): Promise<void> {
     const { incoming, pathOf } = this.#places;
     try {
       for (const name of (await readdir(incoming)).filter((one) => PACK.test(one))) {
         const pack = join(incoming, name);
-        for (const { hash, bytes } of await filesIn(pack)) {
-          place(pathOf(hash), bytes);
-          await flush([pathOf(hash)]);
-          await markUnsettled(hash);
-        }
+        const files = await filesIn(pack);
+        const hashes = files.map(({ hash }) => hash);
+        for (const { hash, bytes } of files) place(pathOf(hash), bytes);
+        await flush(hashes.map(pathOf), { atOnce: AT_ONCE });
+        await markUnsettled(hashes);
         await rm(pack);
       }
     } catch (error) {
@@ -96,7 +96,7 @@ export class Packs {
     const { signal } = this.#ending;
     try {
       await background.pause(REST_MS, { signal, ref: false });
-      await flush(paths, signal);
+      await flush(paths, { atOnce: 1, signal });
       await rm(pack, { force: true });
     } catch {
       // The pack stays, so that the next start completes its files.
@@ -132,15 +132,25 @@ function isStored(path: string, bytes: Uint8Array): boolean {
 /**
  * Flushes files, and then the folders that contain them, each once. A file that was withdrawn meanwhile is not an
  * error.
+ *
+ * @param atOnce - concurrent flushes share the writes of the file system's journal, but occupy all threads for file access
  */
-async function flush(paths: readonly string[], signal?: AbortSignal): Promise<void> {
+async function flush(
+  paths: readonly string[],
+  { atOnce, signal }: { readonly atOnce: number; readonly signal?: AbortSignal },
+): Promise<void> {
   const folders = new Set<string>();
   for (const path of paths) {
-    signal?.throwIfAborted();
-    await flushFile(path);
     for (let folder = dirname(path), levels = 0; levels < 3; folder = dirname(folder), levels += 1) folders.add(folder);
   }
-  for (const folder of folders) await syncFolder(folder);
+  const flushAll = async (all: readonly string[], flushOne: (path: string) => Promise<void>): Promise<void> => {
+    for (let at = 0; at < all.length; at += atOnce) {
+      signal?.throwIfAborted();
+      await Promise.all(all.slice(at, at + atOnce).map((path) => flushOne(path)));
+    }
+  };
+  await flushAll(paths, flushFile);
+  await flushAll([...folders], syncFolder);
 }
 
 async function flushFile(path: string): Promise<void> {
