@@ -180,7 +180,10 @@ async function* timesOf(
   for (let after: number | undefined = -1; after !== undefined; ) {
     const page: AllTimesInput = { collection: scope.name, urlkey, after, limit: TIMES_PER_CALL };
     const times = await index.read("allTimes", page, signal);
-    yield Array.from(times, timestampText).filter((timestamp) => isVisible(scope, { urlkey, timestamp }));
+    const timestamps: string[] = [];
+    // Twice as fast as `Array.from`.
+    for (const time of times) timestamps.push(timestampText(time));
+    yield timestamps.filter((timestamp) => isVisible(scope, { urlkey, timestamp }));
     after = times.length < TIMES_PER_CALL ? undefined : times.at(-1);
   }
 }
