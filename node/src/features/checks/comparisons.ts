@@ -74,8 +74,6 @@ const MAX_SCREENSHOT_BYTES = 32 * 1024 ** 2;
 /** Checks run at the lowest priority, so on a busy machine a sound page can run out of time. */
 const RETRY = { everyMs: 60 * 60_000, attempts: 3 };
 const HEAP_MB = 512;
-/** Keeps the threads of the catalog busy, without making other readers wait for long. */
-const LOOKUPS_AT_ONCE = 8;
 
 /** Type of a capture whose payload is that of an earlier one. */
 const REVISIT = "warc/revisit";
@@ -178,16 +176,11 @@ export class Comparisons implements Component {
   /** Returns the pages that the archive still shows, and removes the results of the others. */
   async held<P extends { readonly page: PageRef }>(pages: readonly P[], signal: AbortSignal): Promise<readonly P[]> {
     const held: P[] = [];
-    const isShown = async ({ page: { collection, url, timestamp } }: P): Promise<boolean> =>
-      (await this.#parts.services.captureLists.best(localView(collection), url, timestamp, signal))?.timestamp ===
-      timestamp;
-    for (let from = 0; from < pages.length; from += LOOKUPS_AT_ONCE) {
-      const some = pages.slice(from, from + LOOKUPS_AT_ONCE);
-      const shown = await Promise.all(some.map(isShown));
-      for (const [at, one] of some.entries()) {
-        if (shown[at] === true) held.push(one);
-        else await this.#store.remove(one.page);
-      }
+    for (const one of pages) {
+      const { collection, url, timestamp } = one.page;
+      const found = await this.#parts.services.captureLists.best(localView(collection), url, timestamp, signal);
+      if (found?.timestamp === timestamp) held.push(one);
+      else await this.#store.remove(one.page);
     }
     return held;
   }
