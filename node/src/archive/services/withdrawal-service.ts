@@ -80,7 +80,7 @@ export interface WithdrawalService {
     options?: WithdrawOptions,
   ): Promise<WithdrawnBlob | undefined>;
   /** @throws {IngestError} `REPLACED`, as a withdrawal `withVersions` would */
-  checkLongest(collection: string, hash: string, isForGood: boolean): Promise<void>;
+  readonly checkLongest: (collection: string, hash: string, isForGood: boolean) => Promise<void>;
   /** The names that the withdrawn files of a collection had, by hash. */
   namesIn(collection: string): Promise<ReadonlyMap<string, string>>;
   /** The files that were last withdrawn because a longer one replaced them. The collection may have some again. */
