@@ -1,13 +1,15 @@
 /** A read replica becomes the primary while all processes keep running, and a former primary returns. The tests build on each other. */
 import { readdir, readFile } from "node:fs/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { MEMBER_PATHS } from "../../../node/src/contract/member-api.ts";
 import type { PrimaryAssignment } from "../../../node/src/contract/primary-assignment.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { keepReading } from "../../testkit/continuous-reads.ts";
 import { makeCollection, publicCollections } from "../../testkit/made-collection.ts";
 import { type OperatedArchive, type OperatedMember, operatedArchive } from "../../testkit/operated-archive.ts";
 import { peersOf, sendNodeCommand } from "../../testkit/running-node.ts";
-import { type NodeArchive, type SampleFile, sampleFile } from "../../testkit/uploads.ts";
+import { grown, sourceFolder } from "../../testkit/source-folder.ts";
+import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const SOON = { deadlineMs: 120_000 };
@@ -16,6 +18,7 @@ const shared = file("shared");
 const second = file("second");
 const PAGES = "/api/v1/collections/default/withdrawn-pages";
 
+let folder: Awaited<ReturnType<typeof sourceFolder>>;
 let archive: OperatedArchive;
 let zero: OperatedMember;
 let one: OperatedMember;
@@ -23,11 +26,15 @@ let atZero: NodeArchive;
 let atOne: NodeArchive;
 
 beforeAll(async () => {
-  archive = await operatedArchive(2);
+  folder = await sourceFolder();
+  archive = await operatedArchive(2, { sources: [{ ...folder.source, inPlace: false }] });
   [zero, one] = archive.members as [OperatedMember, OperatedMember];
   [atZero, atOne] = await Promise.all([zero.start(), one.start()]);
 });
-afterAll(() => archive[Symbol.asyncDispose]());
+afterAll(async () => {
+  await archive[Symbol.asyncDispose]();
+  await folder[Symbol.asyncDispose]();
+});
 
 function assign({ name, url }: OperatedMember, term: number, state: PrimaryAssignment["state"]): Promise<void> {
   return archive.publish({ primary: { term, state, name, url } });
@@ -37,6 +44,17 @@ const serves = (member: OperatedMember, role: "primary" | "replica") =>
   member.until(`to serve as ${role}`, (status) => status.member === role && status.phase === "Serving");
 const held = (at: NodeArchive, { sha256 }: SampleFile) =>
   waitUntil(`${sha256} to be held`, async () => (await at.state(sha256)) !== undefined, SOON);
+/** Lets the source of the primary import these files, in place of their shorter versions. */
+async function imported({ place }: OperatedMember, at: NodeArchive, ...files: readonly SampleFile[]): Promise<void> {
+  for (const sample of files) await folder.put(sample);
+  const isImported = async () => {
+    await place.ask("source-check", { name: "old" });
+    const hashes = await at.hashes();
+    const lines = await Promise.all(files.map(({ urls }) => at.cdx(urls[0] ?? "")));
+    return files.every(({ sha256 }) => hashes.includes(sha256)) && lines.every(({ length }) => length === 1);
+  };
+  await waitUntil("the import", isImported, SOON);
+}
 const journalOf = ({ place }: OperatedMember) => readFile(dataFiles(place.dataDir).journal, "utf8");
 
 test("a planned promotion pauses uploads, refuses no read, and loses nothing", async () => {
@@ -118,14 +136,23 @@ test("a former primary hands over the files and withdrawals that only it has, an
   expect(lines).not.toContain(`"hash":"${shared.sha256}"`);
 });
 
-test("a handover keeps withdrawals of files that the new primary never had, and files that were uploaded again", async () => {
+test("a handover keeps withdrawals of files that the new primary never had or that have grown, and files that were uploaded again", async () => {
   const unseen = file("unseen");
   const repeated = file("repeated");
+  const growing = [file("erased"), file("trashed"), file("outgrown"), file("released")] as const;
+  const [erased, trashed, outgrown, released] = growing;
+  const longer = [erased, trashed, released].map((sample) => grown(sample, `more${sample.word}`));
+  await imported(zero, atZero, ...growing);
+  for (const sample of growing) await held(atOne, sample);
   await one.place.kill();
+  await atZero.withdraw(erased.sha256);
+  await zero.place.ask("withdraw", { collection: "default", hash: trashed.sha256, trash: true });
+  await imported(zero, atZero, grown(outgrown, "stray"));
   for (const { bytes } of [unseen, repeated]) expect((await atZero.upload(bytes)).status).toBe(201);
   expect((await atZero.withdraw(unseen.sha256)).status).toBe(204);
   expect((await atZero.upload(second.bytes, "default", "?again=true")).status).toBe(201);
   await zero.place.kill();
+  await folder.put(outgrown);
 
   atOne = await one.start();
   await assign(one, 3, "Starting");
@@ -133,12 +160,28 @@ test("a handover keeps withdrawals of files that the new primary never had, and 
   await assign(one, 3, "Active");
   expect((await atOne.upload(repeated.bytes)).status).toBe(201);
   expect((await atOne.withdraw(repeated.sha256)).status).toBe(204);
+  await imported(one, atOne, ...longer);
+  await atOne.withdraw(outgrown.sha256);
+  // The requests of a release that sends no proof of being a member. Each may take another connection of the pool.
+  await using former = new NodeArchive(one.place.node);
+  expect((await atOne.withdraw(released.sha256)).status).toBe(409);
+  const handedOver = async () => {
+    await former.get(`${MEMBER_PATHS.journal}?bytes=0&mark=${"0".repeat(64)}&probe=true`);
+    await former.get(`${MEMBER_PATHS.journal}?bytes=1&mark=${"0".repeat(64)}&probe=true`);
+    return (await former.withdraw(released.sha256)).status === 404;
+  };
+  await waitUntil("the response for members", handedOver, SOON);
+  expect((await former.send("PUT", `/api/v1/members/withdrawals/default/${released.sha256}`, {})).status).toBe(204);
 
   atZero = await zero.start();
   for (const at of [atOne, atZero]) {
     expect(await at.hashes()).toContain(second.sha256);
     expect(await at.hashes()).not.toContain(repeated.sha256);
+    for (const { urls } of growing) expect(await at.cdx(urls[0] ?? "")).toEqual([]);
   }
+  const inTrash = (await one.place.ask("trash-list", {})).map(({ hash }) => hash);
+  expect(new Set(inTrash)).toEqual(new Set(longer.map(({ sha256 }) => sha256)));
+  expect(await journalOf(one)).toContain(`it has captures of the withdrawn file ${erased.sha256}`);
   expect((await atOne.upload(unseen.bytes)).status).toBe(409);
   expect((await atOne.upload(unseen.bytes, "default", "?again=true")).status).toBe(201);
   await atOne.searchable(unseen.sha256);

@@ -68,7 +68,7 @@ test("a mirror keeps the shorter file until it has the longer one, and its expor
   await holder.until("incomplete exports", async () => !(await areComplete()).includes(true));
 });
 
-test("an owner that is lost with the longer file gets the shorter one back", async () => {
+test("an owner that is lost with the longer file gets the shorter one back, and later withdraws both", async () => {
   await using cleanUp = new AsyncDisposableStack();
   const { owner, holder } = await MirrorArchive.startAll(cleanUp, "owner", "holder");
   const { suspend, grow } = await mirrored(cleanUp, owner, holder);
@@ -84,6 +84,11 @@ test("an owner that is lost with the longer file gets the shorter one back", asy
   });
   expect(await (await owner.user()).send("/restore", "/restore", { address: holder.node.url })).toBe(303);
   await owner.untilShown("city", short.urls[0]);
+
+  await owner.upload("city", long);
+  expect((await owner.api.withdraw(short.sha256, "city")).status).toBe(409);
+  await owner.restart(() => owner.place.command("withdraw", long.sha256, "--collection", "city"));
+  expect(await owner.api.hashes("city")).toEqual([]);
 });
 
 test("a released mirror keeps both files, and hides both after a takedown", { timeout: 600_000 }, async () => {

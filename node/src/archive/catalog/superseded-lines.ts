@@ -1,5 +1,5 @@
 /** Finds journal lines whose file a later line withdraws. These files need not be read, and may no longer exist. */
-import type { JournalEntry, JournalLine, Withdrawal } from "./journal.ts";
+import type { JournalEntry, JournalLine } from "./journal.ts";
 
 export interface SupersededLines {
   readonly has: (line: JournalLine) => boolean;
@@ -13,6 +13,6 @@ export function supersededLines(lines: Iterable<JournalLine>): SupersededLines {
 }
 
 /** The same for all lines about a file of a collection. */
-export function keyOf({ collection, hash }: JournalEntry | Withdrawal): string {
+export function keyOf({ collection, hash }: Pick<JournalEntry, "collection" | "hash">): string {
   return `${hash} ${collection}`;
 }

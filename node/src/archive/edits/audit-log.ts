@@ -179,7 +179,7 @@ export class AuditLog implements AuditLogService, Component {
 
   async record(author: string, change: ChangeDetails): Promise<void> {
     const at = this.#parts.now().toISOString();
-    this.#batch = [...this.#batch, editOf({ at, author, ...change }, randomBytes(8).toString("hex"))];
+    this.#batch = [...this.#batch, changeEdit({ at, author, ...change })];
     this.#timer ??= background.after(BATCH_MS, () => void this.#store());
   }
 
@@ -222,6 +222,11 @@ export async function recordOfflineChange(file: string, change: Change): Promise
   await using opened = await open(file, "a", 0o600);
   // Starts with a newline, because a full volume may have truncated the previous line.
   await opened.appendFile(`\n${JSON.stringify(change)}`);
+}
+
+/** For a change that the archive makes by itself, also while no node runs. */
+export function changeEdit(change: Change): NewEdit {
+  return editOf(change, randomBytes(8).toString("hex"));
 }
 
 /** Keys sort by time. */

@@ -86,6 +86,12 @@ export const EDIT_STATES: readonly EditState[] = [
     contents: "withdrawn pages",
   }),
   defineState({
+    kind: "longer-version",
+    merge: latestWins,
+    liveRestore: "content",
+    contents: "which files begin with others, so that a withdrawal covers both",
+  }),
+  defineState({
     kind: "trash-clock",
     merge: latestWins,
     liveRestore: "skipped",

@@ -53,6 +53,7 @@ async function openArchive(
     committed: () => {},
     beforeCommit: async () => {},
     onUnfinished: () => {},
+    noteLonger: async () => {},
     withdrawn: () => {},
     onCleanupFailed: () => {},
     now: () => new Date(),

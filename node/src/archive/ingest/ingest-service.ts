@@ -60,7 +60,7 @@ export interface IngestReceipt {
   readonly created: boolean;
 }
 
-export interface IngestDeps extends WithdrawalDeps {
+export interface IngestDeps extends WithdrawalDeps, Pick<OutgrownDeps, "noteLonger"> {
   readonly blobs: BlobStore;
   readonly room: Pick<Room, "check" | "admit">;
   readonly parser: Pick<ArchiveParser, "parse" | "parseSmall" | "hash">;

@@ -13,6 +13,7 @@ test("a request that arrives while the longer file is added waits for the replac
     index,
     withdrawnFiles: new WithdrawnFiles(index),
     withdraw: async () => steps.push("replaced"),
+    noteLonger: async () => {},
     lockVersion: ({ hash }) => lock.acquire(hash),
   };
   let request: Promise<unknown> | undefined;

@@ -6,17 +6,19 @@ import type { CatalogBlob } from "../catalog/blob-row.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
 import type { JournalEntry } from "../catalog/journal.ts";
 import type { WithdrawOptions } from "../services/withdrawal-service.ts";
+import type { FileName } from "../withdrawals/known-versions.ts";
 import { checkWithdrawn } from "./checks.ts";
 import { IngestError } from "./errors.ts";
 import type { WithdrawnFiles } from "./withdrawn-files.ts";
 
 export type Content = Pick<JournalEntry, "hash" | "size">;
-type FileName = Pick<JournalEntry, "collection" | "hash">;
 
 export interface OutgrownDeps {
   readonly index: Pick<CaptureIndex, "read">;
   readonly withdrawnFiles: WithdrawnFiles;
   readonly withdraw: (file: FileName, options: WithdrawOptions) => Promise<unknown>;
+  /** Remembers a longer file beside which this one stays. */
+  readonly noteLonger: (file: FileName, longer: string) => Promise<void>;
   /** Keeps a source from replacing the file, and users from withdrawing it. Take it before other locks. */
   readonly lockVersion: (file: FileName) => Promise<Disposable>;
 }
@@ -50,11 +52,12 @@ export async function addInPlaceOf<R extends Pick<CatalogBlob, "captures">>(
   const shorter = { collection, hash: start.hash };
   using _turn = await deps.lockVersion(shorter);
   const held = await deps.index.read("blob", shorter);
-  if (await isTakenDown(deps, shorter)) await refuseUnlessHeld(deps, { collection, hash }, shorter);
+  if (await isWithdrawnToTheEnd(deps, shorter)) await refuseUnlessHeld(deps, { collection, hash }, shorter);
   const receipt = await add();
   // A source must neither remove what others have added, nor captures that the longer file does not give.
   const isOwn = held?.origin?.kind === "source" && held.origin.source === origin?.source;
   if (isOwn && receipt.captures >= held.captures) await deps.withdraw(shorter, { replacedBy: hash });
+  else if (held !== undefined) await deps.noteLonger(shorter, hash);
   return receipt;
 }
 
@@ -66,8 +69,14 @@ async function refuseUnlessHeld({ index }: OutgrownDeps, file: FileName, shorter
     throw new IngestError("WITHDRAWN", { ...shorter, withdrawnAt: withdrawn.withdrawnAt, isStart: true });
 }
 
-/** Also if a longer file replaced it, and that one was taken down. */
-async function isTakenDown({ index, withdrawnFiles }: OutgrownDeps, start: FileName): Promise<boolean> {
+/** Whether the file is withdrawn, and so are the longer ones that have replaced it. */
+export async function isWithdrawnToTheEnd(
+  {
+    index,
+    withdrawnFiles,
+  }: Pick<OutgrownDeps, "index"> & { readonly withdrawnFiles: Pick<WithdrawnFiles, "replacementsIn"> },
+  start: FileName,
+): Promise<boolean> {
   const { collection } = start;
   const replacements = await withdrawnFiles.replacementsIn(collection);
   const hashes = new Set([start.hash]);

@@ -60,25 +60,49 @@ test("the lines of a mirror do not keep a former primary from rejoining, and del
   ]);
 });
 
-test.each([1, undefined])("a replaced file is withdrawn after the longer one was sent (its size: %s)", async (size) => {
-  const [short, long, at] = ["a".repeat(64), "b".repeat(64), "2026-01-02T03:04:05Z"];
-  const lines = [
-    { collection: "web", hash: long, size: 1, receivedAt: at },
-    { collection: "web", hash: short, replacedBy: long, withdrawnAt: at },
-  ];
+const [SHORT, LONG, AT] = ["a".repeat(64), "b".repeat(64), "2026-01-02T03:04:05Z"];
+const GROWN = [
+  { collection: "web", hash: LONG, size: 1, receivedAt: AT },
+  { collection: "web", hash: SHORT, replacedBy: LONG, withdrawnAt: AT },
+];
+const WITHDRAWAL = "PUT /api/v1/members/withdrawals/web";
+const BOTH = ["POST /api/v1/collections/web/warcs", `${WITHDRAWAL}/${SHORT}?replacedBy=${LONG}`];
+
+/** @param ofShorter - what the primary says of that file @returns the requests that change something */
+async function changesFor(lines: readonly object[], size: number | undefined, ofShorter: object) {
   await using dir = await tempDir("hand-over");
   const journal = join(dir.path, "journal.ndjson");
   await writeFile(journal, lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
   const sent: string[] = [];
   const connection: HandOverParts["connection"] = {
     request: async ({ method, path }) => {
-      sent.push(`${method} ${path}`);
-      const status = method === "POST" ? 201 : 204;
-      return { status, headers: {}, body: Object.assign(Readable.from([]), { dump: async () => {} }) };
+      if (method !== "GET") sent.push(`${method} ${path}`);
+      const body = Object.assign(Readable.from([JSON.stringify(ofShorter)]), { dump: async () => {} });
+      return { status: { GET: 200, POST: 201 }[method] ?? 204, headers: {}, body };
     },
   };
   const stored = { sizeOf: async () => size, read: async () => Readable.from([Buffer.alloc(1)]) };
   await handOver({ journal, connection, stored, credentials: async () => ({}) }, 0, AbortSignal.timeout(20_000));
-  const withdrawal = `PUT /api/v1/members/withdrawals/web/${short}?replacedBy=${long}`;
-  expect(sent).toEqual(size === undefined ? [] : ["POST /api/v1/collections/web/warcs", withdrawal]);
+  return sent;
+}
+
+test.each([1, undefined])("a replaced file is withdrawn after the longer one was sent (its size: %s)", async (size) => {
+  expect(await changesFor(GROWN, size, {})).toEqual(size === undefined ? [] : BOTH);
+});
+
+test.each([
+  [{ withdrawnAt: AT, isTakenDown: true }, []],
+  [{ withdrawnAt: AT }, []],
+  [{ withdrawnAt: AT, isTakenDown: false }, BOTH],
+])("a longer file is not sent if the primary has taken down the shorter one: %j", async (ofShorter, expected) => {
+  expect(await changesFor(GROWN, 1, ofShorter)).toEqual(expected);
+});
+
+test("the primary's shorter file goes into the trash, and is not erased, if the longer one is in the trash", async () => {
+  const trashed = [
+    { collection: "trash.web", hash: LONG, size: 1, receivedAt: AT },
+    { collection: "web", hash: LONG, withdrawnAt: AT },
+  ];
+  const expected = [SHORT, LONG].map((hash) => `${WITHDRAWAL}/${hash}?trashedAt=${AT}`);
+  expect(await changesFor([...GROWN, ...trashed], 1, {})).toEqual(expected);
 });

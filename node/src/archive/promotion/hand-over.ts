@@ -17,9 +17,10 @@ import { keyOf } from "../catalog/superseded-lines.ts";
 import { quarantineOf } from "../collections/mirror-states.ts";
 import { identitiesFirst } from "../edits/identity-edits.ts";
 import type { Primary } from "../replica/primary.ts";
-import { isTrash, trashOf } from "../trash/trashed-files.ts";
+import { isTrash } from "../trash/trashed-files.ts";
 import { withoutFreeing } from "../withdrawals/freed-copies.ts";
-import { applicable } from "../withdrawals/replacements.ts";
+import { type FileName, grownFromTakedowns } from "../withdrawals/known-versions.ts";
+import { applicable, takedownsAmong } from "../withdrawals/replacements.ts";
 
 export interface HandOverParts {
   /** Path of this member's journal. */
@@ -31,7 +32,7 @@ export interface HandOverParts {
 
 interface HandedOver {
   readonly files: number;
-  /** Hashes of files that were withdrawn at the primary, that belong to mirrors, or that this volume has lost. */
+  /** Hashes of files that are withdrawn at the primary or begin with such a file, that belong to mirrors, or that are lost. */
   readonly skipped: readonly string[];
   readonly withdrawals: number;
   readonly edits: number;
@@ -91,17 +92,16 @@ export async function handOver(parts: HandOverParts, start: number, signal: Abor
   const held = new Set(Array.from(files.values(), ({ collection, hash }) => `${collection}/${hash}`));
   const isKept = ({ collection, hash }: Withdrawal) => held.has(`${quarantineOf(collection)}/${hash}`);
   const offered = [...withdrawals.values()].filter((one) => !isKept(one));
-  const takedowns = new Set(applicable(offered, { holds: () => false }));
-  for (const withdrawal of takedowns) {
-    const trashed = files.get(keyOf({ ...withdrawal, collection: trashOf(withdrawal.collection) }));
-    await sendWithdrawal(parts, withdrawal, trashed?.receivedAt, signal);
-  }
+  const takedowns = takedownsAmong(offered, files);
+  for (const [withdrawal, trashedAt] of takedowns) await sendWithdrawal(parts, withdrawal, trashedAt, signal);
+  const grown = await grownFromTakedowns({ files, withdrawals, edits }, (file) => isTakenDown(parts, file, signal));
+  const keptOut = [...files.values()].filter((entry) => grown.has(keyOf(entry)));
   const refused: JournalEntry[] = [];
-  for (const entry of [...files.values()].filter(isInCollection))
+  for (const entry of [...files.values()].filter((one) => isInCollection(one) && !grown.has(keyOf(one))))
     if (!(await sendFile(parts, entry, signal))) refused.push(entry);
-  const skipped = await sendAgain(parts, refused, start, signal);
-  // A replaced file goes last, and stays if this volume has lost the longer one.
-  const lacking = new Set(withdrawals.keys());
+  const skipped = [...keptOut.map(({ hash }) => hash), ...(await sendAgain(parts, refused, start, signal))];
+  // A replaced file goes last, and stays if the primary has not got the longer one.
+  const lacking = new Set([...withdrawals.keys(), ...grown]);
   for (const entry of refused)
     if ((await parts.stored.sizeOf(entry.hash, signal)) === undefined) lacking.add(keyOf(entry));
   for (const withdrawal of applicable(offered, { holds: (key) => !lacking.has(key) })) {
@@ -126,8 +126,8 @@ async function sendWithdrawal(
   if (!isInCollection(withdrawal)) return;
   if (trashedAt !== undefined && (await put(`?trashedAt=${trashedAt}`, [204, 404])) === 204) return;
   const request = { method: "DELETE", path: `${filesPath(withdrawal)}/${withdrawal.hash}`, headers: {} };
-  // 403: the collection is a mirror. 404: the primary never had the file. 409: a longer file has replaced it there.
-  if ((await send(parts, request, [202, 204, 403, 404, 409], signal)) >= 400) await put("", [204]);
+  // 403: the collection is a mirror. 404: the primary never had the file, or a longer one has replaced it there.
+  if ((await send(parts, request, [202, 204, 403, 404], signal)) >= 400) await put("", [204]);
 }
 
 /**
@@ -146,7 +146,7 @@ async function sendAgain(
   const skipped: string[] = [];
   for (const entry of refused) {
     const undone = common.get(keyOf(entry));
-    const isUndone = undone !== undefined && undone === (await withdrawnAtPrimary(parts, entry, signal));
+    const isUndone = undone !== undefined && undone === (await withdrawalAtPrimary(parts, entry, signal)).withdrawnAt;
     if (!(isUndone && (await sendFile(parts, entry, signal, { again: "true" })))) skipped.push(entry.hash);
   }
   return skipped;
@@ -166,15 +166,27 @@ async function withdrawalTimes(
   return times;
 }
 
-async function withdrawnAtPrimary(
+async function isTakenDown(parts: HandOverParts, file: FileName, signal: AbortSignal): Promise<boolean> {
+  if (!isInCollection(file)) return false;
+  const atPrimary = await withdrawalAtPrimary(parts, file, signal);
+  return atPrimary.isTakenDown ?? atPrimary.withdrawnAt !== undefined;
+}
+
+interface WithdrawalAtPrimary {
+  readonly withdrawnAt?: string;
+  /** Earlier releases do not say it. */
+  readonly isTakenDown?: boolean;
+}
+
+async function withdrawalAtPrimary(
   { connection, credentials }: HandOverParts,
-  entry: JournalEntry,
+  file: FileName,
   signal: AbortSignal,
-): Promise<string | undefined> {
-  const path = withdrawalPath(entry);
+): Promise<WithdrawalAtPrimary> {
+  const path = withdrawalPath(file);
   const headers = await credentials();
   const { status, body } = await connection.request({ method: "GET", path, headers }, signal);
-  if (status === 200) return ((await json(body)) as Partial<Withdrawal>).withdrawnAt;
+  if (status === 200) return (await json(body)) as WithdrawalAtPrimary;
   await body.dump();
   throw new PeerError("BAD_ANSWER", { reason: `HTTP ${status} for GET ${path}` });
 }
@@ -207,15 +219,15 @@ async function sendFile(
 }
 
 /** The trash, and mirrors, keep withdrawn files under a name with a dot, which no route of collections accepts. */
-function isInCollection({ collection }: JournalEntry | Withdrawal): boolean {
+function isInCollection({ collection }: FileName): boolean {
   return !collection.includes(".");
 }
 
-function filesPath({ collection }: JournalEntry | Withdrawal): string {
+function filesPath({ collection }: FileName): string {
   return `/api/v1/collections/${encodeURIComponent(collection)}/warcs`;
 }
 
-function withdrawalPath({ collection, hash }: JournalEntry | Withdrawal): string {
+function withdrawalPath({ collection, hash }: FileName): string {
   return `${RETURNED_WITHDRAWALS_PATH}/${encodeURIComponent(collection)}/${hash}`;
 }
 

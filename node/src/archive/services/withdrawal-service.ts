@@ -50,10 +50,11 @@ export interface WithdrawOptions {
   readonly replacedBy?: string | undefined;
   /** Keeps the bytes in the trash, as of this time (RFC 3339). Without it and `unlessHeld`, they also leave the trash. */
   readonly trashedAt?: string | undefined;
-  /** For the requests of users: see `file-versions.ts`. The call can then throw the `IngestError` `REPLACED`. */
-  readonly withVersions?: boolean;
-  /** For `withVersions`: the replacements in the collection's records. A rebuilt archive lacks them in its journal. */
-  readonly published?: Replacements | undefined;
+  /**
+   * Who has decided on the takedown: a user, or another history of this archive, such as a former primary. See
+   * `file-versions.ts`. The call can then throw the `IngestError` `REPLACED`.
+   */
+  readonly withVersions?: "requested" | "returned" | undefined;
 }
 
 export interface WithdrawalService {
@@ -79,8 +80,12 @@ export interface WithdrawalService {
     signal: AbortSignal,
     options?: WithdrawOptions,
   ): Promise<WithdrawnBlob | undefined>;
-  /** @throws {IngestError} `REPLACED`, as a withdrawal `withVersions` would */
+  /** @throws {IngestError} `REPLACED`, as a `requested` withdrawal would */
   readonly checkLongest: (collection: string, hash: string, isForGood: boolean) => Promise<void>;
+  /** The longer and shorter versions of these files that the collection has, also in its trash. */
+  readonly heldVersions: (collection: string, hashes: readonly string[]) => Promise<readonly string[]>;
+  /** Whether the file, or the longer one that has replaced it, is withdrawn and was not only freed. */
+  readonly isTakenDown: (file: { readonly collection: string; readonly hash: string }) => Promise<boolean>;
   /** The names that the withdrawn files of a collection had, by hash. */
   namesIn(collection: string): Promise<ReadonlyMap<string, string>>;
   /** The files that were last withdrawn because a longer one replaced them. The collection may have some again. */

@@ -11,13 +11,14 @@ import type { IngestService } from "../ingest/ingest-service.ts";
 import { isFreed } from "../withdrawals/freed-copies.ts";
 import { hiddenCaptures } from "../withdrawals/hidden-captures.ts";
 import { showsAny } from "../withdrawals/hidden-preview.ts";
-import { latestVersions } from "../withdrawals/replacements.ts";
+import { knownVersions } from "../withdrawals/known-versions.ts";
+import { latestVersions, shorterVersionsIn } from "../withdrawals/replacements.ts";
 import type { WithdrawnPage, WithdrawnPages } from "../withdrawals/withdrawn-pages.ts";
 
 export interface MissedParts {
   readonly index: Pick<CaptureIndex, "read"> & CaptureReader;
   readonly ingest: Pick<IngestService, "withdrawnFiles">;
-  readonly edits: Pick<EditService, "get" | "write">;
+  readonly edits: Pick<EditService, "get" | "list" | "write">;
   readonly collectionList: Pick<CollectionList, "withTrashed">;
   readonly withdrawnPages: Pick<WithdrawnPages, "of" | "hiddenIn">;
 }
@@ -72,7 +73,9 @@ export async function missedFiles<F extends { readonly hash: string }>(
 ): Promise<readonly F[]> {
   const { index, edits, ingest } = parts;
   const others = new Set(othersThan(parts, deleted));
-  const asked = files.map(({ hash }) => ({ urlkey: "", file: hash }));
+  const shorterThan = shorterVersionsIn(await knownVersions(parts, deleted.name));
+  const contentsOf = ({ hash }: F): readonly string[] => [hash, ...shorterThan(hash)];
+  const asked = files.flatMap(contentsOf).map((file) => ({ urlkey: "", file }));
   const missed = new Set<string>();
   for (const { collection, hash } of await index.read("withdrawnAmong", asked, signal)) {
     if (!others.has(collection)) continue;
@@ -83,5 +86,5 @@ export async function missedFiles<F extends { readonly hash: string }>(
     if (withdrawn === undefined || !isMissed(withdrawn.withdrawnAt, deleted)) continue;
     if ((await isFreed(edits, file)) !== true) missed.add(hash);
   }
-  return files.filter(({ hash }) => missed.has(hash));
+  return files.filter((file) => contentsOf(file).some((hash) => missed.has(hash)));
 }

@@ -1,9 +1,32 @@
 /**
  * A file that has grown has all captures of its shorter versions. A request to withdraw one version therefore covers the
- * shorter ones, and is refused while there is a longer one, whose further captures nobody has asked to remove.
+ * shorter ones, and is refused while there is a longer one, whose further captures nobody has asked to remove. A takedown
+ * from another history of the archive cannot be refused, so it moves all other versions into the trash.
  */
+import { wholeSeconds } from "../../contract/whole-seconds.ts";
+import type { Logger } from "../../platform/observability/logging.ts";
+import type { CaptureIndex } from "../catalog/capture-index.ts";
+import type { MirrorStates } from "../collections/mirror-states.ts";
+import { changeEdit } from "../edits/audit-log.ts";
+import type { EditService } from "../edits/edits.ts";
 import { IngestError } from "../ingest/errors.ts";
-import { latestVersions, type Replacements } from "./replacements.ts";
+import type { IngestService } from "../ingest/ingest-service.ts";
+import { isWithdrawnToTheEnd } from "../ingest/outgrown.ts";
+import type { WithdrawOptions } from "../services/withdrawal-service.ts";
+import type { Trash } from "../trash/trash.ts";
+import { trashOf } from "../trash/trashed-files.ts";
+import { isFreed, revokeFreed } from "./freed-copies.ts";
+import { type FileName, knownVersions } from "./known-versions.ts";
+import { longerVersions, type Replacements, shorterVersionsIn } from "./replacements.ts";
+
+export interface VersionParts {
+  readonly index: Pick<CaptureIndex, "read">;
+  readonly ingest: Pick<IngestService, "withdrawnFiles" | "lockVersion">;
+  readonly edits: Pick<EditService, "get" | "list" | "write">;
+  readonly mirrorStates: Pick<MirrorStates, "all">;
+  readonly trash: Pick<Trash, "withdraw">;
+  readonly logger: Pick<Logger, "warn">;
+}
 
 /** A freed copy is shown. `undefined` if the file is gone for good, or unknown. */
 export type VersionState = "shown" | "trashed" | undefined;
@@ -13,6 +36,39 @@ export interface FileVersions {
   /** Also those that have ended. */
   readonly replacements: () => Promise<Replacements>;
   readonly stateOf: (hash: string) => Promise<VersionState>;
+}
+
+/** The files of a mirror have no versions here, because its owner decides about each. */
+export function versionsIn(parts: VersionParts, collection: string): FileVersions {
+  const { index, edits, mirrorStates } = parts;
+  const holds = async (name: string, hash: string): Promise<boolean> =>
+    (await index.read("blob", { collection: name, hash })) !== undefined;
+  return {
+    collection,
+    replacements: async () => (mirrorStates.all.has(collection) ? new Map() : knownVersions(parts, collection)),
+    stateOf: async (hash) => {
+      if ((await holds(collection, hash)) || (await isFreed(edits, { collection, hash })) === true) return "shown";
+      return (await holds(trashOf(collection), hash)) ? "trashed" : undefined;
+    },
+  };
+}
+
+/** See `WithdrawalService`. */
+export async function heldVersions(versions: FileVersions, hashes: readonly string[]): Promise<readonly string[]> {
+  const replacements = await versions.replacements();
+  const shorterThan = shorterVersionsIn(replacements);
+  const held: string[] = [];
+  for (const one of new Set(hashes.flatMap((hash) => [...longerVersions(replacements, hash), ...shorterThan(hash)])))
+    if ((await versions.stateOf(one)) !== undefined) held.push(one);
+  return held;
+}
+
+/** See `WithdrawalService`. */
+export async function isTakenDown({ index, ingest, edits }: VersionParts, file: FileName): Promise<boolean> {
+  const { withdrawnFiles } = ingest;
+  if (!(await isWithdrawnToTheEnd({ index, withdrawnFiles }, file))) return false;
+  const hash = longerVersions(await withdrawnFiles.replacementsIn(file.collection), file.hash).at(-1) ?? file.hash;
+  return (await isFreed(edits, { ...file, hash })) !== true;
 }
 
 /** @throws {IngestError} `REPLACED` if the captures would stay in a longer version */
@@ -35,12 +91,74 @@ export async function checkLongest(versions: FileVersions, hash: string, isForGo
  */
 export async function shorterVersions(versions: FileVersions, hash: string, state: VersionState): Promise<string[]> {
   if (state === undefined) return [];
-  const replacements = new Map(await versions.replacements());
-  replacements.delete(hash);
   const shorter: string[] = [];
-  for (const [one, latest] of latestVersions(replacements, replacements.keys())) {
-    const own = latest === hash ? await versions.stateOf(one) : undefined;
+  for (const one of shorterVersionsIn(await versions.replacements())(hash)) {
+    const own = await versions.stateOf(one);
     if (own === "trashed" || own === state) shorter.push(one);
   }
   return shorter;
+}
+
+/**
+ * The other versions go first, so that a retry completes an interrupted call.
+ *
+ * @throws {IngestError} `REPLACED`; for a returned takedown only if a source has replaced a version just now
+ */
+export async function withdrawVersions(
+  parts: VersionParts,
+  file: FileName,
+  options: WithdrawOptions,
+): ReturnType<Trash["withdraw"]> {
+  const { collection, hash } = file;
+  const versions = versionsIn(parts, collection);
+  const isReturned = options.withVersions === "returned";
+  const trashedAt = isReturned ? wholeSeconds(new Date()) : options.trashedAt;
+  if (isReturned) await trashLonger(parts, versions, file);
+  using _turn = await parts.ingest.lockVersion(file);
+  await checkLongest(versions, hash, trashedAt === undefined);
+  // The caller has ended the freeing of the file already.
+  const isShown = options.evenIfUnknown === true || (await isFreed(parts.edits, file)) !== undefined;
+  const state = isShown ? "shown" : await versions.stateOf(hash);
+  for (const shorter of await shorterVersions(versions, hash, state)) {
+    const isInTrash = trashedAt !== undefined && (await versions.stateOf(shorter)) === "trashed";
+    if (!isInTrash) await withdrawWith(parts, file, shorter, trashedAt);
+  }
+  if (state !== undefined) await keepOutShorter(parts, file, await versions.replacements());
+  return await parts.trash.withdraw(file, options);
+}
+
+async function trashLonger(parts: VersionParts, versions: FileVersions, file: FileName): Promise<void> {
+  for (const hash of longerVersions(await versions.replacements(), file.hash)) {
+    using _turn = await parts.ingest.lockVersion({ ...file, hash });
+    if ((await versions.stateOf(hash)) === "shown") await withdrawWith(parts, file, hash, wholeSeconds(new Date()));
+  }
+}
+
+/** Nobody has named this version, so the audit log says why it is gone. */
+async function withdrawWith(
+  { index, edits, trash, logger }: VersionParts,
+  { collection, hash: withdrawn }: FileName,
+  hash: string,
+  trashedAt: string | undefined,
+): Promise<void> {
+  const { filename = hash } = (await index.read("blob", { collection, hash })) ?? {};
+  await revokeFreed(edits, { collection, hash });
+  await trash.withdraw({ collection, hash }, { trashedAt });
+  const action = trashedAt === undefined ? "withdraw" : "trash";
+  logger.warn({ collection, hash, withdrawn, action }, "removed a file that has captures of a withdrawn one");
+  const subject = `${filename}: it has captures of the withdrawn file ${withdrawn}`;
+  await edits.write(changeEdit({ at: new Date().toISOString(), author: "", action, collection, subject }));
+}
+
+/** A mirror or a backup could still bring a shorter version that a rebuilt collection has never had. */
+async function keepOutShorter(
+  { index, trash }: VersionParts,
+  { collection, hash: longest }: FileName,
+  replacements: Replacements,
+): Promise<void> {
+  for (const hash of shorterVersionsIn(replacements)(longest)) {
+    const options = { evenIfUnknown: true, unlessHeld: true, replacedBy: replacements.get(hash) };
+    if ((await index.read("withdrawn", { collection, hash })) === undefined)
+      await trash.withdraw({ collection, hash }, options);
+  }
 }

@@ -3,7 +3,9 @@
  * must not remove the only copy of the captures. Pure.
  */
 import type { Withdrawal } from "../catalog/journal.ts";
+import type { JournalState } from "../catalog/journal-state.ts";
 import { keyOf } from "../catalog/superseded-lines.ts";
+import { trashOf } from "../trash/trashed-files.ts";
 
 /** The hash of the longer file, by that of the file that it replaced. */
 export type Replacements = ReadonlyMap<string, string>;
@@ -25,6 +27,23 @@ export function latestVersions(replacements: Replacements, files: Iterable<strin
     if (end !== undefined && end !== file) latest.set(file, end);
   }
   return latest;
+}
+
+/** The shortest first. */
+export function longerVersions(replacements: Replacements, file: string): readonly string[] {
+  const chain = new Set([file]);
+  for (const one of chain) chain.add(replacements.get(one) ?? one);
+  return [...chain].slice(1);
+}
+
+/** @returns a function that lists the shorter versions of a file, the shortest first */
+export function shorterVersionsIn(replacements: Replacements): (file: string) => readonly string[] {
+  const replaced = Map.groupBy(replacements.keys(), (file) => replacements.get(file));
+  return (file) => {
+    const found = new Set([file]);
+    for (const one of found) for (const shorter of replaced.get(one) ?? []) found.add(shorter);
+    return [...found].slice(1).reverse();
+  };
 }
 
 export const isReplacement = ({ replacedBy }: Withdrawal): boolean => replacedBy !== undefined;
@@ -53,4 +72,22 @@ export function applicable(offered: readonly Withdrawal[], { holds, withdrawals 
   };
   // A replacement that followed a takedown in the journal would end it.
   return offered.filter((one) => !isReplacement(one) || (!takenDown.has(keyOf(one)) && hasSuccessor(one)));
+}
+
+/**
+ * The withdrawals that hide captures: takedowns, and the replacements by a file that was taken down.
+ *
+ * @param files - of the same journal
+ * @returns for each, when its captures went into the trash; `undefined` if they were erased
+ */
+export function takedownsAmong(
+  offered: readonly Withdrawal[],
+  files: JournalState["files"],
+): ReadonlyMap<Withdrawal, string | undefined> {
+  const takedowns = applicable(offered, { holds: () => false });
+  const inTrash = ({ collection, hash }: Withdrawal, version = hash) =>
+    keyOf({ collection: trashOf(collection), hash: version });
+  const longer = new Map(takedowns.filter(isReplacement).map((one) => [inTrash(one), inTrash(one, one.replacedBy)]));
+  const latest = latestVersions(longer, longer.keys());
+  return new Map(takedowns.map((one) => [one, files.get(latest.get(inTrash(one)) ?? inTrash(one))?.receivedAt]));
 }

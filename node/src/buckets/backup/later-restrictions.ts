@@ -7,9 +7,11 @@ import type { Edit, JournalEntry, Withdrawal } from "../../archive/catalog/journ
 import { editKey, type ParsedLine, parsedLines } from "../../archive/catalog/journal-state.ts";
 import { keyOf } from "../../archive/catalog/superseded-lines.ts";
 import { RESTRICTING_KINDS, restrictedEdits } from "../../archive/edits/merge-edits.ts";
-import { isRestoration, isTrash, withoutTrash } from "../../archive/trash/trashed-files.ts";
+import { isRestoration, isTrash, trashOf, withoutTrash } from "../../archive/trash/trashed-files.ts";
 import { freedKey, isFreeing } from "../../archive/withdrawals/freed-copies.ts";
-import { applicable, isReplacement } from "../../archive/withdrawals/replacements.ts";
+import { grownFromTakedowns } from "../../archive/withdrawals/known-versions.ts";
+import { applicable, isReplacement, takedownsAmong } from "../../archive/withdrawals/replacements.ts";
+import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import { type BackupReader, withRestrictions } from "./backup-reader.ts";
 import type { StoredBackup } from "./bucket-layout.ts";
 import { collectionsOfUnknown, type KnownFacts } from "./continuity.ts";
@@ -69,7 +71,12 @@ export async function laterRestrictions(
   const edits = editsOf(unseen);
   const files = await applicableTo(withdrawalsOf(unseen), own, live);
   const trashed = unseen.flatMap(({ entry }) => (entry === undefined ? [] : trashLines(entry, own.held)));
-  const added = [...restrictedEdits(editsOf(own.current), edits), ...trashed, ...files];
+  const added = [
+    ...restrictedEdits(editsOf(own.current), edits),
+    ...trashed,
+    ...files,
+    ...(await grownIntoTrash(files, own)),
+  ];
   return { withdrawals: added.map((line) => `${JSON.stringify(line)}\n`).join(""), edits };
 }
 
@@ -82,6 +89,27 @@ async function applicableTo(
   return applicable(offered, {
     holds: (key) => targets.some(({ held }) => held.has(key)),
     withdrawals: targets.flatMap(({ current }) => withdrawalsOf(current)),
+  });
+}
+
+/** Another history may have taken down a file that has grown in this one. The owner of a mirror decides about its files. */
+async function grownIntoTrash(
+  later: readonly Withdrawal[],
+  { held, current }: Restrictions,
+): Promise<readonly (JournalEntry | Withdrawal)[]> {
+  const byKey = (withdrawals: Iterable<Withdrawal>) => new Map(Array.from(withdrawals, (one) => [keyOf(one), one]));
+  const takedowns = byKey(takedownsAmong(later, held).keys());
+  const state = { files: held, withdrawals: byKey(withdrawalsOf(current)), edits: new Map() };
+  const grown = await grownFromTakedowns(state, async (file) => takedowns.has(keyOf(file)));
+  return [...grown].flatMap((key) => {
+    const entry = held.get(key);
+    if (entry === undefined || entry.origin?.kind === "peer" || takedowns.has(key)) return [];
+    const { collection, hash } = entry;
+    const now = wholeSeconds(new Date());
+    return [
+      { ...entry, collection: trashOf(collection), receivedAt: now },
+      { collection, hash, withdrawnAt: now },
+    ];
   });
 }
 

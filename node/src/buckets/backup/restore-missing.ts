@@ -19,6 +19,7 @@ import { lockedSecretsMessage } from "../../archive/secrets/locked-secrets.ts";
 import type { SecretStore } from "../../archive/secrets/secret-store.ts";
 import { isTrash, withoutTrash } from "../../archive/trash/trashed-files.ts";
 import { withoutFreeing } from "../../archive/withdrawals/freed-copies.ts";
+import { grownFromTakedowns } from "../../archive/withdrawals/known-versions.ts";
 import type { RestoreReport, RestoreRequest } from "../../contract/backup-requests.ts";
 import { type BackupReader, readBackups } from "./backup-reader.ts";
 import { filesFolder, type StoredBackup } from "./bucket-layout.ts";
@@ -147,7 +148,10 @@ async function prepare(
   const { missing, withdrawn } = await missingFiles(
     parts,
     new Map([...state.files, ...later.files]),
-    later.withdrawals,
+    new Set([
+      ...later.withdrawals.keys(),
+      ...(await grownFromTakedowns(state, parts.services.withdrawals.isTakenDown)),
+    ]),
     signal,
   );
   const required = await requiredRules(reader, selected, made);
@@ -176,7 +180,7 @@ function keptFiles(kept: readonly Withdrawal[]): Pick<RestoreProgress, "failed" 
 async function missingFiles(
   { services: { holdings } }: RestoreMissingParts,
   files: JournalState["files"],
-  withdrawnLater: JournalState["withdrawals"],
+  keptOut: ReadonlySet<string>,
   signal: AbortSignal,
 ): Promise<{ readonly missing: readonly JournalEntry[]; readonly withdrawn: number }> {
   const missing: JournalEntry[] = [];
@@ -187,7 +191,7 @@ async function missingFiles(
       const held = await holdings.heldOf(collection, hashes, signal);
       const withdrawnHere = await holdings.withdrawnOf(collection, hashes, signal);
       for (const entry of batch.filter(({ hash }) => !held.has(hash))) {
-        if (withdrawnHere.has(entry.hash) || withdrawnLater.has(keyOf(entry))) withdrawn += 1;
+        if (withdrawnHere.has(entry.hash) || keptOut.has(keyOf(entry))) withdrawn += 1;
         else missing.push(entry);
       }
     }

@@ -15,10 +15,10 @@ import { keyOf } from "../../archive/catalog/superseded-lines.ts";
 import { kindsWhere } from "../../archive/edits/edit-states.ts";
 import { IDENTITY_KINDS } from "../../archive/edits/identity-edits.ts";
 import { restrictedEdits } from "../../archive/edits/merge-edits.ts";
-import { trashOf } from "../../archive/trash/trashed-files.ts";
+import { IngestError } from "../../archive/ingest/errors.ts";
 import { isFreed, withoutFreeing } from "../../archive/withdrawals/freed-copies.ts";
 import { FREED_COPY } from "../../archive/withdrawals/freed-copy-edit.ts";
-import { applicable, isReplacement } from "../../archive/withdrawals/replacements.ts";
+import { applicable, isReplacement, takedownsAmong } from "../../archive/withdrawals/replacements.ts";
 import { trashedIn } from "../../contract/collection-rules.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { knownFacts, replacementFact, withdrawalFact } from "./continuity.ts";
@@ -98,7 +98,7 @@ async function ownValues(journal: string, offered: readonly Edit[]) {
 
 /**
  * Records the withdrawals that the archive never had, so that no peer brings the files back. A file that it has is not
- * removed: it may have been uploaded on purpose, and be the only copy.
+ * removed: it may have been uploaded on purpose, and be the only copy. The same holds for a longer version of the file.
  *
  * @returns the withdrawals of such files
  */
@@ -116,14 +116,27 @@ export async function restoreWithdrawals(
     const { collection, hash, replacedBy } = withdrawal;
     const isReplacedHere = known.has(replacementFact(keyOf(withdrawal)));
     if (isReplacedHere && isReplacement(withdrawal)) return;
+    const isHere = isReplacedHere ? await hasLongerVersion(withdrawals, withdrawal) : known.has(keyOf(withdrawal));
     // The journal also lists lost files, which may still be repaired. `unlessHeld` is for those that arrive meanwhile.
-    const recorded =
-      known.has(keyOf(withdrawal)) && !isReplacedHere
-        ? undefined
-        : await withdrawals.withdraw(collection, hash, signal, { evenIfUnknown: true, unlessHeld: true, replacedBy });
+    const recorded = isHere
+      ? undefined
+      : await withdrawals.withdraw(collection, hash, signal, { evenIfUnknown: true, unlessHeld: true, replacedBy });
     if (recorded === undefined) kept.push(withdrawal);
   });
   return kept;
+}
+
+async function hasLongerVersion(
+  withdrawals: ArchiveServices["withdrawals"],
+  { collection, hash }: Withdrawal,
+): Promise<boolean> {
+  try {
+    await withdrawals.checkLongest(collection, hash, false);
+    return false;
+  } catch (error) {
+    if (error instanceof IngestError && error.code === "REPLACED") return true;
+    throw error;
+  }
 }
 
 /**
@@ -139,6 +152,7 @@ export async function applyRestrictions(target: RestoreTarget, lines: string): P
   if (await hasLines(lines, () => journalPart(journal, recent))) return [];
   const { files, edits, withdrawals } = withoutFreeing(await finalState(Readable.from(lines, { objectMode: false })));
   await restoreSettings(target, { restored: [], later: [...edits.values()], isOwn: true });
+  const takedowns = takedownsAmong([...withdrawals.values()], files);
   const repeated: Withdrawal[] = [];
   for (const withdrawal of await applicableTo(journal, await lostWithdrawals(journal, withdrawals))) {
     if ((await isFreed(services.edits, withdrawal)) === true) continue;
@@ -146,7 +160,8 @@ export async function applyRestrictions(target: RestoreTarget, lines: string): P
     await services.withdrawals.withdraw(withdrawal.collection, withdrawal.hash, AbortSignal.abort(), {
       evenIfUnknown: true,
       replacedBy: withdrawal.replacedBy,
-      trashedAt: files.get(keyOf({ ...withdrawal, collection: trashOf(withdrawal.collection) }))?.receivedAt,
+      trashedAt: takedowns.get(withdrawal),
+      withVersions: takedowns.has(withdrawal) ? "returned" : undefined,
     });
     repeated.push(withdrawal);
   }

@@ -1,5 +1,6 @@
 import { Readable } from "node:stream";
 import { expect, test } from "vitest";
+import { finalState } from "../../archive/catalog/journal-state.ts";
 import { readBackups } from "./backup-reader.ts";
 import { journalKey, summaryKey } from "./bucket-layout.ts";
 import { knownFacts } from "./continuity.ts";
@@ -359,4 +360,12 @@ test.each([
   const reader = await bucketWith(["a", files(held), L], ["a", files(held) + later, L]);
   const chosen = (await selectBackup(reader, { ...as("a"), at: time(1) }, "bucket")) ?? expect.unreachable();
   expect((await laterRestrictions(reader, chosen, () => streamOf(live))).withdrawals).toBe(expected);
+});
+
+test("in a restore, a longer file goes into the trash if another history took down the shorter one", async () => {
+  const reader = await bucketWith(["a", files("1") + GROWN, L], ["a", files("1") + withdrawn("1"), L]);
+  const chosen = (await selectBackup(reader, { ...as("a"), at: time(1) }, "bucket")) ?? expect.unreachable();
+  const { withdrawals } = await laterRestrictions(reader, chosen);
+  const restored = await finalState(streamOf(files("1") + GROWN + withdrawals));
+  expect([...restored.files.values()]).toMatchObject([{ collection: "trash.web", hash: id("2") }]);
 });

@@ -43,6 +43,7 @@ export class CaptureSelection {
 
 /** The last captures of a site that has closed are often redirects to something else. */
 function byPreference(one: OtherCapture, other: OtherCapture): number {
-  const isRedirect = ({ status = 200 }: OtherCapture) => Number(status >= 300);
-  return isRedirect(one) - isRedirect(other) || Number(other.timestamp) - Number(one.timestamp);
+  // Unlike `isRedirect`, this includes 304, which has no content either.
+  const lacksContent = ({ status = 200 }: OtherCapture) => Number(status >= 300);
+  return lacksContent(one) - lacksContent(other) || Number(other.timestamp) - Number(one.timestamp);
 }

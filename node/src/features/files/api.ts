@@ -5,6 +5,7 @@ import Type from "typebox";
 import { originFor, placeFor } from "../../archive/access.ts";
 import type { BlobInfo } from "../../archive/archive.ts";
 import type { Caller } from "../../archive/caller.ts";
+import { IngestError } from "../../archive/ingest/errors.ts";
 import { originalSources } from "../../archive/original-sources.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import { takeSlot } from "../../web/limits/caller-slots.ts";
@@ -31,6 +32,7 @@ import { sendHeadOnly, sendStream } from "../../web/responses/stream-reply.ts";
 import { call, describedAs, tokenRoute } from "../calls.ts";
 import type { Routes } from "../feature.ts";
 import type { FeatureOptions } from "../options.ts";
+import { isHandOver } from "../replicas/member-check.ts";
 import { INTO_TRASH } from "../trash/deletions.ts";
 import { showsFileNames } from "./operations.ts";
 
@@ -196,6 +198,10 @@ const withdrawRoute: Routes = async (app, options) => {
       collection: name,
       hash,
       trash: request.query.trash,
+    }).catch((error: unknown) => {
+      // After 404, a former primary of any release sends its takedown to the route for members, which cannot refuse it.
+      const isReturned = error instanceof IngestError && error.code === "REPLACED" && isHandOver(request, options);
+      throw isReturned ? new HttpProblem("blob-unknown", "a longer file has replaced it", { cause: error }) : error;
     });
     if (stillIn.length > 0) reply.header("archive-still-in", stillIn.join(", "));
     if (withdrawn.remainsAt !== undefined) reply.header("archive-remains-at", withdrawn.remainsAt);

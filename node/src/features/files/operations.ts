@@ -11,7 +11,7 @@ import { hidesCaptures } from "../../contract/collection-rules.ts";
 import { PageWithdrawalSchema } from "../../contract/page-withdrawal.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import { OperationError } from "../../operations/errors.ts";
-import { adminOf, type Call, operationsWith } from "../../operations/operation.ts";
+import { adminOf, type Call, operationsWith, type Previewed } from "../../operations/operation.ts";
 import { NEXT, PAGING } from "../../web/responses/paging.ts";
 import { BlobInfoSchema, CollectionName, Hash, ListCursor } from "../../web/responses/schemas.ts";
 import { operation } from "../declare.ts";
@@ -91,7 +91,7 @@ export const FILE_OPERATIONS = {
       isTextOut: Type.Boolean({ description: "If not, searches may still find its text: repeat it to wait for that" }),
       remainsAt: Type.Optional(Type.String({ description: "The source that keeps the bytes of a file in place" })),
       stillIn: Type.Array(Type.String(), {
-        description: "Other collections that the caller may read and that hold it",
+        description: "Other collections that the caller may read and that hold it, or another version of it",
       }),
     }),
     ...adminOf("collection"),
@@ -108,7 +108,7 @@ export const FILE_OPERATIONS = {
       await withdrawals.checkLongest(collection, hash, !trash);
       const trashedAt = trash ? await trashTime(needs, { collection, hash }, file) : undefined;
       const stillIn = await stillHeldIn(needs, collection, hash, call);
-      const withdrawn = await withdrawals.withdraw(collection, hash, signal, { trashedAt, withVersions: true });
+      const withdrawn = await withdrawals.withdraw(collection, hash, signal, { trashedAt, withVersions: "requested" });
       if (withdrawn === undefined) throw new OperationError("FILE_UNKNOWN", { collection, hash });
       const what = reason === undefined ? hash : `${file?.filename ?? hash}: ${reason}`;
       const remains = withdrawn.remainsAt === undefined ? "" : ` (its bytes remain at source ${withdrawn.remainsAt})`;
@@ -129,12 +129,28 @@ export const FILE_OPERATIONS = {
       if (effects === undefined && (await withdrawals.withdrawnAt(collection, hash, signal)) === undefined)
         throw new OperationError("FILE_UNKNOWN", { collection, hash });
       const stillIn = await stillHeldIn(needs, collection, hash, call);
-      const loss = effects ?? (await erasureEffects(needs, collection, hash, call));
+      const loss =
+        (effects && (await withShorter(needs, collection, hash, effects, signal))) ??
+        (await erasureEffects(needs, collection, hash, call));
       return withReach(needs, loss ? withTrash(loss, trash) : { canUndo: false }, { askPeers, stillIn });
     },
     audit: "by-service",
   }),
 };
+
+/** Adds the shorter versions that go with the file. It has all their captures. */
+async function withShorter(
+  { withdrawals, blobs }: FeatureOptions,
+  collection: string,
+  hash: string,
+  effects: Previewed,
+  signal: AbortSignal,
+): Promise<Previewed> {
+  const versions = await withdrawals.heldVersions(collection, [hash]);
+  const held = await Promise.all([hash, ...versions].map((one) => blobs.blob(collection, one, signal)));
+  const sizes = held.flatMap((file) => file?.size ?? []);
+  return { ...effects, files: sizes.length, bytes: sizes.reduce((sum, size) => sum + size, 0) };
+}
 
 /** @returns what asks the peers, if they are to be asked */
 function checked(

@@ -16,7 +16,7 @@ import { requestSignal } from "../../web/requests/request-signal.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
 import { Hash } from "../../web/responses/schemas.ts";
 import { sendBytes } from "../../web/responses/stream-reply.ts";
-import { isFromMember, type MemberCheck, requireMember } from "./member-check.ts";
+import { isFromMember, type MemberCheck, noteJournalReader, requireMember } from "./member-check.ts";
 
 export interface MemberRoutesOptions extends MemberCheck {
   readonly journal: Pick<JournalService, "page">;
@@ -57,6 +57,7 @@ export const memberRoutes: FastifyPluginAsyncTypebox<MemberRoutesOptions> = asyn
       const { bytes, mark, wait } = request.query;
       const signal = requestSignal(request);
       reportReplica(request);
+      noteJournalReader(request);
       // Subscribes before the journal is read, so that a line appended meanwhile is not missed.
       const appended = holdings.nextChange();
       let page = await journal.page({ bytes, mark }, signal);

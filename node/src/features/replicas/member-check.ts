@@ -14,6 +14,18 @@ export function isFromMember({ headers }: FastifyRequest, { isMemberProof }: Mem
   return isMemberProof?.(String(headers[MEMBER_PROOF_HEADER])) === true;
 }
 
+const journalReaders = new WeakSet<object>();
+
+/** Members of older releases send no proof. They compare journals on the connections on which they then hand over. */
+export function noteJournalReader({ raw }: FastifyRequest): void {
+  journalReaders.add(raw.socket);
+}
+
+/** Whether a former primary sends this request. A read replica adds `Via` to the requests of users that it forwards. */
+export function isHandOver(request: FastifyRequest, check: MemberCheck): boolean {
+  return isFromMember(request, check) || (journalReaders.has(request.raw.socket) && request.headers.via === undefined);
+}
+
 export function requireMember(request: FastifyRequest, check: MemberCheck): void {
   if (!isFromMember(request, check))
     throw new HttpProblem("auth-required", "only members of this archive may call this");

@@ -8,7 +8,7 @@ import { CollectionName, Hash } from "../../web/responses/schemas.ts";
 import { MEMBERS } from "./api.ts";
 
 interface ReturnedWithdrawalsOptions {
-  readonly withdrawals: Pick<WithdrawalService, "withdrawnAt" | "withdraw">;
+  readonly withdrawals: Pick<WithdrawalService, "withdrawnAt" | "isTakenDown" | "withdraw">;
 }
 
 const PATH = `${RETURNED_WITHDRAWALS_PATH}/:name/:hash`;
@@ -28,7 +28,10 @@ export const returnedWithdrawalRoutes: FastifyPluginAsyncTypebox<ReturnedWithdra
 
   app.get(PATH, { config: { ...MEMBERS, runsOn: "any" }, schema }, async (request) => {
     const { name, hash } = request.params;
-    return { withdrawnAt: await withdrawals.withdrawnAt(name, hash, requestSignal(request)) };
+    return {
+      withdrawnAt: await withdrawals.withdrawnAt(name, hash, requestSignal(request)),
+      isTakenDown: await withdrawals.isTakenDown({ collection: name, hash }),
+    };
   });
 
   app.put(PATH, { config: MEMBERS, schema: { ...schema, querystring: Query } }, async (request, reply) => {
@@ -37,6 +40,7 @@ export const returnedWithdrawalRoutes: FastifyPluginAsyncTypebox<ReturnedWithdra
       evenIfUnknown: true,
       trashedAt: request.query.trashedAt,
       replacedBy: request.query.replacedBy,
+      withVersions: request.query.replacedBy === undefined ? "returned" : undefined,
     });
     return reply.code(204).send();
   });

@@ -1,13 +1,14 @@
 /** The operations on withdrawal requests from peers, and on those that this archive has sent. */
 
 import Type from "typebox";
+import type { ArchiveServices } from "../../archive/archive.ts";
 import type { ReceivedRequest, ReceivedRequests } from "../../federation/withdrawals/received-requests.ts";
 import { collectionsReached, pageOf } from "../../federation/withdrawals/requested-content.ts";
 import { OperationError } from "../../operations/errors.ts";
-import type { Previewed } from "../../operations/operation.ts";
+import type { Call, Previewed } from "../../operations/operation.ts";
 import { SignedWithdrawalRequestSchema, WithdrawalResponseSchema } from "../../protocol/withdrawal-request.ts";
 import { operation } from "../declare.ts";
-import { combined, fileEffects, pageEffects } from "../previews/content-effects.ts";
+import { type ContentNeeds, combined, fileEffects, pageEffects } from "../previews/content-effects.ts";
 import { erasureEffects } from "../trash/deletions.ts";
 
 const { request } = SignedWithdrawalRequestSchema.properties;
@@ -53,12 +54,10 @@ export const WITHDRAWAL_REQUEST_OPERATIONS = {
       if (state !== "received" || input.decision !== "accept") return { canUndo: false };
       const all: Previewed[] = [];
       for (const name of await collectionsReached(request, needs.collectionList.asIfRestored(), needs, signal)) {
-        // A collection that is listed without showing the file has it in the trash.
         const effects =
           request.file === undefined
             ? await pageEffects(needs, name, pageOf(request), signal)
-            : ((await fileEffects(needs, name, request.file, call)) ??
-              (await erasureEffects(needs, name, request.file, call)));
+            : await versionEffects(needs, name, request.file, call);
         if (effects === undefined) continue;
         all.push({ ...effects, notes: [{ code: "withdrawn-from", subject: name }, ...(effects.notes ?? [])] });
       }
@@ -95,6 +94,23 @@ export const WITHDRAWAL_REQUEST_OPERATIONS = {
     http: "POST /api/v1/withdrawal-requests/sent/refresh",
   }),
 };
+
+/** Of the longest version that the collection shows, which has the captures of all. Otherwise one is in the trash. */
+async function versionEffects(
+  needs: ContentNeeds & Pick<ArchiveServices, "withdrawals">,
+  collection: string,
+  file: string,
+  call: Call,
+): Promise<Previewed | undefined> {
+  const versions = [file, ...(await needs.withdrawals.heldVersions(collection, [file])).toReversed()];
+  for (const effectsOf of [fileEffects, erasureEffects]) {
+    for (const hash of versions) {
+      const effects = await effectsOf(needs, collection, hash, call);
+      if (effects !== undefined) return effects;
+    }
+  }
+  return undefined;
+}
 
 /** @throws {OperationError} if there is no such request, or it was decided the other way */
 function requestFor(

@@ -8,14 +8,16 @@ import type { PageWithdrawal } from "../../contract/page-withdrawal.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { WithdrawalRequest } from "../../protocol/withdrawal-request.ts";
 
+type Services = Pick<ArchiveServices, "holdings" | "withdrawnPages" | "trash" | "withdrawals">;
+
 /**
- * Returns the collections that contain the file or page that a request names. A mirror follows its owner instead. Files in
- * the trash are not indexed, so they may contain any page.
+ * Returns the collections that contain the page that a request names, or any version of its file. A mirror follows its
+ * owner instead. Files in the trash are not indexed, so they may contain any page.
  */
 export async function collectionsWith(
   request: WithdrawalRequest,
   collections: readonly CollectionConfig[],
-  { holdings, withdrawnPages, trash }: Pick<ArchiveServices, "holdings" | "withdrawnPages" | "trash">,
+  { holdings, withdrawnPages, trash, withdrawals }: Services,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   const names = collections.flatMap(({ name, mirror }) => (mirror === undefined ? name : []));
@@ -23,6 +25,7 @@ export async function collectionsWith(
     const holders = new Set(
       (await holdings.holders(request.file, signal)).map(({ collection }) => withoutTrash(collection)),
     );
+    for (const name of names) if ((await withdrawals.heldVersions(name, [request.file])).length > 0) holders.add(name);
     return names.filter((name) => holders.has(name));
   }
   const page = pageOf(request);
@@ -38,14 +41,18 @@ export async function collectionsWith(
 /**
  * The collections to which an accepted request applies. These include the ones whose erased files had the page, because
  * mirrors can give such a file back. The peer is not told of those.
+ *
+ * @throws {IngestError} `REPLACED` if one of them has a longer version of the file
  */
 export async function collectionsReached(
   request: WithdrawalRequest,
   collections: readonly CollectionConfig[],
-  services: Pick<ArchiveServices, "holdings" | "withdrawnPages" | "trash" | "withdrawals">,
+  services: Services,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   const matching = await collectionsWith(request, collections, services, signal);
+  if (request.file !== undefined)
+    for (const name of matching) await services.withdrawals.checkLongest(name, request.file, true);
   const page = pageOf(request);
   if (request.file !== undefined || addressProblem(page) !== undefined) return matching;
   const ranges = hiddenCaptures(page);

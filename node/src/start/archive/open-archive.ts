@@ -39,6 +39,7 @@ import { FileEvents } from "../../archive/storage/file-events.ts";
 import { LostObjects } from "../../archive/storage/lost-objects.ts";
 import { createVolumeMetrics } from "../../archive/storage/metrics.ts";
 import type { Hiding } from "../../archive/withdrawals/hidden-captures.ts";
+import { noteVersions } from "../../archive/withdrawals/known-versions.ts";
 import { WithdrawalCounts } from "../../archive/withdrawals/withdrawal-counts.ts";
 import { WithdrawnPages } from "../../archive/withdrawals/withdrawn-pages.ts";
 import { withoutFullText } from "../../contract/collection-costs.ts";
@@ -188,6 +189,8 @@ export function openArchive(parts: ArchiveParts): Archive {
     {
       beforeCommit: (collection): Promise<void> => collectionHistory.beforeFile(collection),
       onUnfinished: (): void => unfinished.wake(),
+      noteLonger: ({ collection, hash }, longer): Promise<void> =>
+        noteVersions(edits, collection, new Map([[hash, longer]])),
     },
   );
   const unfinished = new UnfinishedFiles({ index, ingest, isDamaged: (hash) => integrity.damaged.has(hash), logger });
@@ -384,7 +387,7 @@ function createIngest(
   }: Pick<Engines, "blobs" | "room" | "index" | "integrity" | "fullText" | "fileEvents" | "withdrawalCounts"> & {
     readonly parser: ArchiveParser;
   },
-  hooks: Pick<IngestDeps, "beforeCommit" | "onUnfinished">,
+  hooks: Pick<IngestDeps, "beforeCommit" | "onUnfinished" | "noteLonger">,
 ): IngestService {
   return createIngestService({
     blobs,

@@ -21,11 +21,7 @@ import { forgetReleased, releasedHashes } from "../../archive/locations/in-place
 import { trackMemberState } from "../../archive/replica/member-state.ts";
 import type { OffloadService } from "../../archive/services/offload-service.ts";
 import type { PageService } from "../../archive/services/page-service.ts";
-import type {
-  PageWithdrawalService,
-  WithdrawalService,
-  WithdrawOptions,
-} from "../../archive/services/withdrawal-service.ts";
+import type { PageWithdrawalService, WithdrawalService } from "../../archive/services/withdrawal-service.ts";
 import { createAppearance } from "../../archive/settings/appearance-fields.ts";
 import type { InvitationStore } from "../../archive/settings/invitation-store.ts";
 import type { PeerMarks } from "../../archive/settings/peer-marks.ts";
@@ -34,13 +30,17 @@ import type { FileEvents } from "../../archive/storage/file-events.ts";
 import type { LostObjects } from "../../archive/storage/lost-objects.ts";
 import { hadPage } from "../../archive/trash/missed-withdrawals.ts";
 import { Trash } from "../../archive/trash/trash.ts";
-import { trashOf } from "../../archive/trash/trashed-files.ts";
-import { checkLongest, type FileVersions, shorterVersions } from "../../archive/withdrawals/file-versions.ts";
-import { isFreed, revokeFreed } from "../../archive/withdrawals/freed-copies.ts";
+import {
+  checkLongest,
+  heldVersions,
+  isTakenDown,
+  type VersionParts,
+  versionsIn,
+  withdrawVersions,
+} from "../../archive/withdrawals/file-versions.ts";
 import { type Hiding, hiddenCaptures, hidingOf } from "../../archive/withdrawals/hidden-captures.ts";
 import { previewHidden } from "../../archive/withdrawals/hidden-preview.ts";
 import { type OtherCollections, otherCollections } from "../../archive/withdrawals/other-collections.ts";
-import type { Replacements } from "../../archive/withdrawals/replacements.ts";
 import type { WithdrawalCounts } from "../../archive/withdrawals/withdrawal-counts.ts";
 import type { WithdrawnPages } from "../../archive/withdrawals/withdrawn-pages.ts";
 import { DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
@@ -99,16 +99,17 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
   const ofCaptures = captureServices(engines, scopeOf);
   const lacksFiles = createLacksFiles(engines);
   const trash = new Trash({ ...engines, write: (change) => guardWrite(engines, change) });
+  const withTrash = { ...engines, trash };
   const others = otherCollections({
     captures: index,
     withdrawnIn: (collection) => withdrawnIn(engines.withdrawnPages, collection),
     holds: async (collection, hash, signal) =>
       ((await index.read("blob", { collection, hash }, signal)) ?? (await trash.file({ collection, hash }))) !==
-      undefined,
+        undefined || (await heldVersions(versionsIn(withTrash, collection), [hash])).length > 0,
   });
   return {
     ...createUploads(engines),
-    withdrawals: withdrawalService(engines, others, trash),
+    withdrawals: withdrawalService(withTrash, others),
     trash,
     withdrawnPages: pageWithdrawalService(engines, others),
     blobs,
@@ -190,42 +191,11 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
  */
 const TEXT_REMOVAL_MS = 20_000;
 
-function versionsIn({ index, ingest, edits }: Engines, collection: string, published?: Replacements): FileVersions {
-  const holds = async (name: string, hash: string): Promise<boolean> =>
-    (await index.read("blob", { collection: name, hash })) !== undefined;
-  return {
-    collection,
-    replacements: async () =>
-      new Map([...(published ?? []), ...(await ingest.withdrawnFiles.everReplacedIn(collection))]),
-    stateOf: async (hash) => {
-      if ((await holds(collection, hash)) || (await isFreed(edits, { collection, hash })) === true) return "shown";
-      return (await holds(trashOf(collection), hash)) ? "trashed" : undefined;
-    },
-  };
-}
-
-/** The shorter versions go first, so that a retry completes an interrupted call. */
-async function withdrawVersions(
-  engines: Engines,
-  trash: Trash,
-  file: { readonly collection: string; readonly hash: string },
-  options: WithdrawOptions,
-): ReturnType<Trash["withdraw"]> {
-  const { collection, hash } = file;
-  const { trashedAt, published, evenIfUnknown } = options;
-  const versions = versionsIn(engines, collection, published);
-  using _turn = await engines.ingest.lockVersion(file);
-  await checkLongest(versions, hash, trashedAt === undefined);
-  const state = evenIfUnknown === true ? "shown" : await versions.stateOf(hash);
-  for (const shorter of await shorterVersions(versions, hash, state)) {
-    await revokeFreed(engines.edits, { collection, hash: shorter });
-    await trash.withdraw({ collection, hash: shorter }, { trashedAt });
-  }
-  return await trash.withdraw(file, options);
-}
-
-function withdrawalService(engines: Engines, others: OtherCollections, trash: Trash): WithdrawalService {
-  const { index, fullText } = engines;
+function withdrawalService(
+  engines: Engines & Pick<VersionParts, "trash">,
+  others: OtherCollections,
+): WithdrawalService {
+  const { index, fullText, trash } = engines;
   return {
     withdrawnAt: async (collection, hash, signal) =>
       (await index.read("withdrawn", { collection, hash }, signal))?.withdrawnAt,
@@ -240,14 +210,16 @@ function withdrawalService(engines: Engines, others: OtherCollections, trash: Tr
       guardWrite(engines, async () => {
         const remainsAt = await sourceOf(engines, hash);
         const file = { collection, hash };
-        const withdrawn = await (options?.withVersions === true
-          ? withdrawVersions(engines, trash, file, options)
+        const withdrawn = await (options?.withVersions
+          ? withdrawVersions(engines, file, options)
           : trash.withdraw(file, options));
         if (withdrawn === undefined) return undefined;
         const { sequence, withdrawnAt } = withdrawn;
         return { withdrawnAt, isTextOut: await isTextOut(fullText, sequence, signal), ...(remainsAt && { remainsAt }) };
       }),
     checkLongest: (collection, hash, isForGood) => checkLongest(versionsIn(engines, collection), hash, isForGood),
+    heldVersions: (collection, hashes) => heldVersions(versionsIn(engines, collection), hashes),
+    isTakenDown: (file) => isTakenDown(engines, file),
     namesIn: async (collection) => {
       const files = await engines.ingest.withdrawnFiles.in(collection);
       return new Map(

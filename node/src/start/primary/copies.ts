@@ -1,6 +1,5 @@
 /** The third stage of a primary: copies of files in buckets, at peers and in mirrors, and the search across them. */
 import { exceptIntoMirrors } from "../../archive/ingest/except-into-mirrors.ts";
-import type { WithdrawalService } from "../../archive/services/withdrawal-service.ts";
 import { createWithheld, withReplacedFiles } from "../../archive/withdrawals/withheld.ts";
 import { createBuckets } from "../../buckets/create-buckets.ts";
 import type { IndexProgress } from "../../contract/copy-map.ts";
@@ -9,7 +8,7 @@ import { copySites } from "../../federation/copy-sites.ts";
 import { createSearch } from "../../federation/create-search.ts";
 import { createMirrors } from "../../federation/mirrors/follow/create-mirrors.ts";
 import { RecordClient } from "../../federation/mirrors/records/record-client.ts";
-import { ownRef, RecordStore } from "../../federation/mirrors/records/record-store.ts";
+import { RecordStore } from "../../federation/mirrors/records/record-store.ts";
 import { serviceKeyOf } from "../../federation/peers/signed-calls.ts";
 import { createSyncMetrics } from "../../federation/sync/metrics.ts";
 import type { CopyEvidence } from "../../federation/sync/replication/copy-evidence.ts";
@@ -68,17 +67,6 @@ export function addCopies(node: WithPeers) {
     ...{ copyMap: copyMap.service, sync, identity, config, registry, logger },
     holdersOf: (collection) => publishing.holders.known(collection),
   });
-  const withdrawRequested: WithdrawalService["withdraw"] = async (collection, hash, signal, options) => {
-    // Neither the caller's signal nor a damaged record may prevent a takedown.
-    const unread = (err: unknown): undefined => {
-      logger.warn({ err, collection }, "cannot read the replaced files");
-    };
-    const feed =
-      records.own(collection) && (await records.feed(ownRef(collection), new AbortController().signal).catch(unread));
-    // It no longer counts as freed when its shorter versions are looked for.
-    const evenIfUnknown = options?.evenIfUnknown ?? (await sync.keeping.freedAmong(collection, [hash])).has(hash);
-    return copies.withdraw(collection, hash, signal, { ...options, evenIfUnknown, published: feed?.everReplaced });
-  };
   const withdrawalRequests = createWithdrawalRequests({
     services,
     identity,
@@ -86,7 +74,7 @@ export function addCopies(node: WithPeers) {
     logger,
     collections: services.collectionList.asIfRestored,
     directory,
-    withdraw: withdrawRequested,
+    withdraw: copies.withdraw,
   });
 
   const records = new RecordStore(services.edits);
@@ -135,7 +123,7 @@ export function addCopies(node: WithPeers) {
   return {
     ...node,
     ...{ buckets, sync, syncMetrics, copyMap, copies, withdrawalRequests, records, mirrors, publishing },
-    ...{ dividedOf, withheld, search, withdrawRequested },
+    ...{ dividedOf, withheld, search },
     /** For files from crawls and sources. The archive owns them like uploads, even if a policy had copied them before. */
     owned: exceptIntoMirrors(sync.keeping.owning(services), services.collectionList),
     mirrorFiles: async (name: string) => mirrors.indexFilesOf(name) ?? sync.mirrors.filesOf(name),

@@ -6,6 +6,7 @@ import type { ArchiveServices, WithdrawalService } from "../../../archive/archiv
 import { DESCRIPTION } from "../../../archive/collections/collection-list.ts";
 import type { Edit } from "../../../archive/edits/edits.ts";
 import { editOf } from "../../../archive/settings/user-entries.ts";
+import { noteVersions } from "../../../archive/withdrawals/known-versions.ts";
 import { WITHDRAWN_PAGE } from "../../../archive/withdrawals/withdrawn-pages.ts";
 import { costsOf } from "../../../contract/collection-costs.ts";
 import {
@@ -20,7 +21,6 @@ import type { PresentId } from "../../../contract/present-id.ts";
 import { COLLECTIONS, type CollectionConfig } from "../../../contract/settings/collections.ts";
 import { siteEntryKey } from "../../../contract/settings/sites.ts";
 import { wholeSeconds } from "../../../contract/whole-seconds.ts";
-import type { CollectionChange } from "../../../protocol/collection-feed.ts";
 import {
   type CollectionRecord,
   ownerCustody,
@@ -30,9 +30,13 @@ import {
 import { WITHOUT_WAITING } from "../follow/stored-files.ts";
 import { createWithdrawnCollection, type WithdrawnParts } from "../follow/withdrawn-collection.ts";
 import { editOfChange } from "../owner/change-edits.ts";
+import type { FeedState } from "../records/feed-state.ts";
 
 export interface ApplyParts extends WithdrawnParts {
-  readonly services: Pick<ArchiveServices, "edits" | "settings" | "collectionList" | "blobs" | "intake">;
+  readonly services: Pick<
+    ArchiveServices,
+    "edits" | "settings" | "collectionList" | "blobs" | "intake" | "withdrawals"
+  >;
   readonly withdraw: WithdrawalService["withdraw"];
   readonly current: PresentId;
 }
@@ -58,7 +62,7 @@ function restoredEntry(
 export async function applyRecord(
   parts: ApplyParts,
   { record, rules }: { readonly record: CollectionRecord; readonly rules: CollectionRules },
-  changes: readonly CollectionChange[],
+  feed: FeedState,
   signal: AbortSignal,
 ): Promise<void> {
   const { edits, collectionList } = parts.services;
@@ -69,14 +73,14 @@ export async function applyRecord(
     const entry = editOf("collections", collection, restoredEntry(record, rules, stored, parts.current), "");
     await edits.write({ ...entry, editedAt: stored && stored.editedAt > editedAt ? stored.editedAt : editedAt });
   }
-  await applyContent(parts, record, changes, editedAt, signal);
+  await applyContent(parts, record, feed, editedAt, signal);
 }
 
 /** The description, tags and withdrawals. @param editedAt - what was changed here after this time stays */
 export async function applyContent(
   parts: ApplyParts,
   record: CollectionRecord,
-  changes: readonly CollectionChange[],
+  feed: FeedState,
   editedAt: string,
   signal: AbortSignal,
 ): Promise<void> {
@@ -86,7 +90,7 @@ export async function applyContent(
   const { isFeatured = collectionList.beforeErasure(collection).isFeatured } = collectionList.descriptionOf(collection);
   const value = { ...recordDescription(record), ...(isFeatured && { isFeatured }) };
   const description = { kind: DESCRIPTION, key: collection, value, collection, author: "" };
-  const returned = changes.flatMap((change) => {
+  const returned = feed.changes().flatMap((change) => {
     const edit = editOfChange(collection, change);
     if (edit === undefined) return [];
     const isStored = edits.cached(edit.kind).get(edit.key) !== undefined;
@@ -96,7 +100,8 @@ export async function applyContent(
   for (let at = 0; at < returned.length; at += PAGE) {
     await edits.writeReturned(returned.slice(at, at + PAGE).map((edit) => ({ ...edit, editedAt })));
   }
-  await withdrawFiles(parts, collection, changes, signal);
+  await noteVersions(edits, collection, feed.everReplaced);
+  await withdrawFiles(parts, collection, feed, signal);
   const notes = recordSiteNotes(record, collection).map((note) =>
     editOf("sites", siteEntryKey(collection, note.host), note, ""),
   );
@@ -107,20 +112,22 @@ export async function applyContent(
 async function withdrawFiles(
   parts: ApplyParts,
   collection: string,
-  changes: readonly CollectionChange[],
+  feed: FeedState,
   signal: AbortSignal,
 ): Promise<void> {
-  const { blobs, intake } = parts.services;
+  const { blobs, intake, withdrawals } = parts.services;
+  const files = feed.changes().flatMap((one) => (one.type === "file-withdrawal" && one.withdrawn ? one.file : []));
+  // A version that the record still lists was added on purpose.
+  const versions = (await withdrawals.heldVersions(collection, files)).filter((hash) => !feed.isCurrent(hash));
   let keptIn: string | undefined;
-  for (const change of changes) {
+  for (const hash of new Set([...versions, ...files])) {
     signal.throwIfAborted();
-    if (change.type !== "file-withdrawal" || !change.withdrawn) continue;
-    const isHeld = (await blobs.blob(collection, change.file, signal)) !== undefined;
+    const isHeld = (await blobs.blob(collection, hash, signal)) !== undefined;
     if (isHeld) {
       keptIn ??= await createWithdrawnCollection(parts, collection, "");
-      await intake.addStored({ hash: change.file, from: collection, to: keptIn });
+      await intake.addStored({ hash, from: collection, to: keptIn });
     }
     const trashedAt = isHeld ? undefined : wholeSeconds(new Date());
-    await parts.withdraw(collection, change.file, WITHOUT_WAITING, { evenIfUnknown: true, trashedAt });
+    await parts.withdraw(collection, hash, WITHOUT_WAITING, { evenIfUnknown: true, trashedAt });
   }
 }

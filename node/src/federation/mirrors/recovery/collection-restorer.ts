@@ -273,7 +273,7 @@ export class CollectionRestorer {
     }
     const image = record.image === undefined ? undefined : await calls.image(peer, record, signal);
     const feed = await store.readFeed(ref, record, signal);
-    await applyRecord(this.#parts, { record, rules }, feed.changes(), signal);
+    await applyRecord(this.#parts, { record, rules }, feed, signal);
     if (deletedIn !== undefined) await this.#withdrawAbsent(collection, feed, signal);
     // No record has this version, so an administrator decides.
     if ((await disputedFiles(services, collection, feed, signal)).length > 0)

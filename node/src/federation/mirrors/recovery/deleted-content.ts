@@ -237,7 +237,7 @@ export class DeletedContent {
     const last = services.collectionList.beforeErasure(collection).entry;
     const merged = (last && tightened(recorded, last, this.#parts.current)) ?? recorded;
     const entry = { name: collection, ...merged, ...costsOf(last ?? {}) };
-    await applyContent(this.#parts, record, feed.changes(), new Date().toISOString(), signal);
+    await applyContent(this.#parts, record, feed, new Date().toISOString(), signal);
     await this.#restorer.restoreImage(collection, await this.#imageOf(record, found, waiting));
     await this.#freeDeletedFiles(collection, feed, author, signal);
     const isKnown = await isKnownVersion(services.edits, collection, record.version);

@@ -1,0 +1,82 @@
+/**
+ * Which files of a collection are versions of each other. A replacement in the journal says so. Where the shorter file
+ * stays, or only the collection's record had the replacement, an edit does: its value is the hash of the longer file.
+ */
+import type { JournalEntry } from "../catalog/journal.ts";
+import type { JournalState } from "../catalog/journal-state.ts";
+import { keyOf } from "../catalog/superseded-lines.ts";
+import type { EditService, NewEdit } from "../edits/edits.ts";
+import type { WithdrawnFiles } from "../ingest/withdrawn-files.ts";
+import { longerVersions, type Replacements } from "./replacements.ts";
+
+export type FileName = Pick<JournalEntry, "collection" | "hash">;
+
+interface KnownVersionParts {
+  readonly edits: Pick<EditService, "list">;
+  readonly ingest: { readonly withdrawnFiles: Pick<WithdrawnFiles, "everReplacedIn"> };
+}
+
+const KIND = "longer-version";
+const PAGE = 1_000;
+
+/** Writes those that are new. @throws {StorageError} */
+export async function noteVersions(
+  edits: Pick<EditService, "list" | "write">,
+  collection: string,
+  versions: Replacements,
+): Promise<void> {
+  const noted = await notedVersions(edits, collection);
+  const added = [...versions].flatMap(([hash, value]): NewEdit | [] =>
+    noted.get(hash) === value ? [] : { kind: KIND, key: `${collection}/${hash}`, value, collection, author: "" },
+  );
+  for (let at = 0; at < added.length; at += PAGE) await edits.write(...added.slice(at, at + PAGE));
+}
+
+/** Also of the files that were taken down, or added again. */
+export async function knownVersions({ edits, ingest }: KnownVersionParts, collection: string): Promise<Replacements> {
+  const noted = await notedVersions(edits, collection);
+  return new Map([...noted, ...(await ingest.withdrawnFiles.everReplacedIn(collection))]);
+}
+
+async function notedVersions(edits: KnownVersionParts["edits"], collection: string): Promise<Replacements> {
+  const noted = new Map<string, string>();
+  const prefix = `${collection}/`;
+  for (let after: string | undefined; ; ) {
+    const page = await edits.list({ kind: KIND, prefix, after, limit: PAGE });
+    for (const { key, value } of page) if (typeof value === "string") noted.set(key.slice(prefix.length), value);
+    if (page.length < PAGE) return noted;
+    after = page.at(-1)?.key;
+  }
+}
+
+/**
+ * The files of another history, such as a backup, that have grown from one which was taken down where they are to go. One
+ * that came after a takedown in its own history was added on purpose, and is not among them.
+ *
+ * @returns by `keyOf`
+ */
+export async function grownFromTakedowns(
+  state: JournalState,
+  isTakenDown: (file: FileName) => Promise<boolean>,
+): Promise<ReadonlySet<string>> {
+  const starts = startsIn(state);
+  const versions = new Map(starts.map(({ file, longer }) => [keyOf(file), keyOf({ ...file, hash: longer })]));
+  const grown = new Set<string>();
+  for (const { file } of starts) {
+    const held = longerVersions(versions, keyOf(file)).filter((key) => state.files.has(key));
+    if (held.length > 0 && (await isTakenDown(file))) for (const key of held) grown.add(key);
+  }
+  return grown;
+}
+
+/** The files that have a longer version, and were not taken down. */
+function startsIn({ withdrawals, edits }: JournalState): readonly { file: FileName; longer: string }[] {
+  const replaced = [...withdrawals.values()].flatMap(({ collection, hash, replacedBy: longer }) =>
+    longer === undefined ? [] : { file: { collection, hash }, longer },
+  );
+  const noted = [...edits.values()].flatMap(({ kind, key, value: longer, collection = "" }) => {
+    const file = { collection, hash: key.slice(collection.length + 1) };
+    return kind === KIND && typeof longer === "string" && !withdrawals.has(keyOf(file)) ? { file, longer } : [];
+  });
+  return [...replaced, ...noted];
+}
