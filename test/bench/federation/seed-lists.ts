@@ -1,12 +1,14 @@
 /**
  * Peak memory and time with lists of seeds at their limits: a campaign of a million sites at its owner and at a participant,
- * other forms of the list, and an ordinary crawl. `BENCH_SEEDS_PARTS` chooses among `campaign`, `forms` and `crawl`.
+ * other forms of the list, results for all sites, and an ordinary crawl. `BENCH_SEEDS_PARTS` chooses among `campaign`,
+ * `forms`, `results` and `crawl`. `BENCH_SEEDS_SITES` and `BENCH_SEEDS_RUNS` (1 to 3) set the size of `results`.
  */
+import { existsSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { CAMPAIGN_LIMITS } from "../../../node/src/contract/settings/campaign.ts";
-import { sitesInBatches } from "../../../node/src/features/campaigns/downloads.ts";
+import { type ListSites, sitesInBatches } from "../../../node/src/features/campaigns/downloads.ts";
 import { officeFile } from "../../testkit/document-builder.ts";
 import { nodeClient } from "../../testkit/node-client.ts";
 import { type SyncNode, startNodePair, startSyncProcess, stopNodes } from "../../testkit/sync-nodes.ts";
@@ -15,7 +17,7 @@ import { waitUntil } from "../../testkit/wait-until.ts";
 import { startWebsite } from "../../testkit/website.ts";
 import { peakResidentBytes, processorMs, resetPeak } from "../processes.ts";
 import { table } from "../table.ts";
-import { bytesPerResult } from "./site-results.ts";
+import { SITES_PER_FAILURE, writeResults } from "./site-results.ts";
 
 const SEEDS = CAMPAIGN_LIMITS.seeds;
 const WORKBOOK_ROWS = 300_000;
@@ -36,7 +38,7 @@ const asFile = (list: string | Buffer) => ({ file: gzipSync(list, { level: 1 }).
 
 export async function run(): Promise<void> {
   const wanted = process.env["BENCH_SEEDS_PARTS"]?.split(",");
-  for (const [part, measurePart] of Object.entries({ campaign, forms, crawl })) {
+  for (const [part, measurePart] of Object.entries({ campaign, forms, results, crawl })) {
     try {
       if (wanted?.includes(part) ?? true) await measurePart();
     } finally {
@@ -44,16 +46,16 @@ export async function run(): Promise<void> {
     }
   }
   console.log(table(["step", "elapsed s", "processor s", "peak MiB", "participant's peak MiB"], rows));
-  console.log(`\nThe result of a finished site takes ${bytesPerResult(hostOf)} bytes of heap.`);
   if (rows.some((row) => row.slice(3).some((mib) => Number(mib) > LIMIT_MIB))) process.exitCode = 1;
 }
 
-/** The processor time is that of the first node. A step may restart the nodes. */
+/** The processor time is that of the first node. A step may start or restart the nodes. */
 async function measure(step: string, nodes: readonly SyncNode[], work: () => Promise<unknown>): Promise<void> {
   const pids = () => nodes.map((node) => node.process.pid);
   const [pid = 0] = pids();
-  await Promise.all(pids().map(resetPeak));
-  const [startMs, usedMs] = [performance.now(), await processorMs(pid)];
+  const isRunning = existsSync(`/proc/${pid}`);
+  if (isRunning) await Promise.all(pids().map(resetPeak));
+  const [startMs, usedMs] = [performance.now(), isRunning ? await processorMs(pid) : 0];
   await work();
   const [lastPid = 0] = pids();
   const times = [performance.now() - startMs, (await processorMs(lastPid)) - (lastPid === pid ? usedMs : 0)];
@@ -135,6 +137,32 @@ async function forms(): Promise<void> {
     const headers = { authorization: `Bearer ${node.token}`, "content-type": "application/json" };
     const { text } = await client.call("/api/v1/campaigns", { method: "POST", headers, body });
     return JSON.parse(text) as { added: number };
+  });
+}
+
+/** The owner has crawled all sites itself, and has their files. */
+async function results(): Promise<void> {
+  const [sites, runs] = [
+    Number(process.env["BENCH_SEEDS_SITES"] ?? SEEDS),
+    Number(process.env["BENCH_SEEDS_RUNS"] ?? 1),
+  ];
+  const owner = await startSyncProcess();
+  await owner.ask("campaign-create", { creation: { name, capacity: 0 }, seeds: asFile(lines(0, sites)) });
+  await owner.end();
+  await writeResults(owner.dataDir, { name, sites, runs, siteAt: hostOf });
+  const isComplete = async () => {
+    const { progress } = await owner.ask("campaign-show", { name });
+    const all = progress === undefined ? [] : [progress, ...progress.earlierRuns];
+    return all.filter(({ totals }) => totals.done === sites).length === runs;
+  };
+  await measure(`start with ${runs} × ${sites.toLocaleString("en")} results, and list a tenth`, [owner], async () => {
+    await owner.start();
+    await waitUntil("all sites to be done", isComplete, PATIENT);
+    let listed = 0;
+    const list: ListSites = (page) => owner.ask("campaign-sites", { name, query: { ...page, hasProblems: true } });
+    for await (const batch of sitesInBatches(list)) listed += batch.filter(({ failed }) => failed > 0).length;
+    if (listed !== Math.ceil(sites / SITES_PER_FAILURE)) throw new Error(`${listed} sites were listed with problems`);
+    if (!(await isComplete())) throw new Error("the owner has not found the files of its results");
   });
 }
 

@@ -1,45 +1,85 @@
-/** The heap that the result of a finished site takes at each member of a campaign: in its log, and in the merged view. */
-import { hash } from "node:crypto";
-import { setFlagsFromString } from "node:v8";
-import { runInNewContext } from "node:vm";
-import { SiteIndex } from "../../../node/src/features/campaigns/definitions/site-index.ts";
-import { RunReader } from "../../../node/src/features/campaigns/progress/run-reader.ts";
-import { SiteBoard } from "../../../node/src/features/campaigns/progress/site-board.ts";
-import { BatchLog } from "../../../node/src/features/campaigns/reports/batch-log.ts";
-import { keyed, type SignedBatch } from "../../../node/src/protocol/campaign-report-signatures.ts";
+/** Writes results for all sites of a campaign into the folder of its stopped owner, through the node's own modules. */
+import { readdir, rm } from "node:fs/promises";
+import { join } from "node:path";
+import type { ArchiveServices } from "../../../node/src/archive/archive.ts";
+import { PACK } from "../../../node/src/archive/storage/packs.ts";
+import { DefinitionStore, keyOf, ownRef } from "../../../node/src/features/campaigns/definitions/definition-store.ts";
+import { ReportStore } from "../../../node/src/features/campaigns/reports/report-store.ts";
+import { readNodeKeys } from "../../../node/src/federation/identity/key-files.ts";
+import { embeddedConfig } from "../../../node/src/platform/config/config.ts";
+import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
+import { keyed, signBatch } from "../../../node/src/protocol/campaign-report-signatures.ts";
+import type { SiteEntry } from "../../../node/src/protocol/campaign-reports.ts";
+import { startedArchive } from "../../testkit/archive-in-process.ts";
+import { sha256Of } from "../../testkit/uploads.ts";
+import { httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
 
-const SITES = 100_000;
-/** They share a file and a batch. */
-const SITES_PER_FILE = 20;
-const MEMBER = "a".repeat(64);
-
-function heapBytes(): number {
-  setFlagsFromString("--expose-gc");
-  runInNewContext("gc()");
-  return process.memoryUsage().heapUsed;
+export interface Results {
+  readonly name: string;
+  readonly sites: number;
+  readonly runs: number;
+  readonly siteAt: (number: number) => string;
 }
 
-export function bytesPerResult(siteAt: (number: number) => string): number {
-  const version = Date.now();
-  const sites = SiteIndex.of(Array.from({ length: SITES }, (_, at) => ({ site: siteAt(at), since: version })));
-  const before = heapBytes();
-  const log = new BatchLog();
-  for (let first = 0; first < SITES; first += SITES_PER_FILE) {
-    const files = [{ hash: hash("sha256", String(first)), size: 1e8 }];
-    const result = { kind: "site", version, result: "stored", pages: 200, bytes: 5e6, failed: 0, problems: {}, files };
-    const entries = Array.from({ length: SITES_PER_FILE }, (_, at) => ({
-      ...result,
-      site: siteAt(first + at),
-      ended: version,
-    }));
-    const report = { member: MEMBER, version: version + first, run: version, entries };
-    log.add([keyed(JSON.parse(JSON.stringify({ report, sig: "s".repeat(86) })) as SignedBatch)]);
+/** They also share a batch. */
+const SITES_PER_FILE = 20;
+const FILES_PER_WRITE = 200;
+/** One of so many sites has failed URLs. */
+export const SITES_PER_FAILURE = 10;
+const DEADLINE_MS = 600_000;
+
+export async function writeResults(dataDir: string, results: Results): Promise<void> {
+  const archive = await startedArchive({ ...embeddedConfig(dataDir), logLevel: "error" });
+  try {
+    await writeRuns(archive.services, dataDir, results);
+    await archive.searchable(AbortSignal.timeout(DEADLINE_MS));
+  } finally {
+    await archive.stop(AbortSignal.timeout(DEADLINE_MS));
   }
-  const reader = new RunReader(version);
-  reader.read(new Map([[MEMBER, log.entries]]));
-  const demands = { terms_since: version, browser: false, browser_sites: [], assigned: [], lease_seconds: 600 };
-  const board = new SiteBoard(reader.ledger, { sites, demands, owner: MEMBER, members: [], newestVersion: version });
-  const bytes = heapBytes() - before;
-  if (board.tally.totals.done !== log.entries.length) throw new Error("not all sites are done");
-  return Math.round(bytes / SITES);
+  // They protect against a power failure. The next start would flush each of their files.
+  const { incoming } = dataFiles(dataDir);
+  for (const name of await readdir(incoming)) if (PACK.test(name)) await rm(join(incoming, name));
+}
+
+async function writeRuns({ edits, intake }: ArchiveServices, dataDir: string, results: Results): Promise<void> {
+  const { name, sites, runs, siteAt } = results;
+  const { nodeId, delegation, serviceKey } = await readNodeKeys(dataFiles(dataDir).keys);
+  const definitions = new DefinitionStore(edits);
+  await definitions.load(AbortSignal.timeout(DEADLINE_MS));
+  const { id = "", version = 0, started = 0 } = definitions.get(ownRef(name))?.definition ?? {};
+  const reports = new ReportStore(edits, `${keyOf(ownRef(name))}/${id}`);
+  const header = { owner: nodeId, campaign: name, id, member: nodeId, delegation };
+  const origin = { kind: "crawl", crawl: name, campaign: name } as const;
+  for (let run = started; run < started + runs; run += 1) {
+    for (const firsts of steps(0, sites, SITES_PER_FILE * FILES_PER_WRITE)) {
+      const parts = steps(firsts, Math.min(sites, firsts + SITES_PER_FILE * FILES_PER_WRITE), SITES_PER_FILE);
+      const files = parts.map((first) => ({ first, ...fileOf(siteAt(first), run) }));
+      await intake.ingestSmallFiles(files, { collection: "default", onlySound: true, origin });
+      const batches = files.map(({ first, hash, bytes }) => {
+        const entries = steps(first, Math.min(sites, first + SITES_PER_FILE), 1).map(
+          (at): SiteEntry => ({
+            ...{ kind: "site", site: siteAt(at), version, result: "stored", ...figuresOf(at) },
+            ...{ files: [{ hash, size: bytes.length }], ended: run },
+          }),
+        );
+        return keyed(signBatch({ ...header, version: run + first, run, entries }, serviceKey));
+      });
+      await reports.saveBatches(batches);
+    }
+  }
+}
+
+const steps = (from: number, to: number, step: number): number[] =>
+  Array.from({ length: Math.ceil((to - from) / step) }, (_none, at) => from + at * step);
+
+function figuresOf(at: number): Pick<SiteEntry, "pages" | "bytes" | "failed" | "problems"> {
+  const [pages, failed] = [1 + (at % 400), at % SITES_PER_FAILURE === 0 ? 3 : 0];
+  return { pages, bytes: pages * 25_000, failed, problems: failed > 0 ? { error: failed } : {} };
+}
+
+/** It has no page, so the bench measures what the number of files costs. */
+function fileOf(site: string, run: number) {
+  const block = httpResponse({ status: 404, body: String(run) });
+  const bytes = warcRecord({ uri: `https://${site}/`, block });
+  return { hash: sha256Of(bytes), filename: `${site}-${run}.warc`, bytes };
 }
