@@ -12,7 +12,9 @@ import { nodeIdOf, spkiOf } from "../../node/src/contract/node-id.ts";
 import { signRecovery } from "../../node/src/contract/recovery.ts";
 import { signValue } from "../../node/src/contract/signature.ts";
 import { signSuccession } from "../../node/src/contract/succession.ts";
-import { BatchLog } from "../../node/src/features/campaigns/reports/batch-log.ts";
+import { SiteIndex } from "../../node/src/features/campaigns/definitions/site-index.ts";
+import { BatchLog, packBatch } from "../../node/src/features/campaigns/reports/batch-log.ts";
+import { PackedEntries } from "../../node/src/features/campaigns/reports/packed-entries.ts";
 import { AUDIT_DOMAIN, auditDigest } from "../../node/src/protocol/audit.ts";
 import { keyed, signBatch } from "../../node/src/protocol/campaign-report-signatures.ts";
 import {
@@ -275,8 +277,9 @@ function hashedVectors(): readonly HashedVector[] {
   const { proof } = collectionOfA();
   const campaign = campaignOfA();
   const batch = keyed(signBatch(campaign.batch, keyOf("service B")));
-  const log = new BatchLog();
-  log.add([batch]);
+  const packed = new PackedEntries(() => SiteIndex.of([]));
+  const log = new BatchLog(packed);
+  log.add([packBatch(batch, packed)]);
   const firstLink = "0".repeat(32) + batch.hash;
   const lines = [a, b].map(({ record }) => `${record.node_id} ${record.seq} 0\n`).toSorted();
   return [

@@ -23,7 +23,7 @@ export const REPORT_LIMITS = {
 
 const KEPT = { mostRuns: 10, leastRuns: 3, results: 300_000 };
 
-/** Including the current one. The logs of kept runs are in memory, so a large campaign keeps fewer. */
+/** Including the current one. The results of kept runs are in memory, so a large campaign keeps fewer. */
 export const keptRuns = (sites: number): number =>
   Math.max(KEPT.leastRuns, Math.min(KEPT.mostRuns, Math.floor(KEPT.results / sites)));
 

@@ -8,6 +8,7 @@ import { hash as digestOf } from "node:crypto";
 import { afterEach, expect, onTestFinished, test } from "vitest";
 import { siteOf } from "../../../node/src/collect/crawl/scope/scope.ts";
 import type { HeldCampaign } from "../../../node/src/features/campaigns/definitions/interfaces.ts";
+import { SiteIndex } from "../../../node/src/features/campaigns/definitions/site-index.ts";
 import { createContributions } from "../../../node/src/features/campaigns/files/create-contributions.ts";
 import type { CampaignFile } from "../../../node/src/features/campaigns/progress/campaign-files.ts";
 import { RunLedger } from "../../../node/src/features/campaigns/progress/run-ledger.ts";
@@ -130,9 +131,12 @@ test("the owner rejects a result whose files have no capture of its site, before
   const urls = hosts.map((host) => new URL(`https://${host}/`).href);
   const file = await keep(Buffer.concat([...urls.map((url) => page(url)), revisit("https://same.example/")]));
   const sites = new Set([...urls.map(siteOf), "same.example", "invented.example"]);
-  const ledger = new RunLedger(1);
-  const figures = { version: 1, pages: 1, bytes: 1, failed: 0, problems: {}, endedMs: 7 };
-  for (const site of sites) ledger.add({ ...figures, site, crawler: LOST, result: "stored", files: [file] });
+  const index = SiteIndex.of([...sites].map((site) => ({ site, since: 1 })));
+  const ledger = new RunLedger(1, () => index);
+  const figures = { version: 1, pages: 1, bytes: 1, failed: 0, problems: {}, ended: 7, files: [file] };
+  ledger.read(
+    new Map([[LOST, [...sites].map((site): LogEntry => ({ kind: "site", site, result: "stored", ...figures }))]]),
+  );
   const log: LogEntry[] = [];
   const heldFiles = new HeldFiles({
     definitions: { all: () => [held], get: () => ({ ...held, sites }) },

@@ -3,6 +3,8 @@ import type { SiteResult } from "../../../collect/crawl/frontier/url-totals.ts";
 
 /** How a member's work on a site ended. */
 export interface SiteOutcome {
+  /** In the ledger of its run. */
+  readonly id: number;
   readonly site: string;
   /** Node id. */
   readonly crawler: string;
@@ -16,6 +18,8 @@ export interface SiteOutcome {
   readonly detail?: string | undefined;
   readonly files: readonly { readonly hash: string; readonly size: number }[];
   readonly endedMs: number;
+  /** It stands for one that the owner has rejected. */
+  readonly isRejected?: true;
 }
 
 export interface Claim {

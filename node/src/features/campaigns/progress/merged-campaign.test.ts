@@ -132,6 +132,7 @@ test("a result that the owner rejects is refused until the site is crawled again
   expect(campaign.rows()).toMatchObject([{ state: "done" }]);
   campaign.append(OWNER, rejection);
   expect(campaign.rows()).toMatchObject([{ state: "refused", crawler: A, pages: 0 }]);
+  expect(campaign.view().board.list({ hasProblems: true, crawler: A, state: "refused", limit: 1 }).total).toBe(1);
   campaign.define({ assigned: [{ site: "one", node_id: B, since: START + 2 }] });
   expect(campaign.rows()).toMatchObject([{ state: "waiting", crawler: B }]);
 });
@@ -264,6 +265,18 @@ test("a file of many sites that changes its holders many times is read in linear
   for (let at = 0; at <= 20_000; at += 1) campaign.append(B, { kind: at % 2 ? "dropped" : "held", hashes: ["shared"] });
   expect(timeOf(() => campaign.view().progress)).toBeLessThan(sitesMs * 10);
   expect(campaign.view().progress.totals.done).toBe(20_000);
+});
+
+test.each([40, 3_000])("the sites of %i results follow the copies of the files that they share", (count) => {
+  const sites = names(count);
+  const campaign = campaignOf(sites);
+  const totals = () => campaign.view().progress.totals;
+  campaign.status(A);
+  expect(totals().waiting).toBe(count);
+  for (const [at, site] of sites.entries()) campaign.finish(A, site, { files: [{ hash: `${at % 5 < 3}`, size: 1 }] });
+  expect(totals().stored).toBe(count);
+  campaign.append(OWNER, { kind: "held", hashes: ["true"] });
+  expect(totals()).toMatchObject({ done: count * 0.6, stored: count * 0.4, pages: count * 3 });
 });
 
 test("the totals of an earlier run follow its copies and the seeds, as at a member that has just started", () => {

@@ -4,13 +4,14 @@ import type { CampaignProgress } from "../../../contract/campaign-view.ts";
 import { isApproved } from "../../../protocol/campaign.ts";
 import { keptRuns } from "../../../protocol/campaign-reports.ts";
 import type { HeldCampaign } from "../definitions/interfaces.ts";
+import { SiteIndex } from "../definitions/site-index.ts";
 import type { HeldReports } from "../reports/held-reports.ts";
 import type { CampaignFile } from "./campaign-files.ts";
 import { EarlierRun } from "./earlier-run.ts";
 import type { Member } from "./facts.ts";
 import type { HeardStatus } from "./reports.ts";
+import type { ReportedFile } from "./run-files.ts";
 import { RunLedger } from "./run-ledger.ts";
-import { RunReader } from "./run-reader.ts";
 import { type BegunRun, isCalledFor, isStopped, latestRun, mayBeginRun, nextDueMs } from "./runs.ts";
 import { type BoardFacts, SiteBoard } from "./site-board.ts";
 import { campaignResult, campaignState, participantState } from "./summary.ts";
@@ -23,7 +24,7 @@ export interface MergedParts {
   readonly nowMs: () => number;
 }
 
-const NO_RUN = new RunLedger(0);
+const NO_RUN = new RunLedger(0, () => SiteIndex.of([]));
 
 export class MergedCampaign {
   readonly #parts: MergedParts;
@@ -31,7 +32,7 @@ export class MergedCampaign {
   #facts: BoardFacts;
   #run: number | undefined;
   /** The oldest first. */
-  #readers: ReadonlyMap<number, RunReader> = new Map();
+  #ledgers: ReadonlyMap<number, RunLedger> = new Map();
   #board: SiteBoard | undefined;
   #progress: CampaignProgress | undefined;
   #files: { readonly key: readonly unknown[]; readonly all: readonly CampaignFile[] } | undefined;
@@ -65,12 +66,12 @@ export class MergedCampaign {
 
   /** Of the runs that are kept, the oldest first. */
   get ledgers(): readonly RunLedger[] {
-    return Array.from(this.#readers.values(), ({ ledger }) => ledger);
+    return [...this.#ledgers.values()];
   }
 
   /** The runs before this one are no longer needed. */
   get firstKeptRun(): number | undefined {
-    return this.#readers.size < keptRuns(this.#held.sites.size) ? undefined : this.#readers.keys().next().value;
+    return this.#ledgers.size < keptRuns(this.#held.sites.size) ? undefined : this.#ledgers.keys().next().value;
   }
 
   /** When the current run ran out of sites to crawl, or was stopped. */
@@ -101,25 +102,24 @@ export class MergedCampaign {
     const key = [this.#held.members, ...this.ledgers.flatMap((ledger) => [ledger, ledger.revision])];
     const before = this.#files;
     if (before?.key.length === key.length && before.key.every((part, at) => part === key[at])) return before.all;
-    const all = this.ledgers.flatMap((ledger) => Array.from(ledger.files(), (file) => this.#withHolders(ledger, file)));
+    const all = this.ledgers.flatMap((ledger) => this.#withHolders(ledger, ledger.files()));
     this.#files = { key, all };
     return all;
   }
 
   /** The newest run first. */
   earlierFiles(site: string): readonly CampaignFile[] {
-    return this.#earlierLedgers().flatMap((ledger) =>
-      ledger
+    return this.#earlierLedgers().flatMap((ledger) => {
+      const files = ledger
         .outcomesOf(site)
-        .flatMap(({ crawler, files }) =>
-          files.map(({ hash, size }) => this.#withHolders(ledger, { hash, size, crawler, run: ledger.run })),
-        ),
-    );
+        .flatMap(({ crawler, files }) => files.map((file) => ({ ...file, crawler })));
+      return this.#withHolders(ledger, files);
+    });
   }
 
   boardOf(run: number | undefined): SiteBoard | undefined {
     if (run === undefined || run === this.#run) return this.board;
-    const ledger = this.#readers.get(run)?.ledger;
+    const ledger = this.#ledgers.get(run);
     return ledger && this.#earlierRun(ledger).board(this.#facts);
   }
 
@@ -134,8 +134,7 @@ export class MergedCampaign {
     this.#run = latestRun(definition, begun, nowMs());
     const runs = [...new Set([...begun.map(({ run }) => run), this.#run ?? []].flat())].sort((a, b) => a - b);
     const kept = runs.slice(-keptRuns(held.sites.size));
-    this.#readers = new Map(kept.map((run) => [run, this.#readers.get(run) ?? new RunReader(run)]));
-    for (const [run, reader] of this.#readers) reader.read(reports.logs(name, run));
+    this.#ledgers = new Map(kept.map((run) => [run, this.#readRun(run)]));
     const newestVersion = Math.max(definition.version, statuses.get(held.ref.owner)?.status.version ?? 0);
     this.#earlierRuns.delete(this.#ledger);
     this.#facts = { ...facts, newestVersion, members: members.map((id) => memberOf(id, statuses.get(id), this.#run)) };
@@ -145,7 +144,16 @@ export class MergedCampaign {
   }
 
   get #ledger(): RunLedger {
-    return this.#readers.get(this.#run ?? -1)?.ledger ?? NO_RUN;
+    return this.#ledgers.get(this.#run ?? -1) ?? NO_RUN;
+  }
+
+  /** Another ledger after a log was replaced. */
+  #readRun(run: number): RunLedger {
+    const logs = this.#parts.reports.logs(this.#held.name, run);
+    const known = this.#ledgers.get(run);
+    const ledger = known?.canRead(logs) === true ? known : new RunLedger(run, () => this.#held.sites);
+    ledger.read(logs);
+    return ledger;
   }
 
   #factsOf({ definition, sites, ref }: HeldCampaign): BoardFacts {
@@ -171,9 +179,15 @@ export class MergedCampaign {
       .map((run) => ({ run, isVouched: vouchers.some((id) => hasBegun(id, run)) }));
   }
 
-  #withHolders(ledger: RunLedger, file: Omit<CampaignFile, "holders">): CampaignFile {
-    const holders = ledger.holdersOf(file.hash);
-    return { ...file, holders: this.#held.members.filter((id) => holders.has(id)) };
+  /** Files with the same holders share the array. */
+  #withHolders(ledger: RunLedger, files: readonly ReportedFile[]): readonly CampaignFile[] {
+    const lists = new Map<ReadonlySet<string>, readonly string[]>();
+    return files.map(({ hash, size, crawler }) => {
+      const all = ledger.holdersOf(hash);
+      const holders = lists.get(all) ?? this.#held.members.filter((id) => all.has(id));
+      lists.set(all, holders);
+      return { hash, size, crawler, run: ledger.run, holders };
+    });
   }
 
   #earlierLedgers(): readonly RunLedger[] {

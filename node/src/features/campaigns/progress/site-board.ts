@@ -6,6 +6,7 @@ import { type Claim, isLive, type Member, takesWork } from "./facts.ts";
 import type { RunLedger } from "./run-ledger.ts";
 import { type RuleFacts, refusalOf, SiteRules, type Verdict } from "./site-verdict.ts";
 import { figuresOf, Tally } from "./tally.ts";
+import { crawlerOf, type VerdictKind, VerdictTable } from "./verdict-table.ts";
 
 export interface BoardFacts extends RuleFacts {
   /** This and `demands` are the same objects while they do not change. */
@@ -21,8 +22,7 @@ export class SiteBoard {
   #facts: BoardFacts;
   #rules: SiteRules;
   #claims: ReadonlyMap<string, readonly Claim[]>;
-  /** By the number of the site. */
-  #verdicts: (Verdict | undefined)[] = [];
+  #verdicts: VerdictTable;
   #tally = new Tally();
   #queues: SiteQueues;
 
@@ -32,6 +32,8 @@ export class SiteBoard {
     this.#claims = claimsOf(facts.members);
     this.#rules = new SiteRules(facts);
     this.#queues = new SiteQueues(facts.sites);
+    this.#verdicts = new VerdictTable(ledger, facts.sites.size);
+    ledger.takeChanged();
     this.#judgeAll();
   }
 
@@ -48,7 +50,7 @@ export class SiteBoard {
   }
 
   verdictOf(site: string): Verdict | undefined {
-    return this.#verdicts[this.#facts.sites.numberOf(site) ?? -1];
+    return this.#verdicts.at(this.#facts.sites.numberOf(site) ?? -1);
   }
 
   /** Call it after the ledger or the facts have changed. */
@@ -56,13 +58,21 @@ export class SiteBoard {
     const [before, claimedBefore] = [this.#facts, this.#claims];
     this.#facts = facts;
     this.#claims = claimsOf(facts.members);
-    if (before.sites === facts.sites && before.demands === facts.demands && rosterOf(before) === rosterOf(facts)) {
-      const changed = new Set([...this.ledger.takeChanged(), ...claimedBefore.keys(), ...this.#claims.keys()]);
+    const reported = this.ledger.takeChanged();
+    const isSame =
+      before.sites === facts.sites && before.demands === facts.demands && rosterOf(before) === rosterOf(facts);
+    if (isSame && reported !== undefined) {
+      const changed = new Set([...reported, ...claimedBefore.keys(), ...this.#claims.keys()]);
       for (const site of changed) this.#judge(site, facts.sites.numberOf(site));
       return;
     }
-    if (before.sites === facts.sites) this.#queues.clear();
-    else this.#queues = new SiteQueues(facts.sites);
+    if (before.sites === facts.sites) {
+      this.#queues.clear();
+      this.#verdicts.clear();
+    } else {
+      this.#queues = new SiteQueues(facts.sites);
+      this.#verdicts = new VerdictTable(this.ledger, facts.sites.size);
+    }
     this.#rules = new SiteRules(facts);
     this.#judgeAll();
   }
@@ -73,7 +83,8 @@ export class SiteBoard {
     const part = text?.toLowerCase() ?? "";
     const isFiltered = part !== "" || [query.state, query.crawler, query.hasProblems].some(Boolean);
     const isWanted = (number: number) =>
-      !isFiltered || (matches(this.#verdicts[number], query) && (part === "" || sites.nameAt(number).includes(part)));
+      !isFiltered ||
+      (matches(this.#verdicts.kindAt(number), query) && (part === "" || sites.nameAt(number).includes(part)));
     const rows: SiteRow[] = [];
     const first = sites.firstAfter(after);
     let [total, skipped] = [0, 0];
@@ -82,7 +93,7 @@ export class SiteBoard {
       total += 1;
       if (number < first || rows.length === limit) continue;
       if (skipped < offset) skipped += 1;
-      else rows.push(...this.#rowOf(sites.nameAt(number), this.#verdicts[number]));
+      else rows.push(...this.#rowOf(sites.nameAt(number), this.#verdicts.at(number)));
     }
     return { total, rows };
   }
@@ -98,10 +109,7 @@ export class SiteBoard {
   }
 
   #judgeAll(): void {
-    this.ledger.takeChanged();
     const { sites } = this.#facts;
-    if (this.#verdicts.length !== sites.size) this.#verdicts = new Array<Verdict | undefined>(sites.size);
-    this.#verdicts.fill(undefined);
     this.#tally = new Tally();
     for (let number = 0; number < sites.size; number += 1) this.#judge(sites.nameAt(number), number);
   }
@@ -109,7 +117,7 @@ export class SiteBoard {
   #judge(site: string, number: number | undefined): void {
     if (number === undefined) return;
     const { sites, isPast = false } = this.#facts;
-    const before = this.#verdicts[number];
+    const before = this.#verdicts.at(number);
     if (before !== undefined) this.#tally.count(before, -1);
     if (before?.assignment !== undefined) this.#queues.remove(number, before.assignment);
     const verdict = this.#rules.verdictOf(
@@ -118,7 +126,7 @@ export class SiteBoard {
       this.ledger,
       this.#claims.get(site),
     );
-    this.#verdicts[number] = verdict;
+    this.#verdicts.set(number, verdict);
     this.#tally.count(verdict, 1);
     if (verdict.assignment !== undefined) this.#queues.add(number, verdict.assignment);
   }
@@ -140,22 +148,13 @@ function rosterOf({ owner, members, newestVersion }: BoardFacts): string {
   return JSON.stringify([owner, newestVersion, roles]);
 }
 
-function crawlerOf({ claim, assignment, outcome }: Verdict): string | undefined {
-  return (claim ?? assignment ?? outcome)?.crawler;
-}
-
 function endOf(state: Verdict["state"], outcome: NonNullable<Verdict["outcome"]>) {
   const { endedMs, detail } = outcome;
   if (state === "refused") return { endedMs, detail, refusal: refusalOf(outcome) };
   return state === "done" || state === "stored" ? { endedMs } : {};
 }
 
-function matches(verdict: Verdict | undefined, { state, crawler, hasProblems }: CampaignSiteQuery): boolean {
-  if (verdict === undefined || (state !== undefined && verdict.state !== state)) return false;
-  return (crawler === undefined || crawlerOf(verdict) === crawler) && (hasProblems !== true || isTroubled(verdict));
-}
-
-function isTroubled({ state, outcome }: Verdict): boolean {
-  if (state === "refused" || state === "blocked") return true;
-  return outcome !== undefined && (outcome.failed > 0 || Object.values(outcome.problems).some((urls) => urls > 0));
+function matches(kind: VerdictKind | undefined, { state, crawler, hasProblems }: CampaignSiteQuery): boolean {
+  if (kind === undefined || (state !== undefined && kind.common.state !== state)) return false;
+  return (crawler === undefined || kind.crawler === crawler) && (hasProblems !== true || kind.isTroubled);
 }

@@ -154,9 +154,10 @@ export class SiteRules {
 }
 
 /** A person can then assign the site to another member. Reopening it would give it to the same one again. */
-function asRefusal(outcome: SiteOutcome): SiteOutcome {
+export function asRefusal(outcome: SiteOutcome): SiteOutcome {
   const detail = "the reported files have no capture of this site";
-  return { ...outcome, result: "unreachable", pages: 0, bytes: 0, failed: 0, problems: {}, files: [], detail };
+  const nothing = { pages: 0, bytes: 0, failed: 0, problems: {}, files: [] };
+  return { ...outcome, ...nothing, result: "unreachable", detail, isRejected: true };
 }
 
 function hasFailures(outcome: SiteOutcome): boolean {

@@ -58,7 +58,7 @@ export class CampaignExchange {
       leaseMs: () => this.#held.definition.lease_seconds * 1000,
       changed: this.#revise,
     };
-    this.logs = new CampaignLogs({ ...common, budget: () => this.#budget });
+    this.logs = new CampaignLogs({ ...common, budget: () => this.#budget, sites: () => this.#held.sites });
     this.statuses = new CampaignStatuses({ ...common, expired: this.#changed });
     const reports = { ...common, logs: this.logs, statuses: this.statuses };
     this.own = new OwnReports({ ...reports, campaign: () => campaignOf(this.#held), rewound: () => this.#askForAll() });
@@ -102,9 +102,7 @@ export class CampaignExchange {
   }
 
   async load(): Promise<void> {
-    const { batches, statuses } = await this.#parts.store.load();
-    this.logs.restore(batches);
-    this.statuses.restore(statuses);
+    this.statuses.restore(await this.logs.load());
     this.#isLoaded = true;
     this.#revise();
   }

@@ -1,17 +1,21 @@
 /** The logs of all members of one campaign, within their limits. A batch is stored before anyone sees it. */
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
-import type { LogHead } from "../../../protocol/campaign-report-messages.ts";
-import { type LogEntry, REPORT_LIMITS } from "../../../protocol/campaign-reports.ts";
-import { type Batch, BatchLog } from "./batch-log.ts";
+import type { LogHead, LogPage } from "../../../protocol/campaign-report-messages.ts";
+import type { ReportKey, SignedBatch, SignedStatus } from "../../../protocol/campaign-report-signatures.ts";
+import { REPORT_LIMITS } from "../../../protocol/campaign-reports.ts";
+import type { SiteIndex } from "../definitions/site-index.ts";
+import { type Batch, BatchLog, type EntryList, type PackedBatch, packBatch } from "./batch-log.ts";
 import { type LogBudget, nearest, type Room, roomInLog, roomOfAuthor } from "./log-shares.ts";
+import { PackedEntries } from "./packed-entries.ts";
 import type { ReportStore } from "./report-store.ts";
 
 interface LogsParts {
-  readonly store: Pick<ReportStore, "saveBatches" | "deleteBatches" | "deleteRun">;
+  readonly store: Pick<ReportStore, "load" | "batches" | "saveBatches" | "deleteBatches" | "deleteRun">;
   /** The present id of a node that may have moved to another identity. */
   readonly current: (nodeId: string) => string;
   readonly nodeId: () => string;
   readonly budget: () => LogBudget;
+  readonly sites: () => SiteIndex;
   /** @returns the revision of the change */
   readonly changed: () => number;
 }
@@ -19,16 +23,18 @@ interface LogsParts {
 export type LogName = Pick<LogHead, "member" | "run">;
 
 interface Joined {
-  readonly parts: readonly (readonly LogEntry[])[];
+  readonly parts: readonly EntryList[];
   /** The entries of all parts but the last. */
   readonly earlier: number;
-  readonly entries: LogEntry[];
+  readonly entries: EntryList;
 }
 
 export class CampaignLogs {
   readonly #parts: LogsParts;
   /** By signer and run. */
   readonly #logs = new Map<string, Map<number, BatchLog>>();
+  /** By run. */
+  readonly #packed = new Map<number, PackedEntries>();
   readonly #revisions = new WeakMap<BatchLog, number>();
   /** By the first of the joined logs. */
   readonly #joined = new WeakMap<BatchLog, Joined>();
@@ -39,13 +45,38 @@ export class CampaignLogs {
     this.#parts = parts;
   }
 
-  restore(batches: readonly Batch[]): void {
-    for (const some of Map.groupBy(batches, ({ signed: { report } }) => `${report.member} ${report.run}`).values())
-      this.#insert(some);
+  /** @returns the statuses that are stored with the logs */
+  async load(): Promise<readonly SignedStatus[]> {
+    // The store lists batches by their hashes, and a log is cheap to build only in their order.
+    const bySigner = new Map<string, PackedBatch[]>();
+    let run = 0;
+    const insert = (): void => {
+      for (const [member, batches] of bySigner) this.#insert({ member, run }, batches);
+      bySigner.clear();
+    };
+    const statuses = await this.#parts.store.load((batch) => {
+      const { report } = batch.signed;
+      if (report.run !== run) insert();
+      run = report.run;
+      const batches = bySigner.get(report.member) ?? [];
+      batches.push(packBatch(batch, this.#packedOf(run)));
+      bySigner.set(report.member, batches);
+    });
+    insert();
+    return statuses;
   }
 
   get({ member, run }: LogName): BatchLog | undefined {
     return this.#logs.get(member)?.get(run);
+  }
+
+  /** The batches after the last of the marks that the log has too. @returns `undefined` if there is no such log */
+  async page(name: LogName, marks: readonly string[]): Promise<LogPage | undefined> {
+    const page = this.get(name)?.pageAfter(marks);
+    const batches = page && (await this.#parts.store.batches(name.run, page.keys));
+    if (page === undefined || !this.isKept(name.run)) return undefined;
+    // Without an error, the peer would take the statuses although it lacks results.
+    return { batches: batches ?? lost(), mark: page.mark };
   }
 
   hasSigner(signer: string): boolean {
@@ -58,9 +89,9 @@ export class CampaignLogs {
   }
 
   /** By present node id. */
-  entries(run: number): ReadonlyMap<string, readonly LogEntry[]> {
+  entries(run: number): ReadonlyMap<string, EntryList> {
     const signers = [...this.#logs.keys()].filter((member) => this.get({ member, run }) !== undefined).sort();
-    const beginOf = (member: string): number => this.get({ member, run })?.batches[0]?.signed.report.version ?? 0;
+    const beginOf = (member: string): number => this.get({ member, run })?.versionAt(0) ?? 0;
     return new Map(
       Array.from(Map.groupBy(signers, this.#parts.current), ([present, ids]) => {
         // Later entries replace earlier ones, so the logs of former identities must be in the order of their use.
@@ -103,11 +134,16 @@ export class CampaignLogs {
     const taken = new Map<string, Batch>();
     let { bytes: room } = this.#roomFor(name);
     for (const batch of batches) {
-      if (log?.has(batch.hash) === true || taken.has(batch.hash) || room < REPORT_LIMITS.batchBytes) continue;
+      if (log?.has(batch) === true || taken.has(batch.hash) || room < REPORT_LIMITS.batchBytes) continue;
       taken.set(batch.hash, batch);
       room -= batch.bytes;
     }
-    if (taken.size > 0) this.#insert(await this.#parts.store.saveBatches([...taken.values()]));
+    if (taken.size === 0) return 0;
+    await this.#parts.store.saveBatches([...taken.values()]);
+    this.#insert(
+      name,
+      Array.from(taken.values(), (batch) => packBatch(batch, this.#packedOf(name.run))),
+    );
     return taken.size;
   }
 
@@ -115,16 +151,24 @@ export class CampaignLogs {
    * Exchanges batches of this archive for others with the same entries. The new ones are stored first, so a crash loses
    * nothing.
    */
-  async replace(name: LogName, old: readonly Batch[], batches: readonly Batch[]): Promise<void> {
+  async replace(
+    name: LogName,
+    old: readonly ReportKey[],
+    exchange: (signed: SignedBatch, at: number) => Batch,
+  ): Promise<void> {
+    const { store } = this.#parts;
     using _locked = await this.#writing.acquire();
     const log = this.get(name);
     if (log === undefined) return;
-    const saved: Batch[] = [];
-    for (const batch of batches) saved.push(...(await this.#parts.store.saveBatches([batch])));
-    await this.#parts.store.deleteBatches(old);
-    const gone = new Set(old);
-    this.#logs.get(name.member)?.delete(name.run);
-    this.#insert([...log.batches.filter((batch) => !gone.has(batch)), ...saved]);
+    const saved: PackedBatch[] = [];
+    for (const [at, key] of old.entries()) {
+      const batch = exchange((await store.batches(name.run, [key]))?.[0] ?? lost(), at);
+      await store.saveBatches([batch]);
+      saved.push(packBatch(batch, this.#packedOf(name.run)));
+    }
+    await store.deleteBatches(name.run, old);
+    log.remove(old);
+    this.#insert(name, saved);
   }
 
   isKept(run: number): boolean {
@@ -139,6 +183,7 @@ export class CampaignLogs {
     for (const run of this.runs().filter((one) => !this.isKept(one))) {
       await this.#parts.store.deleteRun(run);
       for (const [signer, logs] of this.#logs) if (logs.delete(run) && logs.size === 0) this.#logs.delete(signer);
+      this.#packed.delete(run);
       this.#parts.changed();
     }
     return true;
@@ -173,26 +218,46 @@ export class CampaignLogs {
     return this.#logs.size < signers ? undefined : `the campaign has logs of ${signers} archives already`;
   }
 
-  #insert(batches: readonly Batch[]): void {
-    const report = batches[0]?.signed.report;
-    if (report === undefined) return;
-    const log = this.get(report) ?? new BatchLog();
+  #packedOf(run: number): PackedEntries {
+    const packed = this.#packed.get(run) ?? new PackedEntries(this.#parts.sites);
+    this.#packed.set(run, packed);
+    return packed;
+  }
+
+  #insert(name: LogName, batches: readonly PackedBatch[]): void {
+    const { member, run } = name;
+    const log = this.get(name) ?? new BatchLog(this.#packedOf(run));
     log.add(batches);
-    this.#logs.set(report.member, (this.#logs.get(report.member) ?? new Map<number, BatchLog>()).set(report.run, log));
+    this.#logs.set(member, (this.#logs.get(member) ?? new Map<number, BatchLog>()).set(run, log));
     this.#revisions.set(log, this.#parts.changed());
   }
 
   /** A member that has moved to another identity during a run has several logs. */
-  #join(logs: readonly BatchLog[]): readonly LogEntry[] {
+  #join(logs: readonly BatchLog[]): EntryList {
     const parts = logs.map(({ entries }) => entries);
     const [first, last = []] = [logs[0], parts.at(-1)];
     if (first === undefined || logs.length === 1) return last;
     const earlier = parts.reduce((sum, part) => sum + part.length, 0) - last.length;
     const known = this.#joined.get(first);
     const isSame = known?.earlier === earlier && parts.every((part, at) => part === known.parts[at]);
-    const joined = isSame ? known : { parts, earlier, entries: parts.flat() };
-    for (const entry of last.slice(joined.entries.length - earlier)) joined.entries.push(entry);
+    const joined = isSame ? known : { parts, earlier, entries: concatenated(parts) };
     this.#joined.set(first, joined);
     return joined.entries;
   }
+}
+
+/** Only the last part may grow. */
+function concatenated([first = [], ...others]: readonly EntryList[]): EntryList {
+  if (others.length === 0) return first;
+  const [{ length }, rest] = [first, concatenated(others)];
+  return {
+    get length() {
+      return length + rest.length;
+    },
+    at: (index) => (index < length ? first.at(index) : rest.at(index - length)),
+  };
+}
+
+function lost(): never {
+  throw new Error("a report of a campaign is no longer stored");
 }

@@ -16,8 +16,9 @@ import { type LogEntry, type MemberStatus, REPORT_LIMITS } from "../../../protoc
 import type { StoredCampaign } from "../definitions/definition-store.ts";
 import type { HeldCampaign } from "../definitions/interfaces.ts";
 import { SiteIndex } from "../definitions/site-index.ts";
-import { BatchLog } from "./batch-log.ts";
+import { BatchLog, type EntryList, packBatch } from "./batch-log.ts";
 import { HeldReports } from "./held-reports.ts";
+import { PackedEntries } from "./packed-entries.ts";
 import type { ReportCalls } from "./report-calls.ts";
 import type { ReportEdits } from "./report-store.ts";
 
@@ -26,6 +27,7 @@ const ID = "1".repeat(32);
 const RUN = 1_000;
 const soon = <T>(read: () => T) => expect.poll(read, { timeout: 60_000, interval: 20 });
 const overTheWire = <T>(value: T): T => value && (JSON.parse(JSON.stringify(value)) as T);
+const arrayOf = (list: EntryList = []) => Array.from({ length: list.length }, (_, at) => list.at(at) as LogEntry);
 
 function result(site: string): LogEntry {
   const files = [{ hash: hash("sha256", site), size: 1 }];
@@ -104,7 +106,7 @@ class Member {
   }
 
   sitesOf(member: Member, run = RUN): readonly string[] {
-    const entries = this.reports.logs(NAME, run).get(member.id) ?? [];
+    const entries = arrayOf(this.reports.logs(NAME, run).get(member.id));
     return entries.flatMap((entry) => (entry.kind === "site" ? entry.site : []));
   }
 
@@ -182,6 +184,7 @@ class Member {
         else this.rows.set(edit.key, overTheWire(edit) as Edit);
       }
     },
+    get: async (_kind, key) => this.rows.get(key),
     list: async ({ prefix = "", after = "", limit }) =>
       [...this.rows.keys()]
         .filter((key) => key.startsWith(prefix) && key > after)
@@ -206,7 +209,7 @@ class Member {
     },
     page: async (peer, query) => {
       const { other, server } = this.#reach(peer);
-      const page = overTheWire(other.page(server.page(this.keys, query)));
+      const page = overTheWire(other.page(await server.page(this.keys, query)));
       this.counts.batches += page?.batches.length ?? 0;
       return page;
     },
@@ -356,7 +359,7 @@ describe("exchange", () => {
     await soon(() => bob.sitesOf(ann)).toEqual(["a.example"]);
     const query = { owner: owner.id, campaign: NAME, id: ID };
     expect(owner.reports.server.summary(ann.keys, query)).toBeUndefined();
-    expect(owner.reports.server.page(ann.keys, { ...query, member: ann.id, run: RUN })).toBeUndefined();
+    expect(await owner.reports.server.page(ann.keys, { ...query, member: ann.id, run: RUN })).toBeUndefined();
   });
 
   test("a restored member recovers its log, and keeps what it has added meanwhile", async () => {
@@ -448,6 +451,20 @@ describe("exchange", () => {
     expect([...owner.rows.keys()].filter((key) => key.includes("/log/"))).toHaveLength(runs.length - 1);
   });
 
+  test("batches are passed on from the store as they were signed, and a lost one is an error", async () => {
+    const { campaign, owner, ann } = threeMembers();
+    await campaign.start(ann);
+    const entry = { ...result("a.example"), ofLaterRelease: [1] };
+    await ann.reports.append(NAME, RUN, [entry]);
+    const query = { owner: owner.id, campaign: NAME, id: ID, member: ann.id, run: RUN };
+    const page = () => ann.reports.server.page(owner.keys, query);
+    expect(await page()).toMatchObject({
+      batches: [{ report: { entries: [entry], delegation: ann.keys.delegation } }],
+    });
+    ann.rows.clear();
+    await expect(page()).rejects.toThrow("no longer stored");
+  });
+
   test("long lists and texts are fitted, and an invalid result is refused", async () => {
     const { campaign, owner, ann } = threeMembers();
     await campaign.start(owner, ann);
@@ -455,7 +472,7 @@ describe("exchange", () => {
     const long = { ...result("a.example"), detail: `x${"\u{1F600}".repeat(400)}` };
     await ann.reports.append(NAME, RUN, [{ kind: "held", hashes }, long]);
     await soon(() => owner.sitesOf(ann)).toEqual(["a.example"]);
-    const entries = owner.reports.logs(NAME, RUN).get(ann.id) ?? [];
+    const entries = arrayOf(owner.reports.logs(NAME, RUN).get(ann.id));
     expect(entries.flatMap((entry) => (entry.kind === "held" ? entry.hashes : []))).toEqual(hashes);
     await expect(ann.append("not a site")).rejects.toMatchObject({ code: "CAMPAIGN_INVALID" });
   });
@@ -536,7 +553,7 @@ describe("dishonest members", () => {
       const batch = signer.batch("", { entries: [{ kind: "later" }, result("<b>"), result("a.example")] });
       return [batch, { ...batch, sig: `${batch.sig}=` }];
     });
-    expect(owner.reports.logs(NAME, RUN).get(ann.id)).toEqual([result("a.example")]);
+    expect(arrayOf(owner.reports.logs(NAME, RUN).get(ann.id))).toEqual([result("a.example")]);
   });
 
   test("a participant cannot introduce a signer", async () => {
@@ -559,12 +576,14 @@ describe("dishonest members", () => {
   test("sites bring room only when they are approved", async () => {
     const { campaign, owner, bob } = threeMembers();
     campaign.sites = SiteIndex.of(Array.from({ length: 1_000 }, (_, at) => ({ site: `site-${at}.example`, since: 2 })));
-    const log = new BatchLog();
-    log.add(
-      Array.from({ length: 25 }, (_, at) => keyed(bob.batch(`site-${at}.example`, { more: "x".repeat(204_800) }))),
+    const batches = Array.from({ length: 25 }, (_, at) =>
+      bob.batch(`site-${at}.example`, { more: "x".repeat(204_800) }),
     );
+    const packed = new PackedEntries(() => campaign.sites);
+    const log = new BatchLog(packed);
+    log.add(batches.map((batch) => packBatch(keyed(batch), packed)));
     bob.summary = (honest) => ({ ...honest, logs: [{ member: bob.id, run: RUN, mark: log.mark }] });
-    bob.page = () => ({ batches: log.batches.map(({ signed }) => signed), mark: `1-${"f".repeat(32)}` });
+    bob.page = () => ({ batches, mark: `1-${"f".repeat(32)}` });
     await campaign.start(bob, owner);
     await soon(() => owner.refusals).toEqual([expect.stringContaining("for 0 approved sites")]);
     expect(owner.sitesOf(bob)).toHaveLength(20);
@@ -609,17 +628,20 @@ describe("dishonest members", () => {
   test("logs that got any batches in any order are equal after they have exchanged pages", () => {
     const signer = new Campaign(1).member(0);
     // Several batches have each version.
-    const all = Array.from({ length: 300 }, (_, at) => keyed(signer.batch(`site-${at}.example`, { version: at % 90 })));
-    const bySig = new Map(all.map((batch) => [batch.signed.sig, batch]));
+    const signed = Array.from({ length: 300 }, (_, at) => signer.batch(`site-${at}.example`, { version: at % 90 }));
+    const sites = SiteIndex.of([]);
+    const packed = new PackedEntries(() => sites);
+    const all = signed.map((batch) => packBatch(keyed(batch), packed));
+    const byHash = new Map(all.map((batch) => [batch.hash, batch]));
     const pull = (to: BatchLog, from: BatchLog): void => {
       for (let reached: string[] = []; reached[0] !== from.mark; ) {
-        const { batches, mark } = from.pageAfter([...reached, ...to.marks()]);
-        to.add(batches.flatMap((batch) => bySig.get((batch as { sig: string }).sig) ?? []));
+        const { keys, mark } = from.pageAfter([...reached, ...to.marks()]);
+        to.add(keys.flatMap((key) => byHash.get(key.hash) ?? []));
         reached = [mark];
       }
     };
     const logOf = (batches: typeof all): BatchLog => {
-      const log = new BatchLog();
+      const log = new BatchLog(packed);
       for (let at = 0; at < batches.length; at += 20) log.add(batches.slice(at, at + 20));
       return log;
     };
@@ -627,7 +649,8 @@ describe("dishonest members", () => {
       const [one, other, both] = [logOf(some), logOf(others), logOf([...others, ...some])];
       pull(one, other);
       pull(other, one);
-      for (const log of [one, other]) expect([log.mark, log.entries]).toEqual([both.mark, both.entries]);
+      for (const log of [one, other])
+        expect([log.mark, log.bytes, arrayOf(log.entries)]).toEqual([both.mark, both.bytes, arrayOf(both.entries)]);
     });
     fc.assert(agree, { seed: 7, numRuns: 25 });
   });

@@ -8,6 +8,7 @@ import type { HeldCampaigns } from "../definitions/held-campaigns.ts";
 import type { HeldCampaign } from "../definitions/interfaces.ts";
 import { CampaignError } from "../errors.ts";
 import type { HeardStatus } from "../progress/reports.ts";
+import type { EntryList } from "./batch-log.ts";
 import { CampaignExchange, type ExchangeParts } from "./campaign-exchange.ts";
 import type { ReportCalls } from "./report-calls.ts";
 import { ReportServer } from "./report-server.ts";
@@ -83,8 +84,8 @@ export class HeldReports {
     this.#named(name)?.exchange.heard() ?? new Map();
   /** The runs that have entries, the oldest first. A member chooses its runs freely, so check them. */
   readonly runs = (name: string): readonly number[] => this.#named(name)?.exchange.logs.runs() ?? [];
-  /** By member, also of former members. Each array only grows. When a log is replaced, it is another array. */
-  readonly logs = (name: string, run: number): ReadonlyMap<string, readonly LogEntry[]> =>
+  /** By member, also of former members. Each list only grows. When a log is replaced, it is another list. */
+  readonly logs = (name: string, run: number): ReadonlyMap<string, EntryList> =>
     this.#named(name)?.exchange.logs.entries(run) ?? new Map();
   /** Every member has been asked for its reports since the start or since joining, and has responded or failed to. */
   readonly isCaughtUp = (name: string): boolean => this.#named(name)?.exchange.isCaughtUp === true;

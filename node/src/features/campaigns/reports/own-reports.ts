@@ -82,7 +82,8 @@ export class OwnReports {
     await this.#signLogsAgain();
     for (const some of batches) {
       const name = { member: keys().nodeId, run };
-      const header = this.#header(logs.get(name)?.batches.at(-1)?.version);
+      const log = logs.get(name);
+      const header = this.#header(log?.versionAt(log.length - 1));
       const batch = keyed(signBatch({ ...header, run, entries: some }, keys().serviceKey));
       if ((await logs.add(name, [batch])) > 0 || !logs.isKept(run)) continue;
       const reason = `this archive cannot report more results, because ${logs.refusalOf(name)}`;
@@ -129,14 +130,15 @@ export class OwnReports {
     const { logs, keys } = this.#parts;
     for (const run of logs.runs()) {
       const name = { member: keys().nodeId, run };
-      const all = logs.get(name)?.batches ?? [];
-      const ahead = all.slice(all.findLastIndex(({ version }) => !isAhead(version, Date.now())) + 1);
-      if (ahead.length === 0) continue;
-      const header = this.#header(all.at(-ahead.length - 1)?.version);
-      const batches = ahead.map(({ signed: { report } }, at) =>
-        keyed(signBatch({ ...header, version: header.version + at, run, entries: report.entries }, keys().serviceKey)),
+      const log = logs.get(name);
+      if (log === undefined) continue;
+      let keep = log.length;
+      while (keep > 0 && isAhead(log.versionAt(keep - 1) ?? 0, Date.now())) keep -= 1;
+      if (keep === log.length) continue;
+      const header = this.#header(log.versionAt(keep - 1));
+      await logs.replace(name, log.keys(keep), ({ report: { entries } }, at) =>
+        keyed(signBatch({ ...header, version: header.version + at, run, entries }, keys().serviceKey)),
       );
-      await logs.replace(name, ahead, batches);
     }
   }
 

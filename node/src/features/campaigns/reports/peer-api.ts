@@ -51,6 +51,6 @@ export const campaignReportRoutes: FastifyPluginAsyncTypebox<CampaignReportRoute
   app.get(
     `${FEDERATION_PATH}${CAMPAIGN_REPORTS.logPath}`,
     { config, schema: { summary: "Signed batches of a member's log of a run", querystring: LogQuerySchema, response } },
-    async (request) => server.page(asPeer(callerOf(request)), request.query) ?? unknown(),
+    async (request) => (await server.page(asPeer(callerOf(request)), request.query)) ?? unknown(),
   );
 };

@@ -119,7 +119,7 @@ export class ReportIntake {
     for (const value of sent) {
       const batch = isSignedBatch(value) ? keyedIfPossible(value) : undefined;
       if (batch === undefined) return { checked, flaw: "it is malformed" };
-      if (this.#parts.logs.get(head)?.has(batch.hash) === true) continue;
+      if (this.#parts.logs.get(head)?.has(batch) === true) continue;
       const flaw = this.#batchFlaw(batch.signed, head);
       if (flaw !== undefined) return { checked, flaw };
       checked.push(batch);

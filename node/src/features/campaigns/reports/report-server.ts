@@ -57,10 +57,8 @@ export class ReportServer implements TagSource {
     };
   };
 
-  readonly page = (caller: Caller, query: LogQuery): LogPage | undefined =>
-    this.#find(caller, query)
-      ?.logs.get(query)
-      ?.pageAfter(query.marks?.split(".") ?? []);
+  readonly page = async (caller: Caller, query: LogQuery): Promise<LogPage | undefined> =>
+    this.#find(caller, query)?.logs.page(query, query.marks?.split(".") ?? []);
 
   /** One tag stands for all reports. */
   tagsFor(caller: Caller): ReturnType<TagSource["tagsFor"]> {

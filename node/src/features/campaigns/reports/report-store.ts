@@ -6,6 +6,8 @@ import type { Delegation } from "../../../contract/delegation.ts";
 import { lazyValidator } from "../../../platform/lazy-validator.ts";
 import {
   keyed,
+  type ReportKey,
+  type SignedBatch,
   SignedBatchSchema,
   type SignedStatus,
   SignedStatusSchema,
@@ -14,14 +16,17 @@ import type { Batch } from "./batch-log.ts";
 
 /** Keys: `OWNER/CAMPAIGN/ID`, and below it `/delegation/HASH`, `/log/RUN/HASH` and `/status/MEMBER`. */
 const KIND = "campaign-report";
-const PAGE = 256;
+/** A batch can have 224 KiB. */
+const PAGE = 64;
 
-export type ReportEdits = Pick<EditService, "write" | "list">;
+export type ReportEdits = Pick<EditService, "write" | "get" | "list">;
 
 export const isSignedBatch = lazyValidator(SignedBatchSchema);
 export const isSignedStatus = lazyValidator(SignedStatusSchema);
 /** A delegation would be a third of a typical batch, so it is stored once. */
 const isStoredBatch = lazyValidator(Type.Object({ report: Type.Object({ delegation: Type.String() }) }));
+
+const batchKey = (run: number, key: ReportKey): string => `log/${run}/${key.hash}`;
 
 /** The reports of one campaign. Callers must not change them concurrently. */
 export class ReportStore {
@@ -35,54 +40,52 @@ export class ReportStore {
     this.#prefix = `${key}/`;
   }
 
-  /** What cannot be read is left out, and fetched from the other members again. */
-  async load(): Promise<{ readonly batches: readonly Batch[]; readonly statuses: readonly SignedStatus[] }> {
-    const batches: Batch[] = [];
+  /**
+   * What cannot be read is left out, and fetched from the other members again.
+   *
+   * @param take - gets the batches, run by run
+   */
+  async load(take: (batch: Batch) => void): Promise<readonly SignedStatus[]> {
     const statuses: SignedStatus[] = [];
     for await (const page of this.#pages("")) {
       for (const { key, value } of page) {
         const [part, name = ""] = key.slice(this.#prefix.length).split("/");
         if (part === "delegation") this.#delegations.set(name, value);
-        else if (part === "log") batches.push(...this.#batchIn(value));
+        else if (part === "log") this.#loadBatch(key, value, take);
         else if (isSignedStatus(value)) statuses.push(value);
       }
     }
-    return { batches, statuses };
+    return statuses;
   }
 
-  /** @returns the same batches, which now share their delegations in memory too */
-  async saveBatches(batches: readonly Batch[]): Promise<readonly Batch[]> {
+  /** @returns `undefined` if one is no longer stored */
+  async batches(run: number, keys: readonly ReportKey[]): Promise<SignedBatch[] | undefined> {
+    const edits = await Promise.all(keys.map((key) => this.#edits.get(KIND, this.#prefix + batchKey(run, key))));
+    const batches = edits.flatMap((edit) => this.#batchIn(edit?.value) ?? []);
+    return batches.length === keys.length ? batches : undefined;
+  }
+
+  async saveBatches(batches: readonly Batch[]): Promise<void> {
     const unknown = new Map<string, Delegation>();
-    const named = batches.map((batch) => {
-      const { delegation } = batch.signed.report;
-      const name = hash("sha256", JSON.stringify(delegation));
-      if (!this.#delegations.has(name)) unknown.set(name, delegation);
-      return { batch, name };
+    const edits = batches.map((batch) => {
+      const { report, sig } = batch.signed;
+      const name = hash("sha256", JSON.stringify(report.delegation));
+      if (!this.#delegations.has(name)) unknown.set(name, report.delegation);
+      return this.#edit(batchKey(report.run, batch), { report: { ...report, delegation: name }, sig });
     });
     await this.#edits.write(
       ...Array.from(unknown, ([name, delegation]) => this.#edit(`delegation/${name}`, delegation)),
-      ...named.map(({ batch: { signed, hash: batchHash }, name }) =>
-        this.#edit(`log/${signed.report.run}/${batchHash}`, {
-          report: { ...signed.report, delegation: name },
-          sig: signed.sig,
-        }),
-      ),
+      ...edits,
     );
     for (const [name, delegation] of unknown) this.#delegations.set(name, delegation);
-    return named.map(({ batch, name }) => {
-      const report = { ...batch.signed.report, delegation: this.#delegations.get(name) as Delegation };
-      return { ...batch, signed: { report, sig: batch.signed.sig } };
-    });
   }
 
   saveStatus(signed: SignedStatus): Promise<void> {
     return this.#edits.write(this.#edit(`status/${signed.report.member}`, signed));
   }
 
-  async deleteBatches(batches: readonly Batch[]): Promise<void> {
-    const edits = batches.map(({ signed, hash: batchHash }) =>
-      this.#edit(`log/${signed.report.run}/${batchHash}`, null),
-    );
+  async deleteBatches(run: number, keys: readonly ReportKey[]): Promise<void> {
+    const edits = keys.map((key) => this.#edit(batchKey(run, key), null));
     for (let at = 0; at < edits.length; at += PAGE) await this.#edits.write(...edits.slice(at, at + PAGE));
   }
 
@@ -95,11 +98,18 @@ export class ReportStore {
     return this.#delete("");
   }
 
-  #batchIn(value: unknown): readonly Batch[] {
-    if (!isStoredBatch(value)) return [];
+  /** One that is not stored under its hash could not be passed on. */
+  #loadBatch(key: string, value: unknown, take: (batch: Batch) => void): void {
+    const signed = this.#batchIn(value);
+    const batch = signed && keyed(signed);
+    if (batch !== undefined && key === this.#prefix + batchKey(batch.signed.report.run, batch)) take(batch);
+  }
+
+  #batchIn(value: unknown): SignedBatch | undefined {
+    if (!isStoredBatch(value)) return undefined;
     const delegation = this.#delegations.get(value.report.delegation);
     const signed: unknown = { ...value, report: { ...value.report, delegation } };
-    return isSignedBatch(signed) ? [keyed(signed)] : [];
+    return isSignedBatch(signed) ? signed : undefined;
   }
 
   async #delete(below: string): Promise<void> {

@@ -6,6 +6,7 @@
 import type { LogEntry } from "../../../protocol/campaign-reports.ts";
 import { claimsPages, type SiteOutcome } from "../progress/facts.ts";
 import type { RunLedger } from "../progress/run-ledger.ts";
+import { NumberList } from "../reports/number-list.ts";
 import type { WorkParts } from "./parts.ts";
 
 const HASHES_PER_CALL = 1_000;
@@ -14,7 +15,8 @@ export class HeldFiles {
   readonly #parts: WorkParts;
   /** The revision at which each was last compared with the archive. */
   #compared = new WeakMap<RunLedger, number>();
-  readonly #checked = new WeakSet<SiteOutcome>();
+  /** The ids of outcomes. */
+  readonly #checked = new WeakMap<RunLedger, IdSet>();
 
   constructor(parts: WorkParts) {
     this.#parts = parts;
@@ -41,7 +43,7 @@ export class HeldFiles {
     const { contributions, reports, nodeId } = this.#parts;
     const [compared, { revision }] = [this.#compared, ledger];
     if (compared.get(ledger) === revision) return 0;
-    const hashes = [...new Set(Array.from(ledger.files(), ({ hash }) => hash))];
+    const hashes = [...new Set(ledger.files().map(({ hash }) => hash))];
     const changes: Record<"held" | "dropped", string[]> = { held: [], dropped: [] };
     const here = new Set<string>();
     for (let at = 0; at < hashes.length; at += HASHES_PER_CALL) {
@@ -74,18 +76,33 @@ export class HeldFiles {
     const { definitions, contributions, nodeId } = this.#parts;
     const campaign = definitions.get(name);
     if (campaign?.role !== "owner") return [];
-    const due = [...ledger.sites()]
-      .flatMap((site) => (campaign.sites.has(site) ? ledger.outcomesOf(site) : []))
-      .filter((one) => !this.#checked.has(one) && one.crawler !== nodeId() && !ledger.isRejectedBy(nodeId(), one))
-      .filter((one) => claimsPages(one) && one.files.length > 0 && one.files.every(({ hash }) => here.has(hash)));
-    const entries: LogEntry[] = [];
-    for (const outcome of due) {
+    const checked = this.#checked.get(ledger) ?? new IdSet();
+    this.#checked.set(ledger, checked);
+    const [entries, self]: [LogEntry[], string] = [[], nodeId()];
+    const isDue = (one: SiteOutcome) =>
+      campaign.sites.has(one.site) && !ledger.isRejectedBy(self, one) && one.files.every(({ hash }) => here.has(hash));
+    for (const id of ledger.outcomeIds((one) => !checked.has(one) && ledger.crawlerAt(one) !== self)) {
+      const outcome = ledger.outcomeAt(id);
+      if (!isDue(outcome)) continue;
       const { site, crawler, endedMs, files } = outcome;
       const hashes = files.map(({ hash }) => hash);
-      if (await contributions.lackSite(name, hashes, site, signal))
+      if (claimsPages(outcome) && hashes.length > 0 && (await contributions.lackSite(name, hashes, site, signal)))
         entries.push({ kind: "rejected", site, crawler, ended: endedMs });
-      else this.#checked.add(outcome);
+      else checked.add(id);
     }
     return entries;
+  }
+}
+
+/** A bit for each id. */
+class IdSet {
+  readonly #words = new NumberList();
+
+  has(id: number): boolean {
+    return (this.#words.get(id >>> 5) & (1 << (id & 31))) !== 0;
+  }
+
+  add(id: number): void {
+    this.#words.set(id >>> 5, this.#words.get(id >>> 5) | (1 << (id & 31)));
   }
 }
