@@ -261,6 +261,21 @@ test.each([
   expect((await get("/search.csv?q=ivy", {}, { federated })).headers["results-incomplete"]).toBe("incomplete");
 });
 
+test.each([
+  ["loses a page", 0],
+  ["loses a page and gains another", 1],
+])("a download is marked if a peer %s between two batches", async (_name, gained) => {
+  const real = federationOf(own, { peers: { paging }, settings: { timeoutMs: 60_000 } });
+  const search: typeof real.search = async (request, signal) => {
+    if (request.offset === 0) return real.search(request, signal);
+    const found = await real.search({ ...request, offset: request.offset + 1 }, signal);
+    const added = found.hits.slice(0, gained).map((hit) => ({ ...hit, url: "https://b.example/new" }));
+    return { ...found, total: found.total - 1 + gained, hits: [...found.hits, ...added] };
+  };
+  const { headers } = await get("/search.csv?q=moss", {}, { federated: { ...real, search } });
+  expect(headers["results-incomplete"]).toBe("incomplete");
+});
+
 test("the reader is told how OR was read beside AND", async () => {
   expect((await search("moss AND w10 OR w11", {})).notice).toContain("read as moss AND (w10 OR w11)");
   expect((await search("moss AND (w10 OR w11)", {})).notice).toBeUndefined();
@@ -309,7 +324,7 @@ test("the CSV ends where peers can no longer be asked", async () => {
   const mayAskAnonymously = () => allowed.pop() ?? false;
   const federated = federationOf(own, { peers: { paging }, settings: { timeoutMs: 60_000 }, mayAskAnonymously });
   const { headers } = await get("/search.csv?q=fern", {}, { federated });
-  expect(headers["results-incomplete"]).toMatch(/^first-200-of-/);
+  expect(headers["results-incomplete"]).toMatch(/^first-199-of-/);
 });
 
 test("the CSV links a page that only a peer has to the view of all archives", async () => {

@@ -132,19 +132,22 @@ function repeatsAny(earlier: readonly FederatedHit[], batch: readonly FederatedH
 
 /**
  * Each batch is a search of its own, and counts towards the rate limits. The list ends where time runs out or an archive
- * drops out, because further batches would be parts of another list.
+ * drops out, because further batches would be parts of another list. There is no snapshot across archives. So the list
+ * counts as complete only if all batches have the same exact total, and each begins with the last hit of the one before.
  */
 async function hitsWithPeers(search: Search, first: FederatedResponse, signal: AbortSignal): Promise<AllHits> {
-  // Without a snapshot, new pages can move a hit into the next batch.
   const hits = new Map(first.hits.map((hit) => [hit.url, hit]));
   let response = first;
-  for (let offset = BATCH_SIZE; offset < MAX_PAGED_HITS; offset += BATCH_SIZE) {
-    const next = await untilAborted(search.run(signal, { offset }), signal);
+  for (let offset = BATCH_SIZE - 1; offset < MAX_PAGED_HITS - 1; offset += BATCH_SIZE - 1) {
+    const limit = Math.min(BATCH_SIZE, MAX_PAGED_HITS - offset);
+    const next = await untilAborted(search.run(signal, { offset, limit }), signal);
     if (next === undefined || lacksArchivesOf(first, next)) break;
     for (const hit of next.hits) hits.set(hit.url, hit);
+    const hasShifted = next.total !== response.total || next.hits[0]?.url !== response.hits.at(-1)?.url;
+    const totalIsLowerBound = response.totalIsLowerBound || next.totalIsLowerBound || hasShifted;
     // Longer lists give better totals.
-    response = { ...next, peers: first.peers, coverage: first.coverage };
-    if (next.hits.length < BATCH_SIZE) break;
+    response = { ...next, totalIsLowerBound, peers: first.peers, coverage: first.coverage };
+    if (next.hits.length < limit) break;
   }
   return { hits: [...hits.values()], response };
 }
