@@ -75,7 +75,7 @@ test("a capture counts from the second in which its embargo ends, and so does a 
   expect(await isAffectedAt("20200101110000")).toBe(true);
 });
 
-test("a collection is named until all its omissions are known to be hidden", async () => {
+test("hidden omissions do not name a collection, however many they are and although the index changes", async () => {
   await using dir = await tempDir("omissions");
   const file = join(dir.path, "fulltext.db");
   using database = openWriter(file);
@@ -87,5 +87,8 @@ test("a collection is named until all its omissions are known to be hidden", asy
       tie, blob, rev) SELECT page, n, url, host, mime, '', 0, 0, 0, first, last, 0, 0, 0, blob, rev FROM copies, docs;
     INSERT OR IGNORE INTO omissions(doc, collection, reason, retries) SELECT id, 'web', 'encrypted', 0 FROM docs`);
   const reader = new OmissionReader(file);
-  expect([await isAffected(reader, ["example,a)/"]), await isAffected(reader, ["example,a)/"])]).toEqual([true, false]);
+  const first = isAffected(reader, ["example,a)/"]);
+  writer.commit(BLOB, [entryOf("https://a.example/", "example,a)/", "20100101000000")], writer.cursor);
+  reader.changed();
+  expect(await first).toBe(false);
 });

@@ -24,8 +24,6 @@ const MAX_REVISIONS = 20_000;
 const COUNT = "SELECT count(*) AS total FROM omissions WHERE collection = ?";
 /** Usually the first is visible. A further batch blocks the thread for a few milliseconds. */
 const BATCH_ROWS = { first: 20, further: 1_000 } as const;
-/** For one search. The next one continues from there. */
-const MAX_BATCHES = 20;
 
 interface OmittedDocument {
   readonly doc: number;
@@ -43,7 +41,11 @@ interface Scan {
   rev: number;
   /** The next documents; `undefined` if they have to be read. */
   next: readonly OmittedDocument[] | undefined;
+  /** Changes of the index are `due` only when the scan has a result. Otherwise a busy index could keep it from ending. */
+  changes: "none" | "noted" | "due";
 }
+
+const NEW_SCAN: Scan = { rules: "", after: 0, embargoed: undefined, rev: 0, next: undefined, changes: "due" };
 
 function documentOf(row: Readonly<Record<string, unknown>>): OmittedDocument {
   const urlkey = String(row["urlkey"]);
@@ -57,7 +59,9 @@ function documentOf(row: Readonly<Record<string, unknown>>): OmittedDocument {
 }
 
 /** Goes back to the first document that has changed, because it may have gained a visible capture. */
-function rewind(database: DatabaseSync, collection: string, scan: Scan): void {
+function rewind(database: DatabaseSync | undefined, collection: string, scan: Scan): void {
+  scan.changes = "none";
+  if (database === undefined) return;
   const rev = Number(database.prepare(LAST_REV).get()?.["rev"]);
   if (rev - scan.rev > MAX_REVISIONS) scan.after = 0;
   if (scan.after > 0 && rev > scan.rev) {
@@ -115,7 +119,7 @@ export class OmissionReader {
 
   /** Call it when the database has changed. */
   changed(): void {
-    for (const scan of this.#scans.values()) scan.next = undefined;
+    for (const scan of this.#scans.values()) if (scan.changes === "none") scan.changes = "noted";
   }
 
   list(collection: string, { limit, after }: { limit: number; after: number | undefined }): OmissionList {
@@ -131,8 +135,8 @@ export class OmissionReader {
   }
 
   /**
-   * The collections in which a reader can see such a capture, or in which that is not known yet. Each search asks, so what
-   * was read is cached.
+   * The collections in which a reader can see such a capture. Each search asks, so what was read is cached. There is no
+   * limit, because reaching it would reveal the number of hidden ones.
    *
    * @param scopeOf - `undefined` for a collection that is not searched
    */
@@ -141,15 +145,17 @@ export class OmissionReader {
     scopeOf: (collection: string) => AccessScope | undefined,
   ): Promise<readonly string[]> {
     const found = new Set<string>();
+    for (const scan of collections.map((name) => this.#scanOf(name))) {
+      if (scan.changes === "noted" && scan.next !== undefined) Object.assign(scan, { changes: "due", next: undefined });
+    }
     let open = collections;
-    for (let batch = 0; open.length > 0 && batch < MAX_BATCHES; batch += 1) {
+    for (let batch = 0; open.length > 0; batch += 1) {
       if (batch > 0) await setImmediate();
       if (!this.#read(open, batch === 0 ? BATCH_ROWS.first : BATCH_ROWS.further)) break;
       open = open.filter((name) => {
         const scan = this.#scanOf(name);
         const scope = scan.after === 0 && scan.next?.length === 0 ? undefined : scopeOf(name);
         if (scope !== undefined && advance(scan, scope)) found.add(name);
-        if (scan.next === undefined && batch === MAX_BATCHES - 1) found.add(name);
         return scan.next === undefined;
       });
     }
@@ -162,7 +168,7 @@ export class OmissionReader {
   }
 
   #scanOf(collection: string): Scan {
-    const scan = this.#scans.get(collection) ?? { rules: "", after: 0, embargoed: undefined, rev: 0, next: undefined };
+    const scan = this.#scans.get(collection) ?? { ...NEW_SCAN };
     this.#scans.set(collection, scan);
     return scan;
   }
@@ -179,7 +185,7 @@ export class OmissionReader {
       const oldest = database?.prepare(OLDEST);
       for (const collection of collections.filter(isUnread)) {
         const scan = this.#scanOf(collection);
-        if (database !== undefined) rewind(database, collection, scan);
+        if (scan.changes === "due") rewind(database, collection, scan);
         scan.next = oldest?.all({ collection, after: scan.after, limit }).map(documentOf) ?? [];
       }
     });

@@ -13,7 +13,7 @@ const COMMON = 60;
 const BUDGET_BYTES = 100_000;
 const common = Array.from({ length: COMMON }, (_none, n) => `common${n}x`);
 
-function entry(n: number) {
+function entry(n: number, body = `${common.join(" ")} ${n === 7 ? "zebra" : ""}`) {
   const url = `https://example.org/${n}`;
   const capture = {
     url,
@@ -24,7 +24,6 @@ function entry(n: number) {
     revisit: false,
     payload: () => Promise.reject(new Error("not read")),
   };
-  const body = `${common.join(" ")} ${n === 7 ? "zebra" : ""}`;
   const document = makeDocument(capture, { title: "", headings: "", body, declaredLanguage: "xx" });
   return { urlkey: url, timestamp: capture.timestamp, digest: url, bringsText: true, document };
 }
@@ -34,10 +33,11 @@ test("the commonest words of a query that is too large are dropped and reported"
   const file = `${dir.path}/fulltext.db`;
   using writer = openWriter(file);
   const entries = Array.from({ length: PAGES }, (_none, n) => entry(n));
-  new IndexWriter(writer).commit({ sequence: 1, hash: "", collection: "web" }, entries, { sequence: 1, ordinal: 0 });
+  const index = new IndexWriter(writer);
+  index.commit({ sequence: 1, hash: "", collection: "web" }, entries, { sequence: 1, ordinal: 0 });
   using reader = openReader(file);
-  const ask = (q: string, budgetBytes = BUDGET_BYTES) => {
-    const scopes = [{ name: "web", cutoff: undefined }];
+  const ask = (q: string, budgetBytes = BUDGET_BYTES, name = "web") => {
+    const scopes = [{ name, cutoff: undefined }];
     const query = parseQuery(q, {}, scopes);
     const matcher = new Matcher(reader, () => 0, budgetBytes);
     return matcher.match(query, { offset: 0, limit: 10 }, Number.MAX_SAFE_INTEGER);
@@ -60,4 +60,12 @@ test("the commonest words of a query that is too large are dropped and reported"
   expect(lists.commonest("common", () => true).terms.length).toBeLessThan(COMMON);
   expect(lists.commonest("common", () => false).terms).toHaveLength(COMMON);
   expect(() => ask(common.slice(0, 18).join("."), 10_000)).toThrow("use fewer or rarer words");
+
+  // Pages of another collection do not cut a prefix, but those that the caller may see do.
+  const open = [entry(-1, `${common.join(" ")} okapi`), entry(-2, `${"filler ".repeat(200)} okapi common59x`)];
+  index.commit({ sequence: 2, hash: "", collection: "open" }, open, { sequence: 2, ordinal: 0 });
+  const unlimited = ask("okapi common*", 1e9, "open");
+  expect(unlimited).toMatchObject({ total: 2, totalIsLowerBound: false, isPrefixCut: false });
+  expect(ask("okapi common*", BUDGET_BYTES, "open")).toEqual(unlimited);
+  expect(ask("common*")).toMatchObject({ total: PAGES, isPrefixCut: true });
 });

@@ -9,7 +9,7 @@ import { analyse, queryForms } from "../text/analyzer.ts";
 import { foldWord } from "../text/tokens.ts";
 import type { Clause, IndexQuery } from "./index-query.ts";
 import type { SeenDocuments } from "./seen-documents.ts";
-import { PREFIX_TERMS, type TermList, type TermLists } from "./term-lists.ts";
+import { PREFIX_TERMS, SEEN_DOCUMENT_BYTES, type TermList, type TermLists } from "./term-lists.ts";
 
 /** What resolving needs from the index. */
 export interface TermLookup {
@@ -176,9 +176,11 @@ export function loadQuery(
   lists: TermLists,
   { languages, documents, seen, isLate, budgetBytes }: ReadingOptions,
 ): LoadedQuery {
+  // Terms of prefixes that are read without hidden documents, so that those do not decide whether a prefix is cut.
+  const seenBytes = new Map<string, number>();
   const costs: ReadingCosts = {
     // When time is up, only a few lists are read, regardless of their size.
-    bytesOf: (term) => (isLate() ? 0 : UNPACKED_FACTOR * lists.lengthOf(term)),
+    bytesOf: (term) => (isLate() ? 0 : (seenBytes.get(term) ?? UNPACKED_FACTOR * lists.lengthOf(term))),
     // Ranking keeps one byte for each document and word.
     bytesPerWord: documents,
     budgetBytes,
@@ -187,7 +189,9 @@ export function loadQuery(
   const isSmall = termsOf(query, languages) * (UNPACKED_FACTOR * lists.longest(documents) + documents) <= budgetBytes;
   let isPrefixCut = false;
   const expand = (prefix: string): readonly string[] => {
-    const { terms, isCut } = lists.commonest(prefix, isLate, seen);
+    const { terms, counts, isCut } = lists.commonest(prefix, isLate, seen);
+    if (!isSmall && seen !== undefined)
+      for (const [term, count] of counts) seenBytes.set(term, SEEN_DOCUMENT_BYTES * count);
     const kept = isSmall ? terms : termsWithinBudget(terms, costs);
     isPrefixCut ||= kept.length < terms.length || isCut;
     return kept;
@@ -202,7 +206,7 @@ export function loadQuery(
   const find = (term: string): TermList | undefined => {
     if (isTimeUp()) return undefined;
     read += 1;
-    return lists.find(term);
+    return seen !== undefined && seenBytes.has(term) ? lists.findSeen(term, seen) : lists.find(term);
   };
   const lookup: TermLookup = {
     find,

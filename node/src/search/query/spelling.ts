@@ -29,7 +29,7 @@ export interface Spelling {
   /** Whether the caller may see a page with this term. A term that is only on hidden pages counts as unknown. */
   readonly isKnown: (term: string) => boolean;
   /** `undefined`: the caller may see all documents. */
-  readonly seen: SeenDocuments | undefined;
+  readonly seen: Pick<SeenDocuments, "countIn"> | undefined;
   readonly isLate: () => boolean;
 }
 

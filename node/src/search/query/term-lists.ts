@@ -16,6 +16,8 @@ export interface TermList {
   readonly impacts: Uint8Array;
   /** Positions of the term in these documents, in the same order. */
   readonly positions: readonly PositionsPart[];
+  /** If it has only some documents of the term: their indexes in the whole list, to which the positions refer. */
+  readonly places?: Uint32Array;
 }
 
 /** The part of a term's list that one segment has. */
@@ -50,6 +52,8 @@ const MAX_DOCUMENT_BYTES = 10;
 const TERM_BYTES = 500;
 /** Memory that a document takes in a list, for its id and the impact of the term; bytes. */
 const DOCUMENT_BYTES = 5;
+/** The same in a list of the visible documents, which also has their places. */
+export const SEEN_DOCUMENT_BYTES = DOCUMENT_BYTES + Uint32Array.BYTES_PER_ELEMENT;
 /** When the blocks of a prefix take no more than this, the lists of its terms are taken from them at once. */
 const READ_AT_ONCE_BYTES = 1024 * 1024;
 /** At most this many terms with the same prefix are counted. Each takes about 100 bytes. */
@@ -59,6 +63,8 @@ const MAX_PREFIX_MATCHES = 250_000;
 export interface Expansion {
   /** The commonest first. */
   readonly terms: readonly string[];
+  /** The number of documents that counted for each. */
+  readonly counts: ReadonlyMap<string, number>;
   /** Whether it has further ones. */
   readonly isCut: boolean;
 }
@@ -71,7 +77,7 @@ const REUSED_BYTES = CACHE_BYTES + 8 * 1024 * 1024;
 export class TermLists {
   readonly #sql: ReturnType<typeof termStatements>;
   readonly #lists = new Map<string, TermList | undefined>();
-  readonly #positions = new Map<string, PositionReader>();
+  readonly #positions = new Map<TermList, PositionReader>();
   readonly #commonest = new Map<string, Expansion>();
   #memory = new ListMemory(0);
   /** Memory of all lists that were read. */
@@ -110,18 +116,26 @@ export class TermLists {
   /** Reads the list of a term; `undefined` when no document has it. */
   find(term: string): TermList | undefined {
     if (this.#lists.has(term)) return this.#lists.get(term);
+    return this.#cache(term, join(term, this.#partsOf(term), this.#memory));
+  }
+
+  /** Like {@link find}, but hidden documents are left out, so that they take no memory. */
+  findSeen(term: string, seen: SeenDocuments): TermList | undefined {
+    const key = `${seen.key()} ${term}`;
+    if (this.#lists.has(key)) return this.#lists.get(key);
+    const all = join(term, this.#partsOf(term), new ListMemory(0));
+    return this.#cache(key, all && partOf(all, seen.placesIn(all.docs)));
+  }
+
+  #partsOf(term: string): readonly Postings[] {
     const name = Buffer.from(term, "utf8");
     // node:sqlite types rows as objects; setReturnArrays makes them arrays.
     const blocks = this.#sql.blocks.all(term) as unknown as [Uint8Array][];
-    return this.#cache(
-      term,
-      blocks.flatMap(([block]) => findInBlock(block, name) ?? []),
-    );
+    return blocks.flatMap(([block]) => findInBlock(block, name) ?? []);
   }
 
-  #cache(term: string, parts: readonly Postings[]): TermList | undefined {
-    const list = parts.length === 0 ? undefined : join(term, parts, this.#memory);
-    this.#lists.set(term, list);
+  #cache(key: string, list: TermList | undefined): TermList | undefined {
+    this.#lists.set(key, list);
     // Terms that no document has are cached, too.
     this.#bytes += TERM_BYTES + (list === undefined ? 0 : memoryOf(list));
     return list;
@@ -163,17 +177,19 @@ export class TermLists {
 
   /** The commonest terms with this prefix, to which the prefix expands. @param seen - as for {@link beginningWith} */
   commonest(prefix: string, isLate: () => boolean, seen?: SeenDocuments): Expansion {
-    if (prefix === "") return { terms: [], isCut: false };
+    if (prefix === "") return { terms: [], counts: new Map(), isCut: false };
     const key = `${seen?.key() ?? ""} ${prefix}`;
     const known = this.#commonest.get(key);
     if (known !== undefined) return known;
     const postings = this.#postings(prefix, isLate);
     const counts = postings === undefined ? this.beginningWith(prefix, isLate, seen) : countsOf(postings, seen);
     const byCount = [...counts].toSorted(([a, before], [b, after]) => after - before || compareTerms(a, b));
-    const terms = byCount.slice(0, PREFIX_TERMS).map(([term]) => term);
-    const expansion = { terms, isCut: byCount.length > PREFIX_TERMS };
+    const kept = new Map(byCount.slice(0, PREFIX_TERMS));
+    const terms = [...kept.keys()];
+    const expansion = { terms, counts: kept, isCut: byCount.length > PREFIX_TERMS };
     if (postings !== undefined) {
-      for (const term of terms) if (!this.#lists.has(term)) this.#cache(term, postings.get(term) ?? []);
+      for (const term of terms)
+        if (!this.#lists.has(term)) this.#cache(term, join(term, postings.get(term) ?? [], this.#memory));
     }
     // A search that ran out of time is not cached for the next query.
     if (isLate()) return expansion;
@@ -183,14 +199,14 @@ export class TermLists {
   }
 
   /** Reads the positions of a term in its documents. */
-  positions({ term, positions }: TermList): PositionReader {
-    const known = this.#positions.get(term);
+  positions(list: TermList): PositionReader {
+    const known = this.#positions.get(list);
     if (known !== undefined) return known;
-    const reader = new PositionReader(positions, (id) => {
+    const reader = new PositionReader(list, (id) => {
       const [chunk] = this.#sql.positions.get(id) as unknown as [Uint8Array];
       return chunk;
     });
-    this.#positions.set(term, reader);
+    this.#positions.set(list, reader);
     return reader;
   }
 }
@@ -229,12 +245,24 @@ function seenIn({ count, docs }: Postings, seen: SeenDocuments | undefined): num
   return seen.countIn(list.docs);
 }
 
-function memoryOf({ docs, positions }: TermList): number {
-  return positions.reduce((sum, part) => sum + part.positions.length, DOCUMENT_BYTES * docs.length);
+function memoryOf({ docs, positions, places }: TermList): number {
+  const bytes = docs.length * (places === undefined ? DOCUMENT_BYTES : SEEN_DOCUMENT_BYTES);
+  return positions.reduce((sum, part) => sum + part.positions.length, bytes);
+}
+
+function partOf(all: TermList, places: Uint32Array): TermList {
+  const [docs, impacts] = [new Uint32Array(places.length), new Uint8Array(places.length)];
+  for (let at = 0; at < places.length; at += 1) {
+    const place = places[at] ?? 0;
+    docs[at] = all.docs[place] ?? 0;
+    impacts[at] = all.impacts[place] ?? 0;
+  }
+  return { term: all.term, docs, impacts, positions: all.positions, places };
 }
 
 /** Joins the parts of a list. They are copied, so that the blocks can be freed, which mostly contain other terms. */
-function join(term: string, parts: readonly Postings[], memory: ListMemory): TermList {
+function join(term: string, parts: readonly Postings[], memory: ListMemory): TermList | undefined {
+  if (parts.length === 0) return undefined;
   const total = parts.reduce((sum, { count }) => sum + count, 0);
   const { buffer, byteOffset } = memory.take(total * Uint32Array.BYTES_PER_ELEMENT);
   const list = { docs: new Uint32Array(buffer, byteOffset, total), impacts: memory.take(total) };
@@ -287,6 +315,7 @@ const ALL_POSITIONS = 2 ** 30 - 1;
  */
 export class PositionReader {
   readonly #runs: Run[] = [];
+  readonly #places: TermList["places"];
   readonly #readChunk: (id: number) => Uint8Array;
   readonly #found = new PositionBuffer();
   /**
@@ -296,7 +325,8 @@ export class PositionReader {
   /** The last run that was read. Only this chunk is cached, because all of them would take many megabytes. */
   #last: OpenRun | undefined;
 
-  constructor(parts: readonly PositionsPart[], readChunk: (id: number) => Uint8Array) {
+  constructor({ positions: parts, places }: TermList, readChunk: (id: number) => Uint8Array) {
+    this.#places = places;
     this.#readChunk = readChunk;
     let from = 0;
     const add = (count: number, positions: Run["positions"]): void => {
@@ -310,12 +340,13 @@ export class PositionReader {
   }
 
   /**
-   * Positions in the `index`-th document of the list, ascending; valid until the next call. Ascending access is
+   * Positions in the `nth` document of the list, ascending; valid until the next call. Ascending access is
    * fastest.
    *
    * @param most - maximum number of positions
    */
-  at(index: number, most = ALL_POSITIONS): PositionBuffer {
+  at(nth: number, most = ALL_POSITIONS): PositionBuffer {
+    const index = this.#places?.[nth] ?? nth;
     const found = this.#found;
     if (index === this.#foundOf && found.count <= most) return found;
     found.count = 0;
