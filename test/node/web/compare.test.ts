@@ -74,9 +74,9 @@ afterAll(() => open.disposeAsync(), SLOW_MS);
 
 test("the calendar tells changes of the text from changes of the markup, and leads to the comparison", async () => {
   const page = await settled(`/town/*/${HOME}`);
-  expect(page.match(/>unchanged<|>same text<|\+1 −5 words/g)).toEqual([
+  expect(page.match(/>unchanged<|>no change found<|\+1 −5 words/g)).toEqual([
     ">unchanged<",
-    ">same text<",
+    ">no change found<",
     "+1 −5 words",
     ">unchanged<",
   ]);
@@ -104,7 +104,7 @@ test("the next change is that of the text", async () => {
   const step = (year: number, to: string) => get(`/_compare/step?${query({ time: timeOf(year), to })}`);
   expect((await step(2010, "change")).headers["location"]).toBe(`/town/${timeOf(2014)}/${HOME}`);
   expect((await step(2014, "previous")).headers["location"]).toBe(`/town/${timeOf(2012)}/${HOME}`);
-  expect((await step(2014, "change")).text).toContain("No later change");
+  expect((await step(2014, "change")).text).toMatch(/No later change found.*Not compared: .*separate style sheets/s);
 });
 
 test("captures of different archives are compared", { timeout: SLOW_MS }, async () => {

@@ -267,13 +267,14 @@ function changeOf(
   if (typeof amount === "string") {
     return html`<a href="${path}" rel="nofollow">${amount === "pending" ? t.notMeasured : t.unknown}</a>`;
   }
-  if (amount.share === 0) return sameNote(capture.digest === before?.digest, language);
+  if (amount.share === 0) return sameNote(capture.digest === before?.digest, path, language);
   return html`<a class="amount" href="${path}" rel="nofollow">${shareBar(amount)}${t.changedShare(shareText(amount, language))}</a> <span class="facts">${amountFacts(amount, language)}</span>`;
 }
 
-function sameNote(hasSameBytes: boolean, language: Language): Html {
+/** The comparison says what was not compared. */
+function sameNote(hasSameBytes: boolean, path: string, language: Language): Html {
   const t = TEXTS[language];
-  return html`<span class="facts">${hasSameBytes ? t.unchanged : t.sameText}</span>`;
+  return html`<span class="facts">${hasSameBytes ? t.unchanged : html`<a href="${path}" rel="nofollow">${t.sameText}</a>`}</span>`;
 }
 
 function amountFacts({ addedWords, removedWords, changedLinks, isCut }: ChangeAmount, language: Language): Part {

@@ -31,7 +31,7 @@ export const de: typeof en = {
   thisArchive: "Dieses Archiv",
   unchanged: "unverändert",
   changed: "geändert",
-  sameText: "gleicher Text",
+  sameText: "keine Änderung gefunden",
   changedShare: (share) => `${share} geändert`,
   words: (added, removed) => `+${number(added)} −${number(removed)} Wörter`,
   statusChanged: (before, after) => `Status ${before} → ${after}`,

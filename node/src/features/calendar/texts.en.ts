@@ -31,7 +31,7 @@ export const en = {
   thisArchive: "This archive",
   unchanged: "unchanged",
   changed: "changed",
-  sameText: "same text",
+  sameText: "no change found",
   changedShare: (share: string) => `${share} changed`,
   words: (added: number, removed: number) => `+${number(added)} −${number(removed)} words`,
   statusChanged: (before: number, after: number) => `status ${before} → ${after}`,

@@ -122,7 +122,7 @@ function changes({ show, phrase }: ComparePage, { amount, blocks }: TextDifferen
   const t = COMPARE_TEXTS[language];
   const stretches = stretchesOf(blocks);
   const total = changesIn(stretches);
-  const same = amount.isCut ? t.sameBeginning : t.sameText;
+  const same = amount.isCut ? t.sameBeginning : `${t.sameText} ${t.notCompared}`;
   if (blocks.length === 0) return html`<p class="change-summary">${amount.isCut ? same : t.empty}</p>`;
   const links = amount.changedLinks === 0 ? undefined : html`<span>${t.changedLinks(amount.changedLinks)}</span>`;
   const summary =
@@ -153,7 +153,8 @@ ${stepReason(page, language)}
 function stepReason({ collection, url, time, to, result }: StepPage, language: Language): Html {
   const t = COMPARE_TEXTS[language];
   const { dateTime } = FORMATS[language];
-  if (result.kind === "none") return html`<p>${t.steps.none[to](dateTime(time))}</p>`;
+  if (result.kind === "none")
+    return html`<p>${t.steps.none[to](dateTime(time))} ${to === "change" ? t.notCompared : undefined}</p>`;
   const { kind, capture, next } = result;
   const link =
     kind === "pending"

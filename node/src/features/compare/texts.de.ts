@@ -20,8 +20,9 @@ export const de: typeof en = {
   displays: { changes: "Änderungen", text: "Ganzer Text", pages: "Beide Seiten" },
   text: "Text beider Aufnahmen",
   pageTitle: "Titel",
-  sameText:
-    "Beide Aufnahmen haben denselben Text und dieselben Links. Nicht verglichen: Bilder, Layout, eingebettete Seiten, verborgener Text und was Skripte oder separate Stylesheets ändern.",
+  sameText: "Der verglichene Text und die verglichenen Links unterscheiden sich nicht.",
+  notCompared:
+    "Nicht verglichen: Bilder, Layout, eingebettete Seiten, verborgener Text und was Skripte oder separate Stylesheets ändern.",
   sameBeginning:
     "Ob sich die Seite geändert hat, ist nicht bekannt: Der verglichene Teil ist gleich, der Rest kann abweichen.",
   statusChanged: ({ before, after }) => `Der HTTP-Status hat sich von ${before} zu ${after} geändert.`,
@@ -78,13 +79,14 @@ export const de: typeof en = {
     titles: {
       previous: "Keine frühere Aufnahme",
       next: "Keine spätere Aufnahme",
-      change: "Keine spätere Änderung",
+      change: "Keine spätere Änderung gefunden",
       unknown: "Bisher keine Änderung gefunden",
     },
     none: {
       previous: (time) => html`Von dieser Seite gibt es keine Aufnahme vor dem ${time}.`,
       next: (time) => html`Von dieser Seite gibt es keine Aufnahme nach dem ${time}.`,
-      change: (time) => html`Keine Aufnahme nach dem ${time} hat einen anderen Status, Text oder Link.`,
+      change: (time) =>
+        html`Keine Aufnahme nach dem ${time} unterscheidet sich im Status oder im verglichenen Text und seinen Links.`,
     },
     unknown: (time) => html`Ob sich der Text mit der Aufnahme vom ${time} geändert hat, ist nicht bekannt.`,
     pending: (time) => html`Die Aufnahmen ab dem ${time} wurden noch nicht gelesen.`,

@@ -20,8 +20,9 @@ export const en = {
   displays: { changes: "Changes", text: "Full text", pages: "Side by side" },
   text: "Text of both captures",
   pageTitle: "Title",
-  sameText:
-    "Both captures have the same text and links. Not compared: images, layout, framed pages, hidden text, and what scripts or separate style sheets change.",
+  sameText: "There is no difference in the text and links that were compared.",
+  notCompared:
+    "Not compared: images, layout, framed pages, hidden text, and what scripts or separate style sheets change.",
   sameBeginning: "It is not known whether the page changed: the compared part has no difference, but the rest may.",
   statusChanged: ({ before, after }: StatusChange) => `The HTTP status changed from ${before} to ${after}.`,
   redirects: (time: Html, target: Html | undefined) =>
@@ -70,13 +71,14 @@ export const en = {
     titles: {
       previous: "No earlier capture",
       next: "No later capture",
-      change: "No later change",
+      change: "No later change found",
       unknown: "No change found so far",
     },
     none: {
       previous: (time: Html) => html`This page has no capture before ${time}.`,
       next: (time: Html) => html`This page has no capture after ${time}.`,
-      change: (time: Html) => html`No capture after ${time} has another status, text or link.`,
+      change: (time: Html) =>
+        html`No capture after ${time} differs in its status, or in the text and links that were compared.`,
     },
     unknown: (time: Html) => html`It is not known whether the text changed with the capture of ${time}.`,
     pending: (time: Html) => html`The captures from ${time} on have not been read yet.`,

@@ -8,6 +8,7 @@ import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { calendarPath, searchPath } from "../../web/ui/paths.ts";
+import { COMPARE_TEXTS } from "../compare/compare-items.ts";
 import { findingBody, findingTitle, limitsOf } from "./finding-items.ts";
 import { findingPath, type Subject, subjectQuery, WATCH_FORM_PATH } from "./paths.ts";
 import { FEED_ICON, feedOf, TEXTS } from "./watch-items.ts";
@@ -36,7 +37,8 @@ export function feedPage(page: FeedPage, language: Language): string {
 <div class="watch"><div class="watch-offers">${offers(page, feed.path, language)}</div>
 <section aria-labelledby="latest"><h2 id="latest">${t.latest[kind]}</h2>
 ${findings.length === 0 ? nothing : html`<ol class="findings">${findings.map(item)}</ol>`}
-${limits.map((limit) => html`<p class="hint">${limit}</p>`)}</section></div>`;
+${limits.map((limit) => html`<p class="hint">${limit}</p>`)}
+${kind === "page" ? html`<p class="hint">${COMPARE_TEXTS[language].notCompared}</p>` : undefined}</section></div>`;
   return pageOf({ language, title: feed.title, main, query: "", feed });
 }
 

@@ -25,7 +25,7 @@ export const de: typeof en = {
   add: "Benachrichtigungen einrichten",
   latest: { page: "Letzte Änderungen", search: "Neueste Seiten" },
   nothing: {
-    page: "Keine Änderungen vorhanden. Sie können den Feed abonnieren, bevor dieses Archiv die Seite aufgenommen hat.",
+    page: "Keine Änderungen gefunden. Sie können den Feed abonnieren, bevor dieses Archiv die Seite aufgenommen hat.",
     search: "Noch keine Seite dieses Archivs passt. Sie können den Feed trotzdem abonnieren.",
   },
   incomplete: "Einige Aufnahmen konnten noch nicht verglichen werden. Laden Sie die Seite neu, um mehr zu sehen.",
@@ -58,7 +58,7 @@ export const de: typeof en = {
 
   card: { title: "Beobachtungen", text: "Benachrichtigungen zu geänderten Seiten und neuen Suchtreffern" },
   introduction: (path) =>
-    html`Eine Beobachtung sendet eine <a href="${path}">Benachrichtigung</a>, wenn sich Status, Text oder Links einer Seite ändern oder eine neue Seite zu einer Suche passt. Sie prüft, was das Archiv aufnimmt, und startet keine Crawls. Änderungen an Bildern, eingebetteten Seiten oder Text, den Skripte laden, bemerkt sie nicht.`,
+    html`Eine Beobachtung sendet eine <a href="${path}">Benachrichtigung</a>, wenn sich Status, Text oder Links einer Seite ändern oder eine neue Seite zu einer Suche passt. Sie prüft, was das Archiv aufnimmt, und startet keine Crawls. Änderungen an Bildern, Layout, eingebetteten Seiten oder verborgenem Text bemerkt sie nicht, ebenso wenig, was Skripte oder separate Stylesheets ändern.`,
   noDestinations: (path) => html`Niemand wird benachrichtigt, bis Sie <a href="${path}">ein Ziel hinzufügen</a>.`,
   empty: "Noch keine Beobachtungen.",
   newWatch: { page: "Eine Seite beobachten", search: "Eine Suche beobachten" },

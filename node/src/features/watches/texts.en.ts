@@ -24,7 +24,7 @@ export const en = {
   add: "Set up notifications",
   latest: { page: "Latest changes", search: "Latest pages" },
   nothing: {
-    page: "No changes to show. You can subscribe before this archive has captured the page.",
+    page: "No changes were found. You can subscribe before this archive has captured the page.",
     search: "No page of this archive matches yet. You can subscribe all the same.",
   },
   incomplete: "Some captures could not be compared yet. Reload the page to see more.",
@@ -57,7 +57,7 @@ export const en = {
 
   card: { title: "Watches", text: "Notifications when a page changes or a new page matches a search" },
   introduction: (path: string) =>
-    html`A watch sends a <a href="${path}">notification</a> when the status, text or links of a page change, or when a new page matches a search. It looks at what the archive captures, and does not start crawls. It does not notice changes to images, framed pages or text that scripts load.`,
+    html`A watch sends a <a href="${path}">notification</a> when the status, text or links of a page change, or when a new page matches a search. It looks at what the archive captures, and does not start crawls. It does not notice changes to images, layout, framed pages or hidden text, nor what scripts or separate style sheets change.`,
   noDestinations: (path: string) => html`Nobody is notified until you <a href="${path}">add a destination</a>.`,
   empty: "No watches yet.",
   newWatch: { page: "Watch a page", search: "Watch a search" },

@@ -2,7 +2,14 @@
  * Reads the elements of a page as a browser builds them. The tokenizer of the search index is faster, but a page could hide
  * text from it with markup that browsers repair in another way. Pure.
  */
-import { type DefaultTreeAdapterMap, type DefaultTreeAdapterTypes, defaultTreeAdapter, html, Parser } from "parse5";
+import {
+  type DefaultTreeAdapterMap,
+  type DefaultTreeAdapterTypes,
+  defaultTreeAdapter,
+  html,
+  Parser,
+  type Tokenizer,
+} from "parse5";
 import { DEFAULT_CAPS } from "../../search/text/extraction-caps.ts";
 import { type Markup, visitElements } from "../../search/text/html-text.ts";
 
@@ -28,8 +35,6 @@ export interface PageTree {
 const MAX_ELEMENTS = 400_000;
 /** The strings of a page are compacted after each piece. */
 const PIECE_CHARS = 500_000;
-/** Where the tokenizer keeps what it has begun to read. */
-const OPEN_TOKENS = ["currentToken", "currentAttr", "currentCharacterToken"];
 const CUT = new Error("the page exceeds a limit");
 
 /** @param runsScripts - otherwise the content of `noscript` is markup */
@@ -59,7 +64,7 @@ export function treeOf(page: string, markup: Markup, runsScripts = true): PageTr
     let at = 0;
     for (; at + PIECE_CHARS < page.length; at += PIECE_CHARS) {
       tokenizer.write(page.slice(at, at + PIECE_CHARS), false);
-      compactStrings([document, ...OPEN_TOKENS.map((name): unknown => Reflect.get(tokenizer, name))]);
+      compactStrings([document, ...openTokensOf(tokenizer)]);
     }
     tokenizer.write(page.slice(at), true);
     return { visit, isCut: false };
@@ -68,6 +73,16 @@ export function treeOf(page: string, markup: Markup, runsScripts = true): PageTr
     return { visit, isCut: true };
   }
 }
+
+/**
+ * What the tokenizer has begun to read, which can be nearly the whole page. The public interface of parse5 shows a token only
+ * when it has ended. The type check and a test fail if these protected fields change.
+ */
+export const openTokensOf = (tokenizer: Tokenizer): readonly unknown[] => [
+  tokenizer["currentToken"],
+  tokenizer["currentAttr"],
+  tokenizer["currentCharacterToken"],
+];
 
 /** The parser appends single characters to its strings. V8 needs 32 bytes for each, until the string is read. */
 function compactStrings(pending: unknown[]): void {
