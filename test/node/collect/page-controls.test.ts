@@ -204,6 +204,8 @@ const PAGES: Readonly<Record<string, string | SiteHandler>> = {
   "/calendar": CALENDAR,
   "/table": TABLE,
   "/fleeting": FLEETING,
+  "/figures": `<p><button onclick="show(region = 'south')">South</button><p><button onclick="show(year = 2021)">Later</button>
+    <script>let region = "north", year = 2020; const show = () => fetch("/got/" + region + "?year=" + year); show()</script>`,
   "/parts": `${'<p role="tab">Part</p>'.repeat(8)}<p role="tab" onclick="fetch('/got/ninth')">Last</p>`,
   "/search-1": searching("Oak"),
   "/search-2": searching("Alder birch"),
@@ -309,6 +311,11 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
   test("a banner that is left open because of a login is reported", { timeout: TEST_MS, tags: ["full"] }, async () => {
     const { gaps } = await openOnce("/terms", browserWith({ login: { cookies: [], origins: [] }, interact: false }));
     expect([gaps.omissions(), got()]).toEqual([[{ kind: "consent-banner", links: 0, detail: '"Accept"' }], []]);
+  });
+
+  test("plain buttons that vary one request are reported", { timeout: TEST_MS, tags: ["full"] }, async () => {
+    const { gaps } = await openOnce("/figures", browserWith({}));
+    expect(gaps.omissions()).toEqual([{ kind: "combinations", links: 0, detail: '"South" with "Later"' }]);
   });
 
   test("a control that is skipped after similar ones is reported", { timeout: TEST_MS, tags: ["full"] }, async () => {

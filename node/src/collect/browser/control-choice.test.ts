@@ -116,3 +116,17 @@ test("a filter is reported with another choice, but not with the other options o
   });
   expect(untried).toEqual([undefined, undefined, '"east" with "2019"']);
 });
+
+test.each([
+  ["data?region=north&year=2020", ["data?region=south&year=2020", "data?region=north&year=2021"], '"0" with "1"'],
+  ["north/2020.json", ["south/2020.json", "east/2020.json", "north/2021.json"], '"0" with "2"'],
+  ["tabs/first", ["tabs/second", "tabs/third", "menu"], undefined],
+  ["item?id=1&name=a", ["item?id=2&name=b", "item?id=3&name=c"], undefined],
+  ["api/news", ["api/events", "reviews/7"], undefined],
+])("after %s, plain buttons that request %j are reported as %s", (first, requests, expected) => {
+  const combinations = new ControlCombinations();
+  combinations.addRequests([`https://example.org/${first}`]);
+  for (const [at, path] of requests.entries())
+    combinations.addRequests([`https://example.org/${path}`], { ...CONTROL, role: "button", label: String(at) });
+  expect(combinations.untried()).toBe(expected);
+});

@@ -18,13 +18,21 @@ export interface View {
 /** A control that has loaded data at each press, with the state in which it was found. */
 type Pager = PlacedControl & { readonly state: PageState };
 
-const MAX = { views: 1_000, pagers: 8, choices: 100 };
+interface DataRequest {
+  /** Origin, segments of the path, and parameters. */
+  readonly parts: readonly string[];
+  /** The choice that has sent it. */
+  readonly control: Control | undefined;
+}
+
+const MAX = { views: 1_000, pagers: 8, choices: 100, requests: 200, requestChars: 2_048 };
 
 export class ControlCombinations<T extends Pager> {
   readonly #views = new Map<PageState, View>();
   readonly #pagers = new Map<PlacedControl["control"], T>();
   /** The first of each set of controls that exclude each other. */
   readonly #choices = new Map<string, Control>();
+  readonly #requests: DataRequest[] = [];
 
   pagerKeys(frameId: string): readonly string[] {
     return [...this.#pagers.values()].flatMap((pager) => (pager.frameId === frameId ? pager.control.key : []));
@@ -40,12 +48,20 @@ export class ControlCombinations<T extends Pager> {
     if (this.#choices.size < MAX.choices && !this.#choices.has(set)) this.#choices.set(set, control);
   }
 
-  /** Names a filter or an order, and another choice that a reader may make with it. */
+  /** @param names - of requests for data. @param control - the choice that has sent them */
+  addRequests(names: readonly string[], control?: Control): void {
+    for (const name of names.slice(0, MAX.requests - this.#requests.length)) {
+      const parts = name.slice(0, MAX.requestChars).split(/(?<![:/])[/?&]/);
+      this.#requests.push({ parts, control });
+    }
+  }
+
+  /** Names two choices that a reader may combine: a filter or an order and any other, or two that vary one request. */
   untried(): string | undefined {
     const choices = [...this.#choices.values()];
     const filter = choices.find(({ role, label, names }) => role === "option" || FILTER.test(`${label} ${names}`));
     const other = choices.find((one) => one !== filter);
-    return filter && other && `${nameOf(filter)} with ${nameOf(other)}`;
+    return (filter && other ? [filter, other] : varyingOneRequest(this.#requests))?.map(nameOf).join(" with ");
   }
 
   addView(view: View): void {
@@ -64,6 +80,26 @@ export class ControlCombinations<T extends Pager> {
 }
 
 const FILTER = /sort|filt(?:er|r)|facet/i;
+
+/** Two controls that each change another part of the same request, such as its region and its year. */
+function varyingOneRequest(requests: readonly DataRequest[]): readonly Control[] | undefined {
+  for (const base of requests) {
+    const changes = requests.flatMap(({ parts, control }) => {
+      const at = control && onlyDifference(base.parts, parts);
+      return control && at ? { control, at } : [];
+    });
+    const [first] = changes;
+    const other = changes.find(({ control, at }) => at !== first?.at && control !== first?.control);
+    if (first && other) return [first.control, other.control];
+  }
+  return undefined;
+}
+
+/** The index of the one part that differs; otherwise 0, as for another origin. */
+function onlyDifference(one: readonly string[], other: readonly string[]): number {
+  const at = one.length === other.length ? one.findIndex((part, index) => part !== other[index]) : -1;
+  return at > 0 && at === one.findLastIndex((part, index) => part !== other[index]) ? at : 0;
+}
 
 /** Options of one list exclude each other, and so do similar tabs and radio buttons. Check boxes do not. */
 function setOf({ key, kind, names, choice }: Control): string {

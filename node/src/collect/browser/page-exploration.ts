@@ -80,6 +80,7 @@ interface Observed {
 export const MAX_EXPLORATION_MS = Object.values(BUDGETS_MS).reduce((sum, ms) => sum + ms, RELOADS_MS);
 const TIMES_MS = { quiet: 200, longestWait: 5_000, lastWait: 10_000 };
 const MAX_FRAMES = 8;
+const MAX_LIST_REQUESTS = 50;
 /** Of controls, and of requests. */
 const MAX_KNOWN = 50_000;
 
@@ -97,8 +98,8 @@ export class PageExploration {
   readonly #knownRequests = new Set<string>();
   /** Counts the requests for data that the page had not sent before. */
   #dataRequests = 0;
-  /** The same without pictures: a carousel has the same ones in each view of its page. */
-  #listRequests = 0;
+  /** The latest of them, without pictures: a carousel has the same ones in each view of its page. */
+  #listRequests: readonly string[] = [];
   #hasBegun = false;
 
   constructor(page: Frame, parts: ExplorationParts) {
@@ -218,11 +219,11 @@ export class PageExploration {
     const { origin, control, purpose } = candidate;
     const observed: Observed = { revealed: [], hasNewLinks: false, hasLoadedData: false, tookMs: 0 };
     if (!this.#hasBegun) await this.#parts.beforeTrial(purpose).then(() => this.#begin());
-    const listRequests = this.#listRequests;
+    this.#combinations.addRequests(this.#takeListRequests());
     const trial = await this.#tryInItsState(candidate, maxMs, observed);
     this.#queue.charge(candidate, observed.tookMs);
     this.#queue.add(observed.revealed, candidate);
-    if (trial !== undefined) this.#noteForCombinations(candidate, trial, this.#listRequests > listRequests, observed);
+    if (trial !== undefined) this.#noteForCombinations(candidate, trial, this.#takeListRequests(), observed);
     if (trial?.goesOn !== undefined) {
       const spent = trial.goesOn === "out-of-time" ? { spentMs: observed.tookMs } : {};
       this.#queue.addLast({ ...candidate, isSeries: true, presses: trial.presses, ...spent });
@@ -235,8 +236,15 @@ export class PageExploration {
     this.#parts.tried.record(origin, control, { isUseful, isRepeated: trial?.isRepeated ?? true });
   }
 
-  #noteForCombinations(candidate: Candidate, trial: Trial, hasLoadedList: boolean, observed: Observed): void {
+  #takeListRequests(): readonly string[] {
+    const names = this.#listRequests;
+    this.#listRequests = [];
+    return names;
+  }
+
+  #noteForCombinations(candidate: Candidate, trial: Trial, lists: readonly string[], observed: Observed): void {
     const { control, purpose, isSeries } = candidate;
+    const hasLoadedList = lists.length > 0;
     if (purpose === "next" || isSeries === true) {
       if (hasLoadedList && control !== SLIDES) this.#combinations.addPager(candidate);
       return;
@@ -244,6 +252,7 @@ export class PageExploration {
     const isFilter = purpose === "filter" && control.role === "option";
     const isChoice = groupOf(candidate) === "control" && trial.goesOn === undefined && observed.hasLoadedData;
     if (isFilter || (isChoice && hasLoadedList)) this.#combinations.addChoice(control);
+    if (isChoice) this.#combinations.addRequests(lists, control);
   }
 
   /** Its budget also pays for the return to its state. */
@@ -370,7 +379,7 @@ export class PageExploration {
     const names = [...taken, ...this.#parts.takeUrls()].map((name) => withoutCacheBusters(name, Date.now()));
     const data = names.filter((name) => addNew(this.#knownRequests, name) && isData(name));
     this.#dataRequests += data.length;
-    this.#listRequests += data.filter((name) => !isPicture(name)).length;
+    this.#listRequests = [...this.#listRequests, ...data.filter((name) => !isPicture(name))].slice(-MAX_LIST_REQUESTS);
     return this.#parts.tried.takeNew(names);
   }
 
