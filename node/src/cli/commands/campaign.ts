@@ -147,6 +147,8 @@ export const COMMANDS: Commands = {
       const wanted = { name, ...given({ site }) };
       const first = await io.call("campaign-omissions", wanted);
       if (!first.isListed) warn("this volume has no list for the run; `campaign sites` prints its totals");
+      if (first.unlisted !== undefined)
+        warn(`incomplete URLs that the list lacks, as after a restore or a failover: ${first.unlisted}`);
       const status = await io.call("campaign-show", { name });
       for (const { nodeId, incomplete } of first.elsewhere)
         warn(`${printable(nameIn(status, nodeId))} has its own list of incomplete URLs: ${incomplete}`);

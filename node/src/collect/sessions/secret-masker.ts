@@ -17,6 +17,12 @@ function looksRandom(word: string): boolean {
   return switches >= 3 || /^\d{16,}$/.test(word);
 }
 
+/** For those who do not know the secrets: removes each word that could contain one, except from the hosts of URLs. */
+export const withoutRandomWords = (text: string): string =>
+  text.replace(/:\/\/[^/\s]*|([\w~-]{8,})/g, (whole, word = "") =>
+    looksRandom(String(word)) || /\d{16}/.test(String(word)) ? "…" : whole,
+  );
+
 /** Pages use such ids to request a user's resources. */
 const UUID = /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 

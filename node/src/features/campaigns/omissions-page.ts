@@ -18,11 +18,13 @@ interface OmissionsPage {
   readonly site: string | undefined;
   /** `undefined` if the volume has no list. */
   readonly urls: readonly CrawledUrl[] | undefined;
+  readonly unlisted: number | undefined;
   readonly hasMore: boolean;
   readonly elsewhere: Elsewhere;
 }
 
-export function omissionsPage({ status, site, urls, hasMore, elsewhere }: OmissionsPage, language: Language): string {
+export function omissionsPage(page: OmissionsPage, language: Language): string {
+  const { status, site, urls, unlisted, hasMore, elsewhere } = page;
   const { omissions: t, campaign } = CAMPAIGN_TEXTS[language];
   const { crawl, incomplete, none } = CRAWL_TEXTS[language];
   const { name } = status;
@@ -34,6 +36,6 @@ export function omissionsPage({ status, site, urls, hasMore, elsewhere }: Omissi
   const main = html`<h1>${t.title} <span class="url">${site ?? name}</span></h1>
 <p class="crawl-actions"><a href="${campaignPath(name)}">${campaign} ${name}</a>${site && html`<a href="${partPath("omissions", name)}">${t.allSites}</a>`}</p>
 <p class="hint">${t.ofThisArchive} ${others.length === 0 ? undefined : t.elsewhere(FORMATS[language].list(others))}</p>
-${list}${hasMore ? html`<p><a href="${next}">${crawl.nextPage}</a></p>` : undefined}`;
+${unlisted && html`<p class="notice">${t.unlisted(FORMATS[language].number(unlisted))}</p>`}${list}${hasMore ? html`<p><a href="${next}">${crawl.nextPage}</a></p>` : undefined}`;
   return pageOf({ language, title: `${t.title} ${site ?? name}`, main, query: "" });
 }

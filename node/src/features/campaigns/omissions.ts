@@ -7,19 +7,27 @@ import type { FeatureOptions } from "../options.ts";
 
 export type Elsewhere = readonly { readonly nodeId: string; readonly incomplete: number }[];
 
+interface OwnListing extends UrlListing {
+  /** Incomplete URLs of any site that this archive has reported and the list lacks. A new volume has only the later ones. */
+  readonly unlisted?: number;
+}
+
 /** @returns `undefined` if the volume has no list */
 export async function ownOmissions(
   { campaigns, crawls }: Pick<FeatureOptions, "campaigns" | "crawls">,
   { name, self, progress }: CampaignStatus,
-  query: Omit<UrlQuery, "list">,
+  query: Omit<UrlQuery, "list" | "run">,
   signal: AbortSignal,
-): Promise<UrlListing | undefined> {
+): Promise<OwnListing | undefined> {
   const campaign = campaigns.service.get(name)?.held?.definition.id;
   const own = progress?.participants.find(({ nodeId }) => nodeId === self);
   // The volume then has at most the list of an earlier run.
   if (campaign === undefined || own === undefined || own.crawling + own.sites + own.refused + own.bytes === 0)
     return { urls: [], queued: undefined };
-  return crawls.urls(taskNameOf({ name, campaign }), { ...query, list: "incomplete" }, signal);
+  const run = String(progress?.run);
+  const listing = await crawls.urls(taskNameOf({ name, campaign }), { ...query, run, list: "incomplete" }, signal);
+  const unlisted = (own.incomplete ?? 0) - (listing?.incomplete ?? 0);
+  return listing && { ...listing, ...(unlisted > 0 && { unlisted }) };
 }
 
 export function elsewhereOf({ self, progress }: CampaignStatus): Elsewhere {

@@ -104,6 +104,13 @@ export const CAMPAIGN_OPERATIONS = {
     }),
     output: Type.Object({
       ...INCOMPLETE_PAGES.output,
+      unlisted: Type.Optional(
+        Type.Integer({
+          minimum: 1,
+          description:
+            "Incomplete pages of any site that this archive has reported and the list lacks, as after a restore",
+        }),
+      ),
       elsewhere: Type.Array(Type.Object({ nodeId: NodeIdSchema, incomplete: Type.Integer({ minimum: 1 }) }), {
         description: "The other participants that have incomplete pages, on any site. Each lists its own",
       }),

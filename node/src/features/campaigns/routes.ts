@@ -109,8 +109,8 @@ export const campaignPageRoutes: Routes = async (app, options) => {
     const { name, site, after } = request.query;
     const status = visibleCampaign(options, name, callerOf(request));
     const query = { site, after, limit: URLS_PER_PAGE + 1 };
-    const found = (await ownOmissions(options, status, query, requestSignal(request)))?.urls;
-    const page = { status, site, urls: found?.slice(0, URLS_PER_PAGE), elsewhere: elsewhereOf(status) };
+    const { urls: found, unlisted } = (await ownOmissions(options, status, query, requestSignal(request))) ?? {};
+    const page = { status, site, urls: found?.slice(0, URLS_PER_PAGE), unlisted, elsewhere: elsewhereOf(status) };
     const hasMore = (found?.length ?? 0) > URLS_PER_PAGE;
     return sendPage(reply, (language) => omissionsPage({ ...page, hasMore }, language));
   });

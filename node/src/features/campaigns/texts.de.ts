@@ -100,6 +100,8 @@ export const de: typeof en = {
     listedBy: (name) => `Was fehlt, steht in der Liste von ${name}`,
     allSites: "Alle Websites",
     ofThisArchive: "Die Liste enthält die Seiten, die dieses Archiv im aktuellen Lauf gecrawlt hat.",
+    unlisted: (count) =>
+      `Unvollständige Seiten, die in der Liste fehlen: ${count}. Sie wurden vor einer Wiederherstellung oder einem Failover gecrawlt oder gerade erneut aufgenommen.`,
     elsewhere: (names) => `Andere Teilnehmer haben eigene Listen: ${names}.`,
   },
 

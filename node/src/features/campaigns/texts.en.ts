@@ -108,6 +108,8 @@ export const en = {
     listedBy: (name: string) => `${name} has the list of what is missing`,
     allSites: "All sites",
     ofThisArchive: "The list has the pages that this archive has crawled in the current run.",
+    unlisted: (count: string) =>
+      `Incomplete pages that the list lacks: ${count}. They were crawled before a restore or a failover, or have just been captured again.`,
     elsewhere: (names: string) => `Other participants have their own lists: ${names}.`,
   },
 

@@ -15,7 +15,7 @@ export const INCOMPLETE_PAGES = {
 };
 
 export async function incompletePages(
-  list: (query: Pick<UrlQuery, "after" | "limit">) => Promise<UrlListing | undefined>,
+  list: (query: Pick<UrlQuery, "after" | "limit">) => Promise<(UrlListing & { unlisted?: number }) | undefined>,
   { limit = 1_000, after }: { readonly limit?: number | undefined; readonly after?: string | undefined },
 ) {
   const found = await list({ after: Number(after ?? 0), limit: limit + 1 });
@@ -24,5 +24,11 @@ export async function incompletePages(
     return { url, isCutShort: omissions.some(({ kind }) => CUT_SHORT.includes(kind)), omissions };
   });
   const hasMore = (found?.urls.length ?? 0) > limit;
-  return { pages, isListed: found !== undefined, next: hasMore ? String(urls.at(-1)?.id) : undefined };
+  const next = hasMore ? String(urls.at(-1)?.id) : undefined;
+  return {
+    pages,
+    isListed: found !== undefined,
+    next,
+    ...(found?.unlisted !== undefined && { unlisted: found.unlisted }),
+  };
 }

@@ -5,6 +5,7 @@ import { type CrawlReport, MAX_EXAMPLES, MAX_TRAPS, type ProblemKind, type TrapK
 import { LONGEST_SERIES, longestSeries, shapeOf } from "../report/page-fingerprint.ts";
 import { withoutSessions } from "../report/reported-urls.ts";
 import { PageOmissions } from "./page-omissions.ts";
+import { unrecordedIn } from "./unrecorded-urls.ts";
 
 export const FINDINGS_SCHEMA = `
   CREATE TABLE problems (kind TEXT PRIMARY KEY, count INTEGER NOT NULL) WITHOUT ROWID;
@@ -106,30 +107,31 @@ export class Findings {
     const traps = prepared(this.#database, "SELECT * FROM traps ORDER BY skipped DESC, kind, place LIMIT ?").all(
       MAX_TRAPS,
     );
+    const unrecorded = unrecordedIn(this.#database);
     return {
       ...counts,
       ...this.omissions.report(),
       problems: kinds.map((row) => {
         const kind = row["kind"] as ProblemKind;
-        return { kind, count: Number(row["count"]), examples: this.#examples(kind) };
+        return { kind, count: Number(row["count"]), examples: this.#examples(kind, unrecorded) };
       }),
       traps: traps.map((row) => ({
         kind: row["kind"] as TrapKind,
-        place: String(row["place"]),
-        example: withoutSessions(String(row["example"])),
+        place: unrecorded(String(row["place"])),
+        example: unrecorded(String(row["example"])),
         skipped: Number(row["skipped"]),
       })),
     };
   }
 
-  #examples(kind: ProblemKind): CrawlReport["problems"][number]["examples"] {
+  #examples(kind: ProblemKind, unrecorded: (text: string) => string): CrawlReport["problems"][number]["examples"] {
     const rows = prepared(
       this.#database,
-      "SELECT coalesce(url, key) AS url, detail FROM urls WHERE problem = :kind ORDER BY id LIMIT :limit",
+      "SELECT coalesce(url, key) AS url, status, detail FROM urls WHERE problem = :kind ORDER BY id LIMIT :limit",
     ).all({ kind, limit: MAX_EXAMPLES });
-    return rows.map(({ url, detail }) => ({
-      url: withoutSessions(String(url)),
-      ...(detail === null ? {} : { detail: withoutSessions(String(detail)) }),
+    return rows.map(({ url, status, detail }) => ({
+      url: (status === null ? unrecorded : withoutSessions)(String(url)),
+      ...(detail === null ? {} : { detail: unrecorded(String(detail)) }),
     }));
   }
 }

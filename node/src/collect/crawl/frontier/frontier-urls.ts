@@ -1,10 +1,13 @@
 /** Lists the URLs in the database of a crawl, which the crawl thread may be writing at the same time. */
 import { existsSync } from "node:fs";
+import type { DatabaseSync } from "node:sqlite";
 import { openForReading } from "../../../archive/storage/database.ts";
 import type { ProblemKind, ReportedOmission } from "../report/crawl-report.ts";
 import { withoutSessions } from "../report/reported-urls.ts";
+import { readRunDefinition } from "../run/run-definition.ts";
 import { LISTABLE_VERSION } from "./frontier-schema.ts";
 import { hasPageOmissions, INCOMPLETE_IDS, omissionsOfPage } from "./page-omissions.ts";
+import { unrecordedIn } from "./unrecorded-urls.ts";
 
 /**
  * `problems`: failed, an error status, or something other than the page was returned.
@@ -14,6 +17,8 @@ export type UrlList = "queued" | "fetched" | "problems" | "incomplete" | "exclud
 
 export interface UrlQuery {
   readonly list: UrlList;
+  /** In a campaign: there is no list if the volume has that of another run. */
+  readonly run?: string | undefined;
   /** In a campaign: only the URLs of this site. */
   readonly site?: string | undefined;
   /** `id` of the last URL of the previous page. */
@@ -43,6 +48,8 @@ export interface UrlListing {
   readonly urls: readonly CrawledUrl[];
   /** Length of the queue; counted only for the list `queued`. */
   readonly queued: number | undefined;
+  /** The incomplete URLs of all sites; counted only for the `run` of a campaign. */
+  readonly incomplete?: number;
 }
 
 /** Each uses an index in its order, so that a page of a large crawl is read quickly. The queue begins with the oldest URL. */
@@ -61,31 +68,46 @@ const LISTS: Readonly<Record<UrlList, { readonly where: string; readonly isNewes
 };
 
 /** @returns `undefined` when there is no such database. @throws {StorageError} */
-export function listUrls(file: string, { list, site, after, limit }: UrlQuery): UrlListing | undefined {
+export function listUrls(file: string, { list, run, site, after, limit }: UrlQuery): UrlListing | undefined {
   if (!existsSync(file)) return undefined;
   using database = openForReading(file);
   // The crawl thread may still be creating or migrating it.
   if (Number(database.prepare("PRAGMA user_version").get()?.["user_version"]) < LISTABLE_VERSION) return undefined;
   const hasOmissions = hasPageOmissions(database);
   if (list === "incomplete" && !hasOmissions) return undefined;
+  if (!hasRun(database, run)) return undefined;
   const { where, isNewestFirst } = LISTS[list];
   const order = isNewestFirst ? "id < ? ORDER BY id DESC" : "id > ? ORDER BY id";
   const rows = database
     .prepare(`SELECT * FROM urls WHERE ${site === undefined ? "" : "site = ? AND "}${where} AND ${order} LIMIT ?`)
     .all(...(site === undefined ? [] : [site]), after ?? (isNewestFirst ? Number.MAX_SAFE_INTEGER : 0), limit);
-  const count = "SELECT count(*) AS n FROM urls WHERE state = 'waiting'";
+  const count = (of: UrlList) =>
+    Number(database.prepare(`SELECT count(*) AS n FROM urls WHERE ${LISTS[of].where}`).get()?.["n"]);
+  const unrecorded = unrecordedIn(database);
   return {
-    urls: rows.map(urlOf).map((url) => ({ ...url, omissions: hasOmissions ? omissionsOfPage(database, url.id) : [] })),
-    queued: list === "queued" ? Number(database.prepare(count).get()?.["n"]) : undefined,
+    urls: rows
+      .map((row) => urlOf(row, unrecorded))
+      .map((url) => ({ ...url, omissions: hasOmissions ? omissionsOfPage(database, url.id) : [] })),
+    queued: list === "queued" ? count(list) : undefined,
+    ...(run !== undefined && hasOmissions && { incomplete: count("incomplete") }),
   };
 }
 
-function urlOf(row: Readonly<Record<string, unknown>>): Omit<CrawledUrl, "omissions"> {
+function hasRun(database: DatabaseSync, run: UrlQuery["run"]): boolean {
+  const definition = String(database.prepare("SELECT definition FROM run").get()?.["definition"] ?? "{}");
+  return run === undefined || readRunDefinition(definition).campaign?.run === run;
+}
+
+function urlOf(
+  row: Readonly<Record<string, unknown>>,
+  unrecorded: (text: string) => string,
+): Omit<CrawledUrl, "omissions"> {
   const optional = <T>(column: string) => (row[column] ?? undefined) as T | undefined;
-  const { state, origin, level, detail } = row;
+  const { state, origin, level, status, detail } = row;
+  const isRecorded = state === "fetched" || typeof status === "number";
   return {
     id: Number(row["id"]),
-    url: withoutSessions(String(row["url"] ?? row["key"])),
+    url: (isRecorded ? withoutSessions : unrecorded)(String(row["url"] ?? row["key"])),
     type: origin === "sitemap" ? "sitemap" : level === 0 ? "page" : "resource",
     result: state === "waiting" || state === "running" || state === "held" ? "queued" : (state as CrawledUrl["result"]),
     depth: Number(row["depth"]),
@@ -93,6 +115,6 @@ function urlOf(row: Readonly<Record<string, unknown>>): Omit<CrawledUrl, "omissi
     bytes: optional<number>("bytes"),
     date: optional<string>("date"),
     problem: optional<ProblemKind>("problem"),
-    detail: typeof detail === "string" ? withoutSessions(detail) : undefined,
+    detail: typeof detail === "string" ? unrecorded(detail) : undefined,
   };
 }

@@ -306,3 +306,22 @@ test("an import map that many documents share is stored once", async () => {
   frontier.close();
   expect((await stat(file)).size).toBeLessThan(2_000_000);
 });
+
+test.each([
+  ['{"session":"club"}', "…"],
+  ["{}", "a1b2c3d4e5"],
+])("with the settings %s, a secret in a link that was not fetched is reported as %s", async (definition, shown) => {
+  await using folder = await tempDir("frontier");
+  const file = join(folder.path, "frontier.db");
+  const frontier = new Frontier(file);
+  const host = "x1y2z3w4.example";
+  const at = (path: string) => `https://${host}/${path}`;
+  frontier.begin(definition, 0, [page(at("f6g7h8i9j0"))]);
+  const links = ["leave", "next"].map((path) => page(at(`${path}/a1b2c3d4e5`), { depth: 1 }));
+  frontier.settle(settled(frontier.take(host)!, { status: 200, links }));
+  frontier.settle(settled(frontier.take(host)!, { result: "excluded", problem: { kind: "pattern" } }));
+  expect(frontier.report().problems).toMatchObject([{ examples: [{ url: at(`leave/${shown}`) }] }]);
+  const listed = listUrls(file, { list: "all", limit: 9 })?.urls.map(({ url }) => url);
+  expect(listed).toEqual(["f6g7h8i9j0", `leave/${shown}`, `next/${shown}`].map(at));
+  frontier.close();
+});

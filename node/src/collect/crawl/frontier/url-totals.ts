@@ -2,6 +2,7 @@
 import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../../../archive/storage/database.ts";
 import type { ProblemKind } from "../report/crawl-report.ts";
+import { withoutSessions } from "../report/reported-urls.ts";
 
 /** `limited`: `hostLimits` left URLs out. `interrupted`: the run reached a limit or was stopped, perhaps before it got anything. */
 export type SiteResult = "stored" | "unreachable" | "forbidden" | "robots" | "limited" | "interrupted";
@@ -52,7 +53,7 @@ export function urlTotals(database: DatabaseSync, column: "seed" | "site", value
     pages: groups.find(({ problem }) => problem === null)?.pages ?? 0,
     bytes: groups.reduce((sum, { bytes }) => sum + bytes, 0),
     problems: Object.fromEntries(groups.flatMap(({ problem, urls }) => (problem === null ? [] : [[problem, urls]]))),
-    ...(detail === undefined ? {} : { detail }),
+    ...(detail === undefined ? {} : { detail: withoutSessions(detail) }),
   };
 }
 

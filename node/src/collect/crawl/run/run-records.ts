@@ -78,8 +78,19 @@ export class RunRecords {
   }
 
   settle(target: QueuedTarget, result: FetchResult, of: Partial<Settled> = {}): void {
-    this.#parts.frontier.settle({ ...NOTHING, ...of, target, result, file: this.#writer.open });
+    const settled = { ...NOTHING, ...of, target, result, file: this.#writer.open };
+    this.#parts.frontier.settle(this.secrets === undefined ? settled : withoutSecrets(settled, this.secrets));
   }
+}
+
+/** In what the report shows of requests that may be in no capture. */
+function withoutSecrets(settled: Settled, secrets: SecretMasker): Settled {
+  const { problem, omissions = [] } = settled;
+  return {
+    ...settled,
+    problem: problem && { ...problem, detail: problem.detail && secrets.hideInText(problem.detail) },
+    omissions: omissions.map((one) => (one.url === undefined ? one : { ...one, url: secrets.hideInText(one.url) })),
+  };
 }
 
 const NOTHING: Omit<Settled, "target" | "result" | "file"> = {

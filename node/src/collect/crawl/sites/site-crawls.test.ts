@@ -7,6 +7,7 @@ import { hash } from "node:crypto";
 import { readFile, rm } from "node:fs/promises";
 import { gunzipSync } from "node:zlib";
 import { expect, test } from "vitest";
+import { hasBrowser } from "../../../../../test/testkit/browser.ts";
 import { tempDir } from "../../../../../test/testkit/temp-dir.ts";
 import { waitUntil } from "../../../../../test/testkit/wait-until.ts";
 import { type SiteHandler, startWebsite, type Website } from "../../../../../test/testkit/website.ts";
@@ -74,7 +75,7 @@ async function setUp(initial: Partial<SiteCrawlSettings> = {}) {
     rejections: 0,
     files: new Map<string, string>(),
     textOf: (site: SiteProgress | undefined) => site?.files.map((file) => place.files.get(file.hash)).join(""),
-    async until(orders: readonly SiteOrder[], isReached = haveEnded) {
+    async until(orders: readonly SiteOrder[], isReached = haveEnded, deadlineMs = 25_000) {
       listed = orders;
       reported = undefined;
       await waitUntil(
@@ -85,7 +86,7 @@ async function setUp(initial: Partial<SiteCrawlSettings> = {}) {
           await poll();
           return reported?.sites.length === orders.length && isReached(reported.sites);
         },
-        { deadlineMs: 25_000 },
+        { deadlineMs },
       );
       return (reported as SiteCrawlProgress | undefined)?.sites ?? [];
     },
@@ -136,6 +137,23 @@ test("new seeds, another attempt, a restart and a rejected file fetch only what 
   expect([last?.result, last?.pages, last?.problems, times()]).toEqual(["stored", 3, {}, [1, 3, 1]]);
   for (const name of ["fern", "moss", "ivy"]) expect(place.textOf(last)).toContain(`The ${name} grows`);
 });
+
+test.skipIf(!hasBrowser())(
+  "a site is continued in the browser with a larger budget, also after a restart",
+  { timeout: 300_000, tags: ["system", "full"] },
+  async () => {
+    const tabs = `${'<p role="tab">Part</p>'.repeat(8)}<p role="tab" onclick="fetch('/last')">Last</p>`;
+    await using site = await startWebsite({ "/": page("fern", `${tabs}<script></script>`), "/last": "The lichen" });
+    await using place = await setUp({ limits: { ...DEFAULT_CRAWL_LIMITS, seconds: 1e6 } });
+    const crawl = (continued?: number) =>
+      place.until([orderOf(site, { browser: true, continued })], haveEnded, 120_000);
+    expect(await crawl()).toMatchObject([{ pages: 1, problems: { incomplete: 1, "cut-short": 1 } }]);
+    await place.restart();
+    const [last] = await crawl(Date.now());
+    expect([last?.pages, last?.problems]).toEqual([1, {}]);
+    expect(place.textOf(last)).toContain("The lichen");
+  },
+);
 
 test("a site that is taken away is not fetched further, and continues when it returns", async () => {
   const release = Promise.withResolvers<void>();

@@ -1,0 +1,30 @@
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { tempDir } from "../../../../test/testkit/temp-dir.ts";
+import { Frontier } from "../../collect/crawl/frontier/frontier.ts";
+import { listUrls, type UrlQuery } from "../../collect/crawl/frontier/frontier-urls.ts";
+import { type Settled, seedTarget } from "../../collect/crawl/frontier/targets.ts";
+import type { CampaignStatus } from "../../protocol/campaign-status.ts";
+import { ownOmissions } from "./omissions.ts";
+
+test("a volume that has only a part of a run, or another run, does not pass for the whole list", async () => {
+  await using folder = await tempDir("campaign-omissions");
+  const file = join(folder.path, "frontier.db");
+  const frontier = new Frontier(file);
+  frontier.begin(JSON.stringify({ campaign: { run: "7" } }), 0, [seedTarget("https://example.org/")]);
+  const result = { result: "fetched", bytes: 1, links: [], loaded: [], omissions: [{ kind: "truncated", links: 0 }] };
+  frontier.settle({ target: frontier.take("example.org"), ...result } as unknown as Settled);
+  frontier.close();
+  const parts = {
+    campaigns: { service: { get: () => ({ held: { definition: { id: "c1" } } }) } },
+    crawls: { urls: async (_name: string, query: UrlQuery) => listUrls(file, query) },
+  } as unknown as Parameters<typeof ownOmissions>[0];
+  const listed = (run: number, incomplete: number) => {
+    const participants = [{ nodeId: "self", crawling: 0, sites: 3, refused: 0, bytes: 9, incomplete }];
+    const status = { name: "ferns", self: "self", progress: { run, participants } } as unknown as CampaignStatus;
+    return ownOmissions(parts, status, { limit: 9 }, new AbortController().signal);
+  };
+  expect(await listed(7, 3)).toMatchObject({ urls: [{ url: "https://example.org/" }], unlisted: 2 });
+  expect(await listed(7, 1)).not.toHaveProperty("unlisted");
+  expect(await listed(8, 1)).toBeUndefined();
+});
