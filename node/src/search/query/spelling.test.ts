@@ -15,7 +15,7 @@ test("among very many similar terms, the counting of visible documents ends with
       lists: { beginningWith: () => similar, find } as unknown as TermLists,
       languages: [],
       isKnown: () => false,
-      seen: { key: () => "", countIn: ({ length }) => length },
+      seen: { countIn: ({ length }) => length },
       isLate: () => read >= 30,
     },
   );
