@@ -77,14 +77,3 @@ const CHUNK_BYTES = 256 * 1024;
 export function journalPart(path: string, start = 0, end = Number.POSITIVE_INFINITY): Readable {
   return end <= start ? Readable.from([]) : createReadStream(path, { start, end: end - 1, highWaterMark: CHUNK_BYTES });
 }
-
-/** Lines end with a line feed and with nothing else: `readline` would also split those whose filename has a U+2028 in it. */
-export async function* linesOf(input: Readable): AsyncGenerator<string, void> {
-  let rest = "";
-  for await (const text of input.setEncoding("utf8") as AsyncIterable<string>) {
-    const lines = `${rest}${text}`.split("\n");
-    rest = lines.pop() ?? "";
-    yield* lines;
-  }
-  if (rest !== "") yield rest;
-}

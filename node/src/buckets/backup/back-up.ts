@@ -11,6 +11,7 @@ import { copyConcurrently } from "../../archive/bucket/copy-concurrently.ts";
 import { BucketError } from "../../archive/bucket/errors.ts";
 import { openBucketOfSecret } from "../../archive/bucket/open-bucket.ts";
 import { inParts, PART_BYTES, sendFile } from "../../archive/bucket/send-file.ts";
+import { journalPart } from "../../archive/catalog/journal-state.ts";
 import { keyOf } from "../../archive/catalog/superseded-lines.ts";
 import type { SealedSecret } from "../../archive/secrets/sealed-secrets.ts";
 import type { SecretStore } from "../../archive/secrets/secret-store.ts";
@@ -27,7 +28,7 @@ import {
   findingsOf,
   type Inspected,
 } from "./inspect-bucket.ts";
-import { firstFileAt, heldFiles, journalOfBackup, journalUpTo, namesFiles, replacingFiles } from "./journal-lines.ts";
+import { firstFileAt, heldFiles, journalOfBackup, namesFiles, replacingFiles } from "./journal-lines.ts";
 import type { OwnJournal } from "./own-journal.ts";
 import { removeOldBackups } from "./remove-old.ts";
 import { type BackupOrigin, writeSummary } from "./summary.ts";
@@ -130,7 +131,7 @@ export function nameOf(at: string, newest: string | undefined): string {
 async function sendArchive(parts: Sending, signal: AbortSignal): Promise<Sent> {
   const { bucket, journal, at, end, origin } = parts;
   const archive = parts.own.nodeId;
-  const held = await heldFiles(journalUpTo(journal, end));
+  const held = await heldFiles(journalPart(journal, 0, end));
   const missing = new Map(held);
   const folder = filesFolder(archive);
   const unheld: string[] = [];
@@ -150,7 +151,7 @@ async function sendArchive(parts: Sending, signal: AbortSignal): Promise<Sent> {
   };
   await copyConcurrently(missing, sendOne);
   const added = await sendLongerFiles(parts, gone, sendOne);
-  const first = await firstFileAt(journalUpTo(journal, end));
+  const first = await firstFileAt(journalPart(journal, 0, end));
   const summary = {
     files: held.size - damaged.length - leftAtSources,
     ...(leftAtSources > 0 && { leftAtSources }),
@@ -165,10 +166,10 @@ async function sendArchive(parts: Sending, signal: AbortSignal): Promise<Sent> {
   }
   // A node that lost its volume has no files. If its journal object had the settings made since, earlier versions
   // would restore it instead of the backup before.
-  const hasFiles = await namesFiles(journalUpTo(journal, end));
+  const hasFiles = await namesFiles(journalPart(journal, 0, end));
   if (!hasFiles && end > 0)
-    await bucket.write(settingsKey(archive, at), inParts(journalUpTo(journal, end), PART_BYTES), signal);
-  const journalParts = hasFiles ? journalOfBackup(journal, end, { gone, added }) : journalUpTo(journal, 0);
+    await bucket.write(settingsKey(archive, at), inParts(journalPart(journal, 0, end), PART_BYTES), signal);
+  const journalParts = hasFiles ? journalOfBackup(journal, end, { gone, added }) : journalPart(journal, 0, 0);
   await bucket.write(journalKey(archive, at), journalParts, signal, parts.previous?.journal);
   return { damaged, leftAtSources, unheld };
 }

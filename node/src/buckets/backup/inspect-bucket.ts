@@ -9,6 +9,7 @@ import { copyConcurrently } from "../../archive/bucket/copy-concurrently.ts";
 import { BucketError } from "../../archive/bucket/errors.ts";
 import { openBucketOfSecret } from "../../archive/bucket/open-bucket.ts";
 import { optionalSetting } from "../../archive/bucket/secret-files.ts";
+import { journalPart } from "../../archive/catalog/journal-state.ts";
 import { type CountedBackup, LISTED_BACKUPS, type ListedBackup } from "../../contract/backup-requests.ts";
 import type { BackupConfig } from "../../contract/config-schema.ts";
 import { type BackupReader, readBackups } from "./backup-reader.ts";
@@ -16,7 +17,6 @@ import { probeKey, type StoredBackup } from "./bucket-layout.ts";
 import { knownFacts } from "./continuity.ts";
 import { BackupError } from "./errors.ts";
 import { type ArchiveIdentity, type History, lastUncheckedBackup, readHeads, readHistory } from "./history.ts";
-import { journalUpTo } from "./journal-lines.ts";
 import { OwnJournal } from "./own-journal.ts";
 import { selectBackup } from "./select-backup.ts";
 
@@ -59,7 +59,7 @@ export async function compareWithBucket(
   const uncontinuedBy = await readHeads(reader, { ...history, heads });
   // Only now, because the archive keeps adding restrictions to the newest backup.
   const end = (await stat(journal)).size;
-  const uncontinued = heads.length === 0 ? [] : uncontinuedBy(await knownFacts(journalUpTo(journal, end)));
+  const uncontinued = heads.length === 0 ? [] : uncontinuedBy(await knownFacts(journalPart(journal, 0, end)));
   return { reader, history, lastUnchecked, uncontinued, end, ownJournal };
 }
 

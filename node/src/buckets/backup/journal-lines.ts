@@ -5,8 +5,8 @@ import { createReadStream } from "node:fs";
 import { open, stat } from "node:fs/promises";
 import type { Readable } from "node:stream";
 import { inParts, PART_BYTES } from "../../archive/bucket/send-file.ts";
-import { type Edit, type JournalEntry, parseLine } from "../../archive/catalog/journal.ts";
-import { finalState, journalPart, linesOf, parsedLines } from "../../archive/catalog/journal-state.ts";
+import type { Edit, JournalEntry } from "../../archive/catalog/journal.ts";
+import { finalState, journalPart, lineText, parsedLines } from "../../archive/catalog/journal-state.ts";
 import { ONLY_FILES } from "../../archive/catalog/selected-lines.ts";
 import { keyOf } from "../../archive/catalog/superseded-lines.ts";
 import { quarantineOf } from "../../archive/collections/mirror-states.ts";
@@ -18,8 +18,10 @@ export async function heldFiles(journal: Readable): Promise<Map<string, number>>
   const sizes = new Map<string, number>();
   // Few files are in more than one collection, so the others get no array.
   const holders = new Map<string, string | readonly string[]>();
-  const othersThan = ({ hash, collection }: Pick<JournalEntry, "hash" | "collection">): readonly string[] =>
-    [holders.get(hash) ?? []].flat().filter((name) => name !== collection);
+  const othersThan = ({ hash, collection }: Pick<JournalEntry, "hash" | "collection">): readonly string[] => {
+    const names = holders.get(hash) ?? [];
+    return (typeof names === "string" ? [names] : names).filter((name) => name !== collection);
+  };
   const add = (entry: JournalEntry): void => {
     const others = othersThan(entry);
     sizes.set(entry.hash, entry.size);
@@ -52,11 +54,6 @@ export async function editsIn(journal: Readable, kinds: ReadonlySet<string>): Pr
   const edits: Edit[] = [];
   for await (const { edit } of parsedLines(journal, kinds)) if (edit !== undefined) edits.push(edit);
   return edits;
-}
-
-/** The lines of a journal up to a position. */
-export function journalUpTo(journal: string, end: number): Readable {
-  return journalPart(journal, 0, end);
 }
 
 /** The files that came after a position, and that have replaced some of these. */
@@ -124,19 +121,19 @@ async function* linesAfter(journal: string, end: number, { gone, added }: Change
   const named = [...files.values(), ...later].map(({ hash }) => hash);
   if (named.length === 0) return;
   const hashes = new Set([...named, ...later.flatMap(({ replacedBy }) => replacedBy ?? [])]);
-  const held = await heldKeys(journalUpTo(journal, end), hashes);
+  const held = await heldKeys(journalPart(journal, 0, end), hashes);
   const applied = new Set(applicable(later, { holds: (key) => held.has(key) || added.has(key) }));
   const spared = new Set(later.filter((one) => !applied.has(one) && !gone.has(one.hash)).map(keyOf));
   const belongs = (entry: JournalEntry): boolean =>
     added.has(keyOf(entry)) ||
     placesOf(entry.collection).some((collection) => held.has(keyOf({ ...entry, collection })));
-  for await (const line of linesOf(laterLines())) {
-    const { entry, withdrawal } = parseLine(line);
+  for await (const line of parsedLines(laterLines(), ONLY_FILES)) {
+    const { entry, withdrawal } = line;
     if (entry !== undefined && belongs(entry)) held.add(keyOf(entry));
     else if (withdrawal === undefined) continue;
     else if (withdrawal.replacedBy !== undefined && spared.has(keyOf(withdrawal))) continue;
     else held.delete(keyOf(withdrawal));
-    yield Buffer.from(`${line}\n`);
+    yield Buffer.from(lineText(line));
   }
 }
 
