@@ -88,3 +88,18 @@ test("a URL of a megabyte of sessions costs no more than any other", () => {
   const path = `/.aspx${`/(${ID})`.repeat(40_000)}`;
   expect(surt(`http://example.com${path}`)).toBe(`com,example)${path}`);
 });
+
+test("a plain URL has the same key as with a fragment, which takes the long way", () => {
+  const joined = (maxLength: number, ...parts: readonly string[]) =>
+    fc.array(fc.constantFrom(...parts), { maxLength }).map((some) => some.join(""));
+  const host = joined(4, "www.", "WWW2.", "a-.", "Example.", "12345678.", "0x7f.", "www");
+  const path = joined(6, "/", "/a", "/B_~", "/1-", ".", "..", ".aspx", "c");
+  const rules = fc.constantFrom("ia-1" as const, "ia-2" as const);
+  fc.assert(
+    fc.property(fc.constantFrom("http", "HTTPS"), host, path, rules, (scheme, name, rest, version) => {
+      const url = `${scheme}://${name}Org${rest}`;
+      expect(surt(url, version)).toBe(surt(`${url}#`, version));
+    }),
+    { numRuns: 3_000 },
+  );
+});

@@ -22,12 +22,20 @@ const DEFAULT_PORTS: ReadonlyMap<string, string> = new Map([
 const OPAQUE = /^(?:dns|filedesc|warcinfo):/i;
 const NON_ASCII = /[^\0-\x7f]/;
 const SCHEME = /^([a-z][a-z0-9+.-]*):(.*)$/is;
+/** A URL in which there is nothing to clean: a host name, and a path without escapes, dot segments or sessions. */
+const PLAIN = /^https?:\/\/((?:[a-z0-9-]+\.)+[a-z]+)((?:\/[\w~-][\w~.-]*)*)\/?$/i;
+/** Limits the stack that the pattern needs. */
+const MAX_PLAIN_LENGTH = 2_048;
 
 /**
  * Never throws: text that is not a URL is returned in lower case, so that it still has a key. A key has only printable
  * ASCII without spaces, whatever the URL, because index lines are split at spaces. Runs in linear time.
  */
 export function surt(url: string, rules: SurtRules = SURT_RULES): string {
+  return plainKey(url, rules) ?? cleanedKey(url, rules);
+}
+
+function cleanedKey(url: string, rules: SurtRules): string {
   const text = url.trim().replace(/[\r\n\t]/g, "");
   if (text === "") return "-";
   if (OPAQUE.test(text)) return escapeBytes(unescapeAll(text));
@@ -38,6 +46,14 @@ export function surt(url: string, rules: SurtRules = SURT_RULES): string {
   if (scheme?.[1]?.toLowerCase() === "file") return `file:${cleanPath(rest.replace(/^\/+/, "/"))}`;
   if (scheme !== null && rest.startsWith("/")) return hierarchical((scheme[1] ?? "").toLowerCase(), rest, rules);
   return hierarchical("http", text, rules);
+}
+
+/** The same as `cleanedKey`, and faster. `undefined` unless the URL is plain. */
+function plainKey(url: string, rules: SurtRules): string | undefined {
+  const plain = url.length <= MAX_PLAIN_LENGTH ? PLAIN.exec(url) : null;
+  if (plain === null) return undefined;
+  const [, host = "", path = ""] = plain;
+  return `${reversedHost(withoutWww(host.toLowerCase(), rules))})${path === "" ? "/" : path.toLowerCase()}`;
 }
 
 /**
@@ -81,11 +97,11 @@ function cleanHost(host: string, rules: SurtRules): string {
   if (number < 2 ** 32) return [24, 16, 8, 0].map((shift) => Math.floor(number / 2 ** shift) % 256).join(".");
   // NOTE: only for non-ASCII names; it would also rewrite `0x7f.1` as an address, which existing keys do not.
   const ascii = /[^\0-\x7f]/.test(dots) ? domainToASCII(dots) || unescapeAll(host) : dots;
-  const name = rules === "ia-1" ? ascii.replace(/^www\d*\./i, "") : withoutWww(ascii);
-  return escapeBytes(name).toLowerCase();
+  return escapeBytes(withoutWww(ascii, rules)).toLowerCase();
 }
 
-function withoutWww(name: string): string {
+function withoutWww(name: string, rules: SurtRules): string {
+  if (rules === "ia-1") return name.replace(/^www\d*\./i, "");
   return /^www\.[^.]+\./i.test(name) ? name.slice(4) : name;
 }
 
