@@ -4,6 +4,7 @@ import type { CaptureRow, Compression, DamagedRange } from "../warc/record.ts";
 import type { CatalogBlob, DigestCounts } from "./blob-row.ts";
 import type { AllTimesInput, CaptureTimesInput } from "./capture-times.ts";
 import type { FilesByTime, FilesInput } from "./files-by-time.ts";
+import type { FilesOnVolume, FilesOnVolumeInput } from "./files-on-volume.ts";
 import type { FilesWithCapturesInput } from "./files-with-captures.ts";
 import type { CatalogInventory, InventoryInput } from "./inventory.ts";
 import type { Edit, JournalEntry, JournalLine, Withdrawal } from "./journal.ts";
@@ -235,6 +236,7 @@ export type CatalogReads = JournalReads & {
   readonly edit: (input: Pick<Edit, "kind" | "key">) => Edit | undefined;
   readonly edits: (input: EditsInput) => readonly Edit[];
   readonly scan: (input: ScanInput) => ScanBatch;
+  readonly filesOnVolume: (input: FilesOnVolumeInput) => FilesOnVolume;
   readonly allTimes: (input: AllTimesInput) => Float64Array;
   readonly captureTimes: (input: CaptureTimesInput) => readonly (readonly number[])[];
   readonly blob: (input: { readonly collection: string; readonly hash: string }) => CatalogBlob | undefined;

@@ -17,6 +17,7 @@ import type {
 import { allTimes, captureTimes } from "./capture-times.ts";
 import { editOf, editsOf } from "./edits.ts";
 import { defineCrawlOf, filesByTime } from "./files-by-time.ts";
+import { filesOnVolume } from "./files-on-volume.ts";
 import { filesWithCaptures } from "./files-with-captures.ts";
 import { inventoryOf } from "./inventory.ts";
 import { originalFiles } from "./original-files.ts";
@@ -381,6 +382,7 @@ export function catalogQueries(
     holds: (hash) => prepared(database, "SELECT 1 FROM blobs WHERE hash = ? LIMIT 1").get(hash) !== undefined,
     holders: (hash) => blobs(LISTED_COLUMNS, "b.hash = :hash ORDER BY b.sequence", { hash }),
     filesOf: (hashes) => filesOf(database, hashes),
+    filesOnVolume: (input) => filesOnVolume(database, input),
     filesOfTime: (input) => filesByTime(database, input),
     originalFiles: (input) => originalFiles(database, input),
     filesWithCaptures: (input) => filesWithCaptures(database, input),

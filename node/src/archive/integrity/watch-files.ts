@@ -9,8 +9,8 @@ import type { CatalogFile, FileIntegrity } from "./file-integrity.ts";
 
 export interface WatchParts {
   readonly integrity: Pick<FileIntegrity, "checkPresence" | "review" | "damaged" | "save">;
-  /** All files of the catalog. */
-  readonly files: (signal: AbortSignal) => AsyncIterable<CatalogFile>;
+  /** All files of the catalog, in batches. One with `isOnVolume` has just been found there with its size. */
+  readonly files: (signal: AbortSignal) => AsyncIterable<readonly (CatalogFile & { readonly isOnVolume?: boolean })[]>;
   readonly logger: Pick<Logger, "error">;
 }
 
@@ -35,10 +35,12 @@ export async function watchFiles(parts: WatchParts, signal: AbortSignal): Promis
 async function checkPresence({ integrity, files, logger }: WatchParts, signal: AbortSignal): Promise<number> {
   let count = 0;
   const failures = new Failures();
-  for await (const file of files(signal)) {
-    signal.throwIfAborted();
-    await integrity.checkPresence(file).catch(failures.add);
-    count += 1;
+  for await (const batch of files(signal)) {
+    for (const file of batch) {
+      signal.throwIfAborted();
+      if (file.isOnVolume !== true) await integrity.checkPresence(file).catch(failures.add);
+    }
+    count += batch.length;
   }
   failures.log(logger, signal);
   return Math.min(24 * 3_600_000, Math.max(PRESENCE.minPauseMs, count * PRESENCE.pauseMsPerFile));

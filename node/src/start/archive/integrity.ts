@@ -1,5 +1,6 @@
 /** Creates the parts that find and list missing and damaged files. */
 import type { CaptureIndex } from "../../archive/catalog/capture-index.ts";
+import type { FilesOnVolume } from "../../archive/catalog/files-on-volume.ts";
 import { DamagedFiles } from "../../archive/integrity/damaged-files.ts";
 import { type CatalogFile, FileIntegrity } from "../../archive/integrity/file-integrity.ts";
 import { type WatchParts, watchFiles } from "../../archive/integrity/watch-files.ts";
@@ -41,7 +42,8 @@ export function createIntegrity({ dataDir, blobs, index, fileEvents, logger }: P
   const watch: Watch = {
     load: () => damaged.load(),
     start: () => {
-      watching = watchFiles({ integrity, files: rememberedFiles(index, fileEvents), logger }, lifetime.signal);
+      const files = rememberedFiles(index, fileEvents, dataFiles(dataDir).blobs);
+      watching = watchFiles({ integrity, files, logger }, lifetime.signal);
     },
     stop: async () => {
       lifetime.abort(new DOMException("the node is stopping", "AbortError"));
@@ -52,18 +54,20 @@ export function createIntegrity({ dataDir, blobs, index, fileEvents, logger }: P
 }
 
 /** Reuses the list until the archive changes, so that the frequent checks of a small one need no thread of the catalog. */
-function rememberedFiles(index: CaptureIndex, fileEvents: FileEvents): WatchParts["files"] {
+function rememberedFiles(index: CaptureIndex, fileEvents: FileEvents, blobs: string): WatchParts["files"] {
   let last: { readonly until: Promise<void>; readonly files: readonly CatalogFile[] } | undefined;
   return async function* (signal) {
     const until = fileEvents.next;
     if (last?.until === until) {
-      yield* last.files;
+      yield last.files;
       return;
     }
     const files: CatalogFile[] = [];
-    for await (const file of catalogFilesOf(index, signal)) {
-      if (files.length < MAX_REMEMBERED_FILES) files.push(file);
-      yield file;
+    for (let after: number | undefined = 0; after !== undefined; ) {
+      const page: FilesOnVolume = await index.read("filesOnVolume", { blobs, after }, signal);
+      if (files.length < MAX_REMEMBERED_FILES) files.push(...page.files.map(({ hash, size }) => ({ hash, size })));
+      yield page.files;
+      after = page.next;
     }
     last = files.length < MAX_REMEMBERED_FILES ? { until, files } : undefined;
   };
