@@ -48,6 +48,15 @@ export function isVisible(scope: AccessScope, capture: SeenCapture): boolean {
   return !keysOf(capture).some((urlkey) => hidings.some((hiding) => hiding.hides(urlkey, capture.timestamp)));
 }
 
+/** `isVisible` for many captures of one key, none of which has a `method`. @param times - 14 digits as numbers */
+export function visibleTimes(scope: AccessScope, urlkey: string, times: Float64Array): Float64Array {
+  const { cutoff, hidings = [] } = scope;
+  const isAffected = keysOf({ urlkey }).some((key) => hidings.some((hiding) => hiding.hides(key, undefined)));
+  if (isAffected) return times.filter((time) => isVisible(scope, { urlkey, timestamp: timestampText(time) }));
+  const latest = Number(cutoff);
+  return cutoff === undefined ? times : times.filter((time) => time <= latest);
+}
+
 /** What `isVisible` rejects, as data. */
 export function hiddenRangesOf({ cutoff, hidings = [] }: AccessScope): readonly HiddenCaptures[] {
   const ranges = hidings.flatMap((hiding) => hiding.ranges());

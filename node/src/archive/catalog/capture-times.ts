@@ -10,15 +10,17 @@ export interface CaptureTimesInput {
   readonly limit: number;
 }
 
-/** With a bare parameter as its limit, SQLite compiles the statement again for each key. */
-const TIMES = `SELECT DISTINCT timestamp FROM captures INDEXED BY captures_by_key
-  WHERE collection = ? AND urlkey = ? AND timestamp > ? ORDER BY timestamp LIMIT ? + 0`;
+/** One statement, because each takes and releases a file lock, which costs more than finding a key. */
+const TIMES = `SELECT json_group_array(json((SELECT json_group_array(timestamp) FROM (
+    SELECT DISTINCT timestamp FROM captures INDEXED BY captures_by_key
+    WHERE collection = (SELECT id FROM collections WHERE name = :collection)
+      AND urlkey = asked.value ->> 0 AND timestamp > asked.value ->> 1 ORDER BY timestamp LIMIT :limit + 0))
+  ) ORDER BY asked.key) AS times FROM json_each(:keys) asked`;
 
 /** For each key, oldest first, 14 digits as numbers. */
-export function captureTimes(database: DatabaseSync, { collection, keys, limit }: CaptureTimesInput): number[][] {
-  const id = Number(prepared(database, "SELECT id FROM collections WHERE name = ?").get(collection)?.["id"] ?? -1);
-  const times = prepared(database, TIMES);
-  return keys.map(([urlkey, after]) => times.all(id, urlkey, after, limit).map((row) => Number(row["timestamp"])));
+export function captureTimes(database: DatabaseSync, input: CaptureTimesInput): number[][] {
+  const found = String(prepared(database, TIMES).get({ ...input, keys: JSON.stringify(input.keys) })?.["times"]);
+  return (JSON.parse(found) as number[][]).map((times) => times.sort((a, b) => a - b));
 }
 
 export interface AllTimesInput {
@@ -31,13 +33,21 @@ export interface AllTimesInput {
 }
 
 const OF_KEY = `FROM captures INDEXED BY captures_by_key
-  WHERE collection = (SELECT id FROM collections WHERE name = :collection) AND urlkey = :urlkey AND timestamp > :after`;
+  WHERE collection = (SELECT id FROM collections WHERE name = :collection) AND urlkey = :urlkey`;
 /** One row, because creating a row for each capture takes five times as long as finding it. */
-const ALL_TIMES = `SELECT json_group_array(timestamp) AS times ${OF_KEY} AND timestamp <=
-  coalesce((SELECT timestamp ${OF_KEY} ORDER BY timestamp LIMIT 1 OFFSET :limit - 1), 99999999999999)`;
+const ALL_TIMES = `SELECT json_group_array(timestamp) AS times
+  FROM (SELECT timestamp ${OF_KEY} AND timestamp > :after ORDER BY timestamp LIMIT :limit + 0)`;
+const IN_SECOND = `SELECT count(*) AS captures ${OF_KEY} AND timestamp = :time`;
 
 /** One time for each capture, oldest first. */
 export function allTimes(database: DatabaseSync, input: AllTimesInput): Float64Array {
-  const times = String(prepared(database, ALL_TIMES).get({ ...input })?.["times"]);
-  return Float64Array.from(JSON.parse(times) as number[]).sort();
+  const times = JSON.parse(String(prepared(database, ALL_TIMES).get({ ...input })?.["times"])) as number[];
+  const sorted = new Float64Array(times).sort();
+  const time = sorted[input.limit - 1];
+  if (time === undefined) return sorted;
+  const { collection, urlkey } = input;
+  const captures = Number(prepared(database, IN_SECOND).get({ collection, urlkey, time })?.["captures"]);
+  const completed = new Float64Array(Math.max(sorted.length, sorted.indexOf(time) + captures)).fill(time);
+  completed.set(sorted);
+  return completed;
 }

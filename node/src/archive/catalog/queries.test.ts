@@ -120,6 +120,23 @@ test.each([
   expect(plan[0]?.detail).toMatch(used);
 });
 
+test("each key of a call gets its own first times", () => {
+  fc.assert(
+    fc.property(captures, fc.integer({ min: 1, max: 7 }), (made, limit) => {
+      using database = catalogOf(made.map((row, at) => ({ ...row, id: at + 1 })));
+      const keys = [
+        ["org,absent)/", -1],
+        ...made.map((row, at) => [row.urlkey, row.timestamp - (at % 2)] as const),
+      ] as const;
+      const expected = keys.map(([urlkey, after]) => {
+        const times = made.flatMap((row) => (row.urlkey === urlkey && row.timestamp > after ? row.timestamp : []));
+        return [...new Set(times)].sort((a, b) => a - b).slice(0, limit);
+      });
+      expect(catalogQueries(database).captureTimes({ collection: "web", keys, limit })).toEqual(expected);
+    }),
+  );
+});
+
 test("the pages of the times of a key add up to one time for each capture", () => {
   fc.assert(
     fc.property(captures, fc.integer({ min: 1, max: 7 }), (made, limit) => {

@@ -94,12 +94,18 @@ export interface CaptureListService {
   ): Promise<ListedCapture | undefined>;
   /** All captures of a URL, oldest first. */
   list(view: View, url: string, page: ListPage, signal: AbortSignal): Promise<readonly ListedCapture[]>;
-  /** Only their times, which is much faster. */
-  times(view: View, url: string, limit: number, signal: AbortSignal): Promise<readonly string[]>;
+  /** Only their times, 14 digits as numbers, which is much faster. */
+  times(view: View, url: string, limit: number, signal: AbortSignal): Promise<Float64Array>;
   /** The captures in a range of the index that the collection shows. Ending the loop early stops reading. */
   scan(collection: string, range: CaptureRange, signal: AbortSignal): AsyncIterable<readonly StoredCapture[]>;
   /** Those of these URLs of which the collection shows a capture. */
   shownOf(collection: string, urls: readonly string[], signal: AbortSignal): Promise<ReadonlySet<string>>;
+  /** Those of these URLs and times for which the collection shows a capture of exactly that second. */
+  shownAt<C extends Pick<ListedCapture, "url" | "timestamp">>(
+    collection: string,
+    captures: readonly C[],
+    signal: AbortSignal,
+  ): Promise<readonly C[]>;
 }
 
 export interface FileCaptureService {

@@ -18,6 +18,7 @@ import { withdrawnPagesPath } from "../withdrawn-pages/pages.ts";
 import type { CalendarChanges } from "./changes.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
+import type { CaptureTimes, Period } from "./times.ts";
 
 const TEXTS: Catalog<typeof en> = { en, de };
 
@@ -38,8 +39,8 @@ export interface CalendarPage {
   /** Of the collection; may be empty. */
   readonly title: string;
   readonly url: string;
-  /** Timestamps of all captures, oldest first. */
-  readonly timestamps: readonly string[];
+  /** Of all captures. */
+  readonly timestamps: CaptureTimes;
   /** There are more than could be read. */
   readonly isCut: boolean;
   /** A holder of the collection did not answer. */
@@ -62,7 +63,7 @@ export interface CalendarPage {
 export function calendarPage(page: CalendarPage, language: Language): string {
   const t = TEXTS[language];
   const { collection, url, timestamps } = page;
-  const hasSeveral = timestamps[0] !== timestamps.at(-1);
+  const hasSeveral = timestamps.at(0) !== timestamps.at(-1);
   const links = [
     html`<a href="${capturePath(page, timestamps.at(-1) ?? "", url)}">${t.latest}</a>`,
     hasSeveral
@@ -102,20 +103,17 @@ ${years(page, period.slice(0, 4), language)}
 <p id="status" class="unseen" role="status">${isPending ? TEXTS[language].measuring : undefined}</p>${isPending ? LIVE_SCRIPT : undefined}`;
 }
 
-interface Day {
-  readonly captures: number;
-  readonly first: string;
+interface Day extends Period {
   /** The largest known change of the text. */
   readonly amount?: ChangeAmount;
 }
 
 function daysOf({ timestamps, period, changes }: CalendarPage): ReadonlyMap<string, Day> {
-  const days = new Map<string, Day>();
-  for (const timestamp of timestamps.filter((time) => time.startsWith(period.slice(0, 4)))) {
-    const day = days.get(timestamp.slice(0, 8)) ?? { captures: 0, first: timestamp };
-    const amount = changes.byTime.get(timestamp)?.amount;
-    const isLarger = typeof amount === "object" && amount.share > (day.amount?.share ?? 0);
-    days.set(timestamp.slice(0, 8), { ...day, captures: day.captures + 1, ...(isLarger && { amount }) });
+  const days = new Map<string, Day>(timestamps.periods(8, period.slice(0, 4)).map((day) => [day.digits, day]));
+  for (const [timestamp, { amount }] of changes.byTime) {
+    const day = days.get(timestamp.slice(0, 8));
+    if (day !== undefined && typeof amount === "object" && amount.share > (day.amount?.share ?? 0))
+      days.set(day.digits, { ...day, amount });
   }
   return days;
 }
@@ -141,7 +139,7 @@ function otherArchivesNotices({ others, url }: CalendarPage, language: Language)
 function summary({ collection, title, timestamps, isCut, others }: CalendarPage, language: Language): Html {
   const t = TEXTS[language];
   const { date } = FORMATS[language];
-  const first = timestamps[0] ?? "";
+  const first = timestamps.at(0) ?? "";
   const last = timestamps.at(-1) ?? "";
   const captures = isCut ? t.moreThan(t.captures(timestamps.length)) : t.captures(timestamps.length);
   const place = placeName(collection, others?.archives ?? [], language, title);
@@ -153,15 +151,6 @@ function summary({ collection, title, timestamps, isCut, others }: CalendarPage,
 function folderOf(url: string): string {
   const path = url.replace(/[?#].*$/, "");
   return `${path.slice(0, Math.max(path.lastIndexOf("/") + 1, path.indexOf("://") + 3))}*`;
-}
-
-function countBy(timestamps: readonly string[], digits: number): ReadonlyMap<string, number> {
-  const counts = new Map<string, number>();
-  for (const timestamp of timestamps) {
-    const key = timestamp.slice(0, digits);
-    counts.set(key, (counts.get(key) ?? 0) + 1);
-  }
-  return counts;
 }
 
 const BAR_HEIGHT = 32;
@@ -177,10 +166,10 @@ function emptyYears(before: number, after: number): readonly Html[] {
 
 function years({ collection, url, timestamps }: CalendarPage, chosen: string, language: Language): Html {
   const t = TEXTS[language];
-  const counts = countBy(timestamps, 4);
-  const most = Math.max(...counts.values());
-  const items = [...counts].map(([year, count], at, all) => {
-    const gap = emptyYears(Number(all[at - 1]?.[0] ?? year), Number(year));
+  const counts = timestamps.periods(4);
+  const most = Math.max(...counts.map(({ captures }) => captures));
+  const items = counts.map(({ digits: year, captures: count }, at, all) => {
+    const gap = emptyYears(Number(all[at - 1]?.digits ?? year), Number(year));
     const height = Math.max(2, Math.round((count / most) * BAR_HEIGHT));
     const current = year === chosen ? html` aria-current="true"` : undefined;
     return html`${gap}<li><a href="${calendarPath(collection, url, year)}"${current} aria-label="${year}, ${t.captures(count)}"><svg viewBox="0 0 32 ${BAR_HEIGHT}" width="32" height="${BAR_HEIGHT}" aria-hidden="true"><rect x="4" width="24" rx="2" y="${BAR_HEIGHT - height}" height="${height}"/></svg>${year}</a></li>`;
@@ -226,7 +215,7 @@ function list(page: CalendarPage, language: Language): Html {
   const { listedPeriod: period, listed, timestamps } = page;
   const t = TEXTS[language];
   const { day } = FORMATS[language];
-  const inPeriod = timestamps.reduce((count, timestamp) => count + (timestamp.startsWith(period) ? 1 : 0), 0);
+  const inPeriod = timestamps.countOf(period);
   const hasPeers = listed.some(({ holder }) => holder !== undefined);
   // A second has one amount. As in replay, it is that of a page rather than of an error or a redirect.
   const pages = listed.filter((capture) => !isRedirect(capture));

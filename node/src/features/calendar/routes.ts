@@ -13,6 +13,7 @@ import { sendNotArchived } from "../replay/not-archived.ts";
 import { addressesPage } from "./addresses-page.ts";
 import { type ChangeMeter, MEASURED } from "./changes.ts";
 import { calendarPage, type OtherArchivesPart } from "./pages.ts";
+import { CaptureTimes } from "./times.ts";
 
 export interface CalendarRequest {
   readonly view: ViewReader;
@@ -90,8 +91,7 @@ async function sendCalendar(
 }
 
 interface FoundCaptures {
-  /** Oldest first. */
-  readonly timestamps: readonly string[];
+  readonly timestamps: CaptureTimes;
   readonly isCut: boolean;
   readonly others?: OtherArchivesPart;
   /** The first captures of a year or a day; of all time, if the period is empty. */
@@ -104,14 +104,17 @@ interface FoundCaptures {
 
 async function listHere(view: ViewReader, url: string, signal: AbortSignal): Promise<FoundCaptures> {
   const exact = { url, matchType: "exact" } as const;
-  const timestamps = await view.localTimes(url, COUNTED, signal);
+  const timestamps = new CaptureTimes(await view.localTimes(url, COUNTED, signal));
   const listing = { ...exact, fields: "url,timestamp,status,mime,digest", limit: String(LISTED) };
   const during = async (period: string) => {
-    const from = timestamps[Math.max(0, timestamps.findIndex((time) => time.startsWith(period)) - PRECEDING)];
-    const inPeriod = timestamps.filter((time) => time >= (from ?? "") && time.slice(0, period.length) <= period);
+    const { start, end } = timestamps.rangeOf(period);
+    const from = timestamps.at(Math.max(0, start - PRECEDING));
+    const count = end - timestamps.rangeOf(from ?? "").start;
+    // Otherwise a whole batch of captures is read for the few that are listed.
+    const to = end - start > LISTED ? timestamps.at(start + LISTED)?.slice(0, 8) : undefined;
     const [listed, measured] = await Promise.all([
-      allCaptures(view, { ...listing, ...(period !== "" && { from: period, to: period }) }, signal),
-      view.listLocal(url, { from, limit: Math.min(inPeriod.length, MEASURED + PRECEDING) }, signal),
+      allCaptures(view, { ...listing, ...(period !== "" && { from: period, to: to ?? period }) }, signal),
+      view.listLocal(url, { from, limit: Math.min(count, MEASURED + PRECEDING) }, signal),
     ]);
     return { listed, measured };
   };
@@ -140,7 +143,7 @@ async function listAll(
   };
   return {
     others,
-    timestamps: captures.map(({ timestamp }) => timestamp),
+    timestamps: new CaptureTimes(Float64Array.from(captures, ({ timestamp }) => Number(timestamp)).sort()),
     isCut: next !== undefined,
     during: async (period) => ({
       measured: captures,
@@ -157,7 +160,7 @@ async function listAll(
 }
 
 /** The requested day or year, if it has captures. */
-function periodOf(requested: string, timestamps: readonly string[]): string | undefined {
+function periodOf(requested: string, timestamps: CaptureTimes): string | undefined {
   const day = requested.length >= 8 ? requested.slice(0, 8) : requested.slice(0, 4);
-  return requested.length >= 4 && timestamps.some((timestamp) => timestamp.startsWith(day)) ? day : undefined;
+  return requested.length >= 4 && timestamps.countOf(day) > 0 ? day : undefined;
 }

@@ -175,14 +175,18 @@ export class Comparisons implements Component {
 
   /** Returns the pages that the archive still shows, and removes the results of the others. */
   async held<P extends { readonly page: PageRef }>(pages: readonly P[], signal: AbortSignal): Promise<readonly P[]> {
-    const held: P[] = [];
-    for (const one of pages) {
-      const { collection, url, timestamp } = one.page;
-      const found = await this.#parts.services.captureLists.best(localView(collection), url, timestamp, signal);
-      if (found?.timestamp === timestamp) held.push(one);
-      else await this.#store.remove(one.page);
+    const { captureLists } = this.#parts.services;
+    const all = pages.map(({ page }) => page);
+    const held = new Set<PageRef>();
+    for (const [collection, own] of Map.groupBy(all, (page) => page.collection))
+      for (const page of await captureLists.shownAt(collection, own, signal)) held.add(page);
+    for (const page of all.filter((one) => !held.has(one))) {
+      // Replay also finds a page under a similar URL.
+      const found = await captureLists.best(localView(page.collection), page.url, page.timestamp, signal);
+      if (found?.timestamp === page.timestamp) held.add(page);
+      else await this.#store.remove(page);
     }
-    return held;
+    return pages.filter(({ page }) => held.has(page));
   }
 
   /** The crawl's screenshot (PNG) and the replayed page (JPEG). */

@@ -2,30 +2,48 @@ import { expect, test } from "vitest";
 import { hiddenKeys } from "../../../../test/testkit/hidden-keys.ts";
 import { captureOf, memoryCaptures } from "../../../../test/testkit/memory-captures.ts";
 import type { CaptureIndex } from "../../archive/catalog/capture-index.ts";
-import { hidingOf } from "../../archive/withdrawals/hidden-captures.ts";
+import type { CaptureTimesInput } from "../../archive/catalog/capture-times.ts";
+import { hiddenCaptures, hidingOf } from "../../archive/withdrawals/hidden-captures.ts";
 import { captureServices } from "./capture-services.ts";
 
 const URL = "http://example.com/";
 const CAPTURES = ["20190101000000", "20200101000000", "20210101000000"].map((timestamp) =>
   captureOf({ urlkey: "com,example)/", timestamp }),
 );
-const read = async () => Float64Array.from(CAPTURES, ({ timestamp }) => Number(timestamp));
+const TIMES = CAPTURES.map(({ timestamp }) => Number(timestamp));
+const read = async (name: string, { keys, limit }: CaptureTimesInput) =>
+  name === "allTimes"
+    ? Float64Array.from(TIMES)
+    : keys.map(([, after]) => TIMES.filter((time) => time > after).slice(0, limit));
 
 test.each([
   ["under embargo", { cutoff: "20200601000000" }, ["20190101000000", "20200101000000"]],
+  ["unaffected", { cutoff: undefined, hidings: [hidingOf(hiddenKeys("org,"))] }, TIMES.map(String)],
+  [
+    "withdrawn for a year",
+    { cutoff: undefined, hidings: [hidingOf(hiddenCaptures({ address: URL, from: "2020", to: "2020" }))] },
+    ["20190101000000", "20210101000000"],
+  ],
   ["excluded", { cutoff: undefined, hidings: [hidingOf(hiddenKeys("com,example)/"))] }, []],
-])("captures that are %s are in no list, of their collection or of all", async (_why, rules, shown) => {
-  const { captureLists } = captureServices(
-    {
-      index: { ...memoryCaptures(CAPTURES), read } as unknown as CaptureIndex,
-      integrity: { open: () => Promise.reject(new Error("not read")), suspect: () => {}, damaged: new Set() },
-    },
-    (name) => ({ name, ...rules }),
-  );
-  for (const name of ["web", "memento"]) {
-    const view = { name, collections: ["web"], audience: undefined };
-    const found = await captureLists.list(view, URL, { from: undefined, limit: 10 }, AbortSignal.timeout(10_000));
-    expect(found.map(({ timestamp }) => timestamp)).toEqual(shown);
-    expect(await captureLists.times(view, URL, 10, AbortSignal.timeout(10_000))).toEqual(shown);
-  }
-});
+])(
+  "captures that are %s are listed only if they are visible, in their collection and in all",
+  async (_why, rules, shown) => {
+    const { captureLists } = captureServices(
+      {
+        index: { ...memoryCaptures(CAPTURES), read } as unknown as CaptureIndex,
+        integrity: { open: () => Promise.reject(new Error("not read")), suspect: () => {}, damaged: new Set() },
+      },
+      (name) => ({ name, ...rules }),
+    );
+    for (const name of ["web", "memento"]) {
+      const view = { name, collections: ["web"], audience: undefined };
+      const found = await captureLists.list(view, URL, { from: undefined, limit: 10 }, AbortSignal.timeout(10_000));
+      expect(found.map(({ timestamp }) => timestamp)).toEqual(shown);
+      const times = await captureLists.times(view, URL, 10, AbortSignal.timeout(10_000));
+      expect(Array.from(times, String)).toEqual(shown);
+    }
+    const asked = ["20180101000000", ...TIMES.map(String)].map((timestamp) => ({ url: URL, timestamp }));
+    const exact = await captureLists.shownAt("web", asked, AbortSignal.timeout(10_000));
+    expect(exact.map(({ timestamp }) => timestamp)).toEqual(shown);
+  },
+);

@@ -4,7 +4,7 @@ import type { ArchiveServices } from "../../archive/archive.ts";
 import { isError } from "../../archive/captures/capture-choice.ts";
 import { originsStartingWith } from "../../archive/captures/captured-origins.ts";
 import { surt } from "../../archive/captures/surt.ts";
-import { type AccessScope, isVisible } from "../../archive/catalog/access.ts";
+import { type AccessScope, isVisible, visibleTimes } from "../../archive/catalog/access.ts";
 import type { CaptureIndex } from "../../archive/catalog/capture-index.ts";
 import type { AllTimesInput } from "../../archive/catalog/capture-times.ts";
 import type { CaptureReader, StoredCapture } from "../../archive/catalog/stored-capture.ts";
@@ -137,7 +137,7 @@ export function cdxService(reading: (view: View) => Reading): CdxService {
   };
 }
 
-const KEYS_PER_CALL = 500;
+const KEYS_PER_CALL = 1_000;
 
 /** The first capture decides for most URLs. The others are read in further rounds. */
 async function shownUrls(
@@ -169,21 +169,21 @@ async function* timesOf(
   { captures, scope }: Reading,
   urlkey: string,
   signal: AbortSignal,
-): AsyncGenerator<readonly string[], void> {
+): AsyncGenerator<Float64Array, void> {
   // The index alone shows neither which records several collections share, nor the URL by which a POST is hidden.
   if (captures !== index || /__wb_method=/i.test(urlkey)) {
     const range = { keyFrom: urlkey, keyTo: undefined, timeFrom: undefined, timeTo: undefined, descending: false };
     for await (const batch of captures.scan(scope.name, range, signal))
-      yield batch.filter((capture) => isVisible(scope, capture)).map(({ timestamp }) => timestamp);
+      yield Float64Array.from(
+        batch.filter((capture) => isVisible(scope, capture)),
+        ({ timestamp }) => Number(timestamp),
+      );
     return;
   }
   for (let after: number | undefined = -1; after !== undefined; ) {
     const page: AllTimesInput = { collection: scope.name, urlkey, after, limit: TIMES_PER_CALL };
     const times = await index.read("allTimes", page, signal);
-    const timestamps: string[] = [];
-    // Twice as fast as `Array.from`.
-    for (const time of times) timestamps.push(timestampText(time));
-    yield timestamps.filter((timestamp) => isVisible(scope, { urlkey, timestamp }));
+    yield visibleTimes(scope, urlkey, times);
     after = times.length < TIMES_PER_CALL ? undefined : times.at(-1);
   }
 }
@@ -191,12 +191,20 @@ async function* timesOf(
 function listService(index: CaptureIndex, reading: (view: View) => Reading): CaptureListService {
   return {
     times: async (view, url, limit, signal) => {
-      const found: string[] = [];
+      const batches: Float64Array[] = [];
+      let length = 0;
       for await (const batch of timesOf(index, reading(view), keyRange(url, "exact").keyFrom, signal)) {
-        for (const time of batch) found.push(time);
-        if (found.length >= limit) return found.slice(0, limit);
+        batches.push(batch);
+        length += batch.length;
+        if (length >= limit) break;
       }
-      return found;
+      const found = new Float64Array(length);
+      let at = 0;
+      for (const batch of batches) {
+        found.set(batch, at);
+        at += batch.length;
+      }
+      return found.subarray(0, limit);
     },
     scan: (collection, range, signal) =>
       joinCaptures(index, [reading(localView(collection)).scope]).scan(collection, range, signal),
@@ -207,6 +215,15 @@ function listService(index: CaptureIndex, reading: (view: View) => Reading): Cap
         shown.push(...(await shownUrls(index, scope, urls.slice(at, at + KEYS_PER_CALL), signal)));
       }
       return new Set(shown);
+    },
+    shownAt: async (collection, captures, signal) => {
+      const { scope } = reading(localView(collection));
+      const keys = captures.map(({ url, timestamp }) => [surt(url), Number(timestamp) - 1] as const);
+      const found = await index.read("captureTimes", { collection: scope.name, keys, limit: 1 }, signal);
+      return captures.filter(
+        ({ url, timestamp }, at) =>
+          found[at]?.[0] === Number(timestamp) && isVisible(scope, { urlkey: surt(url), timestamp }),
+      );
     },
     best: async (view, url, timestamp, signal, use) => {
       const { captures, scope } = reading(view);
