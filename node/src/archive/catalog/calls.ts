@@ -146,8 +146,8 @@ export type CatalogWrites = {
   readonly open: () => void;
   /** Stores all of these files or none, in one transaction. */
   readonly commitAll: (inputs: readonly Commit[]) => readonly Committed[];
-  /** Adds a file that is already in the journal. */
-  readonly restore: (input: Commit & { readonly journalEnd: number }) => Committed;
+  /** Adds files that are already in the journal, in its order and in one transaction. */
+  readonly restore: (inputs: readonly Commit[]) => readonly Committed[];
   /**
    * Removes a file from a collection, with its captures.
    *

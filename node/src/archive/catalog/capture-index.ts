@@ -107,16 +107,20 @@ export class CaptureIndex implements CaptureReader {
 
   /** Durable when it returns. @throws {StorageError} `INDEX_SLOW` and those of the volume; nothing is committed */
   async commit(commit: Commit): Promise<Committed> {
-    // An entry in the trash is the first step of a withdrawal.
-    return isTrash(commit.entry.collection)
-      ? withReserve(this.#file, () => this.#commit(commit))
-      : this.#commit(commit);
+    if (commit.journalEnd !== undefined) return (await this.restore([commit]))[0] as Committed;
+    return this.#withReserveForTrash([commit], () => this.#commits.commit(commit));
   }
 
-  async #commit(commit: Commit): Promise<Committed> {
-    const { journalEnd } = commit;
-    if (journalEnd === undefined) return this.#commits.commit(commit);
-    return this.#write((limit) => this.#checked(this.#writer).call("restore", { ...commit, journalEnd }, limit));
+  /** Adds files whose lines are in the journal, each with its `journalEnd`: all or none. @throws as `commit` */
+  restore(commits: readonly Commit[]): Promise<readonly Committed[]> {
+    return this.#withReserveForTrash(commits, () =>
+      this.#write((limit) => this.#checked(this.#writer).call("restore", commits, limit)),
+    );
+  }
+
+  /** An entry in the trash is the first step of a withdrawal. */
+  #withReserveForTrash<T>(commits: readonly Commit[], write: () => Promise<T>): Promise<T> {
+    return commits.every(({ entry }) => isTrash(entry.collection)) ? withReserve(this.#file, write) : write();
   }
 
   /**

@@ -56,7 +56,8 @@ test("a thread that dies during a commit leaves no row; the file is accepted aga
   const rebuilt = writerOf({ ...files, database: join(dir.path, "again.db") });
   const lines = await rebuilt.call("unread", 10, signal);
   expect(lines.map((line) => line.entry?.hash)).toEqual([HASH, HASH]);
-  for (const { end } of lines) await rebuilt.call("restore", { ...commitOf(undefined), journalEnd: end }, signal);
+  const commits = lines.map(({ end }) => ({ ...commitOf(undefined), journalEnd: end }));
+  expect(await rebuilt.call("restore", commits, signal)).toMatchObject([{ created: true }, { created: false }]);
   expect(await rebuilt.call("unread", 10, signal)).toEqual([]);
   await rebuilt.close();
 });

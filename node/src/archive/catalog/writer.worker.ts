@@ -191,13 +191,18 @@ function commitAll(inputs: readonly Commit[]): readonly Committed[] {
 }
 
 /** A file has a second line if it was renamed, or removed after a failure and uploaded again. */
-function restore(input: Commit & { readonly journalEnd: number }): Committed {
-  const held = known(open().database, input.entry);
-  return write([], input.journalEnd, (database) => {
-    if (held === undefined) return { sequence: insertBlob(database, input), created: true };
-    rename(database, input.entry);
-    return { sequence: held, created: false };
-  });
+function restore(inputs: readonly Commit[]): readonly Committed[] {
+  const journalEnd = inputs.at(-1)?.journalEnd;
+  // Otherwise the whole journal would count as applied.
+  if (journalEnd === undefined) throw new Error("files that are restored need the offset after their lines");
+  return write([], journalEnd, (database) =>
+    inputs.map((input) => {
+      const held = known(database, input.entry);
+      if (held === undefined) return { sequence: insertBlob(database, input), created: true };
+      rename(database, input.entry);
+      return { sequence: held, created: false };
+    }),
+  );
 }
 
 const BY_SEQUENCE = `SELECT ${BLOB_COLUMNS} FROM blobs b JOIN collections c ON c.id = b.collection WHERE b.sequence = ?`;

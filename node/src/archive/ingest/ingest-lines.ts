@@ -63,7 +63,7 @@ export async function ingestMissing(
   signal: AbortSignal,
 ): Promise<void> {
   if (!(await deps.exists(entry.hash))) await receive(deps, entry, fetch, signal);
-  if (await deps.exists(entry.hash)) await deps.restore(entry, journalEnd);
+  if (await deps.exists(entry.hash)) await deps.restore([{ entry, journalEnd }]);
   await recover(deps, signal);
 }
 

@@ -26,6 +26,7 @@ import { ingestSmallFiles, type SmallFile, type SmallFilesRequest, type SmallOut
 import type { IngestMetrics } from "./metrics.ts";
 import type { NewFile } from "./new-file.ts";
 import { addInPlaceOf, type Content, longestStart, type OutgrownDeps, possibleStarts } from "./outgrown.ts";
+import type { JournaledFile } from "./recovery.ts";
 import type { Room } from "./room.ts";
 import { type WithdrawalDeps, withdrawFile } from "./withdrawal.ts";
 import { WithdrawnFiles } from "./withdrawn-files.ts";
@@ -64,7 +65,7 @@ export interface IngestDeps extends WithdrawalDeps, Pick<OutgrownDeps, "noteLong
   readonly blobs: BlobStore;
   readonly room: Pick<Room, "check" | "admit">;
   readonly parser: Pick<ArchiveParser, "parse" | "parseSmall" | "hash">;
-  readonly index: Pick<CaptureIndex, "read" | "commit" | "withdraw" | "replaceReading">;
+  readonly index: Pick<CaptureIndex, "read" | "commit" | "restore" | "withdraw" | "replaceReading">;
   readonly integrity: Pick<FileIntegrity, "damaged" | "replaced">;
   /** Folder for spools, on the same volume. */
   readonly spoolFolder: string;
@@ -179,6 +180,8 @@ export interface IngestService {
    * @returns why its content is unavailable; `undefined` if it is available
    */
   restore(file: StoredFile, journalEnd: number | undefined): Promise<string | undefined>;
+  /** The same for files with entries, in the order of the journal and in one transaction. */
+  replay(files: readonly JournaledFile[], signal: AbortSignal): Promise<readonly (string | undefined)[]>;
   /**
    * Indexes a file again that was not read to its end. The journal does not change, so every member does this itself.
    *
@@ -225,6 +228,7 @@ export function createIngestService(deps: IngestDeps): IngestService {
       }),
     offload: (hash, mark) => replaceWhileHeld(deps, locks, hash, () => deps.blobs.offload(hash, mark)),
     restore: (file, journalEnd) => restore(deps, file, journalEnd),
+    replay: (files, signal) => replay(deps, files, signal),
     readAgain: (file, signal) => readAgain(deps, file, signal),
   };
 }
@@ -237,32 +241,55 @@ const UNREAD: ParseOutcome = {
   isLost: false,
 };
 
-async function restore(
+function restore(deps: IngestDeps, file: StoredFile, journalEnd: number | undefined): Promise<string | undefined> {
+  return withSpool(deps, async (spool) => {
+    const read = await readStored(deps, file, { spool, journalEnd });
+    if (journalEnd === undefined) await deps.beforeCommit(file.collection);
+    deps.committed((await deps.index.commit(read.commit)).sequence);
+    return noteIfLost(deps, read);
+  });
+}
+
+async function replay(
+  deps: IngestDeps,
+  files: readonly JournaledFile[],
+  signal: AbortSignal,
+): Promise<readonly (string | undefined)[]> {
+  await using spools = new AsyncDisposableStack();
+  const read: ReadFile[] = [];
+  for (const { entry, journalEnd } of files) {
+    signal.throwIfAborted();
+    const spool = spools.adopt(spoolPath(deps), (path) => rm(path, { force: true }));
+    read.push(await readStored(deps, entry, { spool, journalEnd }));
+  }
+  for (const { sequence } of await deps.index.restore(read.map(({ commit }) => commit))) deps.committed(sequence);
+  return read.map((one) => noteIfLost(deps, one));
+}
+
+interface ReadFile {
+  readonly commit: Commit;
+  readonly isLost: boolean;
+}
+
+async function readStored(
   deps: IngestDeps,
   { collection, hash, filename, size, origin, receivedAt = wholeSeconds(deps.now()) }: StoredFile,
-  journalEnd: number | undefined,
-): Promise<string | undefined> {
-  const { blobs, parser, index } = deps;
-  return withSpool(deps, async (spool) => {
-    const isIndexFile = origin?.original !== undefined;
-    const { reading, captures, isLost } = isTrash(collection)
-      ? UNREAD
-      : await parser.parse({ hash, spool, isIndexFile }, size);
-    const entry = { collection, hash, filename, size, origin, receivedAt };
-    if (journalEnd === undefined) await deps.beforeCommit(collection);
-    const { sequence } = await index.commit({
-      entry,
-      reading,
-      captures,
-      spool: spoolIfNotEmpty(spool, captures),
-      journalEnd,
-    });
-    deps.committed(sequence);
-    if (!isLost) return undefined;
-    blobs.locations.inPlace.readAgain(hash);
-    deps.onUnfinished();
-    return reading.reason;
-  });
+  { spool, journalEnd }: Pick<Commit, "journalEnd"> & { readonly spool: string },
+): Promise<ReadFile> {
+  const isIndexFile = origin?.original !== undefined;
+  const { reading, captures, isLost } = isTrash(collection)
+    ? UNREAD
+    : await deps.parser.parse({ hash, spool, isIndexFile }, size);
+  const entry = { collection, hash, filename, size, origin, receivedAt };
+  return { commit: { entry, reading, captures, spool: spoolIfNotEmpty(spool, captures), journalEnd }, isLost };
+}
+
+/** @returns why the content of a file that was committed is unavailable */
+function noteIfLost(deps: IngestDeps, { commit, isLost }: ReadFile): string | undefined {
+  if (!isLost) return undefined;
+  deps.blobs.locations.inPlace.readAgain(commit.entry.hash);
+  deps.onUnfinished();
+  return commit.reading.reason;
 }
 
 function readAgain(deps: IngestDeps, file: CatalogBlob, signal: AbortSignal): Promise<boolean> {
@@ -487,8 +514,10 @@ function spoolIfNotEmpty(spool: string, captures: number): string | undefined {
   return captures === 0 ? undefined : spool;
 }
 
-async function withSpool<T>({ spoolFolder }: IngestDeps, work: (spool: string) => Promise<T>): Promise<T> {
-  const spool = join(spoolFolder, `${randomUUID()}.spool`);
+const spoolPath = ({ spoolFolder }: IngestDeps): string => join(spoolFolder, `${randomUUID()}.spool`);
+
+async function withSpool<T>(deps: IngestDeps, work: (spool: string) => Promise<T>): Promise<T> {
+  const spool = spoolPath(deps);
   try {
     return await work(spool);
   } finally {

@@ -30,7 +30,7 @@ export function recoveryDeps(
       await index.edit({ edits, journalEnd });
       edited(edits);
     },
-    restore: (entry, journalEnd) => ingest.restore(entry, journalEnd),
+    restore: (files) => ingest.replay(files, signal),
     skip: (journalEnd) => index.skip(journalEnd, signal),
     exists: (hash) => blobs.locations.has(hash),
     report,

@@ -7,13 +7,19 @@ import type { UnappliedLine } from "../catalog/calls.ts";
 import type { Edit, JournalEntry, Withdrawal } from "../catalog/journal.ts";
 import type { ReceivedBlob } from "../storage/blob-store.ts";
 
+export interface JournaledFile {
+  readonly entry: JournalEntry;
+  /** The offset after its line. */
+  readonly journalEnd: number;
+}
+
 export interface RecoveryDeps {
   readonly unsettled: () => Promise<readonly ReceivedBlob[]>;
   readonly holds: (hash: string) => Promise<boolean>;
   /** Journal lines that have no row, oldest first, a few at a time. */
   readonly unread: () => Promise<readonly UnappliedLine[]>;
-  /** @returns why the file's content is unavailable; `undefined` if it is available */
-  readonly restore: (entry: JournalEntry, journalEnd: number) => Promise<string | undefined>;
+  /** Indexes all or none. @returns for each file, why its content is unavailable; `undefined` if it is available */
+  readonly restore: (files: readonly JournaledFile[]) => Promise<readonly (string | undefined)[]>;
   readonly withdraw: (withdrawal: Withdrawal, journalEnd: number) => Promise<void>;
   readonly edit: (edits: readonly Edit[], journalEnd: number) => Promise<void>;
   readonly skip: (journalEnd: number) => Promise<void>;
@@ -37,7 +43,10 @@ export type RecoveryEvent =
 export async function recover(deps: RecoveryDeps, signal: AbortSignal): Promise<number> {
   let restored = 0;
   for (let lines = await deps.unread(); lines.length > 0; lines = await deps.unread()) {
-    restored += await replayLines(lines, deps, signal);
+    for (const run of runsOf(lines)) {
+      signal.throwIfAborted();
+      restored += await replayRun(run, deps);
+    }
   }
   for (const blob of await deps.unsettled()) {
     if (await deps.holds(blob.hash)) {
@@ -50,42 +59,55 @@ export async function recover(deps: RecoveryDeps, signal: AbortSignal): Promise<
   return restored;
 }
 
-async function replayLines(lines: readonly UnappliedLine[], deps: RecoveryDeps, signal: AbortSignal): Promise<number> {
-  let restored = 0;
-  let edits: readonly Edit[] = [];
+/** A transaction for each small file would cost more than reading it, here and in the search index. */
+const RUN_LIMITS = { files: 64, fileBytes: 8 * 1024 ** 2 } as const;
+
+/** Lines that are stored in one transaction: consecutive values, consecutive small files, or a single line. */
+function* runsOf(lines: readonly UnappliedLine[]): Generator<readonly UnappliedLine[], void> {
+  let [from, fileBytes] = [0, 0];
   for (const [at, line] of lines.entries()) {
-    signal.throwIfAborted();
-    if (line.edit === undefined) {
-      if (await replayLine(line, deps)) restored += 1;
-      continue;
-    }
-    // Consecutive edits are stored in one transaction, because there may be 100,000 of them.
-    edits = [...edits, line.edit];
-    if (lines[at + 1]?.edit !== undefined) continue;
-    await deps.edit(edits, line.end);
-    edits = [];
+    const next = lines[at + 1];
+    fileBytes += line.entry?.size ?? 0;
+    const hasRoom = at + 1 - from < RUN_LIMITS.files && fileBytes + (next?.entry?.size ?? 0) <= RUN_LIMITS.fileBytes;
+    if (line.edit !== undefined && next?.edit !== undefined) continue;
+    if (line.entry !== undefined && next?.entry !== undefined && hasRoom) continue;
+    yield lines.slice(from, at + 1);
+    [from, fileBytes] = [at + 1, 0];
   }
-  return restored;
 }
 
-/** @returns whether it is a file that was indexed */
-async function replayLine(
-  { entry, withdrawal, isSuperseded, end }: UnappliedLine,
-  deps: RecoveryDeps,
-): Promise<boolean> {
-  if (withdrawal !== undefined) {
+/** @returns how many files were indexed */
+async function replayRun(run: readonly UnappliedLine[], deps: RecoveryDeps): Promise<number> {
+  const { entry, withdrawal, edit, end } = run.at(-1) as UnappliedLine;
+  if (entry !== undefined) return replayFiles(run, end, deps);
+  if (edit !== undefined) {
+    const edits = run.flatMap((line) => line.edit ?? []);
+    await deps.edit(edits, end);
+  } else if (withdrawal !== undefined) {
     await deps.withdraw(withdrawal, end);
     deps.report({ kind: "withdrawn", hash: withdrawal.hash });
-    return false;
+  } else {
+    await deps.skip(end);
+    deps.report({ kind: "unreadable", journalEnd: end });
   }
-  if (entry !== undefined && !isSuperseded && (await deps.exists(entry.hash))) {
-    const { hash } = entry;
-    const reason = await deps.restore(entry, end);
-    deps.report(reason === undefined ? { kind: "restored", hash } : { kind: "lost", hash, reason });
-    return true;
+  return 0;
+}
+
+async function replayFiles(run: readonly UnappliedLine[], runEnd: number, deps: RecoveryDeps): Promise<number> {
+  const found: JournaledFile[] = [];
+  const missing: string[] = [];
+  for (const { entry, isSuperseded, end } of run) {
+    if (entry === undefined || isSuperseded) continue;
+    if (await deps.exists(entry.hash)) found.push({ entry, journalEnd: end });
+    else missing.push(entry.hash);
   }
-  await deps.skip(end);
-  if (entry === undefined) deps.report({ kind: "unreadable", journalEnd: end });
-  else if (!isSuperseded) deps.report({ kind: "missing", hash: entry.hash });
-  return false;
+  const reasons = found.length === 0 ? [] : await deps.restore(found);
+  for (const [at, { entry }] of found.entries()) deps.report(outcomeOf(entry, reasons[at]));
+  if (found.at(-1)?.journalEnd !== runEnd) await deps.skip(runEnd);
+  for (const hash of missing) deps.report({ kind: "missing", hash });
+  return found.length;
+}
+
+function outcomeOf({ hash }: JournalEntry, reason: string | undefined): RecoveryEvent {
+  return reason === undefined ? { kind: "restored", hash } : { kind: "lost", hash, reason };
 }

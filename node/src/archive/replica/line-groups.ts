@@ -50,6 +50,7 @@ export function lastLines({ lines }: JournalLines): readonly (JournalEntry | Wit
 
 /** Lines on this page, and about how many follow it. */
 export function estimateLines(start: number, { lines, end }: Pick<JournalPage, "lines" | "end">): number {
-  const count = lines.reduce((sum, byte) => (byte === LINE_FEED ? sum + 1 : sum), 0);
+  let count = 0;
+  for (let at = lines.indexOf(LINE_FEED); at !== -1; at = lines.indexOf(LINE_FEED, at + 1)) count += 1;
   return count + Math.ceil(((end - start - lines.length) * count) / lines.length);
 }

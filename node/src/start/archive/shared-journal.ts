@@ -58,7 +58,7 @@ function takingParts(parts: SharedJournalParts, signal: AbortSignal): IngestLine
       await recovering.skip(journalEnd);
       parts.fileEvents.notify();
     },
-    restore: (entry, journalEnd) => recovering.restore(entry, journalEnd).finally(() => parts.fileEvents.notify()),
+    restore: (files) => recovering.restore(files).finally(() => parts.fileEvents.notify()),
     withdraw: async (withdrawal, journalEnd) => {
       await recovering.withdraw(withdrawal, journalEnd);
       parts.withdrawalCounts.add(withdrawal.collection, "files");
