@@ -22,6 +22,18 @@ const VISITED = [
     heightPx: 1100,
     path: "/_compare?collection=town&url=https://council.example/&after=20230610090000",
   },
+  { name: "search", heightPx: 900, path: "/search?q=bridge" },
+  { name: "cite", heightPx: 900, path: "/_cite?collection=town&time=20230610090000&url=https://council.example/" },
+];
+
+/** Forms for staff, as a new archive shows them. */
+const FORMS = [
+  { name: "first-steps", heightPx: 720, path: "/manage" },
+  { name: "upload", heightPx: 600, path: "/upload" },
+  { name: "new-crawl", heightPx: 755, path: "/crawls/new" },
+  { name: "withdraw-page", heightPx: 640, path: "/withdraw-page?collection=default" },
+  { name: "invitations", heightPx: 725, path: "/invitations" },
+  { name: "tokens", heightPx: 810, path: "/tokens" },
 ];
 
 /** An archive makes thumbnails after they were first requested, and serves a single pixel until then. */
@@ -41,12 +53,17 @@ async function save(page: Page, name: string): Promise<string> {
 
 async function showNewArchive(browser: Browser): Promise<void> {
   await using node = await startArchiveNode({ web: true });
-  const page = await browser.newPage({ locale: "en", viewport: { width: WIDTH_PX, height: 720 } });
-  await page.goto(`${node.webUrl}/login?next=/manage`);
+  const page = await browser.newPage({ baseURL: node.webUrl ?? "", locale: "en" });
+  await page.goto("/login?next=/manage");
   await page.getByLabel("Access token").fill(node.token);
   await page.getByRole("button", { name: "Log in", exact: true }).click();
   await page.waitForURL("**/manage");
-  await step("first-steps", () => save(page, "first-steps"));
+  for (const { name, heightPx, path } of FORMS)
+    await step(name, async () => {
+      await page.setViewportSize({ width: WIDTH_PX, height: heightPx });
+      if (!(await page.goto(path))?.ok()) throw new PlainError(`The archive does not show ${path}.`);
+      return save(page, name);
+    });
 }
 
 async function showLibrary(browser: Browser): Promise<void> {

@@ -25,6 +25,13 @@ async function shellBlocks(page: string): Promise<readonly string[]> {
   return [...text.matchAll(/```sh\n(.*?)\n```/gs)].map(([, block = ""]) => block);
 }
 
+/** The requests that the guides for readers send to the archive of the start pages. */
+async function requestsOfReaders(): Promise<readonly string[]> {
+  const pages = ["apis", "search", "cite", "export", "compare-and-watch"];
+  const blocks = await Promise.all(pages.map((name) => shellBlocks(`docs/read/${name}.md`)));
+  return blocks.flat().flatMap((block) => block.match(/^curl .*127\.0\.0\.1:8080.*/gm) ?? []);
+}
+
 interface SearchAnswer {
   readonly hits: readonly { readonly url: string }[];
 }
@@ -59,6 +66,12 @@ withCurl.each(["README.md", "docs/start/one-server.md"])(
     const [lookUp, recorded] = ["/default/cdx?", "id_/"].map((part) => lines.find((line) => line.includes(part)));
     if (lookUp !== undefined) expect((await run(lookUp)).trim().split("\n")).toHaveLength(2);
     if (recorded !== undefined) expect(await run(recorded)).toContain("three places");
+    if (page !== "README.md") return;
+    const setUp = "set -o pipefail; TOKEN=$(cat /tmp/archive/access-token); cd /tmp/archive/..\n";
+    for (const example of await requestsOfReaders()) {
+      const body = await run(setUp + example.replace("curl ", "curl --fail "));
+      if (example.includes("/cdx?")) expect(body, example).toContain("example.org/ferns/");
+    }
   },
 );
 
