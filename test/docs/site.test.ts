@@ -132,7 +132,7 @@ describe("the documentation site", () => {
     });
 
     test.each([
-      ["crawl a site", "docs/start/tutorial.html"],
+      ["crawl a site", "docs/curate/crawl.html"],
       ["backup", "docs/operate/backup-and-keys.html"],
     ])("finds the instructions for %s before the reference", async (words, guide) => {
       const page = await open("some/prefix", "");
