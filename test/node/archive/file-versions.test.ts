@@ -44,7 +44,7 @@ test("a peer's request for a replaced file is accepted only once the longer one 
   expect(await accept()).toMatchObject({ isNew: true });
 });
 
-test("a shorter file that stays beside the longer one is withdrawn with it, and not without it", async () => {
+test("a shorter file that stays beside the longer one goes into the trash with it, and is not withdrawn without it", async () => {
   const preview = ({ sha256: hash }: SampleFile) =>
     library.api.send("POST", `${OPERATIONS_PATH}/withdraw${PREVIEW_SUFFIX}`, { collection: "papers", hash });
   await library.until("the refusal", async () => (await preview(uploaded)).status === 409);
@@ -52,6 +52,10 @@ test("a shorter file that stays beside the longer one is withdrawn with it, and 
   expect((await preview(uploadedLong)).text).toContain('"files":2');
   await library.api.withdraw(uploadedLong.sha256, "papers");
   expect(await library.api.hashes("papers")).toEqual([missedLong.sha256]);
+  await library.api.withdraw(uploadedLong.sha256, "papers");
+  expect(await library.place.ask("trash-list", {})).toMatchObject([{ hash: uploaded.sha256 }]);
+  await library.api.withdraw(uploaded.sha256, "papers");
+  expect(await library.place.ask("trash-list", {})).toEqual([]);
 });
 
 test("the withdrawal of a shorter file from another collection names this one, and applies when it leaves the trash", async () => {

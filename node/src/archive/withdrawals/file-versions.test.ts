@@ -1,5 +1,5 @@
-import { expect, test } from "vitest";
-import { checkLongest, type FileVersions, shorterVersions, type VersionState } from "./file-versions.ts";
+import { expect, test, vi } from "vitest";
+import { checkLongest, type FileVersions, heldVersions, shorterVersions, type VersionState } from "./file-versions.ts";
 
 const CHAIN = { short: "middle", middle: "long", other: "another" };
 
@@ -30,6 +30,16 @@ test("a withdrawal covers the shorter versions, unless they came back after the 
   expect(await shorterVersions(held, "middle", "shown")).toEqual(["short"]);
   expect(await shorterVersions(held, "long", "trashed")).toEqual(["middle"]);
   expect(await shorterVersions(held, "long", undefined)).toEqual([]);
+});
+
+test("a long chain of replacements, which a record can have, is followed only once", async () => {
+  const hashes = Array.from({ length: 20_000 }, (_, at) => String(at));
+  const chain = new Map(hashes.map((hash, at) => [hash, String(at + 1)]));
+  const replacements = vi.fn(async () => chain);
+  const long = { ...versions({ 0: "shown", 20000: "trashed" }), replacements };
+  await checkLongest(long, "0", false);
+  expect(replacements).toHaveBeenCalledTimes(2);
+  expect(await heldVersions(long, hashes.slice(1))).toEqual(["20000", "0"]);
 });
 
 test("a cycle of replacements ends", async () => {

@@ -56,9 +56,8 @@ export function versionsIn(parts: VersionParts, collection: string): FileVersion
 /** See `WithdrawalService`. */
 export async function heldVersions(versions: FileVersions, hashes: readonly string[]): Promise<readonly string[]> {
   const replacements = await versions.replacements();
-  const shorterThan = shorterVersionsIn(replacements);
   const held: string[] = [];
-  for (const one of new Set(hashes.flatMap((hash) => [...longerVersions(replacements, hash), ...shorterThan(hash)])))
+  for (const one of new Set([...longerVersions(replacements, hashes), ...shorterVersionsIn(replacements)(hashes)]))
     if ((await versions.stateOf(one)) !== undefined) held.push(one);
   return held;
 }
@@ -74,12 +73,14 @@ export async function isTakenDown({ index, ingest, edits }: VersionParts, file: 
 /** @throws {IngestError} `REPLACED` if the captures would stay in a longer version */
 export async function checkLongest(versions: FileVersions, hash: string, isForGood: boolean): Promise<void> {
   const chain = new Set([hash]);
+  let replacements: Replacements | undefined;
   let longer: string | undefined;
   for (const one of chain) {
     const state = one === hash ? undefined : await versions.stateOf(one);
     if (state === "shown" || (state === "trashed" && isForGood)) longer = one;
-    // Read after the state, because a source may replace this version meanwhile.
-    chain.add((await versions.replacements()).get(one) ?? one);
+    // Read after the state, because a source may replace the last version meanwhile.
+    if (replacements?.get(one) === undefined) replacements = await versions.replacements();
+    chain.add(replacements.get(one) ?? one);
   }
   if (longer !== undefined) throw new IngestError("REPLACED", { collection: versions.collection, hash, longer });
 }
@@ -100,7 +101,8 @@ export async function shorterVersions(versions: FileVersions, hash: string, stat
 }
 
 /**
- * The other versions go first, so that a retry completes an interrupted call.
+ * The other versions go first, so that a retry completes an interrupted call. Only those that this archive has replaced are
+ * erased. Any other goes into the trash: it may be an upload, have more captures, or be named by a forged record.
  *
  * @throws {IngestError} `REPLACED`; for a returned takedown only if a source has replaced a version just now
  */
@@ -119,9 +121,11 @@ export async function withdrawVersions(
   // The caller has ended the freeing of the file already.
   const isShown = options.evenIfUnknown === true || (await isFreed(parts.edits, file)) !== undefined;
   const state = isShown ? "shown" : await versions.stateOf(hash);
+  const replaced = new Set(shorterVersionsIn(await parts.ingest.withdrawnFiles.everReplacedIn(collection))(hash));
   for (const shorter of await shorterVersions(versions, hash, state)) {
-    const isInTrash = trashedAt !== undefined && (await versions.stateOf(shorter)) === "trashed";
-    if (!isInTrash) await withdrawWith(parts, file, shorter, trashedAt);
+    const keptAt = trashedAt ?? (replaced.has(shorter) ? undefined : wholeSeconds(new Date()));
+    const isInTrash = keptAt !== undefined && (await versions.stateOf(shorter)) === "trashed";
+    if (!isInTrash) await withdrawWith(parts, file, shorter, keptAt);
   }
   if (state !== undefined) await keepOutShorter(parts, file, await versions.replacements());
   return await parts.trash.withdraw(file, options);

@@ -16,7 +16,7 @@ interface KnownVersionParts {
   readonly ingest: { readonly withdrawnFiles: Pick<WithdrawnFiles, "everReplacedIn"> };
 }
 
-const KIND = "longer-version";
+export const LONGER_VERSION = "longer-version";
 const PAGE = 1_000;
 
 /** Writes those that are new. @throws {StorageError} */
@@ -27,7 +27,9 @@ export async function noteVersions(
 ): Promise<void> {
   const noted = await notedVersions(edits, collection);
   const added = [...versions].flatMap(([hash, value]): NewEdit | [] =>
-    noted.get(hash) === value ? [] : { kind: KIND, key: `${collection}/${hash}`, value, collection, author: "" },
+    noted.get(hash) === value
+      ? []
+      : { kind: LONGER_VERSION, key: `${collection}/${hash}`, value, collection, author: "" },
   );
   for (let at = 0; at < added.length; at += PAGE) await edits.write(...added.slice(at, at + PAGE));
 }
@@ -42,7 +44,7 @@ async function notedVersions(edits: KnownVersionParts["edits"], collection: stri
   const noted = new Map<string, string>();
   const prefix = `${collection}/`;
   for (let after: string | undefined; ; ) {
-    const page = await edits.list({ kind: KIND, prefix, after, limit: PAGE });
+    const page = await edits.list({ kind: LONGER_VERSION, prefix, after, limit: PAGE });
     for (const { key, value } of page) if (typeof value === "string") noted.set(key.slice(prefix.length), value);
     if (page.length < PAGE) return noted;
     after = page.at(-1)?.key;
@@ -76,7 +78,9 @@ function startsIn({ withdrawals, edits }: JournalState): readonly { file: FileNa
   );
   const noted = [...edits.values()].flatMap(({ kind, key, value: longer, collection = "" }) => {
     const file = { collection, hash: key.slice(collection.length + 1) };
-    return kind === KIND && typeof longer === "string" && !withdrawals.has(keyOf(file)) ? { file, longer } : [];
+    return kind === LONGER_VERSION && typeof longer === "string" && !withdrawals.has(keyOf(file))
+      ? { file, longer }
+      : [];
   });
   return [...replaced, ...noted];
 }

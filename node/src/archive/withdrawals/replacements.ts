@@ -29,20 +29,25 @@ export function latestVersions(replacements: Replacements, files: Iterable<strin
   return latest;
 }
 
+/** One file, or several. The versions that are listed for them never include these. */
+type Files = string | readonly string[];
+
 /** The shortest first. */
-export function longerVersions(replacements: Replacements, file: string): readonly string[] {
-  const chain = new Set([file]);
+export function longerVersions(replacements: Replacements, files: Files): readonly string[] {
+  const chain = new Set([files].flat());
+  const given = chain.size;
   for (const one of chain) chain.add(replacements.get(one) ?? one);
-  return [...chain].slice(1);
+  return [...chain].slice(given);
 }
 
 /** @returns a function that lists the shorter versions of a file, the shortest first */
-export function shorterVersionsIn(replacements: Replacements): (file: string) => readonly string[] {
+export function shorterVersionsIn(replacements: Replacements): (files: Files) => readonly string[] {
   const replaced = Map.groupBy(replacements.keys(), (file) => replacements.get(file));
-  return (file) => {
-    const found = new Set([file]);
+  return (files) => {
+    const found = new Set([files].flat());
+    const given = found.size;
     for (const one of found) for (const shorter of replaced.get(one) ?? []) found.add(shorter);
-    return [...found].slice(1).reverse();
+    return [...found].slice(given).reverse();
   };
 }
 

@@ -9,7 +9,7 @@ import { keyOf } from "../../archive/catalog/superseded-lines.ts";
 import { RESTRICTING_KINDS, restrictedEdits } from "../../archive/edits/merge-edits.ts";
 import { isRestoration, isTrash, trashOf, withoutTrash } from "../../archive/trash/trashed-files.ts";
 import { freedKey, isFreeing } from "../../archive/withdrawals/freed-copies.ts";
-import { grownFromTakedowns } from "../../archive/withdrawals/known-versions.ts";
+import { grownFromTakedowns, LONGER_VERSION } from "../../archive/withdrawals/known-versions.ts";
 import { applicable, isReplacement, takedownsAmong } from "../../archive/withdrawals/replacements.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import { type BackupReader, withRestrictions } from "./backup-reader.ts";
@@ -32,6 +32,8 @@ interface Restrictions {
   readonly lifted: readonly string[];
   /** By `keyOf`. */
   readonly held: ReadonlyMap<string, JournalEntry>;
+  /** The values that say which files have grown from others, by `editKey`. */
+  readonly versions: ReadonlyMap<string, Edit>;
   /** Includes all files that it ever had. */
   readonly known: KnownFacts;
 }
@@ -95,11 +97,11 @@ async function applicableTo(
 /** Another history may have taken down a file that has grown in this one. The owner of a mirror decides about its files. */
 async function grownIntoTrash(
   later: readonly Withdrawal[],
-  { held, current }: Restrictions,
+  { held, current, versions }: Restrictions,
 ): Promise<readonly (JournalEntry | Withdrawal)[]> {
   const byKey = (withdrawals: Iterable<Withdrawal>) => new Map(Array.from(withdrawals, (one) => [keyOf(one), one]));
   const takedowns = byKey(takedownsAmong(later, held).keys());
-  const state = { files: held, withdrawals: byKey(withdrawalsOf(current)), edits: new Map() };
+  const state = { files: held, withdrawals: byKey(withdrawalsOf(current)), edits: versions };
   const grown = await grownFromTakedowns(state, async (file) => takedowns.has(keyOf(file)));
   return [...grown].flatMap((key) => {
     const entry = held.get(key);
@@ -125,7 +127,9 @@ async function restrictionsIn(journal: Readable): Promise<Restrictions> {
   const current = new Map<string, ParsedLine>();
   const lifted = new Set<string>();
   const held = new Map<string, JournalEntry>();
-  for await (const line of parsedLines(journal, RESTRICTING_KINDS)) {
+  const versions = new Map<string, Edit>();
+  for await (const line of parsedLines(journal, new Set([...RESTRICTING_KINDS, LONGER_VERSION]))) {
+    addVersion(versions, line);
     const subject = subjectOf(line);
     if (subject === undefined) continue;
     const before = current.get(subject);
@@ -146,8 +150,13 @@ async function restrictionsIn(journal: Readable): Promise<Restrictions> {
     current: lines.filter(isPermanent),
     lifted: [...lifted],
     held,
+    versions,
     known: new Set([...held.keys(), ...current.keys()]),
   };
+}
+
+function addVersion(versions: Map<string, Edit>, { edit }: ParsedLine): void {
+  if (edit?.kind === LONGER_VERSION) versions.set(editKey(edit), edit);
 }
 
 function withdrawalsOf(lines: readonly ParsedLine[]): readonly Withdrawal[] {

@@ -369,3 +369,13 @@ test("in a restore, a longer file goes into the trash if another history took do
   const restored = await finalState(streamOf(files("1") + GROWN + withdrawals));
   expect([...restored.files.values()]).toMatchObject([{ collection: "trash.web", hash: id("2") }]);
 });
+
+test("in a restore, that also holds for a longer file that was added beside the shorter one", async () => {
+  const noted = { kind: "longer-version", key: `web/${id("1")}`, value: id("2"), collection: "web" };
+  const own = files("12") + line({ ...noted, author: "", editedAt: time(1) });
+  const reader = await bucketWith(["a", own, L], ["a", files("1") + withdrawn("1"), L]);
+  const chosen = (await selectBackup(reader, { ...as("a"), at: time(1) }, "bucket")) ?? expect.unreachable();
+  const { withdrawals } = await laterRestrictions(reader, chosen);
+  const restored = await finalState(streamOf(own + withdrawals));
+  expect([...restored.files.values()]).toMatchObject([{ collection: "trash.web", hash: id("2") }]);
+});
