@@ -21,6 +21,7 @@ async function replayed(some: readonly Partial<UnappliedLine>[]): Promise<readon
     unread: async () => lines.splice(0),
     exists: async (hash) => hash !== "absent",
     restore: async (files) => {
+      if (files.some(({ entry }) => entry.hash === "failing")) throw new Error("the bucket failed");
       done.push(`${files.length} files to ${files.at(-1)?.journalEnd}`);
       return files.map(({ entry }) => (entry.hash === "unreachable" ? "no answer" : undefined));
     },
@@ -31,7 +32,7 @@ async function replayed(some: readonly Partial<UnappliedLine>[]): Promise<readon
       if (event.kind === "lost" || event.kind === "missing") done.push(`${event.kind} ${event.hash}`);
     },
   };
-  await recover(deps, new AbortController().signal);
+  await recover(deps, new AbortController().signal).catch((error: Error) => done.push(error.message));
   return done;
 }
 
@@ -47,4 +48,11 @@ test("small files share a transaction, which passes no withdrawal, value or larg
 test("files that are missing or withdrawn later are left out of a transaction, and only the former are reported", async () => {
   const lines = [file("absent"), file("a"), file("old", 1, true), file("unreachable"), file("absent", 1, true)];
   expect(await replayed(lines)).toEqual(["2 files to 4", "lost unreachable", "skip to 5", "missing absent"]);
+});
+
+test("the lines before a file that fails are applied, and none after it", async () => {
+  expect(await replayed([file("a"), file("absent"), file("failing"), file("b"), WITHDRAWAL])).toEqual([
+    ...["1 files to 1", "skip to 2", "missing absent"],
+    "the bucket failed",
+  ]);
 });

@@ -94,6 +94,25 @@ async function replayRun(run: readonly UnappliedLine[], deps: RecoveryDeps): Pro
 }
 
 async function replayFiles(run: readonly UnappliedLine[], runEnd: number, deps: RecoveryDeps): Promise<number> {
+  const { found, missing } = await filesOf(run, deps);
+  let reasons: readonly (string | undefined)[] = [];
+  try {
+    if (found.length > 0) reasons = await deps.restore(found);
+  } catch (error) {
+    if (found.length === 1) throw error;
+    return replaySingly(run, deps);
+  }
+  for (const [at, { entry }] of found.entries()) deps.report(outcomeOf(entry, reasons[at]));
+  if (found.at(-1)?.journalEnd !== runEnd) await deps.skip(runEnd);
+  for (const hash of missing) deps.report({ kind: "missing", hash });
+  return found.length;
+}
+
+/** Leaves out those that a later line withdraws. */
+async function filesOf(
+  run: readonly UnappliedLine[],
+  deps: RecoveryDeps,
+): Promise<{ readonly found: readonly JournaledFile[]; readonly missing: readonly string[] }> {
   const found: JournaledFile[] = [];
   const missing: string[] = [];
   for (const { entry, isSuperseded, end } of run) {
@@ -101,11 +120,14 @@ async function replayFiles(run: readonly UnappliedLine[], runEnd: number, deps: 
     if (await deps.exists(entry.hash)) found.push({ entry, journalEnd: end });
     else missing.push(entry.hash);
   }
-  const reasons = found.length === 0 ? [] : await deps.restore(found);
-  for (const [at, { entry }] of found.entries()) deps.report(outcomeOf(entry, reasons[at]));
-  if (found.at(-1)?.journalEnd !== runEnd) await deps.skip(runEnd);
-  for (const hash of missing) deps.report({ kind: "missing", hash });
-  return found.length;
+  return { found, missing };
+}
+
+/** Keeps the files before one that fails. Otherwise, with a bucket that often fails, no attempt would get any further. */
+async function replaySingly(run: readonly UnappliedLine[], deps: RecoveryDeps): Promise<number> {
+  let restored = 0;
+  for (const line of run) restored += await replayFiles([line], line.end, deps);
+  return restored;
 }
 
 function outcomeOf({ hash }: JournalEntry, reason: string | undefined): RecoveryEvent {
