@@ -47,3 +47,21 @@ test.each([
     expect(exact.map(({ timestamp }) => timestamp)).toEqual(shown);
   },
 );
+
+test.each([
+  ["http://example.com/?page=1", 0],
+  ["http://example.com/?page=2", 1],
+])("a POST that is asked for by its key is hidden with its URL: %s is withdrawn", async (address, shown) => {
+  const [query, timestamp] = ["?__wb_method=post&name=ann&page=1", "20190101000000"];
+  const post = captureOf({ urlkey: `com,example)/${query}`, timestamp, url: `${URL}?page=1`, method: "POST" });
+  const { captureLists } = captureServices(
+    {
+      index: { ...memoryCaptures([post]), read } as unknown as CaptureIndex,
+      integrity: { open: () => Promise.reject(new Error("not read")), suspect: () => {}, damaged: new Set() },
+    },
+    (name) => ({ name, cutoff: undefined, hidings: [hidingOf(hiddenCaptures({ address }))] }),
+  );
+  const [url, { signal }] = [URL + query, new AbortController()];
+  expect(await captureLists.shownAt("web", [{ url, timestamp }], signal)).toHaveLength(shown);
+  expect((await captureLists.shownOf("web", [url], signal)).size).toBe(shown);
+});

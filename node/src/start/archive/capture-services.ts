@@ -139,6 +139,22 @@ export function cdxService(reading: (view: View) => Reading): CdxService {
 
 const KEYS_PER_CALL = 1_000;
 
+/** A POST is also hidden by its URL, which its key and time do not show. */
+const isPost = (urlkey: string): boolean => /__wb_method=/i.test(urlkey);
+
+/** Reads the captures of a key until one is visible. @param timestamp - absent: any time */
+async function hasVisible(
+  index: CaptureReader,
+  scope: AccessScope,
+  { urlkey, timestamp }: { readonly urlkey: string; readonly timestamp?: string },
+  signal: AbortSignal,
+): Promise<boolean> {
+  const range = { keyFrom: urlkey, keyTo: undefined, timeFrom: timestamp, timeTo: timestamp, descending: false };
+  for await (const batch of index.scan(scope.name, range, signal))
+    if (batch.some((capture) => isVisible(scope, capture))) return true;
+  return false;
+}
+
 /** The first capture decides for most URLs. The others are read in further rounds. */
 async function shownUrls(
   index: CaptureIndex,
@@ -147,7 +163,9 @@ async function shownUrls(
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   const shown: string[] = [];
-  let open = urls.map((url) => ({ url, urlkey: surt(url), after: -1 }));
+  const all = urls.map((url) => ({ url, urlkey: surt(url), after: -1 }));
+  for (const one of all) if (isPost(one.urlkey) && (await hasVisible(index, scope, one, signal))) shown.push(one.url);
+  let open = all.filter(({ urlkey }) => !isPost(urlkey));
   for (let limit = 1; open.length > 0; limit = 100) {
     const keys = open.map(({ urlkey, after }) => [urlkey, after] as const);
     const found = await index.read("captureTimes", { collection: scope.name, keys, limit }, signal);
@@ -170,8 +188,8 @@ async function* timesOf(
   urlkey: string,
   signal: AbortSignal,
 ): AsyncGenerator<Float64Array, void> {
-  // The index alone shows neither which records several collections share, nor the URL by which a POST is hidden.
-  if (captures !== index || /__wb_method=/i.test(urlkey)) {
+  // The index alone does not show which records several collections share.
+  if (captures !== index || isPost(urlkey)) {
     const range = { keyFrom: urlkey, keyTo: undefined, timeFrom: undefined, timeTo: undefined, descending: false };
     for await (const batch of captures.scan(scope.name, range, signal))
       yield Float64Array.from(
@@ -220,10 +238,13 @@ function listService(index: CaptureIndex, reading: (view: View) => Reading): Cap
       const { scope } = reading(localView(collection));
       const keys = captures.map(({ url, timestamp }) => [surt(url), Number(timestamp) - 1] as const);
       const found = await index.read("captureTimes", { collection: scope.name, keys, limit: 1 }, signal);
-      return captures.filter(
-        ({ url, timestamp }, at) =>
-          found[at]?.[0] === Number(timestamp) && isVisible(scope, { urlkey: surt(url), timestamp }),
-      );
+      const isShown: boolean[] = [];
+      for (const [at, { url, timestamp }] of captures.entries()) {
+        const seen = { urlkey: surt(url), timestamp };
+        if (isPost(seen.urlkey)) isShown.push(await hasVisible(index, scope, seen, signal));
+        else isShown.push(found[at]?.[0] === Number(timestamp) && isVisible(scope, seen));
+      }
+      return captures.filter((_capture, at) => isShown[at]);
     },
     best: async (view, url, timestamp, signal, use) => {
       const { captures, scope } = reading(view);
