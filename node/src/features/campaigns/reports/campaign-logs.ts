@@ -166,9 +166,10 @@ export class CampaignLogs {
       await store.saveBatches([batch]);
       saved.push(packBatch(batch, this.#packedOf(name.run)));
     }
-    await store.deleteBatches(name.run, old);
+    // The log must never name a batch that the store lacks, even if only some of them get deleted.
     log.remove(old);
     this.#insert(name, saved);
+    await store.deleteBatches(name.run, old);
   }
 
   isKept(run: number): boolean {
