@@ -1,20 +1,19 @@
 /**
- * The operator as a process in a cluster with many ready archives, each with a peer and a policy: its start, its use of
- * resources at rest, and a user's change right after another start. The operator creates the first archive, and the
- * others are copies of it. Each simulated pod serves its admin port over mutual TLS with its own certificate.
+ * The operator as a process in a cluster with many ready archives, each with one object of every other kind: its start,
+ * its use of resources at rest, and a user's change right after another start. The operator creates the first archive, and
+ * the others are copies of it. Each simulated pod serves its admin port over mutual TLS with its own certificate.
  */
 import { loadavg } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ArchiveNode } from "@archivestream/crds";
 import { type KubeObject, keyOf, keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import { ADMIN_PATHS } from "@archivestream/node/contract";
-import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
-import { reportHealthy } from "../testkit/healthy-federation.ts";
+import { RESOURCES, resourceOf } from "../../operator/src/cluster/resource-types.ts";
 import type { OperatorProcess } from "../testkit/operator-process.ts";
 import { PodSimulator } from "../testkit/pod-simulator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 import { grouped, isRead, isWrite, type RequestCount, total } from "./operator/audit.ts";
-import { type Bench, NAMESPACE, playPods, secondsSince, startBench } from "./operator/cluster.ts";
+import { type Bench, NAMESPACE, playPods, reportAllWell, secondsSince, startBench } from "./operator/cluster.ts";
 import {
   bundleOperator,
   DEADLINE_MS,
@@ -27,7 +26,7 @@ import {
   show,
   showUse,
 } from "./operator/measure.ts";
-import { archiveNode, federationPeer, nodeName, syncPolicy } from "./operator/objects.ts";
+import { ALLOWANCES, archiveNode, nodeName, relatedObjects } from "./operator/objects.ts";
 import { seedCopies } from "./operator/seed.ts";
 
 const NODES = Number(process.env["BENCH_OPERATOR_NODES"] ?? 5_000);
@@ -65,15 +64,14 @@ export async function run(): Promise<void> {
 
 async function createOriginal(bench: Bench, startOperator: StartOperator): Promise<void> {
   const { admin, signal } = bench;
-  // All three exist before the operator starts, so that the first documents are final.
-  const created = [
-    [RESOURCES.FederationPeer, await admin.create(RESOURCES.FederationPeer, federationPeer(0), signal)],
-    [RESOURCES.SyncPolicy, await admin.create(RESOURCES.SyncPolicy, syncPolicy(0), signal)],
-    [RESOURCES.ArchiveNode, await admin.create(RESOURCES.ArchiveNode, archiveNode(0), signal)],
-  ] as const;
+  const node = archiveNode(0);
+  const objects = [...relatedObjects(0), { ...node, spec: { ...node.spec, ...ALLOWANCES } }];
+  // All exist before the operator starts, so that the first documents are final.
+  for (const object of objects) await admin.create(resourceOf(object.kind), object, signal);
   await using pods = await playPods(bench, NAMESPACE);
   await using _operator = await startOperator(pods.adminPort);
-  for (const [resource, object] of created) {
+  for (const object of objects) {
+    const resource = resourceOf(object.kind);
     const ready = async () => isReady((await admin.get<StoredNode>(resource, keyOf(object), signal)) ?? {});
     await waitUntil(`the first ${resource.kind} to be ready`, ready, { deadlineMs: 300_000, signal, everyMs: 500 });
   }
@@ -87,7 +85,7 @@ function simulatedPods({ admin, signal }: Bench, objects: readonly KubeObject[])
     get: <T extends KubeObject>(kind: string, key: ObjectKey) => byKey.get(`${kind} ${keyText(key)}`) as T | undefined,
   };
   const pods = new PodSimulator({ client: admin, signal, remount: false, reader });
-  reportHealthy(pods);
+  reportAllWell(pods);
   return pods;
 }
 

@@ -89,8 +89,7 @@ export async function playPods({ admin, signal: ofBench }: Bench, namespace: str
   const caches = startPodCaches({ client: admin, namespaces: [namespace], labelSelector: LABELS.node });
   const { reader } = caches;
   const pods = new PodSimulator({ client: admin, signal, concurrency: WRITERS, remount: false, reader });
-  reportHealthy(pods);
-  reportEntries(pods);
+  reportAllWell(pods);
   const adminPort = await pods.listen();
   const playing = (async () => {
     while (!signal.aborted) {
@@ -109,8 +108,9 @@ export async function playPods({ admin, signal: ofBench }: Bench, namespace: str
   };
 }
 
-/** Every collection is active, every crawl has finished, and every group is healthy. */
-function reportEntries(pods: PodSimulator): void {
+/** Every peer is connected, every collection is active, every crawl has finished, and every group is healthy. */
+export function reportAllWell(pods: PodSimulator): void {
+  reportHealthy(pods);
   const active = { state: "Active", owner: "operator", files: 2, bytes: 3_000, hasInheritedRules: false } as const;
   const finished = { phase: "Complete", result: "Finished", pages: 7, bytes: 3_000, failures: 0 } as const;
   pods.collections = ({ objectCollections = [] }) => ({

@@ -1,16 +1,30 @@
 /**
- * Copies a ready archive with its peer, policy and children. Each copy has its own names, UIDs, keys, certificates,
+ * Copies a ready archive with its children and related objects. Each copy has its own names, UIDs, keys, certificates,
  * documents and hashes, computed by the operator's own functions. A mistake here cannot go unnoticed: the operator would
  * correct it, and the bench counts its writes.
  */
 import { randomBytes, randomUUID } from "node:crypto";
-import { type ArchiveNode, type FederationPeer, FIELD_MANAGERS, LABELS, type SyncPolicy } from "@archivestream/crds";
+import {
+  ANNOTATIONS,
+  type ArchiveCollection,
+  type ArchiveNode,
+  type Crawl,
+  type FederationGroup,
+  type FederationPeer,
+  FIELD_MANAGERS,
+  LABELS,
+  type SyncPolicy,
+} from "@archivestream/crds";
 import { APPLIED_HASH_ANNOTATION } from "@archivestream/kube-runtime/client/apply.ts";
 import { documentDigest } from "@archivestream/kube-runtime/client/digest.ts";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
-import { KEY_FILES } from "@archivestream/node/contract";
+import { KEY_FILES, documentDigest as settingDigest } from "@archivestream/node/contract";
 import { childNames, podHost, serviceHosts } from "../../../operator/src/cluster/names.ts";
+import type { Child } from "../../../operator/src/cluster/ownership.ts";
 import { RESOURCES } from "../../../operator/src/cluster/resource-types.ts";
+import { withObjects } from "../../../operator/src/controllers/archive-node/collection-objects/with-objects.ts";
+import { versionOf } from "../../../operator/src/controllers/archive-node/crawl-objects/crawl-objects.ts";
+import { ownerEntry, restricted } from "../../../operator/src/controllers/archive-node/crawl-objects/entries.ts";
 import { DocumentIssuer } from "../../../operator/src/controllers/archive-node/documents.ts";
 import { effectiveNode } from "../../../operator/src/controllers/archive-node/effective.ts";
 import { plan } from "../../../operator/src/controllers/archive-node/plan.ts";
@@ -18,6 +32,7 @@ import { SettingsIssuer } from "../../../operator/src/controllers/archive-node/s
 import { certificatePeriod } from "../../../operator/src/controllers/node-identity/certificates.ts";
 import {
   decode,
+  encode,
   generateIdentity,
   IDENTITY_FILES,
   readIdentity,
@@ -31,6 +46,8 @@ import {
 } from "../../../operator/src/controllers/node-identity/operator-ca.ts";
 import { makeServiceKeys } from "../../../operator/src/controllers/node-identity/service-keys.ts";
 import { nodeFederation, serversOf } from "../../../operator/src/documents/federation-content.ts";
+import { placeCrawl } from "../../../operator/src/model/crawl-placement.ts";
+import { membershipsOf } from "../../../operator/src/model/group-memberships.ts";
 import { resolvePeer } from "../../../operator/src/model/resolved-peers.ts";
 import { resolvePolicies } from "../../../operator/src/model/resolved-policies.ts";
 import { NEW_NODE_FACTS, SETTINGS } from "../../testkit/archive-node-status.ts";
@@ -46,7 +63,14 @@ export interface Original {
   readonly authority: OperatorAuthority;
 }
 
-const OUR_KINDS = ["ArchiveNode", "FederationPeer", "SyncPolicy"] as const;
+const OUR_KINDS = [
+  "ArchiveNode",
+  "FederationPeer",
+  "SyncPolicy",
+  "ArchiveCollection",
+  "Crawl",
+  "FederationGroup",
+] as const;
 const CHILD_KINDS = [
   "Secret",
   "ConfigMap",
@@ -82,7 +106,10 @@ export async function copyOf({ objects, authority }: Original, index: number): P
   const issuedAt = new Date(certificate.notBefore.getTime() + BACKDATED_MS);
   const identityData = generateIdentity(decode(dataOf(originalNames.identity), IDENTITY_FILES.recoveryPublic));
   const identity = readIdentity(names.identity, identityData);
-  const keys = makeServiceKeys(identity, [...serviceHosts(name, NAMESPACE), "localhost"], issuedAt);
+  const keys = {
+    ...makeServiceKeys(identity, [...serviceHosts(name, NAMESPACE), "localhost"], issuedAt),
+    [KEY_FILES.sealingKeys]: encode(identity.sealingKeys),
+  };
   const adminTls = makeAdminTls(authority, [podHost(name, "*", NAMESPACE)], issuedAt);
 
   const renamed = replaced(withOwnNamesAndTimes(objects, index), [
@@ -93,18 +120,17 @@ export async function copyOf({ objects, authority }: Original, index: number): P
     [find<ArchiveNode>(objects, "ArchiveNode").status?.nodeID, identity.nodeID],
     [certificate.serial, certificateOf(keys).serial],
   ]);
-  const before = render(objects).documents;
-  const { documents, children } = render(renamed);
+  const before = render(objects).derived;
+  const { derived, children } = render(renamed);
   const secrets = new Map([
     [names.identity, identityData],
     [names.keys, keys],
     [names.adminTls, adminTls],
   ]);
-  return replaced(renamed, [
-    [before.digestWithoutEntries, documents.digestWithoutEntries],
-    [before.trust.digest, documents.trust.digest],
-    [before.federation.digest, documents.federation.digest],
-  ]).map((object) => {
+  return replaced(
+    renamed,
+    derived.map((value, at) => [before[at], value]),
+  ).map((object) => {
     const { kind, metadata } = object;
     const child = children.find((one) => one.kind === kind && one.metadata.name === metadata.name);
     const data = (child?.["data"] as SecretData | undefined) ?? secrets.get(metadata.name);
@@ -125,7 +151,7 @@ function find<T>(objects: readonly KubeObject[], kind: string, name?: string): T
 function withOwnNamesAndTimes(objects: readonly StoredObject[], index: number): readonly StoredObject[] {
   const earlier = (time: string) => new Date(Date.parse(time) - index * 60_000).toISOString().replace(".000", "");
   const text = JSON.stringify(objects)
-    .replace(/\b(node|peer|policy)-0\b/g, `$1-${index}`)
+    .replace(/\b(node|peer|policy|collection|crawl|group)-0\b/g, `$1-${index}`)
     .replace(/(?<="(?:lastTransitionTime|startTime|creationTimestamp)":")[^"]+/g, earlier);
   return JSON.parse(text) as StoredObject[];
 }
@@ -139,7 +165,7 @@ function replaced(
   return JSON.parse(text) as StoredObject[];
 }
 
-/** The documents and children that the operator wants for these objects. */
+/** The children that the operator wants for these objects, and the digests and names that it derives from them. */
 function render(objects: readonly StoredObject[]) {
   const object = find<ArchiveNode>(objects, "ArchiveNode");
   const settings = {
@@ -147,7 +173,14 @@ function render(objects: readonly StoredObject[]) {
     nodeVersion: object.status?.effective?.version ?? "",
     operatorNamespace: OPERATOR_NAMESPACE,
   };
-  const node = effectiveNode(object, settings);
+  const collections = [find<ArchiveCollection>(objects, "ArchiveCollection")];
+  const node = withObjects(
+    effectiveNode(object, settings),
+    { objects: collections, peerIds: () => undefined, mirrors: new Set(), wantedMirrors: new Set() },
+    undefined,
+  );
+  const crawl = crawlEntry(find<Crawl>(objects, "Crawl"), object);
+  const groups = groupEntries(find<FederationGroup>(objects, "FederationGroup"), object);
   const peers = [resolvePeer(find<FederationPeer>(objects, "FederationPeer"), () => undefined)];
   const policies = resolvePolicies([find<SyncPolicy>(objects, "SyncPolicy")]);
   const federation = nodeFederation(object, { peers, policies }, []);
@@ -160,7 +193,7 @@ function render(objects: readonly StoredObject[]) {
   });
   const settingsDocument = new SettingsIssuer().issue(
     node,
-    { credentials: {}, seedLists: {}, seedContents: new Map() },
+    { credentials: {}, seedLists: {}, seedContents: new Map(), crawlObjects: [{ entry: crawl }], groups },
     { annotation: undefined, held: [], createdAt: object.metadata.creationTimestamp ?? "", now: new Date() },
   );
   const { apply, pods } = plan({
@@ -171,5 +204,32 @@ function render(objects: readonly StoredObject[]) {
     settings,
     called: serversOf(federation.federation),
   });
-  return { documents, children: pods === undefined ? apply : [...apply, pods] };
+  if (pods === undefined) throw new Error("the original has no pods");
+  const valuesHash = find<KubeObject>(objects, "StatefulSet").metadata.annotations?.[ANNOTATIONS.valuesHash] ?? "";
+  const annotations = { ...pods.metadata.annotations, [ANNOTATIONS.valuesHash]: valuesHash };
+  const { digestWithoutEntries, configDigest, trust } = documents;
+  return {
+    children: [...apply, { ...pods, metadata: { ...pods.metadata, annotations } } as Child],
+    derived: [
+      ...[digestWithoutEntries, configDigest, trust.digest, documents.federation.digest, settingsDocument.digest],
+      ...[crawl.name, versionOf(crawl), ...groups.map(settingDigest)],
+    ],
+  };
+}
+
+function crawlEntry(crawl: Crawl, node: ArchiveNode) {
+  const placement = placeCrawl(crawl, { node: () => node, nodes: () => [node], peer: () => undefined });
+  if (placement.owner === undefined) throw new Error("the original Crawl has no owner");
+  return { ...restricted(ownerEntry(crawl, placement, placement.owner), node), seeds: [...(crawl.spec.seeds ?? [])] };
+}
+
+function groupEntries(group: FederationGroup, node: ArchiveNode) {
+  const around = {
+    node: () => node,
+    group: () => group,
+    at: () => [group],
+    watches: () => true,
+    credentialsFolder: "",
+  };
+  return membershipsOf(node.metadata, around).flatMap(({ entry }) => entry ?? []);
 }

@@ -19,7 +19,7 @@ export function archiveNode(index: number): ArchiveNode & KubeObject {
   return { ...node, metadata: { ...node.metadata, labels: labelsOf(index) } } as ArchiveNode & KubeObject;
 }
 
-export function federationPeer(index: number): KubeObject & { readonly spec: object } {
+function federationPeer(index: number): KubeObject & { readonly spec: object } {
   const labels = labelsOf(index);
   return {
     apiVersion: API_VERSION,
@@ -33,7 +33,7 @@ export function federationPeer(index: number): KubeObject & { readonly spec: obj
   };
 }
 
-export function syncPolicy(index: number): KubeObject & { readonly spec: object } {
+function syncPolicy(index: number): KubeObject & { readonly spec: object } {
   const selector = { matchLabels: labelsOf(index) };
   return {
     apiVersion: API_VERSION,
