@@ -178,21 +178,14 @@ function listUnhealthyObjects(registry: Registry, objects: CountedObjects): void
 function describeGroups(registry: Registry, { federationGroups }: CountedObjects): void {
   type Values = Readonly<Record<string, number | undefined>>;
   const gauge = (name: string, help: string, label: string, valuesOf: (group: FederationGroup) => Values) =>
-    new Gauge({
-      name: `archivestream_federationgroup_${name}`,
-      help,
-      labelNames: ["group", label],
-      registers: [registry],
-      collect() {
-        this.reset();
-        for (const object of federationGroups()) {
-          const group = keyOf(object);
-          for (const [text, value] of Object.entries(valuesOf(object))) {
-            if (value !== undefined) this.set({ group, [label]: text }, value);
-          }
-        }
-      },
-    });
+    unstoredGauge(registry, { name: `archivestream_federationgroup_${name}`, help, labelNames: ["group", label] }, () =>
+      federationGroups().flatMap((object) => {
+        const group = keyOf(object);
+        return Object.entries(valuesOf(object)).flatMap(([text, value]) =>
+          value === undefined ? [] : { value, labels: { group, [label]: text } },
+        );
+      }),
+    );
   gauge("members", "Members of the group: total, connected, lost and unapproved", "state", ({ status }) => {
     const { total, connected, lost, unapproved } = status?.members ?? {};
     return { total, connected, lost, unapproved };
@@ -244,25 +237,36 @@ function listMissingKinds(registry: Registry, { missingKinds }: CountedObjects):
   });
 }
 
+interface Described {
+  readonly name: string;
+  readonly help: string;
+  readonly labelNames?: readonly string[];
+}
+
+/** For series per object. Thousands of values that outlive each scrape would fill the heap's old generation. */
+function unstoredGauge(
+  registry: Registry,
+  described: Described,
+  values: () => { value: number; labels: Record<string, string> }[],
+): void {
+  const gauge = new Gauge({ ...described, registers: [registry] });
+  const withoutValues = gauge.get();
+  gauge.get = async () => ({ ...(await withoutValues), values: values() });
+}
+
 /** One series per archive, unlike the other metrics, and without a limit. */
 function describeArchives(registry: Registry, objects: CountedObjects): void {
-  type Described = { readonly name: string; readonly help: string; readonly labelNames?: readonly string[] };
   const perArchive = (
     { name, help, labelNames = [] }: Described,
     read: (node: ArchiveNode) => number | undefined,
     labelsOf?: (node: ArchiveNode) => Readonly<Record<string, string>>,
-  ) => {
-    const gauge = new Gauge({ name, help, labelNames: ["node", ...labelNames], registers: [registry] });
-    const withoutValues = gauge.get();
-    // The values are not stored in the gauge: thousands that outlive each scrape would fill the heap's old generation.
-    gauge.get = async () => ({
-      ...(await withoutValues),
-      values: ownArchives(objects).flatMap((node) => {
+  ) =>
+    unstoredGauge(registry, { name, help, labelNames: ["node", ...labelNames] }, () =>
+      ownArchives(objects).flatMap((node) => {
         const value = read(node);
         return value === undefined ? [] : { value, labels: { node: keyOf(node), ...labelsOf?.(node) } };
       }),
-    });
-  };
+    );
   perArchive(
     {
       name: "archivestream_node_info",

@@ -1,6 +1,7 @@
 /** Writes the status of a Crawl. The ArchiveNode controller delivers its entries, and the archives run it. */
 import type { Crawl, CrawlStatus } from "@archivestream/crds";
 import type { Clock } from "@archivestream/kube-runtime/client/clock.ts";
+import { documentDigest } from "@archivestream/kube-runtime/client/digest.ts";
 import { keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import { DONE, type Reconciler, requeueAfter } from "@archivestream/kube-runtime/runtime/reconciler.ts";
 import { crawlStatus, isUndecided, withoutProgress } from "./status.ts";
@@ -18,15 +19,16 @@ interface Deps {
 const PROGRESS_INTERVAL_MS = 10_000;
 
 export function createCrawlReconciler({ crawls, view, writeStatus, clock }: Deps): Reconciler {
-  const written = new Map<string, { readonly text: string; readonly state: string; readonly atMs: number }>();
+  /** Digests of the last status, with and without its progress. */
+  const written = new Map<string, { readonly whole: string; readonly state: string; readonly atMs: number }>();
   const write = async (crawl: Crawl, status: CrawlStatus, signal: AbortSignal) => {
     const key = keyText(crawl.metadata);
-    const [text, state] = [JSON.stringify(status), `${crawl.metadata.uid} ${withoutProgress(status)}`];
+    const [whole, state] = [documentDigest(status), documentDigest([crawl.metadata.uid, withoutProgress(status)])];
     const last = written.get(key);
-    if (text === last?.text) return writeStatus(crawl, status, signal);
+    if (whole === last?.whole) return writeStatus(crawl, status, signal);
     const waitMs = last?.state === state ? last.atMs + PROGRESS_INTERVAL_MS - clock.monotonicMs() : 0;
     const deferredMs = waitMs > 0 ? waitMs : await writeStatus(crawl, status, signal);
-    if (deferredMs === undefined) written.set(key, { text, state, atMs: clock.monotonicMs() });
+    if (deferredMs === undefined) written.set(key, { whole, state, atMs: clock.monotonicMs() });
     return deferredMs;
   };
   return async (key, signal) => {

@@ -9,7 +9,7 @@ import { collectionNameOf } from "../../../model/collections.ts";
 import { federationReports } from "../../../model/facts.ts";
 import { predatesGroups } from "../../../model/group-reports.ts";
 import { primaryPod } from "../../../model/primary-record.ts";
-import { selectsNode } from "../../../model/resolved-policies.ts";
+import { policiesOf } from "../../../model/resolved-policies.ts";
 import type { ControllerContext } from "../../../wiring/wiring.ts";
 import type { EffectiveNode } from "../effective.ts";
 import { type ObservedState, podResponses, primaryResponse, reportOf } from "../observed.ts";
@@ -24,9 +24,8 @@ export function observeObjects(context: Context, node: ArchiveNode, peerIds: Pee
   const { namespace } = node.metadata;
   const objects = context.collections.isComplete(namespace) ? context.collections.of(node.metadata) : undefined;
   if (objects?.length === 0) return { objects, peerIds, mirrors: new Set(), wantedMirrors: new Set() };
-  const wanted = context.neighbourhoods
-    .of(namespace)
-    .policies.flatMap((policy) => (selectsNode(policy, node) ? (policy.object.spec.mirror ?? []) : []))
+  const wanted = policiesOf(node, context.neighbourhoods.of(namespace).policies)
+    .flatMap(({ object }) => object.spec.mirror ?? [])
     .filter(({ takeOver }) => takeOver !== true);
   const reported = reportsOf(context, node)?.filter(({ owner }) => owner === "peer");
   const mirrors = reported?.map(({ name }) => name) ?? storedMirrors(node, objects ?? []);
