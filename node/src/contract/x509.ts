@@ -9,9 +9,9 @@ import { isIP } from "node:net";
 import * as asn1 from "asn1js";
 import ipaddr from "ipaddr.js";
 
-export type Extension = asn1.Sequence;
+export type Extension = asn1.BaseBlock;
 /** A distinguished name. */
-export type Name = asn1.AsnType;
+export type Name = asn1.BaseBlock;
 
 export interface CertificateContent {
   readonly subject: Name;
@@ -45,6 +45,21 @@ const CONTEXT_SPECIFIC = 3;
 const VERSION_3 = 2;
 const SUBJECT_INDEX = 5;
 
+/** A part that is DER already. The library would encode every part again for each structure that contains it. */
+class Encoded extends asn1.BaseBlock {
+  readonly der: Uint8Array<ArrayBuffer>;
+
+  constructor(part: asn1.BaseBlock | Uint8Array) {
+    super();
+    this.der = part instanceof Uint8Array ? new Uint8Array(part) : new Uint8Array(part.toBER());
+  }
+
+  override toBER(_sizeOnly?: boolean, writer?: asn1.ViewWriter): ArrayBuffer {
+    writer?.write(this.der.buffer);
+    return this.der.buffer;
+  }
+}
+
 const sequence = (...value: asn1.BaseBlock[]) => new asn1.Sequence({ value });
 const oid = (value: string) => new asn1.ObjectIdentifier({ value });
 const decoded = (der: Uint8Array) => asn1.fromBER(der).result;
@@ -53,7 +68,8 @@ const explicit = (tagNumber: number, content: asn1.BaseBlock) =>
 const implicit = (tagNumber: number, valueHex: Uint8Array) =>
   new asn1.Primitive({ idBlock: { tagClass: CONTEXT_SPECIFIC, tagNumber }, valueHex });
 const TRUE = new asn1.Boolean({ value: true });
-const SIGNATURE_ALGORITHM = sequence(oid(OIDS.ecdsaWithSha256));
+const SIGNATURE_ALGORITHM = new Encoded(sequence(oid(OIDS.ecdsaWithSha256)));
+const VERSION = new Encoded(explicit(TAGS.version, new asn1.Integer({ value: VERSION_3 })));
 
 export const EXTENSIONS = {
   /** May sign only leaf certificates. */
@@ -113,31 +129,31 @@ export function nodeExtensions(hosts: readonly string[]): readonly Extension[] {
 
 /** @returns PEM */
 export function signCertificate(content: CertificateContent, signer: Signer): string {
-  const signed = sequence(
-    explicit(TAGS.version, new asn1.Integer({ value: VERSION_3 })),
+  const fields = sequence(
+    VERSION,
     // 16 bytes with the first bit clear: positive, and well above the commonly required 64 random bits.
     new asn1.Integer({ valueHex: Uint8Array.of(0x40, ...randomBytes(15)) }),
     SIGNATURE_ALGORITHM,
     signer.name,
     sequence(time(content.notBefore), time(content.notAfter)),
     content.subject,
-    decoded(content.spki),
+    new Encoded(content.spki),
     explicit(TAGS.extensions, sequence(...content.extensions)),
   );
-  const signature = new asn1.BitString({ valueHex: sign("sha256", Buffer.from(signed.toBER()), signer.privateKey) });
+  const signed = new Encoded(fields);
+  const signature = new asn1.BitString({ valueHex: sign("sha256", signed.der, signer.privateKey) });
   const base64 = Buffer.from(sequence(signed, SIGNATURE_ALGORITHM, signature).toBER()).toString("base64");
   return `-----BEGIN CERTIFICATE-----\n${base64.replace(/.{1,64}/g, "$&\n")}-----END CERTIFICATE-----\n`;
 }
 
 export function nameOf(commonName: string): Name {
-  return sequence(
-    new asn1.Set({ value: [sequence(oid(OIDS.commonName), new asn1.Utf8String({ value: commonName }))] }),
-  );
+  const attribute = sequence(oid(OIDS.commonName), new asn1.Utf8String({ value: commonName }));
+  return new Encoded(sequence(new asn1.Set({ value: [attribute] })));
 }
 
 /** The subject as it is encoded in a certificate. Go compares it with the name of an issuer byte for byte. */
 export function subjectOf(certificate: Uint8Array): Name {
-  return partOf(partOf(decoded(certificate), 0), SUBJECT_INDEX);
+  return new Encoded(partOf(partOf(decoded(certificate), 0), SUBJECT_INDEX));
 }
 
 /** @param hosts - names and IP addresses */
@@ -183,9 +199,9 @@ function keyUsage(bits: number): Extension {
 }
 
 function extension(id: string, content: asn1.BaseBlock): Extension {
-  return sequence(oid(id), new asn1.OctetString({ valueHex: content.toBER() }));
+  return new Encoded(sequence(oid(id), new asn1.OctetString({ valueHex: content.toBER() })));
 }
 
 function critical(id: string, content: asn1.BaseBlock): Extension {
-  return sequence(oid(id), TRUE, new asn1.OctetString({ valueHex: content.toBER() }));
+  return new Encoded(sequence(oid(id), TRUE, new asn1.OctetString({ valueHex: content.toBER() })));
 }

@@ -68,8 +68,8 @@ export function renewAt({ notBefore, notAfter }: Period): Date {
 }
 
 /** @throws {Error} `pem` is not a certificate */
-export function certificatePeriod(pem: string): Period & { readonly serial: string } {
-  const certificate = new X509Certificate(pem);
+export function certificatePeriod(pem: string | X509Certificate): Period & { readonly serial: string } {
+  const certificate = typeof pem === "string" ? new X509Certificate(pem) : pem;
   return {
     notBefore: new Date(certificate.validFrom),
     notAfter: new Date(certificate.validTo),

@@ -88,6 +88,7 @@ export function inspectServiceKeys(
   data: SecretData,
   identity: Pick<Identity, "nodeID">,
 ): ServiceKeysState | "unusable" {
+  if (data[KEY_FILES.serviceKey] === undefined) return "unusable";
   try {
     const serviceKey = spkiOf(createPublicKey(readPrivateKey(secret, data, KEY_FILES.serviceKey))).toString(
       "base64url",
@@ -95,10 +96,10 @@ export function inspectServiceKeys(
     const { delegation } = Value.Parse(DelegationSchema, JSON.parse(decode(data, KEY_FILES.delegation)));
     if (delegation.node_id !== identity.nodeID || delegation.spki !== serviceKey) return "unusable";
     readPrivateKey(secret, data, KEY_FILES.tlsKey);
-    const pem = decode(data, KEY_FILES.tlsCert);
-    const certificate = certificatePeriod(pem);
+    const parsed = new X509Certificate(decode(data, KEY_FILES.tlsCert));
+    const certificate = certificatePeriod(parsed);
     const delegated = { notBefore: new Date(delegation.not_before), notAfter: new Date(delegation.not_after) };
-    const isOwnCertificate = isOperatorIssued(pem);
+    const isOwnCertificate = isOperatorIssued(parsed);
     return {
       notBefore: isOwnCertificate ? later(certificate.notBefore, delegated.notBefore) : delegated.notBefore,
       renewAfter: isOwnCertificate ? earlier(renewAt(certificate), renewAt(delegated)) : renewAt(delegated),
@@ -112,8 +113,7 @@ export function inspectServiceKeys(
 }
 
 /** Self-signed for a node id: this one, or the one that the node had before. */
-function isOperatorIssued(pem: string): boolean {
-  const { subject, issuer } = new X509Certificate(pem);
+function isOperatorIssued({ subject, issuer }: X509Certificate): boolean {
   return /^CN=[0-9a-f]{64}$/.test(subject) && issuer === subject;
 }
 
