@@ -37,5 +37,6 @@ USER 65532:65532
 #   ends at 290 MB with 2, 320 with 8, 420 with the default of 16;
 # - the heap may grow by a quarter before a full collection, where the default lets it double or more. Memory is seldom
 #   returned: creating 200 archives took 162 MB with 25, 168 MB with 50, and 190 to 244 MB by default, for 13 % (25) and
-#   5 % (50) more processor time. With thousands of archives the heap is most of the memory.
+#   5 % (50) more processor time. With thousands of archives the heap is most of the memory. While the operator is busy,
+#   src/start/heap-compaction.ts lets a small heap grow by 40 MB.
 ENTRYPOINT ["node", "--max-semi-space-size=4", "--heap-growing-percent=25", "/app/operator/dist/main.js"]
