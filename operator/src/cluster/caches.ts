@@ -24,6 +24,7 @@ import {
 import { isUnavailable } from "@archivestream/kube-runtime/runtime/reflector-policy.ts";
 import { SharedParts, type Transform, withoutUnusedFields } from "@archivestream/kube-runtime/runtime/transforms.ts";
 import { nodeWithLowerCaseIds, peerWithLowerCaseId } from "./node-ids.ts";
+import { indexByOrdinal, type Numbered } from "./ordinal-index.ts";
 import { BROWSER_APP } from "./ownership.ts";
 import { type KnownKind, OPTIONAL_KINDS, RESOURCES } from "./resource-types.ts";
 import type { ServiceObject } from "./service-addresses.ts";
@@ -37,6 +38,11 @@ export interface KindCache<T extends KubeObject> {
   list(): readonly T[];
 }
 
+/** For objects that StatefulSets create. */
+interface NumberedCache<T extends KubeObject> extends KindCache<T> {
+  readonly numbered: Numbered<T>;
+}
+
 export interface Caches {
   readonly archiveNodes: KindCache<ArchiveNode & KubeObject>;
   readonly federationPeers: KindCache<FederationPeer & KubeObject>;
@@ -48,8 +54,8 @@ export interface Caches {
   /** Likewise. */
   readonly archiveCollections: KindCache<ArchiveCollection & KubeObject>;
   readonly statefulSets: KindCache<StatefulSetObject>;
-  readonly claims: KindCache<ClaimObject>;
-  readonly pods: KindCache<PodObject>;
+  readonly claims: NumberedCache<ClaimObject>;
+  readonly pods: NumberedCache<PodObject>;
   readonly services: KindCache<ServiceObject>;
   readonly secrets: KindCache<KubeObject>;
   readonly configMaps: KindCache<KubeObject>;
@@ -94,6 +100,11 @@ export function createCaches(options: CacheOptions): Caches {
     caches.set(kind, cache as unknown as KindCache<KubeObject>);
     return cache;
   };
+  const reflectorsOf = (kind: KnownKind) => reflectors.filter((reflector) => reflector.resource.kind === kind);
+  const numberedCacheOf = <T extends KubeObject>(kind: KnownKind, scope: Partial<ReflectorOptions>) => {
+    const cache = cacheOf<T>(kind, scope);
+    return Object.assign(cache, { numbered: indexByOrdinal(reflectorsOf(kind), (key) => cache.get(key)) });
+  };
   for (const kind of ["ServiceAccount", "PodDisruptionBudget", "NetworkPolicy"] as const) cacheOf(kind, CHILDREN);
   for (const kind of OPTIONAL_KINDS) cacheOf(kind, { ...CHILDREN, optional: true });
   return {
@@ -104,14 +115,14 @@ export function createCaches(options: CacheOptions): Caches {
     federationGroups: cacheOf("FederationGroup", { optional: true }),
     archiveCollections: cacheOf("ArchiveCollection", { optional: true }),
     statefulSets: cacheOf("StatefulSet", CHILDREN),
-    claims: cacheOf("PersistentVolumeClaim", CHILDREN),
-    pods: cacheOf("Pod", { ...PODS, transform: (pod) => transform(withMachineOnly(pod)) }),
+    claims: numberedCacheOf<ClaimObject>("PersistentVolumeClaim", CHILDREN),
+    pods: numberedCacheOf<PodObject>("Pod", { ...PODS, transform: (pod) => transform(withMachineOnly(pod)) }),
     services: cacheOf("Service", CHILDREN),
     secrets: cacheOf("Secret", METADATA),
     configMaps: cacheOf("ConfigMap", METADATA),
     watches: (namespace) => options.namespaces.length === 0 || options.namespaces.includes(namespace),
     of: (kind) => caches.get(kind),
-    reflectorsOf: (kind) => reflectors.filter((reflector) => reflector.resource.kind === kind),
+    reflectorsOf,
     reflectors,
   };
 }

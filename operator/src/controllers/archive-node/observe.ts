@@ -3,7 +3,7 @@ import { ANNOTATIONS, type ArchiveNode, LABELS } from "@archivestream/crds";
 import { type KubeObject, keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import { MAX_BROWSER_PODS } from "@archivestream/node/contract";
 import type { Caches } from "../../cluster/caches.ts";
-import { childNames, DATA_VOLUME, podName } from "../../cluster/names.ts";
+import { childNames, DATA_VOLUME } from "../../cluster/names.ts";
 import { OPTIONAL_KINDS } from "../../cluster/resource-types.ts";
 import { balancerHosts } from "../../cluster/service-addresses.ts";
 import type { ClaimObject, ClaimTemplateObject, PodObject, StatefulSetObject } from "../../cluster/workload-objects.ts";
@@ -28,9 +28,6 @@ import { RESTARTED_AT } from "./resources/stateful-set.ts";
 import { DOCUMENT_ANNOTATION } from "./resources/stored-documents.ts";
 import { ARCHIVE, BROWSER, type Program, podProblem } from "./status/pod-problems.ts";
 
-/** Highest number of pods a node can have; pods and claims are found by their names. */
-export const MAX_REPLICAS = 32;
-
 export interface Cached<T> {
   get(key: ObjectKey): T | undefined;
 }
@@ -38,13 +35,12 @@ export interface Cached<T> {
 export function observe(node: ArchiveNode, caches: Caches, facts: FactBoard): ObservedState {
   const { name, namespace } = node.metadata;
   const statefulSet = caches.statefulSets.get({ namespace, name: childNames(name).statefulSet });
-  const ordinals = podNames(name);
-  const claims = ordinals.flatMap((pod) => caches.claims.get({ namespace, name: `${DATA_VOLUME}-${pod}` }) ?? []);
-  const spare = new Set(ordinals.slice(Math.max(1, replicasOf(node.spec))).map((pod) => `${DATA_VOLUME}-${pod}`));
-  const pods = ordinals.flatMap((pod) => caches.pods.get({ namespace, name: pod }) ?? []);
+  const claims = caches.claims.numbered({ namespace, name: `${DATA_VOLUME}-${name}` });
+  const needed = Math.max(1, replicasOf(node.spec));
+  const pods = caches.pods.numbered({ namespace, name });
   return {
     statefulSet: statefulSet === undefined ? undefined : observedStatefulSet(statefulSet),
-    claims: claims.flatMap((claim) => observedClaim(claim, spare.has(claim.metadata.name))),
+    claims: claims.flatMap((claim) => observedClaim(claim, ordinalOf(claim) >= needed)),
     leavingClaims: claims.flatMap(leavingClaim),
     pods: pods.flatMap((pod) => observedPod(pod, ARCHIVE)),
     leavingPods: pods.flatMap(leavingPod),
@@ -66,8 +62,7 @@ function observedBrowser(
   const { browser } = childNames(name);
   const statefulSet = caches.statefulSets.get({ namespace, name: browser });
   if (statefulSet === undefined) return undefined;
-  const names = podNames(browser).slice(0, MAX_BROWSER_PODS);
-  const pods = names.flatMap((pod) => caches.pods.get({ namespace, name: pod }) ?? []);
+  const pods = caches.pods.numbered({ namespace, name: browser }).filter((pod) => ordinalOf(pod) < MAX_BROWSER_PODS);
   return {
     statefulSet: observedStatefulSet(statefulSet),
     pods: pods.flatMap((pod) => observedPod(pod, BROWSER)),
@@ -77,42 +72,34 @@ function observedBrowser(
 
 function observedReaders({ namespace, name }: ObjectKey, caches: Caches): ObservedState["readers"] {
   // An ArchiveNode called NAME-reader has objects of the same names.
-  const own = <T extends Pick<KubeObject, "metadata">>(cache: Cached<T>, names: readonly string[]): T[] =>
-    names
-      .flatMap((one) => cache.get({ namespace, name: one }) ?? [])
-      .filter(({ metadata }) => metadata.labels?.[LABELS.node] === name);
-  const ordinals = podNames(readersName(name));
-  const [statefulSet] = own(caches.statefulSets, [readersName(name)]);
-  const pods = own(caches.pods, ordinals);
+  const isOwn = (object: KubeObject | undefined) => object?.metadata.labels?.[LABELS.node] === name;
+  const readers = { namespace, name: readersName(name) };
+  const statefulSet = [caches.statefulSets.get(readers)].find(isOwn);
+  const pods = caches.pods.numbered(readers).filter(isOwn);
   if (statefulSet === undefined && pods.length === 0) return undefined;
-  const claims = ordinals.map((pod) => `${CACHE_VOLUME}-${pod}`);
+  const claims = caches.claims.numbered({ namespace, name: `${CACHE_VOLUME}-${readers.name}` }).filter(isOwn);
   return {
     statefulSet: statefulSet && observedStatefulSet(statefulSet),
     pods: pods.flatMap((pod) => observedPod(pod, ARCHIVE)),
     leavingPods: pods.flatMap(leavingPod),
-    claims: own(caches.claims, claims).flatMap((claim) => observedClaim(claim, false)),
+    claims: claims.flatMap((claim) => observedClaim(claim, false)),
   };
 }
 
 /** The pods of both StatefulSets of an archive. */
 export function archivePods({ namespace, name }: ObjectKey, caches: Pick<Caches, "pods">): readonly PodObject[] {
-  const names = [...podNames(name), ...podNames(readersName(name))];
-  return names.flatMap((pod) => caches.pods.get({ namespace, name: pod }) ?? []);
+  return [name, readersName(name)].flatMap((set) => caches.pods.numbered({ namespace, name: set }));
 }
 
 /** The claims of both StatefulSets of an archive. */
 export function archiveClaims({ namespace, name }: ObjectKey, caches: Pick<Caches, "claims">): readonly ClaimObject[] {
-  const names = [
-    ...podNames(name).map((pod) => `${DATA_VOLUME}-${pod}`),
-    ...podNames(readersName(name)).map((pod) => `${CACHE_VOLUME}-${pod}`),
-  ];
-  return names
-    .flatMap((claim) => caches.claims.get({ namespace, name: claim }) ?? [])
+  return [`${DATA_VOLUME}-${name}`, `${CACHE_VOLUME}-${readersName(name)}`]
+    .flatMap((prefix) => caches.claims.numbered({ namespace, name: prefix }))
     .filter(({ metadata }) => metadata.labels?.[LABELS.node] === name);
 }
 
-function podNames(node: string): readonly string[] {
-  return Array.from({ length: MAX_REPLICAS }, (_, ordinal) => podName(node, ordinal));
+function ordinalOf({ metadata: { name } }: KubeObject): number {
+  return Number(name.slice(name.lastIndexOf("-") + 1));
 }
 
 export function observedStatefulSet(object: StatefulSetObject): ObservedStatefulSet {
@@ -148,7 +135,7 @@ export function restartedAt(
 ): string | undefined {
   const statefulSet = caches.statefulSets.get({ namespace, name: childNames(name).statefulSet });
   if (statefulSet !== undefined) return statefulSet.spec.template?.metadata?.annotations?.[RESTARTED_AT];
-  const pods = podNames(name).flatMap((pod) => caches.pods.get({ namespace, name: pod }) ?? []);
+  const pods = caches.pods.numbered({ namespace, name });
   const known = pods.flatMap(({ metadata }) => metadata.annotations?.[RESTARTED_AT] ?? []);
   return known.sort((one, other) => Date.parse(one) - Date.parse(other)).at(-1);
 }

@@ -19,9 +19,10 @@ import {
 import { awaitAll } from "@archivestream/kube-runtime/runtime/await-all.ts";
 import type { Reflector } from "@archivestream/kube-runtime/runtime/reflector.ts";
 import { childNames, DATA_VOLUME, podName } from "../../../cluster/names.ts";
+import { MAX_REPLICAS } from "../../../cluster/ordinal-index.ts";
 import { isOwnedBy } from "../../../cluster/ownership.ts";
 import { RESOURCES } from "../../../cluster/resource-types.ts";
-import { type Cached, MAX_REPLICAS } from "../observe.ts";
+import type { Cached } from "../observe.ts";
 
 export interface DataRetentionDeps {
   readonly client: Pick<KubeClient, "get" | "delete">;
