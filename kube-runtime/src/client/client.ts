@@ -1,4 +1,4 @@
-/** Verbs of the Kubernetes API on raw JSON objects: no model classes, no dropped fields, no caching. */
+/** Verbs of the Kubernetes API on raw JSON objects: no model classes, no caching. */
 import { KubeError } from "./api-errors.ts";
 import { apiVersionOf, type KubeObject, keyOf, type ObjectKey, type ResourceType } from "./objects.ts";
 import type { KubeRequest, Transport } from "./transport.ts";
@@ -44,7 +44,7 @@ export interface Written {
   readonly object?: KubeObject;
 }
 
-/** Every method throws {@link KubeError}. */
+/** Every method throws {@link KubeError}. Watches and the results of writes may lack `metadata.managedFields`. */
 export interface KubeClient {
   /** `undefined` when there is no such object. */
   get<T extends KubeObject>(resource: ResourceType, key: ObjectKey, signal: AbortSignal): Promise<T | undefined>;
@@ -83,7 +83,7 @@ export function createKubeClient(transport: Transport, wrote: (written: Written)
     request: KubeRequest,
     signal: AbortSignal,
   ): Promise<T> => {
-    const object = await send<T>(request, signal);
+    const object = await send<T>({ ...request, skipsManagedFields: true }, signal);
     wrote({ verb, kind, key: keyOf(object), object });
     return object;
   };

@@ -55,12 +55,15 @@ export function createKubeMetrics(registry: Registry): KubeMetrics {
     labelNames: ["kind"],
     registers,
   });
+  const appliedKinds = new Set<string>();
   return {
     request: (code, method, host) => requests.inc({ code, method, host }),
     duration: (verb, host, seconds) => durations.observe({ verb, host }, seconds),
     retry: (code, verb, host) => retries.inc({ code, verb, host }),
     applied: (kind, result) => {
-      for (const known of OUTCOMES) applies.inc({ kind, result: known }, known === result ? 1 : 0);
+      if (!appliedKinds.has(kind)) for (const known of OUTCOMES) applies.inc({ kind, result: known }, 0);
+      appliedKinds.add(kind);
+      applies.inc({ kind, result });
     },
     statusWritten: (kind, count = 1) => statusWrites.inc({ kind }, count),
   };

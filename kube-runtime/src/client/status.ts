@@ -70,7 +70,7 @@ export function createStatusWriter<T extends KubeObject & { readonly status?: S 
     const uid = object.metadata.uid ?? "";
     const { shown, note: last } = responses.compare(uid, object.metadata.resourceVersion);
     const next = digest(status);
-    const live = shown === "lagging" ? last?.answered : digest(object.status);
+    const live = shown === "changed" ? digest(object.status) : last?.answered;
     if (isSame(next, live, last)) return { outcome: "unchanged" };
     const ready = readyStatus(status);
     const delayMs = (last?.atMs ?? -Infinity) + (deps.minIntervalMs ?? MIN_INTERVAL_MS) - deps.clock.monotonicMs();

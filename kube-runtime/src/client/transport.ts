@@ -11,6 +11,8 @@ import { errorFromStatus, KubeError } from "./api-errors.ts";
 import { type Clock, pause } from "./clock.ts";
 import { type Connection, ConnectionHolder } from "./connection.ts";
 import type { CredentialSource } from "./credentials.ts";
+import { Deadline } from "./deadline.ts";
+import { withoutManagedFields } from "./managed-fields.ts";
 import type { KubeMetrics } from "./metrics.ts";
 import { fencedDispatch, type WriteFence } from "./write-fence.ts";
 
@@ -27,6 +29,8 @@ export interface KubeRequest {
   readonly timeoutMs?: number;
   /** Lease renewals and reviews, which change nothing, bypass the write fence; nothing else may. */
   readonly unfenced?: boolean;
+  /** The response is one object, whose `metadata.managedFields` is not needed. */
+  readonly skipsManagedFields?: boolean;
 }
 
 interface SentRequest extends KubeRequest {
@@ -64,32 +68,34 @@ export function createTransport(options: TransportOptions): Transport {
     request: (request, signal) =>
       withDeadline(options, request, signal, async (stop) => {
         const response = await sendWithRetries(options, connections, request, stop);
-        return parseBody(request, await response.body.text());
+        const text = await response.body.text();
+        return parseBody(request, request.skipsManagedFields === true ? withoutManagedFields(text) : text);
       }),
     stream: (request, signal) =>
       withDeadline(options, request, signal, async (stop) => {
-        const response = await sendWithRetries(options, connections, { ...request, isStream: true }, stop);
+        // The deadline ends with the header, but the caller's signal also ends the body.
+        const untilEnd = AbortSignal.any([stop, signal]);
+        const response = await sendWithRetries(options, connections, { ...request, isStream: true }, untilEnd);
         return response.body;
       }),
     close: async () => connections.close(),
   };
 }
 
-/** This timer is cancelled when the request ends. `AbortSignal.timeout` would keep the signals of every request for 30 s. */
 async function withDeadline<T>(
   { clock, fence }: TransportOptions,
   request: KubeRequest,
   signal: AbortSignal,
   work: (stop: AbortSignal) => Promise<T>,
 ): Promise<T> {
-  const deadline = new AbortController();
-  const cancel = clock.after(request.timeoutMs ?? DEFAULT_TIMEOUT_MS, () => deadline.abort());
-  const signals = [signal, deadline.signal, ...(isFenced(request) ? [fence.signal] : [])];
-  const stop = AbortSignal.any(signals);
+  const others = isFenced(request) ? [signal, fence.signal] : [signal];
+  const deadline = new Deadline(clock, request.timeoutMs ?? DEFAULT_TIMEOUT_MS, others);
   try {
-    return await typed(request, stop, deadline.signal, () => work(stop));
+    return await work(deadline.signal);
+  } catch (cause) {
+    throw typed(request, deadline, cause);
   } finally {
-    cancel();
+    deadline.end();
   }
 }
 
@@ -213,20 +219,11 @@ function parseBody(request: KubeRequest, text: string): unknown {
 }
 
 /** Gives every failure a code, and distinguishes the deadline from the caller's abort. */
-async function typed<T>(
-  request: KubeRequest,
-  stop: AbortSignal,
-  deadline: AbortSignal,
-  work: () => Promise<T>,
-): Promise<T> {
-  try {
-    return await work();
-  } catch (cause) {
-    if (cause instanceof KubeError) throw cause;
-    const message = cause instanceof Error ? cause.message : "unknown";
-    const code = deadline.aborted ? "TIMEOUT" : stop.aborted ? "ABORTED" : "CONNECTION";
-    throw new KubeError(code, { ...named(request), message }, { cause });
-  }
+function typed(request: KubeRequest, deadline: Deadline, cause: unknown): KubeError {
+  if (cause instanceof KubeError) return cause;
+  const message = cause instanceof Error ? cause.message : "unknown";
+  const code = deadline.hasPassed ? "TIMEOUT" : deadline.signal.aborted ? "ABORTED" : "CONNECTION";
+  return new KubeError(code, { ...named(request), message }, { cause });
 }
 
 function fencedError(request: KubeRequest): KubeError {

@@ -3,6 +3,7 @@
  */
 import type { Readable } from "node:stream";
 import { errorFromStatus, KubeError } from "./api-errors.ts";
+import { withoutManagedFields } from "./managed-fields.ts";
 import type { KubeObject } from "./objects.ts";
 
 export type WatchEvent<T extends KubeObject> =
@@ -59,7 +60,7 @@ function parseEvent<T extends KubeObject>(line: string, request: RequestName, sh
 
 function parseLine(line: string, request: RequestName): RawEvent {
   try {
-    const event = JSON.parse(line) as Partial<RawEvent>;
+    const event = JSON.parse(withoutManagedFields(line)) as Partial<RawEvent>;
     if (typeof event.type === "string" && typeof event.object === "object" && event.object !== null) {
       if (event.type === "ERROR" || typeof event.object.metadata === "object") return event as RawEvent;
     }

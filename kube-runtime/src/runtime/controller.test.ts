@@ -181,3 +181,15 @@ test("a long queue of reconciles without requests does not block the event loop"
   await world.settled();
   expect(world.runs).toHaveLength(100);
 });
+
+test("changes before a reconcile begins share it, and one during it causes another", async () => {
+  await using world = controllerUnderTest(async () => {
+    if (world.runs.length === 2) world.controller.enqueue(KEY, 0);
+    return DONE;
+  });
+  world.controller.enqueue(KEY, 0);
+  await world.wake();
+  expect(world.runs).toHaveLength(1);
+  await world.wake();
+  expect(world.runs).toHaveLength(3);
+});

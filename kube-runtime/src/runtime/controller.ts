@@ -4,6 +4,7 @@ import { addAbortListener } from "node:events";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { KubeError } from "../client/api-errors.ts";
 import type { Clock } from "../client/clock.ts";
+import { Deadline } from "../client/deadline.ts";
 import { type KubeObject, keyText, type ObjectKey, parseKey } from "../client/objects.ts";
 import { OwnWrites } from "../client/own-writes.ts";
 import type { ControllerMetrics, ControllerMetricsFactory, ReconcileOutcome } from "./controller-metrics.ts";
@@ -123,6 +124,7 @@ export class Controller {
       // Reconciles that make no request never yield to the event loop. Thousands in a row would delay the renewal of the
       // lease.
       await nextTurn();
+      this.#queue.begin(taken.key);
       const about = this.#stateOf(taken.key);
       const brake = this.#hotLoops.ran(taken.key, this.#causes.take(taken.key), about);
       await this.#handle(taken, abort);
@@ -154,17 +156,15 @@ export class Controller {
   async #handle(taken: Taken, abort: AbortSignal): Promise<void> {
     const startedMs = this.#deps.clock.monotonicMs();
     const reconcileID = randomUUID();
-    const deadline = new AbortController();
-    const cancel = this.#deps.clock.after(this.#timeoutMs, () => deadline.abort());
+    const deadline = new Deadline(this.#deps.clock, this.#timeoutMs, [abort]);
     let outcome: ReconcileOutcome;
     try {
-      const signal = AbortSignal.any([abort, deadline.signal]);
-      outcome = this.#accept(taken, await this.#reconcile(parseKey(taken.key), signal));
+      outcome = this.#accept(taken, await this.#reconcile(parseKey(taken.key), deadline.signal));
     } catch (error) {
-      if (deadline.signal.aborted) this.#metrics.timedOut();
+      if (deadline.hasPassed) this.#metrics.timedOut();
       outcome = await this.#fail(taken, error, { abort, reconcileID });
     } finally {
-      cancel();
+      deadline.end();
     }
     const durationMs = this.#deps.clock.monotonicMs() - startedMs;
     this.#metrics.reconciled(outcome, durationMs / 1000);

@@ -144,6 +144,11 @@ export class WorkQueue {
     return new Promise((resolve) => this.#takers.push(resolve));
   }
 
+  /** Called right before the work on a taken key reads anything. It then covers the additions since the key was taken. */
+  begin(key: string): void {
+    this.#dirty.delete(key);
+  }
+
   /** @param holdBackMs - the key waits at least this long before it is given out again */
   done(key: string, holdBackMs = 0): void {
     const startedMs = this.#processing.get(key);

@@ -9,6 +9,7 @@ import { topicSource } from "@archivestream/kube-runtime/runtime/sources.ts";
 import type { AdminGroup } from "@archivestream/node/contract";
 import { RESOURCES } from "../../cluster/resource-types.ts";
 import { sizeText } from "../../model/amounts.ts";
+import { federationReports } from "../../model/facts.ts";
 import { groupReportsOf, isAboutGroups } from "../../model/group-reports.ts";
 import { memberPeersOf } from "../../model/resolved-peers.ts";
 import { outageSources, relatedSources } from "../../wiring/watches.ts";
@@ -33,13 +34,24 @@ export function groupMembersController(context: ControllerContext): WiredControl
     const keys = [...reported.keys()].filter((key) => key.startsWith(`${namespace}/`));
     return keys.map((key) => ({ namespace, name: key.slice(namespace.length + 1) }));
   };
+  /** Otherwise the state of its pods changes nothing here. */
+  const ifInGroups = (node: ObjectKey): readonly ObjectKey[] => {
+    const hasGroups =
+      reported.has(keyText(node)) ||
+      federationReports(facts, keyText(node)).some(({ groups }) => (groups?.groups.length ?? 0) > 0) ||
+      memberPeersOf(node.name, neighbourhoods.of(node.namespace).peers).length > 0;
+    return hasGroups ? [node] : [];
+  };
   return {
     name: "group-members",
     kind: "ArchiveNode",
     reconcile: createReconciler(context, reported),
     sources: [
-      topicSource(facts.changes, (change) => (isAboutGroups(change) ? [change.node] : [])),
-      ...outageSources(caches, (node) => [node]),
+      topicSource(facts.changes, (change) => {
+        if (!isAboutGroups(change)) return [];
+        return change.kind === "pod" ? ifInGroups(change.node) : [change.node];
+      }),
+      ...outageSources(caches, ifInGroups),
       ...relatedSources(caches, "FederationPeer", nodesOf),
       topicSource(neighbourhoods.peersChanged, nodesIn),
     ],
