@@ -276,6 +276,13 @@ test.each([
   expect(headers["results-incomplete"]).toBe("incomplete");
 });
 
+test("a download is complete if its total is an estimate only until the peer has sent all matches", async () => {
+  const withoutHashes: PeerHandler = ({ page_hashes: _hashes, ...message }, signal) => paging(message, signal);
+  expect(await search("host:b.example", { withoutHashes })).toHaveProperty("totalEstimate");
+  const { body, headers } = await get("/search.csv?q=host:b.example", { withoutHashes });
+  expect([body.trim().split("\r\n").length - 1, headers["results-incomplete"]]).toEqual([600, undefined]);
+});
+
 test("the reader is told how OR was read beside AND", async () => {
   expect((await search("moss AND w10 OR w11", {})).notice).toContain("read as moss AND (w10 OR w11)");
   expect((await search("moss AND (w10 OR w11)", {})).notice).toBeUndefined();

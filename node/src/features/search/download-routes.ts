@@ -133,23 +133,31 @@ function repeatsAny(earlier: readonly FederatedHit[], batch: readonly FederatedH
 /**
  * Each batch is a search of its own, and counts towards the rate limits. The list ends where time runs out or an archive
  * drops out, because further batches would be parts of another list. There is no snapshot across archives. So the list
- * counts as complete only if all batches have the same exact total, and each begins with the last hit of the one before.
+ * counts as complete only if its exact totals agree, and each batch begins with the last hit of the one before. A total is
+ * often an estimate until the peers have sent all their matches, so only the last one must be exact.
  */
 async function hitsWithPeers(search: Search, first: FederatedResponse, signal: AbortSignal): Promise<AllHits> {
   const hits = new Map(first.hits.map((hit) => [hit.url, hit]));
   let response = first;
+  let isDoubtful = false;
   for (let offset = BATCH_SIZE - 1; offset < MAX_PAGED_HITS - 1; offset += BATCH_SIZE - 1) {
     const limit = Math.min(BATCH_SIZE, MAX_PAGED_HITS - offset);
     const next = await untilAborted(search.run(signal, { offset, limit }), signal);
     if (next === undefined || lacksArchivesOf(first, next)) break;
     for (const hit of next.hits) hits.set(hit.url, hit);
-    const hasShifted = next.total !== response.total || next.hits[0]?.url !== response.hits.at(-1)?.url;
-    const totalIsLowerBound = response.totalIsLowerBound || next.totalIsLowerBound || hasShifted;
+    isDoubtful ||= !continues(response, next);
+    const totalIsLowerBound = isDoubtful || next.totalIsLowerBound;
     // Longer lists give better totals.
     response = { ...next, totalIsLowerBound, peers: first.peers, coverage: first.coverage };
     if (next.hits.length < limit) break;
   }
   return { hits: [...hits.values()], response };
+}
+
+function continues(before: FederatedResponse, next: FederatedResponse): boolean {
+  if (next.hits[0]?.url !== before.hits.at(-1)?.url) return false;
+  if (before.totalEstimate !== undefined) return true;
+  return !before.totalIsLowerBound && next.total === before.total;
 }
 
 function cellsOf(hit: FederatedHit, origin: string, self: string): readonly string[] {
