@@ -1,5 +1,6 @@
 /** The captures that decide whether readers are told that a collection is not fully searchable. */
 import { join } from "node:path";
+import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { scopeOf } from "../../archive/catalog/access.ts";
@@ -91,4 +92,21 @@ test("hidden omissions do not name a collection, however many they are and altho
   writer.commit(BLOB, [entryOf("https://a.example/", "example,a)/", "20100101000000")], writer.cursor);
   reader.changed();
   expect(await first).toBe(false);
+});
+
+test("a new capture that is hidden too does not make a search repeat the scan", async () => {
+  await using dir = await tempDir("omissions");
+  const file = join(dir.path, "fulltext.db");
+  using database = openWriter(file);
+  const writer = new IndexWriter(database);
+  const at = (n: number, time: string) => entryOf(`https://a.example/${n}`, `example,a)/${n}`, time);
+  const hidden = Array.from({ length: 80 }, (_none, n) => at(n, "20220101000000"));
+  writer.commit(BLOB, hidden, writer.cursor);
+  const reader = new OmissionReader(file);
+  expect(await isAffected(reader, [], "20200101000000")).toBe(false);
+  writer.commit(BLOB, [at(0, "20210101000000")], writer.cursor);
+  reader.changed();
+  // A scan of several batches yields between them.
+  expect(await Promise.race([setImmediate("scanning"), isAffected(reader, [], "20200101000000")])).toBe(false);
+  expect(await isAffected(reader, [], "20210101000000")).toBe(true);
 });

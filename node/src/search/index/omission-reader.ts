@@ -12,18 +12,21 @@ const NEWEST = `SELECT doc, reason, due_ms, url, urlkey, first, hash FROM omissi
   CROSS JOIN pages p ON p.id = d.page CROSS JOIN blob_stats USING (blob) WHERE o.collection = :collection
   AND doc < :after ORDER BY doc DESC LIMIT :limit`;
 /** A borrowed text is hidden with its original, which has a row of its own. So is a revisit. */
-const OLDEST = `SELECT doc, url, urlkey,
+const documentsOf = (tables: string, condition: string): string => `SELECT doc, url, urlkey,
     (SELECT group_concat(timestamp) FROM sightings s WHERE s.page = d.page AND s.doc = d.id AND text > 0) AS times
-  FROM omissions o CROSS JOIN docs d ON d.id = doc CROSS JOIN pages p ON p.id = d.page
-  WHERE o.collection = :collection AND doc > :after AND doc NOT IN (SELECT doc FROM borrowed) ORDER BY doc LIMIT :limit`;
+  FROM ${tables} ON d.id = doc CROSS JOIN pages p ON p.id = d.page
+  WHERE o.collection = :collection AND ${condition} AND doc NOT IN (SELECT doc FROM borrowed) ORDER BY doc LIMIT :limit`;
+const OLDEST = documentsOf("omissions o CROSS JOIN docs d", "doc > :after");
+const CHANGED = documentsOf("docs d INDEXED BY docs_rev CROSS JOIN omissions o", "rev > :rev AND +doc <= :after");
 const LAST_REV = "SELECT coalesce(max(rev), 0) AS rev FROM docs";
-const FIRST_CHANGED = `SELECT min(doc) AS doc FROM docs d INDEXED BY docs_rev CROSS JOIN omissions o ON o.doc = d.id
-  WHERE rev > :rev AND o.collection = :collection`;
 /** After more revisions, a scan begins again without looking which documents have changed. */
 const MAX_REVISIONS = 20_000;
 const COUNT = "SELECT count(*) AS total FROM omissions WHERE collection = ?";
 /** Usually the first is visible. A further batch blocks the thread for a few milliseconds. */
 const BATCH_ROWS = { first: 20, further: 1_000 } as const;
+
+/** `undefined` for a collection that is not searched. */
+type ScopeOf = (collection: string) => AccessScope | undefined;
 
 interface OmittedDocument {
   readonly doc: number;
@@ -58,37 +61,60 @@ function documentOf(row: Readonly<Record<string, unknown>>): OmittedDocument {
   };
 }
 
-/** Goes back to the first document that has changed, because it may have gained a visible capture. */
-function rewind(database: DatabaseSync | undefined, collection: string, scan: Scan): void {
+const isAnyVisible = ({ captures }: OmittedDocument, scope: AccessScope): boolean =>
+  captures.some((capture) => isVisible(scope, capture));
+
+/** Goes back to the first document that may have gained a visible capture. */
+function rewind(database: DatabaseSync | undefined, collection: string, scan: Scan, scopeOf: ScopeOf): void {
   scan.changes = "none";
   if (database === undefined) return;
   const rev = Number(database.prepare(LAST_REV).get()?.["rev"]);
   if (rev - scan.rev > MAX_REVISIONS) scan.after = 0;
   if (scan.after > 0 && rev > scan.rev) {
-    const doc = database.prepare(FIRST_CHANGED).get({ collection, rev: scan.rev })?.["doc"];
-    if (typeof doc === "number") scan.after = Math.min(scan.after, doc - 1);
+    const rows = database
+      .prepare(CHANGED)
+      .all({ collection, rev: scan.rev, after: scan.after, limit: BATCH_ROWS.further });
+    const first = passHidden(scan, rows.map(documentOf), scopeOf(collection));
+    if (first !== undefined) scan.after = first.doc - 1;
   }
   scan.rev = rev;
 }
 
-/** The next documents are known to be hidden. */
-function noteEmbargoed(scan: Scan, unembargoed: AccessScope): void {
+/**
+ * Passes over changed documents that are still hidden. Otherwise each search would repeat the scan while hidden pages are
+ * crawled again.
+ *
+ * @returns the first one that has to be scanned
+ */
+function passHidden(
+  scan: Scan,
+  changed: readonly OmittedDocument[],
+  scope: AccessScope | undefined,
+): OmittedDocument | undefined {
+  if (changed.length === 0 || scope === undefined || rulesOf(scope) !== scan.rules) return changed[0];
+  noteEmbargoed(scan, changed, scope);
+  // After a full batch, more may have changed.
+  return changed.find((one) => isAnyVisible(one, scope)) ?? changed[BATCH_ROWS.further - 1];
+}
+
+/** Without the cutoff, which moves every second. The rules change at most every hour. */
+const rulesOf = (scope: AccessScope): string => JSON.stringify(hiddenRangesOf({ ...scope, cutoff: undefined }));
+
+function noteEmbargoed(scan: Scan, documents: readonly OmittedDocument[], scope: AccessScope): void {
+  const unembargoed = { ...scope, cutoff: undefined };
   if (scan.after === 0) scan.embargoed = undefined;
-  for (const capture of (scan.next ?? []).flatMap(({ captures }) => captures)) {
+  for (const capture of documents.flatMap(({ captures }) => captures)) {
     const isEarlier = scan.embargoed === undefined || capture.timestamp < scan.embargoed;
-    if (isEarlier && isVisible(unembargoed, capture)) scan.embargoed = capture.timestamp;
+    if (isEarlier && isVisible(unembargoed, capture) && !isVisible(scope, capture)) scan.embargoed = capture.timestamp;
   }
 }
 
 /** @returns whether a visible document was found. Otherwise `scan.next` is empty at the end, or has to be read */
 function advance(scan: Scan, scope: AccessScope): boolean {
   const { next = [] } = scan;
-  const visible = next.find(({ captures }) => captures.some((capture) => isVisible(scope, capture)));
-  if (visible !== undefined) return true;
-  // The cutoff moves every second, the rules at most every hour.
-  const unembargoed = { ...scope, cutoff: undefined };
-  const rules = JSON.stringify(hiddenRangesOf(unembargoed));
-  noteEmbargoed(scan, unembargoed);
+  if (next.some((one) => isAnyVisible(one, scope))) return true;
+  const rules = rulesOf(scope);
+  noteEmbargoed(scan, next, scope);
   const isReleased = scan.embargoed !== undefined && (scope.cutoff === undefined || scan.embargoed <= scope.cutoff);
   const last = next.at(-1);
   if (scan.after > 0 && (rules !== scan.rules || isReleased)) Object.assign(scan, { after: 0, next: undefined });
@@ -137,13 +163,8 @@ export class OmissionReader {
   /**
    * The collections in which a reader can see such a capture. Each search asks, so what was read is cached. There is no
    * limit, because reaching it would reveal the number of hidden ones.
-   *
-   * @param scopeOf - `undefined` for a collection that is not searched
    */
-  async withVisible(
-    collections: readonly string[],
-    scopeOf: (collection: string) => AccessScope | undefined,
-  ): Promise<readonly string[]> {
+  async withVisible(collections: readonly string[], scopeOf: ScopeOf): Promise<readonly string[]> {
     const found = new Set<string>();
     for (const scan of collections.map((name) => this.#scanOf(name))) {
       if (scan.changes === "noted" && scan.next !== undefined) Object.assign(scan, { changes: "due", next: undefined });
@@ -151,7 +172,7 @@ export class OmissionReader {
     let open = collections;
     for (let batch = 0; open.length > 0; batch += 1) {
       if (batch > 0) await setImmediate();
-      if (!this.#read(open, batch === 0 ? BATCH_ROWS.first : BATCH_ROWS.further)) break;
+      if (!this.#read(open, batch === 0 ? BATCH_ROWS.first : BATCH_ROWS.further, scopeOf)) break;
       open = open.filter((name) => {
         const scan = this.#scanOf(name);
         const scope = scan.after === 0 && scan.next?.length === 0 ? undefined : scopeOf(name);
@@ -174,7 +195,7 @@ export class OmissionReader {
   }
 
   /** @returns whether the next documents of all these collections are known */
-  #read(collections: readonly string[], limit: number): boolean {
+  #read(collections: readonly string[], limit: number, scopeOf: ScopeOf): boolean {
     const isUnread = (name: string): boolean => this.#scanOf(name).next === undefined;
     if (!collections.some(isUnread)) return true;
     // A rebuilt index numbers its documents anew.
@@ -185,7 +206,7 @@ export class OmissionReader {
       const oldest = database?.prepare(OLDEST);
       for (const collection of collections.filter(isUnread)) {
         const scan = this.#scanOf(collection);
-        if (scan.changes === "due") rewind(database, collection, scan);
+        if (scan.changes === "due") rewind(database, collection, scan, scopeOf);
         scan.next = oldest?.all({ collection, after: scan.after, limit }).map(documentOf) ?? [];
       }
     });
