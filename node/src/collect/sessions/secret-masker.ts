@@ -19,7 +19,7 @@ function looksRandom(word: string): boolean {
 
 /** For those who do not know the secrets: removes each word that could contain one, except from the hosts of URLs. */
 export const withoutRandomWords = (text: string): string =>
-  text.replace(/:\/\/[^/\s]*|([\w~-]{8,})/g, (whole, word = "") =>
+  text.replace(/:\/\/[^/\s?#&;]*|([\w~-]{8,})/g, (whole, word = "") =>
     looksRandom(String(word)) || /\d{16}/.test(String(word)) ? "…" : whole,
   );
 
