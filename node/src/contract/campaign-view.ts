@@ -175,6 +175,8 @@ export interface CampaignViews {
   readonly progress: (name: string) => CampaignProgress | undefined;
   /** @returns `undefined` likewise, and for an unknown run */
   readonly sites: (name: string, query: CampaignSiteQuery) => Promise<CampaignSitePage | undefined>;
+  /** The incomplete URLs of one site that count in `incomplete` of this participant. */
+  readonly incompleteOf: (name: string, crawler: string, site: string) => number;
   /** Called after the progress of a campaign has changed. @returns unsubscribes */
   readonly onChange: (listener: () => void) => () => void;
 }

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { Frontier } from "../../collect/crawl/frontier/frontier.ts";
 import { listUrls, type UrlQuery } from "../../collect/crawl/frontier/frontier-urls.ts";
-import { type Settled, seedTarget } from "../../collect/crawl/frontier/targets.ts";
+import type { Settled } from "../../collect/crawl/frontier/targets.ts";
 import type { CampaignStatus } from "../../protocol/campaign-status.ts";
 import { ownOmissions } from "./omissions.ts";
 
@@ -11,12 +11,17 @@ test("a volume that has only a part of a run, or another run, does not pass for 
   await using folder = await tempDir("campaign-omissions");
   const file = join(folder.path, "frontier.db");
   const frontier = new Frontier(file);
-  frontier.begin(JSON.stringify({ campaign: { run: "7" } }), 0, [seedTarget("https://example.org/")]);
+  frontier.begin(JSON.stringify({ campaign: { run: "7" } }), 0, []);
+  frontier.sites.apply({ site: "example.org", key: "" }, ["https://example.org/"], "Page");
   const result = { result: "fetched", bytes: 1, links: [], loaded: [], omissions: [{ kind: "truncated", links: 0 }] };
   frontier.settle({ target: frontier.take("example.org"), ...result } as unknown as Settled);
   frontier.close();
+  const reported = new Map([["example.org", 1]]);
   const parts = {
-    campaigns: { service: { get: () => ({ held: { definition: { id: "c1" } } }) } },
+    campaigns: {
+      service: { get: () => ({ held: { definition: { id: "c1" } } }) },
+      incompleteOf: (_name: string, _crawler: string, site: string) => reported.get(site) ?? 0,
+    },
     crawls: { urls: async (_name: string, query: UrlQuery) => listUrls(file, query) },
   } as unknown as Parameters<typeof ownOmissions>[0];
   const listed = (run: number, incomplete: number) => {
@@ -27,4 +32,7 @@ test("a volume that has only a part of a run, or another run, does not pass for 
   expect(await listed(7, 3)).toMatchObject({ urls: [{ url: "https://example.org/" }], unlisted: 2 });
   expect(await listed(7, 1)).not.toHaveProperty("unlisted");
   expect(await listed(8, 1)).toBeUndefined();
+  // The listed site is still being crawled, so the reported page is another one.
+  reported.clear();
+  expect(await listed(7, 1)).toMatchObject({ unlisted: 1 });
 });

@@ -21,13 +21,17 @@ export async function ownOmissions(
 ): Promise<OwnListing | undefined> {
   const campaign = campaigns.service.get(name)?.held?.definition.id;
   const own = progress?.participants.find(({ nodeId }) => nodeId === self);
+  const reported = own?.incomplete ?? 0;
+  const hasCrawled = own !== undefined && own.crawling + own.sites + own.refused + own.bytes + reported > 0;
   // The volume then has at most the list of an earlier run.
-  if (campaign === undefined || own === undefined || own.crawling + own.sites + own.refused + own.bytes === 0)
-    return { urls: [], queued: undefined };
+  if (campaign === undefined || !hasCrawled) return { urls: [], queued: undefined };
   const run = String(progress?.run);
   const listing = await crawls.urls(taskNameOf({ name, campaign }), { ...query, run, list: "incomplete" }, signal);
-  const unlisted = (own.incomplete ?? 0) - (listing?.incomplete ?? 0);
-  return listing && { ...listing, ...(unlisted > 0 && { unlisted }) };
+  if (listing?.incomplete === undefined) return listing;
+  // The list also has sites that are not reported yet, or were reassigned. They must not make up for others.
+  let unlisted = reported;
+  for (const [site, urls] of listing.incomplete) unlisted -= Math.min(urls, campaigns.incompleteOf(name, self, site));
+  return { ...listing, ...(unlisted > 0 && { unlisted }) };
 }
 
 export function elsewhereOf({ self, progress }: CampaignStatus): Elsewhere {

@@ -108,7 +108,7 @@ export const CAMPAIGN_OPERATIONS = {
         Type.Integer({
           minimum: 1,
           description:
-            "Incomplete pages of any site that this archive has reported and the list lacks, as after a restore",
+            "Incomplete pages of any site that this archive has reported and the list lacks, as after a restore. Only on the first page",
         }),
       ),
       elsewhere: Type.Array(Type.Object({ nodeId: NodeIdSchema, incomplete: Type.Integer({ minimum: 1 }) }), {

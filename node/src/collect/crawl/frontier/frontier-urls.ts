@@ -48,8 +48,8 @@ export interface UrlListing {
   readonly urls: readonly CrawledUrl[];
   /** Length of the queue; counted only for the list `queued`. */
   readonly queued: number | undefined;
-  /** The incomplete URLs of all sites; counted only for the `run` of a campaign. */
-  readonly incomplete?: number;
+  /** The number of incomplete URLs of each site that has any; counted only for the first page of a campaign's `run`. */
+  readonly incomplete?: ReadonlyMap<string, number>;
 }
 
 /** Each uses an index in its order, so that a page of a large crawl is read quickly. The queue begins with the oldest URL. */
@@ -81,16 +81,22 @@ export function listUrls(file: string, { list, run, site, after, limit }: UrlQue
   const rows = database
     .prepare(`SELECT * FROM urls WHERE ${site === undefined ? "" : "site = ? AND "}${where} AND ${order} LIMIT ?`)
     .all(...(site === undefined ? [] : [site]), after ?? (isNewestFirst ? Number.MAX_SAFE_INTEGER : 0), limit);
-  const count = (of: UrlList) =>
-    Number(database.prepare(`SELECT count(*) AS n FROM urls WHERE ${LISTS[of].where}`).get()?.["n"]);
+  const count = "SELECT count(*) AS n FROM urls WHERE state = 'waiting'";
   const unrecorded = unrecordedIn(database);
   return {
     urls: rows
       .map((row) => urlOf(row, unrecorded))
       .map((url) => ({ ...url, omissions: hasOmissions ? omissionsOfPage(database, url.id) : [] })),
-    queued: list === "queued" ? count(list) : undefined,
-    ...(run !== undefined && hasOmissions && { incomplete: count("incomplete") }),
+    queued: list === "queued" ? Number(database.prepare(count).get()?.["n"]) : undefined,
+    ...(run !== undefined && hasOmissions && !after && { incomplete: incompleteBySite(database) }),
   };
+}
+
+function incompleteBySite(database: DatabaseSync): ReadonlyMap<string, number> {
+  const counts = database.prepare(
+    `SELECT site, count(*) AS n FROM urls WHERE ${LISTS.incomplete.where} GROUP BY +site`,
+  );
+  return new Map(counts.all().map(({ site, n }) => [String(site), Number(n)]));
 }
 
 function hasRun(database: DatabaseSync, run: UrlQuery["run"]): boolean {

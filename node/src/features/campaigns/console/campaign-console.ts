@@ -19,7 +19,7 @@ import { offersOf, type StatusParts, statusOf } from "./status.ts";
 
 interface ConsoleParts extends StatusParts {
   readonly service: Campaigns;
-  readonly views: Pick<CampaignViews, "progress" | "sites">;
+  readonly views: Pick<CampaignViews, "progress" | "sites" | "incompleteOf">;
   /** The entry of a campaign that this archive owns. */
   readonly entryOf: (name: string) => CrawlConfig | undefined;
   readonly monotonicMs: () => number;
@@ -29,6 +29,7 @@ interface ConsoleParts extends StatusParts {
 export class CampaignConsole {
   readonly service: Campaigns;
   readonly entryOf: ConsoleParts["entryOf"];
+  readonly incompleteOf: CampaignViews["incompleteOf"];
   readonly #parts: ConsoleParts;
   #asking: Promise<CampaignOffers> | undefined;
   #answered: (CampaignOffers & { readonly atMs: number }) | undefined;
@@ -37,6 +38,7 @@ export class CampaignConsole {
     this.#parts = parts;
     this.service = parts.service;
     this.entryOf = parts.entryOf;
+    this.incompleteOf = parts.views.incompleteOf;
   }
 
   all(): readonly CampaignStatus[] {

@@ -57,6 +57,11 @@ export class MergedCampaigns implements CampaignViews, CampaignFiles {
     return { total: listed.total, sites: listed.rows.map((row, at) => ({ ...row, seed: seeds[at] ?? row.site })) };
   };
 
+  readonly incompleteOf: CampaignViews["incompleteOf"] = (name, crawler, site) => {
+    const outcome = this.get(name)?.board.verdictOf(site)?.outcome;
+    return outcome?.crawler === crawler ? (outcome.problems["incomplete"] ?? 0) : 0;
+  };
+
   readonly files: CampaignFiles["files"] = (name) => this.get(name)?.files ?? [];
 
   readonly earlierFiles: CampaignFiles["earlierFiles"] = (name, site) => this.get(name)?.earlierFiles(site) ?? [];

@@ -47,7 +47,7 @@ export function createWork(
     random: Math.random,
     note: state.reporter("campaign-cannot-crawl"),
   });
-  const { progress, sites, onChange, measured } = merged;
+  const { progress, sites, incompleteOf, onChange, measured } = merged;
   const all = () =>
     new Map(
       definitions.all().flatMap(({ name }) => {
@@ -56,5 +56,11 @@ export function createWork(
       }),
     );
   createCampaignMetrics(registry, all);
-  return { views: { progress, sites, onChange }, all, measured, sites: work.source, components: [contributions, work] };
+  return {
+    views: { progress, sites, incompleteOf, onChange },
+    all,
+    measured,
+    sites: work.source,
+    components: [contributions, work],
+  };
 }
