@@ -32,7 +32,7 @@ export async function measureRound(folder: string, work: Work): Promise<Round> {
   await using archive = new NodeArchive(node);
   const start = await costUntilQuiet([node]);
   const commands: Cost[] = [];
-  while (commands.length < work.commands) commands.push(await runCommand(folder, node, "collection", "list"));
+  while (commands.length < work.commands) commands.push(await runCommand(folder, node, "peer", "list"));
   const command = {
     processorMs: sum(commands.map((one) => one.processorMs)),
     peakBytes: Math.max(...commands.map((one) => one.peakBytes)),
