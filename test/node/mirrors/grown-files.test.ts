@@ -91,6 +91,16 @@ test("an owner that is lost with the longer file gets the shorter one back, and 
   expect(await owner.api.hashes("city")).toEqual([]);
 });
 
+test("in an adopted mirror, the withdrawal of a replaced file is refused too", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { owner, holder } = await MirrorArchive.startAll(cleanUp, "owner", "holder");
+  await (await mirrored(cleanUp, owner, holder)).grow();
+  await holder.until("the shorter file to go", async () => !(await holder.stores(short)));
+  await holder.place.ask("peer-block", { nodeId: owner.id });
+  await holder.place.ask("mirror-adopt", { name: "city" });
+  expect((await holder.api.withdraw(short.sha256, "city")).status).toBe(409);
+});
+
 test("a released mirror keeps both files, and hides both after a takedown", { timeout: 600_000 }, async () => {
   await using cleanUp = new AsyncDisposableStack();
   const released = killable("holder", await releasedProgram("9619e632"));

@@ -11,6 +11,7 @@ import { type LayeredRules, validLayers, withLayer } from "../../contract/rule-l
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { localRulesOf, type MirrorSetting } from "../../contract/settings/mirrors.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
+import type { Edit } from "../catalog/journal.ts";
 import type { CachedEdits, EditService, NewEdit } from "../edits/edits.ts";
 import type { Settings } from "../settings/settings.ts";
 import { joinRules, RULE_CHUNK, splitRules } from "./long-mirror-rules.ts";
@@ -72,7 +73,7 @@ const MirrorStateSchema = Type.Object({
 });
 export type MirrorState = Readonly<Static<typeof MirrorStateSchema>>;
 
-const MIRROR_STATE = "mirror-state";
+export const MIRROR_STATE = "mirror-state";
 const isState = lazyValidator(MirrorStateSchema);
 /** Stands for a state that a newer version has written. */
 const UNREADABLE: MirrorState = { owner: "0".repeat(64), collection: "", rules: CLOSED_RULES };
@@ -84,6 +85,16 @@ const UNREADABLE: MirrorState = { owner: "0".repeat(64), collection: "", rules: 
 export const quarantineOf = (mirror: string): string => `withdrawn.${mirror}`;
 
 export const withoutQuarantine = (name: string): string => name.replace(/^withdrawn\./, "");
+
+/** The state of an adopted mirror stays, but its collection belongs to this archive. */
+export function isMirror(state: Pick<MirrorState, "isAdopted"> | null | undefined): boolean {
+  return state !== undefined && state !== null && state.isAdopted !== true;
+}
+
+/** @param edits - the values of a journal that are in effect */
+export function mirrorsAmong(edits: readonly Edit[]): readonly string[] {
+  return edits.flatMap(({ kind, key, value }) => (kind === MIRROR_STATE && isMirror(value as MirrorState) ? key : []));
+}
 
 export class MirrorStates {
   readonly #edits: Pick<EditService, "write">;

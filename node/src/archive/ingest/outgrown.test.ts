@@ -3,7 +3,7 @@ import { Semaphore } from "../../platform/limits/semaphore.ts";
 import { addInPlaceOf, type OutgrownDeps } from "./outgrown.ts";
 import { WithdrawnFiles } from "./withdrawn-files.ts";
 
-test("a request that arrives while the longer file is added waits for the replacement", async () => {
+test.each(["short", "long"])("a request for the %s file waits until the replacement is complete", async (named) => {
   const origin = { kind: "source", source: "old" } as const;
   const answers: Record<string, unknown> = { blob: { origin, captures: 1 }, withdrawnAfter: [] };
   const index = { read: async (call: string) => answers[call] } as unknown as OutgrownDeps["index"];
@@ -18,7 +18,7 @@ test("a request that arrives while the longer file is added waits for the replac
   };
   let request: Promise<unknown> | undefined;
   await addInPlaceOf(deps, { hash: "short", size: 1 }, { collection: "web", hash: "long", origin }, async () => {
-    request = lock.acquire("short").then(() => steps.push("request"));
+    request = lock.acquire(named).then(() => steps.push("request"));
     return { captures: 2 };
   });
   await request;

@@ -51,6 +51,8 @@ export async function addInPlaceOf<R extends Pick<CatalogBlob, "captures">>(
   if (start === undefined) return add();
   const shorter = { collection, hash: start.hash };
   using _turn = await deps.lockVersion(shorter);
+  // A withdrawal of the longer file would miss the shorter one until both are known as versions.
+  using _ownTurn = hash === start.hash ? undefined : await deps.lockVersion({ collection, hash });
   const held = await deps.index.read("blob", shorter);
   if (await isWithdrawnToTheEnd(deps, shorter)) await refuseUnlessHeld(deps, { collection, hash }, shorter);
   const receipt = await add();

@@ -6,7 +6,7 @@
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
-import type { MirrorStates } from "../collections/mirror-states.ts";
+import { isMirror, type MirrorStates } from "../collections/mirror-states.ts";
 import { changeEdit } from "../edits/audit-log.ts";
 import type { EditService } from "../edits/edits.ts";
 import { IngestError } from "../ingest/errors.ts";
@@ -45,7 +45,8 @@ export function versionsIn(parts: VersionParts, collection: string): FileVersion
     (await index.read("blob", { collection: name, hash })) !== undefined;
   return {
     collection,
-    replacements: async () => (mirrorStates.all.has(collection) ? new Map() : knownVersions(parts, collection)),
+    replacements: async () =>
+      isMirror(mirrorStates.all.get(collection)) ? new Map() : knownVersions(parts, collection),
     stateOf: async (hash) => {
       if ((await holds(collection, hash)) || (await isFreed(edits, { collection, hash })) === true) return "shown";
       return (await holds(trashOf(collection), hash)) ? "trashed" : undefined;

@@ -6,6 +6,7 @@ import type { Readable } from "node:stream";
 import type { Edit, JournalEntry, Withdrawal } from "../../archive/catalog/journal.ts";
 import { editKey, type ParsedLine, parsedLines } from "../../archive/catalog/journal-state.ts";
 import { keyOf } from "../../archive/catalog/superseded-lines.ts";
+import { mirrorsAmong } from "../../archive/collections/mirror-states.ts";
 import { RESTRICTING_KINDS, restrictedEdits } from "../../archive/edits/merge-edits.ts";
 import { isRestoration, isTrash, trashOf, withoutTrash } from "../../archive/trash/trashed-files.ts";
 import { freedKey, isFreeing } from "../../archive/withdrawals/freed-copies.ts";
@@ -103,9 +104,10 @@ async function grownIntoTrash(
   const takedowns = byKey(takedownsAmong(later, held).keys());
   const state = { files: held, withdrawals: byKey(withdrawalsOf(current)), edits: versions };
   const grown = await grownFromTakedowns(state, async (file) => takedowns.has(keyOf(file)));
+  const mirrors = new Set(mirrorsAmong(editsOf(current)));
   return [...grown].flatMap((key) => {
     const entry = held.get(key);
-    if (entry === undefined || entry.origin?.kind === "peer" || takedowns.has(key)) return [];
+    if (entry === undefined || mirrors.has(entry.collection) || takedowns.has(key)) return [];
     const { collection, hash } = entry;
     const now = wholeSeconds(new Date());
     return [

@@ -4,13 +4,11 @@
  */
 import type { ArchiveServices } from "../../archive/archive.ts";
 import type { Edit } from "../../archive/catalog/journal.ts";
-
-const MIRROR_STATE = "mirror-state";
+import { MIRROR_STATE, mirrorsAmong } from "../../archive/collections/mirror-states.ts";
 
 interface State {
   readonly owner?: unknown;
   readonly collection?: unknown;
-  readonly isAdopted?: unknown;
 }
 
 /** Names that belong to a mirror in the backup or in the archive, and to something else in the other. */
@@ -21,7 +19,7 @@ export async function mismatchedCollections(
   const stored = restored.filter(({ kind, value }) => kind === MIRROR_STATE && value !== null);
   const states = new Map(stored.map(({ key, value }) => [key, value as State]));
   const mirrors = new Set([
-    ...[...states].flatMap(([name, { isAdopted }]) => (isAdopted === true ? [] : name)),
+    ...mirrorsAmong(stored),
     ...collectionList.all().flatMap(({ name, mirror }) => (mirror === undefined ? [] : name)),
   ]);
   const mismatched = new Set<string>();

@@ -362,12 +362,19 @@ test.each([
   expect((await laterRestrictions(reader, chosen, () => streamOf(live))).withdrawals).toBe(expected);
 });
 
-test("in a restore, a longer file goes into the trash if another history took down the shorter one", async () => {
-  const reader = await bucketWith(["a", files("1") + GROWN, L], ["a", files("1") + withdrawn("1"), L]);
+const COPIED = line({ collection: "web", hash: id("2"), size: 1, receivedAt: time(1), origin: { kind: "peer" } });
+const mirror = (state: object) => edit("mirror-state", "web", { owner: id("9"), collection: "web", ...state });
+
+test.each([
+  ["goes into the trash", GROWN, "trash.web"],
+  ["of an adopted mirror goes into the trash", mirror({ isAdopted: true }) + COPIED + replaced("1", "2"), "trash.web"],
+  ["of a mirror stays", mirror({}) + COPIED + replaced("1", "2"), "web"],
+])("in a restore, a longer file %s if another history took down the shorter one", async (_, grown, collection) => {
+  const reader = await bucketWith(["a", files("1") + grown, L], ["a", files("1") + withdrawn("1"), L]);
   const chosen = (await selectBackup(reader, { ...as("a"), at: time(1) }, "bucket")) ?? expect.unreachable();
   const { withdrawals } = await laterRestrictions(reader, chosen);
-  const restored = await finalState(streamOf(files("1") + GROWN + withdrawals));
-  expect([...restored.files.values()]).toMatchObject([{ collection: "trash.web", hash: id("2") }]);
+  const restored = await finalState(streamOf(files("1") + grown + withdrawals));
+  expect([...restored.files.values()]).toMatchObject([{ collection, hash: id("2") }]);
 });
 
 test("in a restore, that also holds for a longer file that was added beside the shorter one", async () => {
