@@ -116,7 +116,7 @@ logLevel: info
 resources:
   requests:
     cpu: 50m
-    memory: 256Mi # 217 MB with 1,000 archives: test/bench/results/operator.md
+    memory: 256Mi # see the use with 1,000 archives in test/bench/results/operator.md
   limits:
     memory: 1Gi
 
