@@ -4,11 +4,17 @@ import { DOCUMENT_SUFFIXES } from "../../protocol/file-suffixes.ts";
 
 /** Servers also send the new formats with the legacy Microsoft media types. */
 const DOCUMENT =
-  /^application\/(?:(?:x-)?pdf|epub\+zip|(?:x-)?rtf|msword|vnd\.(?:openxmlformats-officedocument|oasis\.opendocument|ms-(?:word|excel|powerpoint))\b.*)$/;
+  /^application\/(?:(?:x-)?pdf|epub\+zip|(?:x-)?rtf|msword|vnd\.(?:openxmlformats-officedocument|oasis\.opendocument|sun\.xml|ms-(?:word|excel|powerpoint))\b.*)$/;
 
 export function isDocument(mime: string): boolean {
   return DOCUMENT.test(mime) || mime === "text/rtf";
 }
+
+/** Office formats that have text, but no reader here. */
+const UNREAD_DOCUMENT =
+  /^application\/(?:vnd\.|x-)?(?:wordperfect|ms-?(?:works|write|publisher)|(?:ms-)?visio|stardivision|star(?:writer|calc|impress)|lotus-(?:1-2-3|wordpro|freelance)|apple\.(?:pages|numbers|keynote)|iwork|hwp)/;
+
+export const isUnreadDocument = (mime: string): boolean => UNREAD_DOCUMENT.test(mime);
 
 const LEGACY_TYPES: ReadonlyMap<string, string> = new Map([
   ["doc", "application/msword"],
@@ -16,6 +22,11 @@ const LEGACY_TYPES: ReadonlyMap<string, string> = new Map([
   ["ppt", "application/vnd.ms-powerpoint"],
   ["pps", "application/vnd.ms-powerpoint"],
   ["rtf", "application/rtf"],
+  ["sxw", "application/vnd.sun.xml.writer"],
+  ["sxc", "application/vnd.sun.xml.calc"],
+  ["sxi", "application/vnd.sun.xml.impress"],
+  ["wpd", "application/vnd.wordperfect"],
+  ["wps", "application/vnd.ms-works"],
 ]);
 
 /** The media type implied by the file name; `undefined` if it is not a document. */

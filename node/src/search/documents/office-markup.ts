@@ -161,11 +161,12 @@ export function openXmlVisitor(draft: DocumentDraft, isLayout: boolean): PartVis
 
 /** Paragraphs, headings, descriptions of pictures, phonetic guides, and the headers and footers of slides. */
 const OPEN_DOCUMENT_LINES = namesOf("p h title desc ruby-text header-decl footer-decl");
-const OPEN_DOCUMENT_GAPS = namesOf("tab s line-break note");
+/** Here and below, some names are those of OpenOffice.org 1, from which the format derives. */
+const OPEN_DOCUMENT_GAPS = namesOf("tab tab-stop s line-break note footnote endnote");
 const PLACEHOLDERS = namesOf("sheet-name date time");
 /** Deleted text, data about notes and comments, pictures, and page numbers. */
 const OPEN_DOCUMENT_SKIPPED = namesOf(
-  "tracked-changes note-citation creator creator-initials sender-initials date-string binary-data page-number page-count",
+  "tracked-changes note-citation footnote-citation endnote-citation creator creator-initials sender-initials date-string binary-data page-number page-count",
 );
 
 /** @param isLayout - whether placeholders hold prompts */
@@ -179,20 +180,20 @@ export function openDocumentVisitor(draft: DocumentDraft, isLayout: boolean): Pa
   const noteFormat = (name: string, attributes: Attributes): void => {
     const { "text-position": position = "", "style-name": used = "", class: kind } = attributes;
     if (name === "style") style = attributes["name"] ?? "";
-    if (name === "text-properties" && /^(?:super|[1-9])/.test(position)) raisedStyles.add(style);
+    if (/^(?:text-)?properties$/.test(name) && /^(?:super|[1-9])/.test(position)) raisedStyles.add(style);
     if (name === "span" && raisedStyles.has(used)) raised ??= lines.depth;
     if (name === "h" || kind === "title") lines.markHeading(lines.depth);
   };
   const isSkipped = (name: string, attributes: Attributes): boolean => {
     if (OPEN_DOCUMENT_SKIPPED.has(name) || (name === "date" && comment === lines.depth - 1)) return true;
-    return isLayout && (name === "frame" ? "class" in attributes : PLACEHOLDERS.has(name));
+    return isLayout && (/^(?:frame|text-box)$/.test(name) ? "class" in attributes : PLACEHOLDERS.has(name));
   };
   return {
     open: (name, attributes) => {
       lines.enter(OPEN_DOCUMENT_LINES.has(name));
       noteFormat(name, attributes);
       if (name === "annotation") comment = lines.depth;
-      isSpreadsheet ||= name === "spreadsheet";
+      isSpreadsheet ||= [name, attributes["class"]].includes("spreadsheet");
       if (isSkipped(name, attributes)) lines.skip();
       if (OPEN_DOCUMENT_GAPS.has(name)) lines.write(" ");
       if (name === "table" && isSpreadsheet) lines.writeApart(attributes["name"]);

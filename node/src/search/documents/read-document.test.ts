@@ -111,6 +111,19 @@ test("extracts paragraphs, headings and title of a LibreOffice document", async 
   expect(await read(odt)).toMatchObject({ title: "About nets", headings: "Nets", body: "Nets\nOld and new" });
 });
 
+test("a file of OpenOffice.org 1 is recognised by its bytes or its name, and read", async () => {
+  const mime = "application/vnd.sun.xml.writer";
+  const note = "<text:footnote><text:footnote-citation>1</text:footnote-citation><text:p>cod</text:p></text:footnote>";
+  const content = `<!DOCTYPE office:document-content PUBLIC "-//OpenOffice.org//DTD OfficeDocument 1.0//EN" "office.dtd">
+<office:document-content><office:body><text:p>Old<text:tab-stop/>nets${note}</text:p></office:body></office:document-content>`;
+  const typed = await officeFile({ mimetype: mime, "content.xml": content }, { isPacked: false });
+  const untyped = await officeFile({ "content.xml": content });
+  const hints = { declared: "application/octet-stream", identified: undefined };
+  expect(mediaTypeOf(typed, { ...hints, url: "http://a.example/" })).toBe(mime);
+  expect(mediaTypeOf(untyped, { ...hints, url: "http://a.example/nets.sxw" })).toBe(mime);
+  expect((await read(typed)).body.split(/\s+/)).toEqual(["Old", "nets", "cod"]);
+});
+
 test("chapters of an EPUB book are extracted in reading order", async () => {
   const page = (text: string) =>
     `<html><head><title>x</title></head><body><h1>${text}</h1><p>It was ${text}.</p></body></html>`;

@@ -94,6 +94,16 @@ test("other types are indexed by their file name only", () => {
 });
 
 test.each([
+  ["application/vnd.wordperfect", "damaged"],
+  ["application/x-mspublisher", "damaged"],
+  ["application/vnd.stardivision.writer", "damaged"],
+  ["application/zip", undefined],
+])("a file of the type %s has the omission %s", (mime, omission) => {
+  const input = { url: "http://a.example/", mime, contentType: undefined, body: Buffer.of(0xff, 0) };
+  expect(extractText(input, DEFAULT_CAPS, still).omission).toBe(omission);
+});
+
+test.each([
   ["harbour<sup>1</sup> wall", "harbour 1 wall", "harbour1"],
   ['harbour<a href="#n"><sup>a</sup></a>', "harbour a", "harboura"],
   ['harbour<a href="#n">12</a>', "harbour 12", "harbour12"],

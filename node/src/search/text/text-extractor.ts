@@ -7,7 +7,7 @@
 import { type Omission, parseOmission } from "../../contract/text-omissions.ts";
 import type { IndexedText } from "../../protocol/file-index.ts";
 import type { DocumentText } from "../documents/document-text.ts";
-import { isDocument } from "../documents/document-types.ts";
+import { isDocument, isUnreadDocument } from "../documents/document-types.ts";
 import { decodeText } from "./charset.ts";
 import { DEFAULT_CAPS, type ExtractionCaps } from "./extraction-caps.ts";
 import { fileName } from "./file-name.ts";
@@ -102,7 +102,8 @@ function plainBody(text: string, input: ExtractionInput, maxChars: number) {
 export function extractText(input: ExtractionInput, caps: ExtractionCaps, nowMs: () => number): PageText {
   const title = normal(fileName(input.url));
   if (!hasReadableBody(input.mime) && !isPlainOfficeFile(input)) {
-    return { ...EMPTY, title, omission: isDocument(input.mime) && input.body.length > 0 ? "damaged" : undefined };
+    const hasText = (isDocument(input.mime) || isUnreadDocument(input.mime)) && input.body.length > 0;
+    return { ...EMPTY, title, omission: hasText ? "damaged" : undefined };
   }
   const markup = markupOf(input.mime);
   const { text } = decodeText(input.body, input.contentType, markup !== undefined);
