@@ -49,3 +49,15 @@ test.each([
 test("the query of a peer is not rewritten, so that both count the same words", () => {
   expect(parsePeerQuery("filetype:pdf", {})).toMatchObject({ filters: [], groups: [[{ text: "filetype:pdf" }]] });
 });
+
+const LONG_WORD = "a".repeat(65);
+
+test.each([LONG_WORD, `otters ${LONG_WORD}`, `otters NOT ${LONG_WORD}`, `a OR (b NOT "${LONG_WORD}")`])(
+  "a word that is too long for the index is refused: %s",
+  (text) => expect(() => parseQuery(text)).toThrow("more than 64 characters are not indexed"),
+);
+
+test.each(["a".repeat(64), `"key ${LONG_WORD}"`, `url:example.org/${LONG_WORD}`, "水".repeat(70)])(
+  "a long part that can be found is accepted: %s",
+  (text) => expect(() => parseQuery(text)).not.toThrow(),
+);

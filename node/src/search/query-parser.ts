@@ -14,6 +14,7 @@ import type { Clause, CollectionScope, FacetFilter, IndexQuery } from "./query/i
 import { joined } from "./syntax/expression.ts";
 import { plainFormOf } from "./syntax/plain-form.ts";
 import { badYears, QUERY_LIMITS, tooManyParts, WORD_CHARACTER, withinLimit, yearsOf } from "./syntax/typed-query.ts";
+import { MAX_WORD_CHARS, visitSpans, withoutInvisible } from "./text/tokens.ts";
 
 interface PlainText {
   readonly query: string;
@@ -148,7 +149,21 @@ export function parseQuery(
   bounds: QueryBounds = {},
   scopes: readonly CollectionScope[] = [],
 ): IndexQuery {
-  return parsePlain(plainFormOf(text), bounds, scopes);
+  const plain = plainFormOf(text);
+  if ([plain.query, ...(plain.condition ?? [])].flatMap(split).some(isTooLongForIndex))
+    throw badQuery(`shorten the words: those of more than ${MAX_WORD_CHARS} characters are not indexed`);
+  return parsePlain(plain, bounds, scopes);
+}
+
+/** A phrase that has other words can still be found. */
+function isTooLongForIndex(part: Part): boolean {
+  const text = part.phrase ?? part.word;
+  if (text.length <= MAX_WORD_CHARS || toFilter(part) !== undefined || !WORD_CHARACTER.test(text)) return false;
+  let words = 0;
+  visitSpans(withoutInvisible(text), () => {
+    words += 1;
+  });
+  return words === 0;
 }
 
 function parsePlain(

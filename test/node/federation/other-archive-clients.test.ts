@@ -175,6 +175,15 @@ test("the pages of a TimeMap are read once each, and its addresses do not reach 
   await expect(allListed(archive, { url: PAGE, match: "prefix" })).rejects.toThrow("protocol cdx");
 });
 
+test("a TimeMap that ends at the limit of pywb is incomplete", async () => {
+  const memento = `</${TIME}/${PAGE}>; rel="memento"; datetime="${DATE}",\n`;
+  await using server = await startWebsite(() =>
+    sending(200, {}, `<${PAGE}>; rel="original",\n${memento.repeat(100_000)}`),
+  );
+  await using archive = archiveClient({ protocol: "memento", url: server.url });
+  await expect(allListed(archive, EXACT)).rejects.toThrow("exactly 100,000 captures");
+});
+
 const ROW = `org,example)/page ${TIME} ${PAGE} text/html 200 - - - 1 2 a.warc.gz\n`;
 const WARNING = "warning: output may be incomplete, error occurred processing captures\n";
 test.each([
