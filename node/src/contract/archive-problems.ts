@@ -69,6 +69,7 @@ export const PROBLEM_KINDS = {
   "campaign-cannot-crawl": error("collecting", "this archive cannot crawl for a campaign", SEE_PAGE),
   "campaign-files-missing": error("collecting", "files of a campaign cannot be collected", SEE_PAGE),
   "campaign-participant": warning("collecting", "a participant of a campaign does not crawl", "Ask its operators."),
+  "campaign-limit": warning("collecting", "a campaign is blocked by a limit", "Raise its limits, or stop the run."),
   "campaign-changed": warning("collecting", "changes of a campaign wait for approval", "Review them."),
   "other-archive-failing": warning("collecting", "a Memento or CDX archive fails", "Check its address."),
   "archive-copy-failed": warning("collecting", "a copy from another archive has failed this week", "Start it again."),

@@ -70,7 +70,7 @@ export type CampaignTotals = Static<typeof CampaignTotalsSchema>;
 
 /**
  * `invited`: it has not joined. `ready`: it takes work, and has none. `coordinating`: its capacity is 0. `limit`: it
- * reached a limit of its own. `hindered`: it cannot crawl, for example for lack of a saved login. `silent`: it does
+ * reached a limit of the run. `hindered`: it cannot crawl, for example for lack of a saved login. `silent`: it does
  * not respond. It keeps its sites until its lease expires.
  */
 const PARTICIPANT_STATES = [
@@ -117,7 +117,7 @@ export function hasOnlyFailed({ sites, refused, pages }: CampaignParticipant): b
   return pages === 0 && sites + refused > 0;
 }
 
-const CAMPAIGN_RESULTS = ["captured", "sites-missing", "nothing-captured"] as const;
+const CAMPAIGN_RESULTS = ["captured", "sites-cut-off", "sites-missing", "nothing-captured"] as const;
 export type CampaignResult = (typeof CAMPAIGN_RESULTS)[number];
 
 export const CampaignRunSchema = Type.Object({
@@ -135,6 +135,15 @@ export const CampaignProgressSchema = Type.Object({
   sitesWithoutPage: Type.Optional(
     Type.Integer({ minimum: 1, description: "Sites that are refused, or have ended with problems and no page." }),
   ),
+  sitesCutOff: Type.Optional(
+    Type.Integer({
+      minimum: 1,
+      description: "Sites of which a limit per host left URLs out: the problem `host-limit`.",
+    }),
+  ),
+  sitesToContinue: Type.Optional(
+    Type.Integer({ minimum: 1, description: "Those of them that may have room again, because a limit was raised." }),
+  ),
   version: Type.Integer({ minimum: 0, description: "Of the definition from which it was computed." }),
   run: Type.Optional(CampaignRunSchema.properties.run),
   endedMs: Type.Optional(Time),
@@ -145,6 +154,12 @@ export const CampaignProgressSchema = Type.Object({
   earlierRuns: Type.Array(CampaignRunSchema, { description: "The newest first." }),
 });
 export type CampaignProgress = Static<typeof CampaignProgressSchema>;
+
+/** Whether the run goes on only if a limit is raised. Who has not approved the latest terms reports about earlier ones. */
+export function isBlockedByLimit({ state, participants }: Pick<CampaignProgress, "state" | "participants">): boolean {
+  const limited = state === "blocked" ? participants.filter((one) => one.state === "limit") : [];
+  return limited.length > 0 && !limited.some(({ awaitsApproval }) => awaitsApproval);
+}
 
 export interface CampaignSiteQuery {
   /** Absent: the current run. */

@@ -71,11 +71,16 @@ export const isLimit = (state: string): boolean => state.endsWith("-limit");
 
 interface EndedRun {
   readonly state: string;
-  readonly report?: { readonly cutShort?: number } | undefined;
+  readonly report?: (ReportedProblems & { readonly cutShort?: number }) | undefined;
 }
 
-/** Whether a limit of the run, or the budget of a page, has left something out. */
-export const isCutShort = ({ state, report }: EndedRun): boolean => isLimit(state) || (report?.cutShort ?? 0) > 0;
+/** The number of URLs that a limit per host left out. */
+export const beyondHostLimit = (report: ReportedProblems | undefined): number =>
+  report?.problems.find(({ kind }) => kind === "host-limit")?.count ?? 0;
+
+/** Whether a limit of the run or of a host, or the budget of a page, has left something out. */
+export const isCutShort = ({ state, report }: EndedRun): boolean =>
+  isLimit(state) || (report?.cutShort ?? 0) + beyondHostLimit(report) > 0;
 
 interface ReportedProblems {
   readonly problems: readonly { readonly kind: string; readonly count: number }[];

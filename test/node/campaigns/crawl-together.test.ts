@@ -41,7 +41,7 @@ test("a participant that joins late takes what the owner has no capacity for, an
   expect((await owner.api.get(omissions)).json).toMatchObject({ pages: [], elsewhere });
   const command = ({ place }: MirrorArchive, name: string) =>
     runCommandInProcess("campaign", name, "rescue", "--data", place.dataDir);
-  expect((await command(partner, "omissions")).stdout).toMatch(/\/hidden +truncated/);
+  expect((await command(partner, "omissions")).stdout).toMatch(/\/hidden +truncated +response that was truncated by/);
   expect((await (await partner.user()).get("/campaigns/omissions?name=rescue")).text).toContain(hidden);
   const { text: page } = await (await owner.user()).get("/campaign?name=rescue");
   for (const part of ["/campaigns/omissions?name=rescue", "Continue with a larger budget"])
@@ -56,4 +56,37 @@ test("a participant that joins late takes what the owner has no capacity for, an
   expect(sites.map(({ counts }) => counts())).toEqual(sites.map(() => [1, 1, 1]));
   expect(await campaign.sites(partner)).toEqual(await campaign.sites(owner));
   expect(await partner.place.metric('archivestream_campaign_sites{campaign="rescue",state="done"}')).toBe(8);
+});
+
+test("a campaign says which limit has left pages out, and fetches them after that limit is raised", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { owner } = await MirrorArchive.startAll(cleanUp, "owner");
+  const [site] = await startSites(cleanUp, 1);
+  const campaign = new DeclaredCampaign(owner);
+  const run = (typed: string) => runCommandInProcess(...typed.split(" "), "--data", owner.place.dataDir);
+  const user = await owner.user();
+  const page = async () => (await user.get("/campaign?name=rescue")).text;
+  const refusal = async () => {
+    const { exitCode, stderr } = await run("campaign continue rescue");
+    return exitCode === 0 ? "" : stderr;
+  };
+
+  await run(`campaign create rescue ${site?.seed} --scope host --delay 0 --max-pages 1 --max-host-pages 2`);
+  await campaign.until([owner], { blocked: 1 }, { state: "blocked", participants: [{ state: "limit" }] });
+  expect(await refusal()).toContain("raise --max-pages (now 1) with archive-node campaign set rescue");
+  expect((await run("status")).stdout).toContain("the run has reached a limit");
+  expect(await page()).toMatch(/Blocked: the run has reached a limit.*limits of each participant \(1 page\)/s);
+
+  await run("campaign set rescue --max-pages 100");
+  await campaign.until([owner], { pages: 2, problems: { "host-limit": 1 } }, { result: "sites-cut-off" });
+  expect(await refusal()).toContain("left out 1 URL of 1 site: raise --max-host-pages (now 2)");
+  expect((await run("campaign show rescue")).stdout).toContain("complete (1 cut off by a limit)");
+  expect((await run("campaign omissions rescue")).stderr).toContain("left out 1 URL of 1 site");
+  expect(await page()).toMatch(/Ended: a limit cut off 1 site.*Change the limits.*Continue with a larger budget/s);
+
+  await run("campaign set rescue --max-host-pages 50");
+  expect((await run("campaign continue rescue")).stdout).toContain("left out are fetched");
+  await campaign.until([owner], { pages: 3 }, { result: "captured" });
+  expect(site?.counts()).toEqual([1, 1, 1]);
+  expect(await refusal()).toContain("nothing was cut short");
 });

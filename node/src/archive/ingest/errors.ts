@@ -17,7 +17,7 @@ export const IngestError = errorKind("IngestError", {
     `${hash} was withdrawn from collection "${collection}" at ${withdrawnAt}: upload it with ?again=true to restore it`,
   /** The file cannot be withdrawn by itself. */
   REPLACED: ({ hash, collection, longer }: { hash: string; collection: string; longer: string }) =>
-    `nothing was withdrawn: ${hash} has grown, and collection "${collection}" has its captures in a longer file: withdraw ${longer}, which also removes the captures that were added, or withdraw single pages`,
+    `nothing was withdrawn: ${hash} has grown, and collection "${collection}" has its captures in a longer file: withdraw single pages, or withdraw ${longer}. That also removes the captures that were added later: with --trash, the trash keeps them, and you can restore the file`,
   /** The collection is a mirror. */
   READ_ONLY: ({ collection }: { collection: string }) =>
     `"${collection}" is a mirror, which takes files only from its owner: choose another collection`,

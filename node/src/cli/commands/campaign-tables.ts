@@ -1,8 +1,14 @@
 /** Formats campaigns, their sites and invitations for the terminal. Pure. */
 import { holdersOf, nameIn, OWN_NAME, withOwnName } from "../../contract/campaign-names.ts";
 import { isLimit } from "../../contract/campaign-requests.ts";
-import { type CampaignProgress, type CampaignSite, SITE_STATES } from "../../contract/campaign-view.ts";
+import {
+  type CampaignProgress,
+  type CampaignSite,
+  isBlockedByLimit,
+  SITE_STATES,
+} from "../../contract/campaign-view.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
+import { limitAdvice } from "../../features/campaigns/continuation.ts";
 import { problemsText } from "../../features/campaigns/downloads.ts";
 import type { CampaignTerms } from "../../protocol/campaign.ts";
 import type { CampaignStatus, Offer, Offers } from "../../protocol/campaign-status.ts";
@@ -17,7 +23,12 @@ const timeOf = (ms: number | undefined) => (ms === undefined ? undefined : whole
 function stateOf({ ended, progress }: CampaignStatus): string {
   const state = ended ?? progress?.state ?? "unknown";
   if (progress?.result === "nothing-captured") return `failed (${state} without a page)`;
-  return progress?.result === "sites-missing" ? `${state} (${progress.sitesWithoutPage} without a page)` : state;
+  const lacks = [
+    progress?.result === "sites-missing" && `${progress.sitesWithoutPage} without a page`,
+    progress?.sitesCutOff && `${progress.sitesCutOff} cut off by a limit`,
+    progress && isBlockedByLimit(progress) && "limit reached",
+  ].filter(Boolean);
+  return lacks.length === 0 ? state : `${state} (${lacks.join(", ")})`;
 }
 
 /** Lines of a label and a text; those without a text are left out. */
@@ -63,7 +74,10 @@ export function campaignText(status: CampaignStatus): string {
     "own terms": ownTermsText(status),
     "managed by": status.managedBy,
   });
-  return [overview, pendingText(status), omissionsText(status), participantsTable(status), runsTable(status)]
+  const limits = limitAdvice(status)
+    .map((line) => `${line}\n`)
+    .join("");
+  return [overview, pendingText(status), limits, omissionsText(status), participantsTable(status), runsTable(status)]
     .filter(Boolean)
     .join("\n");
 }

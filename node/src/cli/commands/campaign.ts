@@ -8,6 +8,7 @@ import { type CampaignSite, SITE_STATES } from "../../contract/campaign-view.ts"
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import type { Accepted } from "../../contract/schema-fields.ts";
 import type { SeedChange } from "../../features/campaigns/campaign-service.ts";
+import { continuationOf, limitAdvice } from "../../features/campaigns/continuation.ts";
 import { type ListSites, sitesCsv, sitesInBatches } from "../../features/campaigns/downloads.ts";
 import type { Call, OperationInput } from "../../features/operations.ts";
 import { badUsage } from "../../platform/config/errors.ts";
@@ -44,9 +45,12 @@ const OPTIONS = {
   "--exclude PATTERN...": "Do not fetch URLs that contain a match of this regular expression.",
   "--schedule CRON": "Crawl at these times: five fields. Default: once, now.",
   "--time-zone NAME": "For the schedule, such as `Europe/Berlin`. Default: `UTC`.",
-  "--max-host-pages N": "Fetch at most this many pages from each host. Default: 10,000.",
-  "--max-host-size SIZE": "Receive at most this much from each host. Default: `10GiB`.",
-  "--max-pages N": "Pages of each participant in a run, unless it has its own limit. Default: no limit.",
+  "--max-host-pages N":
+    "Request no further page from a host after this many. Requests in progress are completed. Default: 10,000.",
+  "--max-host-size SIZE":
+    "Request nothing more from a host after this much. Responses in progress are stored whole. Default: `10GiB`.",
+  "--max-pages N":
+    "Each participant ends its run after this many pages and those in progress, unless it has its own limit. Default: no limit.",
   "--max-size SIZE": "The same for the size, such as `500GB`.",
   "--max-time TIME": "The same for the duration, such as `7d`.",
   "--delay TIME": "Delay between two requests to a host, such as `500ms`. Default: `1s`.",
@@ -134,6 +138,7 @@ export const COMMANDS: Commands = {
       }
       const all: CampaignSite[] = [];
       for await (const batch of sitesInBatches(listSites)) all.push(...batch);
+      if (!json && input.run === undefined) for (const line of limitAdvice(status)) warn(line);
       return show(all, sitesTable(all, status));
     },
   }),
@@ -152,6 +157,7 @@ export const COMMANDS: Commands = {
       const status = await io.call("campaign-show", { name });
       for (const { nodeId, incomplete } of first.elsewhere)
         warn(`${printable(nameIn(status, nodeId))} has its own list of incomplete URLs: ${incomplete}`);
+      for (const line of limitAdvice(status)) warn(line);
       return showOmissions(io, first, (after) => io.call("campaign-omissions", { ...wanted, after }));
     },
   }),
@@ -247,12 +253,21 @@ export const COMMANDS: Commands = {
         `these sites need ${off ? "no" : "a"} browser`,
       ),
   }),
-  "campaign retry": plain("retry", "Tries refused sites and failed URLs again.", "failures are tried again"),
-  "campaign continue": plain(
-    "continue",
-    "Captures the pages again that were cut short in this run, with four times their budget, at all participants.",
-    "the pages that were cut short are captured again",
+  "campaign retry": plain(
+    "retry",
+    "Tries refused sites, failed URLs and URLs beyond a limit per host again.",
+    "failures are tried again",
   ),
+  "campaign continue": archiveCommand({
+    description:
+      "Fetches what a raised limit had left out, and captures the pages again that were cut short, with four times " +
+      "their budget. If it can do nothing, it fails and names the limit to raise.",
+    operands: ["NAME"],
+    run: async ({ name }, io) => {
+      const { text } = continuationOf(await io.call("campaign-show", { name }));
+      return change(io, name, { action: "continue" }, text);
+    },
+  }),
   "campaign pause": plain("pause", "Pauses the run and the schedule at all participants.", "paused"),
   "campaign resume": plain("resume", "Resumes a paused campaign.", "resumed"),
   "campaign stop": plain("stop", "Ends the current run at all participants.", "the run is stopped"),

@@ -51,11 +51,13 @@ const CRAWL = {
       "Links to follow: `page` for none, `prefix` for those below the folder of the URL, `host`, or `domain`. " +
       "Default: `page`.",
     "--depth N": "Follow at most this many links from a URL. Default: no limit.",
-    "--max-pages N": "End after this many pages, such as `500` or `20k`. Default: 10,000.",
+    "--max-pages N": "End after this many pages, such as `500` or `20k`, and those in progress. Default: 10,000.",
     "--max-size SIZE": "End after receiving this much, such as `500MB` or `2GiB`. Default: `10GiB`.",
     "--max-time TIME": "End after this long, such as `90s` or `1h30m`. Default: `24h`.",
-    "--max-host-pages N": "Fetch at most this many pages from each host. Default: no limit.",
-    "--max-host-size SIZE": "Receive at most this much from each host. Default: no limit.",
+    "--max-host-pages N":
+      "Request no further page from a host after this many. Requests in progress are completed. Default: no limit.",
+    "--max-host-size SIZE":
+      "Request nothing more from a host after this much. Responses in progress are stored whole. Default: no limit.",
     "--delay TIME": "Delay between two requests to a host, such as `500ms`. Default: `1s`, and none for a single page.",
     "--per-host N": "Concurrent requests per host, up to 16. Default: 1, and 6 for a single page.",
     "--collection NAME": "Collection in which to store the files. Default: the node's first collection.",
@@ -127,7 +129,7 @@ export const COMMANDS: Commands = {
   "crawl continue": archiveCommand({
     description:
       "Captures the pages again that the last run cut short, with four times their budget, and fetches what a limit " +
-      "left in the queue. Waits for the end. Ctrl-C stops the crawl and keeps what was fetched.",
+      "left out. Waits for the end. Ctrl-C stops the crawl and keeps what was fetched.",
     operands: ["ID"],
     isInterruptible: true,
     run: async ({ id }, io) => {

@@ -65,7 +65,8 @@ export const COMMANDS: Commands = {
       return show(
         { ...hidden, collection, address },
         `${done}\n${captures} hidden${periodText(period)}`,
-        hidden.captures === 0 && "archive-node: the collection has no such capture: check the address and the period",
+        hidden.captures === 0 &&
+          "archive-node: the collection has no such capture now: check the address and the period. The withdrawal also applies to files that are restored from the trash or added later",
         ...othersNotes("still shows captures of this address", hidden.stillIn),
       );
     },

@@ -121,12 +121,14 @@ function locationOf(input: Input<typeof SOURCE_ADD>): SourceConfig["from"] {
   return given({ s3, azure, wasapi, bucket, prefix, region, credentials }) as SourceConfig["from"];
 }
 
+const count = (files: number): string => `${files} ${files === 1 ? "file" : "files"}`;
+
 function linesOf({ collection, location, managedBy, state, inPlace, importedFiles, problems }: SourceView): string[] {
   const files =
     inPlace === undefined
-      ? [`imported:    ${importedFiles ?? 0} files`]
+      ? [`imported:    ${count(importedFiles ?? 0)}`]
       : [
-          `in place:    ${inPlace.files} files, ${inPlace.bytes} bytes`,
+          `in place:    ${count(inPlace.files)}, ${inPlace.bytes} bytes`,
           ...(inPlace.pendingFiles === 0 ? [] : [`loading:     ${progressOf(inPlace)}`]),
           ...(inPlace.copy === undefined ? [] : [`copying:     ${copyProgressOf(inPlace)}`]),
           `not served:  ${inPlace.growingFiles} growing, ${inPlace.changedFiles} changed, ${inPlace.missingFiles} missing`,

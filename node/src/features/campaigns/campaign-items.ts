@@ -1,6 +1,7 @@
 /** What several pages about campaigns show: their paths, their state and their terms. Pure. */
 
 import { isLimit } from "../../contract/campaign-requests.ts";
+import { isBlockedByLimit } from "../../contract/campaign-view.ts";
 import type { CampaignTerms } from "../../protocol/campaign.ts";
 import type { CampaignStatus, Offer } from "../../protocol/campaign-status.ts";
 import { joined } from "../../web/ui/elements.ts";
@@ -39,9 +40,15 @@ export function stateText({ ended, progress }: CampaignStatus, language: Languag
   if (ended !== undefined) return t.ended[ended];
   if (progress === undefined) return t.unknown;
   if (progress.result === "nothing-captured") return t.nothingCaptured;
-  return progress.result === "sites-missing"
-    ? t.sitesMissing(progress.sitesWithoutPage ?? 0)
-    : t.states[progress.state];
+  if (isBlockedByLimit(progress)) return t.limits.blocked;
+  const { state, sitesWithoutPage, sitesCutOff, totals } = progress;
+  const { incomplete } = totals.problems;
+  const lacks = [
+    sitesWithoutPage && t.lacks.page(sitesWithoutPage),
+    sitesCutOff && t.lacks.cutOff(sitesCutOff),
+    incomplete && t.lacks.incomplete(incomplete),
+  ].filter(Boolean);
+  return state === "complete" && lacks.length > 0 ? t.endedWith(lacks.join("; ")) : t.states[state];
 }
 
 /** Whether it is about to change without an action here. */

@@ -1,7 +1,13 @@
 /** One campaign, the same at every participant: its progress, participants, sites and runs. Pure. */
 
 import { nameIn, withOwnName } from "../../contract/campaign-names.ts";
-import { type CampaignParticipant, type CampaignProgress, hasOnlyFailed } from "../../contract/campaign-view.ts";
+import { isLimit } from "../../contract/campaign-requests.ts";
+import {
+  type CampaignParticipant,
+  type CampaignProgress,
+  hasOnlyFailed,
+  isBlockedByLimit,
+} from "../../contract/campaign-view.ts";
 import type { CampaignTerms } from "../../protocol/campaign.ts";
 import type { CampaignStatus } from "../../protocol/campaign-status.ts";
 import { errorNotice, formTokenField, joined } from "../../web/ui/elements.ts";
@@ -95,7 +101,23 @@ function overview(status: CampaignStatus, progress: CampaignProgress, language: 
     figure(t.remaining, remainingSeconds === undefined ? unknown : t.about(timeText(remainingSeconds))),
   ]}</dl>
 <p class="facts">${joined([status.role === "owner" ? ofSelf : of(nameIn(status, status.owner)), at(run, crawl.begun), at(endedMs, crawl.ended), at(nextMs, nextRun)])}</p>
-<p class="facts">${joined([...problemsOf(totals.problems, language), lacks])}</p>`;
+<p class="facts">${joined([...problemsOf(totals.problems, language), lacks])}</p>${limitNotice(status, progress, language)}`;
+}
+
+function limitNotice({ name, role, definition }: CampaignStatus, progress: CampaignProgress, language: Language): Part {
+  const { sitesCutOff, sitesToContinue, totals, participants: all, state } = progress;
+  const isBlocked = isBlockedByLimit(progress);
+  if (definition === undefined || state === "stopped" || (!isBlocked && sitesCutOff === undefined)) return undefined;
+  const t = CAMPAIGN_TEXTS[language].limits;
+  const { terms } = definition;
+  const sentences = [
+    isBlocked && Object.values(terms.limits).some(isLimit) && t.ofRun(termText("limits", terms, language)),
+    isBlocked && all.some((one) => one.state === "limit" && !one.isOwner) && t.own,
+    sitesCutOff && t.ofHosts(totals.problems["host-limit"] ?? 0, sitesCutOff),
+    sitesCutOff && (sitesToContinue ? t.raised : t.raise(termText("host_limits", terms, language))),
+    role === "owner" && html`<a href="${partPath("settings", name)}">${t.change}</a>`,
+  ];
+  return html`<p class="notice">${sentences.map((one) => (one ? html`${one} ` : undefined))}</p>`;
 }
 
 /** The action of a button, its text, and whether it is offered now. */
@@ -130,7 +152,11 @@ function retries({ status: { progress, definition, managedBy }, mayRun }: Campai
   const needsBrowser = definition?.browser === false && (problems["needs-scripts"] ?? 0) > 0;
   return [
     ["retry", t.retry, refused + failed > 0],
-    ["continue", CRAWL_TEXTS[language].results.continue, (problems["cut-short"] ?? 0) > 0],
+    [
+      "continue",
+      CRAWL_TEXTS[language].results.continue,
+      (problems["cut-short"] ?? 0) + (progress.sitesCutOff ?? 0) > 0,
+    ],
     ["browser-for-scripts", t.useBrowser, needsBrowser && managedBy === "user"],
   ];
 }

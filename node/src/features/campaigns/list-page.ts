@@ -1,6 +1,7 @@
 /** Lists campaigns and invitations: on their own page, among the crawls, and on the status page. Pure. */
 
 import { nameIn } from "../../contract/campaign-names.ts";
+import { isBlockedByLimit } from "../../contract/campaign-view.ts";
 import type { CampaignStatus, Offers } from "../../protocol/campaign-status.ts";
 import { joined, pageHeading } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
@@ -91,6 +92,8 @@ export function campaignStateItems({ campaigns, invitations }: CampaignList, lan
     const state = stateText(one, language);
     if (one.problem !== undefined)
       return { ...named, state, level: "campaign-blocked", reason: inEnglish(one.problem) };
+    if (one.role === "owner" && one.progress !== undefined && isBlockedByLimit(one.progress))
+      return { ...named, state, level: "campaign-limit" };
     return { ...named, state, level: levelOf(one) };
   });
   if (typeof invitations !== "object") return own;

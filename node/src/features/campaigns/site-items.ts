@@ -1,7 +1,13 @@
 /** The sites of a campaign, with their filter and paging. Pure. */
 
 import { holdersOf, nameIn } from "../../contract/campaign-names.ts";
-import { type CampaignSite, type CampaignTotals, lacksPage, SITE_STATES } from "../../contract/campaign-view.ts";
+import {
+  type CampaignSite,
+  type CampaignTotals,
+  isBlockedByLimit,
+  lacksPage,
+  SITE_STATES,
+} from "../../contract/campaign-view.ts";
 import type { CampaignStatus } from "../../protocol/campaign-status.ts";
 import { joined } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
@@ -67,21 +73,30 @@ function filterForm({ status, filter }: SitesPart, language: Language): Html {
 ${checkboxField({ name: "problems", label: t.onlyProblems }, filter)}<button class="minor">${t.filter}</button></form>`;
 }
 
+function stateCell(site: CampaignSite, { status: { progress } }: SitesPart, language: Language): Part {
+  const { siteStates, reasons, noPage, limits } = CAMPAIGN_TEXTS[language];
+  const { state, problems } = site;
+  const cell = (level: string | undefined, cause?: string) => [
+    html`<span class="mark ${level}">${siteStates[state]}</span>`,
+    note(cause),
+  ];
+  const reason = site.refusal ?? site.blocked;
+  if (reason === "participants" && progress !== undefined && isBlockedByLimit(progress))
+    return cell("attention", limits.waits);
+  if (reason !== undefined) return cell("attention", reasons[reason]);
+  if (lacksPage(site)) return cell("attention", noPage);
+  return problems["host-limit"] ? cell("attention", limits.cutOff) : cell(LEVELS[state]);
+}
+
 function siteRow(site: CampaignSite, part: SitesPart, language: Language): readonly Part[] {
-  const { siteStates, reasons, noPage } = CAMPAIGN_TEXTS[language];
   const { number, size } = FORMATS[language];
   const { state } = site;
   const holders = holdersOf(site);
-  const reason = site.refusal ?? site.blocked;
-  const isEmpty = lacksPage(site);
   const hasResult = state !== "waiting" && state !== "blocked";
   const problems = [...problemsOf(site.problems, language), site.detail && inEnglish(site.detail)].filter(Boolean);
   return [
     [site.site, note(site.seed)],
-    [
-      html`<span class="mark ${isEmpty ? "attention" : LEVELS[state]}">${siteStates[state]}</span>`,
-      note(reason === undefined && isEmpty ? noPage : reason && reasons[reason]),
-    ],
+    stateCell(site, part, language),
     crawlerCell(site, part, language),
     hasResult ? [number(site.pages), note(size(site.bytes))] : undefined,
     problems.length === 0 ? undefined : [joined(problems), note(omissionsNote(site, part, language))],

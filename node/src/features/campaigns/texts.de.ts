@@ -26,7 +26,26 @@ export const de: typeof en = {
     complete: "Abgeschlossen",
   },
   nothingCaptured: "Fehlgeschlagen: keine Seite archiviert",
-  sitesMissing: (amount) => `Beendet: von ${count(amount, "Website", "Websites")} wurde keine Seite archiviert`,
+  endedWith: (lacks) => `Beendet: ${lacks}`,
+  lacks: {
+    page: (amount) => `von ${sites(amount)} wurde keine Seite archiviert`,
+    cutOff: (amount) => `ein Limit hat ${sites(amount)} abgeschnitten`,
+    incomplete: (pages) => `${count(pages, "Seite ist", "Seiten sind")} unvollständig`,
+  },
+  limits: {
+    blocked: "Blockiert: Der Lauf hat ein Limit erreicht",
+    waits: "Wartet auf ein höheres Limit",
+    cutOff: "Durch ein Limit abgeschnitten",
+    ofRun: (limits) =>
+      html`Die übrigen Websites folgen, sobald der Eigentümer die Limits je Teilnehmer (${limits}) erhöht.`,
+    own: "Ein Teilnehmer mit eigenen Limits muss diese selbst erhöhen.",
+    ofHosts: (urls, amount) =>
+      `Wegen eines Limits je Host ausgelassen: ${count(urls, "URL", "URLs")} von ${sites(amount)}.`,
+    raise: (limits) =>
+      html`Um sie abzurufen, erhöht der Eigentümer die Limits je Host (${limits}) und führt dann die Kampagne weiter.`,
+    raised: "Die Limits wurden seitdem geändert. Um die URLs abzurufen, führt der Eigentümer die Kampagne weiter.",
+    change: "Limits ändern",
+  },
   noPage: "Keine Seite archiviert",
   unknown: "Der Fortschritt ist noch nicht bekannt",
   ended: {
@@ -57,7 +76,7 @@ export const de: typeof en = {
     working: "Arbeitet",
     coordinating: "Koordiniert nur",
     suspended: "Ausgesetzt",
-    limit: "Eigenes Limit erreicht",
+    limit: "Limit erreicht",
     hindered: "Kann nicht crawlen",
     silent: "Antwortet nicht",
     left: "Ausgetreten",
@@ -181,9 +200,10 @@ export const de: typeof en = {
     noPeers: html`Um gemeinsam zu crawlen, <a href="/invitations">verbinden Sie sich zuerst mit einem anderen Archiv</a>.`,
     onlyAdministrators: "Die Administration kann andere Archive einladen.",
     more: "Limits und weitere Einstellungen",
-    limitsHint: "Diese drei gelten je Teilnehmer und Lauf, sofern er keine eigenen hat. Leer: kein Limit.",
-    hostPages: "Maximale Seitenzahl je Host",
-    hostGigabytes: "Maximale Größe je Host in GB",
+    limitsHint:
+      "Diese drei gelten je Teilnehmer und Lauf, sofern er keine eigenen hat. Laufende Anfragen können ein Limit überschreiten. Leer: kein Limit.",
+    hostPages: "Seitenlimit je Host",
+    hostGigabytes: "Größenlimit je Host in GB",
     delay: "Pause zwischen Anfragen an einen Host in Sekunden",
     capacity: "Websites, die dieses Archiv gleichzeitig crawlt",
     capacityHint: "Sein Anteil an der Arbeit ist proportional dazu. 0: Es crawlt nichts.",

@@ -10,7 +10,7 @@ import type {
 import type { CampaignTerms } from "../../protocol/campaign.ts";
 import type { CampaignStatus } from "../../protocol/campaign-status.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
-import { type Html, html } from "../../web/ui/html.ts";
+import { type Html, html, type Part } from "../../web/ui/html.ts";
 
 const { count, number, size } = FORMATS.en;
 const sites = (amount: number) => count(amount, "site", "sites");
@@ -35,7 +35,26 @@ export const en = {
     complete: "Complete",
   } satisfies Record<CampaignState, string>,
   nothingCaptured: "Failed: no page was captured",
-  sitesMissing: (amount: number) => `Ended: no page was captured of ${sites(amount)}`,
+  endedWith: (lacks: string) => `Ended: ${lacks}`,
+  lacks: {
+    page: (amount: number) => `no page was captured of ${sites(amount)}`,
+    cutOff: (amount: number) => `a limit cut off ${sites(amount)}`,
+    incomplete: (pages: number) => `${count(pages, "page is", "pages are")} incomplete`,
+  },
+  limits: {
+    blocked: "Blocked: the run has reached a limit",
+    waits: "Waits for a higher limit",
+    cutOff: "Cut off by a limit",
+    ofRun: (limits: Part) =>
+      html`The remaining sites go on when the owner raises the limits of each participant (${limits}).`,
+    own: "A participant that has its own limits must raise them itself.",
+    ofHosts: (urls: number, amount: number) =>
+      `A limit for each host left out ${count(urls, "URL", "URLs")} of ${sites(amount)}.`,
+    raise: (limits: Part) =>
+      html`To fetch them, the owner raises the limits for each host (${limits}), and then continues the campaign.`,
+    raised: "The limits have changed since. To fetch them, the owner continues the campaign.",
+    change: "Change the limits",
+  },
   noPage: "No page captured",
   unknown: "Progress is not known yet",
   ended: {
@@ -66,7 +85,7 @@ export const en = {
     working: "Working",
     coordinating: "Only coordinates",
     suspended: "Suspended",
-    limit: "Own limit reached",
+    limit: "Limit reached",
     hindered: "Cannot crawl",
     silent: "Does not respond",
     left: "Has left",
@@ -189,9 +208,10 @@ export const en = {
     noPeers: html`To crawl together, <a href="/invitations">connect to another archive</a> first.`,
     onlyAdministrators: "An administrator can invite other archives.",
     more: "Limits and further settings",
-    hostPages: "Maximum number of pages for each host",
-    hostGigabytes: "Maximum size for each host in GB",
-    limitsHint: "These three apply to each participant in each run, unless it has its own. Empty: no limit.",
+    hostPages: "Page limit for each host",
+    hostGigabytes: "Size limit for each host in GB",
+    limitsHint:
+      "These three apply to each participant in each run, unless it has its own. Requests in progress can exceed a limit. Empty: no limit.",
     delay: "Delay between requests to a host in seconds",
     capacity: "Sites that this archive crawls at a time",
     capacityHint: "Its share of the work is proportional. 0: it crawls nothing.",

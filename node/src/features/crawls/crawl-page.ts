@@ -2,7 +2,7 @@
 
 import type { CrawlChange, CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import type { CrawledUrl, UrlList, UrlListing } from "../../collect/crawl/frontier/frontier-urls.ts";
-import { isCutShort, isLimit, isSinglePage, retriedCount } from "../../contract/crawl-requests.ts";
+import { beyondHostLimit, isCutShort, isLimit, isSinglePage, retriedCount } from "../../contract/crawl-requests.ts";
 import { omissionDetail } from "../../contract/omission-detail.ts";
 import { formTokenField, minorButtonClass } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
@@ -115,6 +115,7 @@ function retries({ crawl, mayRun, formToken }: CrawlPage, language: Language): H
   const effects = [
     ...(cutShort > 0 ? [t.continuesPages(cutShort)] : []),
     ...(isLimit(crawl.state) ? [t.continuesQueue] : []),
+    ...(beyondHostLimit(crawl.report) > 0 ? [t.continuesHosts] : []),
   ];
   const hint = effects.length === 0 ? undefined : html`<p class="hint">${effects.join(" ")}</p>`;
   return html`<form class="crawl-actions" method="post" action="${crawlPath(crawl.id)}">${formTokenField(formToken)}${buttons}</form>${hint}`;

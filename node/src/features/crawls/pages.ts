@@ -1,7 +1,7 @@
 /** The list of crawls. Pure. */
 
 import type { CrawlStatus } from "../../collect/crawl/crawl-service.ts";
-import { retriedCount } from "../../contract/crawl-requests.ts";
+import { beyondHostLimit, retriedCount } from "../../contract/crawl-requests.ts";
 import { pageHeading } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { Html, html, type Part } from "../../web/ui/html.ts";
@@ -90,6 +90,8 @@ export function stateText(crawl: CrawlStatus, language: Language): string {
   if (crawl.isPaused && crawl.state !== "paused") return crawl.isOver ? t.schedulePaused : t.pausing;
   if (crawl.obstacle !== undefined && crawl.state === "waiting")
     return t.obstacles[crawl.obstacle.kind](crawl.obstacle.subject);
+  if (crawl.state === "finished" && crawl.pages > 0 && beyondHostLimit(crawl.report) > 0)
+    return t.problems["host-limit"];
   return crawl.state === "waiting" && crawl.nextMs !== undefined ? t.scheduled : runStateText(crawl, language);
 }
 

@@ -29,6 +29,7 @@ export function problemsOf(problems: Readonly<Partial<Record<string, number>>>, 
   const names: Readonly<Record<string, string>> = {
     ...t.problems,
     incomplete: t.crawl.lists.incomplete,
+    "host-limit": t.results.beyondHostLimit,
     "cut-short": t.results.cutShort,
   };
   return Object.entries(problems).map(

@@ -3,8 +3,8 @@
 import type { CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import type { ProblemKind } from "../../collect/crawl/report/crawl-report.ts";
 import { PROBLEM_KINDS, type ProblemCode } from "../../contract/archive-problems.ts";
-import type { CampaignProgress, CampaignRun } from "../../contract/campaign-view.ts";
-import { crawlName, hasFailed } from "../../contract/crawl-requests.ts";
+import { type CampaignProgress, type CampaignRun, isBlockedByLimit } from "../../contract/campaign-view.ts";
+import { beyondHostLimit, crawlName, hasFailed, isLimit } from "../../contract/crawl-requests.ts";
 import type { CopyEvent } from "../copies/copy-alert.ts";
 import type { Problem } from "../status/problems.ts";
 
@@ -32,7 +32,7 @@ export interface SentNotice extends Pick<Notice, "event" | "text"> {
   readonly path?: string;
 }
 
-type WatchedCampaign = Pick<CampaignProgress, "state" | "run" | "endedMs" | "totals" | "earlierRuns">;
+type WatchedCampaign = Pick<CampaignProgress, "state" | "run" | "endedMs" | "totals" | "earlierRuns" | "participants">;
 
 export interface Watched {
   readonly crawls: readonly CrawlStatus[];
@@ -75,6 +75,7 @@ function crawlNotice(
   const isDisallowed = captured === 0 && report?.problems.some(({ kind }) => kind === "robots") === true;
   const isBlocked = blocked > captured || isDisallowed;
   const isFailed = hasFailed(crawl);
+  const limit = isLimit(crawl.state) ? `; it reached its ${crawl.state.replace("byte", "size").replace("-", " ")}` : "";
   const [event, happened] = isBlocked
     ? (["crawl-blocked", isDisallowed ? "was blocked by robots.txt" : `was blocked on ${blocked} pages`] as const)
     : isFailed
@@ -83,19 +84,28 @@ function crawlNotice(
   return {
     event,
     key: `crawl ${key}`,
-    text: `The crawl ${name} ${happened}: ${pages} ${pages === 1 ? "page" : "pages"} captured, ${failed} failed`,
+    text: `The crawl ${name} ${happened}: ${pages} ${pages === 1 ? "page" : "pages"} captured, ${failed} failed${limit}${lacksText(beyondHostLimit(report), report?.incomplete)}`,
   };
+}
+
+function lacksText(leftOut = 0, incomplete = 0): string {
+  const cutOff = leftOut > 0 ? `; a limit per host left out ${leftOut} ${leftOut === 1 ? "URL" : "URLs"}` : "";
+  return incomplete > 0 ? `${cutOff}; incomplete pages: ${incomplete}` : cutOff;
 }
 
 /** One for each run that has ended. While it runs, one for its first refused site, its 10th, its 100th and so on. */
 function campaignNotices(
   name: string,
-  { state, run, endedMs, totals, earlierRuns }: WatchedCampaign,
+  { state, run, endedMs, totals, earlierRuns, participants }: WatchedCampaign,
   isNew: (run: Pick<CrawlStatus, "endedMs">) => boolean,
 ): readonly Notice[] {
   // A deleted campaign has no sites.
   const current = run === undefined || endedMs === undefined || totals.sites === 0 ? [] : [{ run, endedMs, totals }];
   const ended = [...earlierRuns, ...current].filter(isNew).map((one) => campaignEnded(name, one));
+  if (isBlockedByLimit({ state, participants })) {
+    const text = `The campaign ${name} has reached a limit with ${totals.blocked} of ${totals.sites} sites left: raise it, or stop the run`;
+    ended.push({ event: "crawl-blocked", key: `campaign limit ${name} ${run} ${totals.bytes}`, text });
+  }
   const { refused } = totals;
   if (refused === 0 || state === "stopped") return ended;
   const sites = refused === 1 ? "1 site refuses its crawler" : `${refused} sites refuse their crawlers`;
@@ -103,10 +113,14 @@ function campaignNotices(
   return [{ event: "crawl-blocked", key, text: `In the campaign ${name}, ${sites}: see its page` }, ...ended];
 }
 
-function campaignEnded(name: string, { run, totals: { sites, done, refused, pages } }: CampaignRun): Notice {
+function campaignEnded(name: string, { run, totals: { sites, done, refused, pages, problems } }: CampaignRun): Notice {
   const figures = `${done} of ${sites} sites done, ${refused} refused, ${pages} ${pages === 1 ? "page" : "pages"} captured`;
   const [event, happened] = pages === 0 ? (["crawl-failed", "failed"] as const) : (["crawl-ended", "ended"] as const);
-  return { event, key: `campaign ${name} ${run}`, text: `A run of the campaign ${name} ${happened}: ${figures}` };
+  return {
+    event,
+    key: `campaign ${name} ${run}`,
+    text: `A run of the campaign ${name} ${happened}: ${figures}${lacksText(problems["host-limit"], problems["incomplete"])}`,
+  };
 }
 
 /** Runs of crawls and the trend of copies are announced with their own events. */

@@ -266,7 +266,14 @@ test("a campaign is reported when a run ends, and when the number of refused sit
   const open = { waiting: 0, blocked: 0, crawling: 0, stored: 0 };
   const totals = { ...open, sites: 30, done: 18, refused: 12, pages: 54, bytes: 1, failed: 0, problems: {} };
   const noticesWith = (change: object, refused = 12) => {
-    const progress = { state: "running" as const, run: 5, totals: { ...totals, refused }, earlierRuns: [], ...change };
+    const progress = {
+      state: "running" as const,
+      run: 5,
+      totals: { ...totals, refused },
+      earlierRuns: [],
+      participants: [],
+      ...change,
+    };
     return noticesOf({ ...QUIET, campaigns: new Map([["vote", progress]]) }, 10);
   };
   const keys = [0, 1, 9, 10, 12].flatMap((refused) => noticesWith({}, refused).map(({ key }) => key));
@@ -281,4 +288,8 @@ test("a campaign is reported when a run ends, and when the number of refused sit
   ]);
   const earlierRuns = [9, 10].map((endedMs) => ({ run: endedMs - 5, endedMs, totals }));
   expect(noticesWith({ run: 20, earlierRuns }, 0)).toEqual(ended.slice(1));
+  const cutOff = { state: "complete", endedMs: 10, totals: { ...totals, problems: { "host-limit": 3 } } };
+  expect(noticesWith(cutOff).at(-1)?.text).toMatch(/54 pages captured; a limit per host left out 3 URLs$/);
+  const blocked = { state: "blocked", participants: [{ state: "limit" }] };
+  expect(noticesWith(blocked, 0)).toMatchObject([{ text: expect.stringContaining("has reached a limit") }]);
 });

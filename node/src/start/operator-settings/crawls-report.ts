@@ -4,7 +4,7 @@ import type { CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import type { CrawlLifecycle } from "../../collect/crawl/lifecycle/crawl-lifecycle.ts";
 import { obstacleText } from "../../collect/crawl/lifecycle/obstacle-text.ts";
 import type { CampaignProgress, CampaignViews, ParticipantState } from "../../contract/campaign-view.ts";
-import { hasFailed } from "../../contract/crawl-requests.ts";
+import { beyondHostLimit, hasFailed } from "../../contract/crawl-requests.ts";
 import {
   type AdminCrawl,
   type AdminCrawls,
@@ -100,9 +100,18 @@ function resultOf(crawl: CrawlStatus): Outcome {
       trouble ? [trouble] : (report?.problems ?? []).map(({ kind, count }) => `${kind}: ${count}`),
     );
   }
+  return completed(crawl);
+}
+
+function completed({ state, report }: CrawlStatus): Outcome {
   const kinds = (report?.omissions ?? []).flatMap(({ kind }) => (kind === "depth" ? [] : kind)).join(", ");
-  const lack = report?.incomplete === undefined ? {} : { message: `incomplete pages: ${report.incomplete} (${kinds})` };
-  return { phase: "Complete", result: state.endsWith("-limit") ? "LimitReached" : "Finished", ...lack };
+  const leftOut = beyondHostLimit(report);
+  const lacks = [
+    leftOut > 0 && `URLs that hostLimits left out: ${leftOut}`,
+    report?.incomplete !== undefined && `incomplete pages: ${report.incomplete} (${kinds})`,
+  ].filter(Boolean);
+  const result = state.endsWith("-limit") || leftOut > 0 ? "LimitReached" : "Finished";
+  return { phase: "Complete", result, ...(lacks.length > 0 && { message: lacks.join("; ") }) };
 }
 
 function nothingCaptured(causes: readonly string[]): Outcome {
@@ -160,7 +169,8 @@ function withPending(outcome: Outcome, pending: ListedCampaign["pending"]): Outc
   return { ...outcome, message: `changes wait for an administrator of this archive to approve them (${changes})` };
 }
 
-function outcomeOfCampaign({ state, result, sitesWithoutPage, totals, participants }: CampaignProgress): Outcome {
+function outcomeOfCampaign(progress: CampaignProgress): Outcome {
+  const { state, participants } = progress;
   const isAtLimit = participants.some((one) => one.state === "limit");
   switch (state) {
     case "scheduled":
@@ -175,20 +185,25 @@ function outcomeOfCampaign({ state, result, sitesWithoutPage, totals, participan
       const cause = isAtLimit ? "raise the limits" : "see the page of the campaign";
       return { phase: "Waiting", message: `no participant can take the remaining sites; ${cause}` };
     }
-    case "complete": {
-      if (result === "nothing-captured")
-        return nothingCaptured(Object.entries(totals.problems).map((pair) => pair.join(": ")));
-      const { incomplete } = totals.problems;
-      const lacks = [
-        (sitesWithoutPage ?? 0) > totals.refused &&
-          `no page was captured of ${sitesWithoutPage} of ${totals.sites} sites`,
-        incomplete !== undefined && `incomplete pages: ${incomplete}`,
-      ].filter(Boolean);
-      return {
-        phase: "Complete",
-        result: totals.refused > 0 ? "SitesRefused" : "Finished",
-        ...(lacks.length > 0 && { message: lacks.join("; ") }),
-      };
-    }
+    case "complete":
+      return completedCampaign(progress);
   }
+}
+
+function completedCampaign({ result, sitesWithoutPage, sitesCutOff, totals }: CampaignProgress): Outcome {
+  if (result === "nothing-captured")
+    return nothingCaptured(Object.entries(totals.problems).map((pair) => pair.join(": ")));
+  const { incomplete } = totals.problems;
+  const lacks = [
+    (sitesWithoutPage ?? 0) > totals.refused && `no page was captured of ${sitesWithoutPage} of ${totals.sites} sites`,
+    sitesCutOff !== undefined &&
+      `hostLimits cut off ${sitesCutOff} of ${totals.sites} sites: raise them, and continue the campaign in the archive`,
+    incomplete !== undefined && `incomplete pages: ${incomplete}`,
+  ].filter(Boolean);
+  const ending = sitesCutOff === undefined ? "Finished" : "LimitReached";
+  return {
+    phase: "Complete",
+    result: totals.refused > 0 ? "SitesRefused" : ending,
+    ...(lacks.length > 0 && { message: lacks.join("; ") }),
+  };
 }

@@ -24,7 +24,7 @@ const FAILED = `${isOneOf(FAILURES)} OR (problem IS NULL AND (state = 'failed' O
 const RETRIED = {
   failures: `(${FAILED})`,
   browser: `level = 0 AND ${isOneOf(BROWSER_PROBLEMS)}`,
-  "cut-short": IS_URL_CUT_SHORT,
+  "cut-short": `(${IS_URL_CUT_SHORT} OR ${isOneOf(["host-limit"])})`,
   plain: `${IS_PAGE} AND browser IS NULL AND (state = 'fetched' OR ${isOneOf(BROWSER_PROBLEMS)})`,
   site: `(${FAILED} OR ${isOneOf(["login", "robots", "host-limit"])})`,
 };

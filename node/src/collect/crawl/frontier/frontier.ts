@@ -167,6 +167,7 @@ export class Frontier {
       // With what was learnt, the controls that were tried before would seem to load nothing.
       this.controls.clear();
       this.#results.retry(kind);
+      if (kind === "cut-short") this.#database.exec("UPDATE hosts SET pages = 0, bytes = 0");
       this.#database
         .prepare(
           `UPDATE run SET retries = :number, ended_as = iif(:takesQueue OR state IN ('finished', 'unreachable'), NULL, state),

@@ -39,7 +39,7 @@ const TrapKindSchema = Type.Union([
 export type TrapKind = Static<typeof TrapKindSchema>;
 
 /** What is left out of a page without ending the crawl. */
-const OMISSION_TEXTS = {
+export const OMISSION_TEXTS = {
   depth: "page at the maximum depth",
   "list-entries": "sitemap, feed or robots.txt with too many entries",
   "list-unread": "sitemap or feed that is missing, damaged or too large",
@@ -49,7 +49,7 @@ const OMISSION_TEXTS = {
   nesting: "frame, style sheet or sitemap index that is nested too deeply",
   stream: "video or audio stream that is live, too long, or has segments whose URLs are unknown",
   "queue-full": "document whose links did not fit into the queue",
-  truncated: "response that was truncated",
+  truncated: "response that was truncated by a limit or a broken connection",
   "rate-limited": "request of a page that the site refused as too frequent",
   loading: "page that was still loading when its time ran out",
   scrolling: "page that was not scrolled or extended to its end",

@@ -145,6 +145,15 @@ test("continuing fetches what a limit cut short or left in the queue, and the re
   expect(site.asked.filter((path) => path === "/")).toHaveLength(1);
 });
 
+test("continuing counts the limits per host from zero, and fetches what they left out", async () => {
+  await using site = await startWebsite({ "/": `<a href="/left">1</a>`, "/left": PAGE });
+  await using place = await setUp();
+  const task = taskOf([`${site.url}/`], { scope: "Host", hostLimits: { pages: 1 } });
+  expect(await place.until(task)).toMatchObject({ pages: 1, report: { problems: [{ kind: "host-limit" }] } });
+  const continued = await place.until({ ...task, retry: { number: 1, kind: "cut-short" } });
+  expect(continued).toMatchObject({ state: "finished", pages: 2, report: { problems: [] } });
+});
+
 const rejection = () => new IngestError("NOT_AN_ARCHIVE", { size: 1 });
 
 test.each([

@@ -13,6 +13,7 @@ import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
 import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import type { CampaignStatus, Offers } from "../../../protocol/campaign-status.ts";
 import type { CampaignOffers, Campaigns, ListedCampaign, SeedInput } from "../campaign-service.ts";
+import { continuationOf } from "../continuation.ts";
 import { CampaignError } from "../errors.ts";
 import { changeOf, optionsOf } from "./requests.ts";
 import { offersOf, type StatusParts, statusOf } from "./status.ts";
@@ -67,8 +68,12 @@ export class CampaignConsole {
     return this.service.change(name, { action: "edit", options: changed }, author);
   }
 
-  command(name: string, command: CampaignCommand, author: string): Promise<void> {
-    return this.service.change(name, changeOf(command), author);
+  async command(name: string, command: CampaignCommand, author: string): Promise<void> {
+    const status = command.action === "continue" ? this.status(name) : undefined;
+    if (status?.role !== "owner") return this.service.change(name, changeOf(command), author);
+    const { actions, text, isRefused } = continuationOf(status);
+    if (isRefused) throw new CampaignError("CAMPAIGN_REFUSED", { reason: text });
+    for (const action of actions) await this.service.change(name, { action }, author);
   }
 
   /** Keeps the members of the entry that are not among `OWN_TERMS`, such as its proxy. */

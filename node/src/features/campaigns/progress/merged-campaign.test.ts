@@ -149,6 +149,7 @@ const REFUSED = { result: "forbidden", pages: 0 } as const;
 const DISALLOWED = { result: "robots", pages: 0, problems: { robots: 1 } } as const;
 test.each([
   [{}, { pages: 0 }, "captured", undefined],
+  [{}, { result: "limited" as const, problems: { "host-limit": 2 } }, "sites-cut-off", undefined],
   [{}, REFUSED, "sites-missing", 1],
   [{}, DISALLOWED, "sites-missing", 1],
   [REFUSED, DISALLOWED, "nothing-captured", 2],

@@ -208,7 +208,7 @@ export class MergedCampaign {
   #summarise(): CampaignProgress {
     const { definition, ended } = this.#held;
     const { run, board } = this;
-    const { totals, sitesWithoutPage } = board.tally;
+    const { totals, lacking } = board.tally;
     const state = campaignState(totals, {
       hasBegun: run !== undefined,
       isStopped: run !== undefined && isStopped(definition, run),
@@ -217,8 +217,8 @@ export class MergedCampaign {
     });
     const optional = {
       run,
-      result: state === "complete" ? campaignResult(totals, sitesWithoutPage) : undefined,
-      sitesWithoutPage: sitesWithoutPage > 0 ? sitesWithoutPage : undefined,
+      result: state === "complete" ? campaignResult(totals, lacking) : undefined,
+      ...Object.fromEntries(Object.entries(lacking).filter(([, sites]) => sites > 0)),
       endedMs: { complete: this.#lastEndOf(board.ledger), stopped: this.idleSinceMs }[state as string],
       nextMs: ended === undefined ? nextDueMs(definition, this.idleSinceMs ?? this.#parts.nowMs()) : undefined,
       remainingSeconds: state === "running" ? board.ledger.pace.remainingSeconds(totals) : undefined,

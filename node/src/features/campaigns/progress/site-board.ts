@@ -23,7 +23,7 @@ export class SiteBoard {
   #rules: SiteRules;
   #claims: ReadonlyMap<string, readonly Claim[]>;
   #verdicts: VerdictTable;
-  #tally = new Tally();
+  #tally: Tally;
   #queues: SiteQueues;
 
   constructor(ledger: RunLedger, facts: BoardFacts) {
@@ -31,13 +31,14 @@ export class SiteBoard {
     this.#facts = facts;
     this.#claims = claimsOf(facts.members);
     this.#rules = new SiteRules(facts);
+    this.#tally = new Tally(this.#rules);
     this.#queues = new SiteQueues(facts.sites);
     this.#verdicts = new VerdictTable(ledger, facts.sites.size);
     ledger.takeChanged();
     this.#judgeAll();
   }
 
-  get tally(): Pick<Tally, "totals" | "finished" | "sitesWithoutPage" | "of"> {
+  get tally(): Pick<Tally, "totals" | "finished" | "lacking" | "of"> {
     return this.#tally;
   }
 
@@ -110,7 +111,7 @@ export class SiteBoard {
 
   #judgeAll(): void {
     const { sites } = this.#facts;
-    this.#tally = new Tally();
+    this.#tally = new Tally(this.#rules);
     for (let number = 0; number < sites.size; number += 1) this.#judge(sites.nameAt(number), number);
   }
 

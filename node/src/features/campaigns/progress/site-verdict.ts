@@ -9,7 +9,7 @@ import type { RunLedger } from "./run-ledger.ts";
 /** What the definition asks for sites. `assigned` has present node ids. */
 type Demands = Pick<
   CampaignDefinition,
-  "terms_since" | "retried" | "continued" | "browser" | "browser_sites" | "assigned" | "lease_seconds"
+  "terms" | "terms_since" | "retried" | "continued" | "browser" | "browser_sites" | "assigned" | "lease_seconds"
 >;
 
 export interface RuleFacts {
@@ -50,6 +50,8 @@ interface Rated {
 /** A person may have lifted the cause of the last three. */
 const RETRIED_PROBLEMS = [...FAILURES, "login", "robots", "host-limit"];
 
+const UNCOUNTED: ReadonlySet<string> = new Set(["host-limit", "robots", "pattern", "incomplete", "cut-short"]);
+
 export const refusalOf = ({ result }: SiteOutcome): SiteRefusal | undefined =>
   result === "unreachable" || result === "forbidden" ? result : undefined;
 
@@ -83,6 +85,18 @@ export class SiteRules {
     const browserSince = this.#browserSince.get(site) ?? 0;
     const retrySince = Math.max(retried, assignedSince);
     return { browser: browser || browserSince > 0, assignee, browserSince, retrySince };
+  }
+
+  /** Whether the limits per host may allow more than it has. Its figures are sums of all hosts of the site. */
+  hasRoom({ version, pages, bytes, problems }: SiteOutcome): boolean {
+    const { terms, terms_since: widened } = this.#demands;
+    const limits = { pages: Number.POSITIVE_INFINITY, bytes: Number.POSITIVE_INFINITY, ...terms.host_limits };
+    // Pages with a problem count towards the limit.
+    const requested = Object.entries(problems).reduce(
+      (sum, [kind, urls]) => sum + (UNCOUNTED.has(kind) ? 0 : urls),
+      pages,
+    );
+    return version < widened || (requested < limits.pages && bytes < limits.bytes);
   }
 
   /** The members that have all its files. */

@@ -6,6 +6,7 @@ import type {
   ParticipantState,
 } from "../../../contract/campaign-view.ts";
 import type { Member } from "./facts.ts";
+import type { LackingSites } from "./tally.ts";
 
 export interface RunFacts {
   readonly hasBegun: boolean;
@@ -26,9 +27,13 @@ export function campaignState(totals: CampaignTotals, facts: RunFacts): Campaign
 }
 
 /** Of a run that is complete. */
-export function campaignResult({ pages }: CampaignTotals, sitesWithoutPage: number): CampaignResult {
+export function campaignResult(
+  { pages }: CampaignTotals,
+  { sitesWithoutPage, sitesCutOff }: LackingSites,
+): CampaignResult {
   if (pages === 0) return "nothing-captured";
-  return sitesWithoutPage > 0 ? "sites-missing" : "captured";
+  if (sitesWithoutPage > 0) return "sites-missing";
+  return sitesCutOff > 0 ? "sites-cut-off" : "captured";
 }
 
 export function participantState({ state, isSilent, capacity }: Member, crawling: number): ParticipantState {

@@ -1,8 +1,10 @@
 /** Sums of the sites of a run, in all and for each crawler. A site that changes is subtracted and added again. */
 import { type CampaignParticipant, type CampaignTotals, lacksPage } from "../../../contract/campaign-view.ts";
-import type { Verdict } from "./site-verdict.ts";
+import type { SiteRules, Verdict } from "./site-verdict.ts";
 
 export type CrawlerTotals = Pick<CampaignParticipant, "crawling" | "sites" | "refused" | "pages" | "bytes">;
+
+export type LackingSites = Record<"sitesWithoutPage" | "sitesCutOff" | "sitesToContinue", number>;
 
 const NO_WORK: CrawlerTotals = { crawling: 0, sites: 0, refused: 0, pages: 0, bytes: 0 };
 const COUNTED_AS = { crawling: "crawling", stored: "sites", done: "sites", refused: "refused" } as const;
@@ -29,7 +31,12 @@ export class Tally {
   readonly #crawlers = new Map<string, CrawlerTotals>();
   /** By crawler. */
   readonly #incomplete = new Map<string, number>();
-  #withoutPage = 0;
+  readonly #lacking = { sitesWithoutPage: 0, sitesCutOff: 0, sitesToContinue: 0 };
+  readonly #rules: Pick<SiteRules, "hasRoom">;
+
+  constructor(rules: Pick<SiteRules, "hasRoom">) {
+    this.#rules = rules;
+  }
 
   get totals(): CampaignTotals {
     const problems = [...this.#problems].filter(([, urls]) => urls > 0).sort(([a], [b]) => (a < b ? -1 : 1));
@@ -41,8 +48,8 @@ export class Tally {
     return { sites: this.#states.stored + this.#states.done, ...this.#finished };
   }
 
-  get sitesWithoutPage(): number {
-    return this.#withoutPage;
+  get lacking(): LackingSites {
+    return { ...this.#lacking };
   }
 
   of(crawler: string): CrawlerTotals & Pick<CampaignParticipant, "incomplete"> {
@@ -66,8 +73,15 @@ export class Tally {
     }
     this.#sums.failed += sign * failed;
     const problems = outcome?.problems ?? {};
-    this.#withoutPage += sign * Number(lacksPage({ state, pages, problems }));
+    this.#lacking.sitesWithoutPage += sign * Number(lacksPage({ state, pages, problems }));
+    this.#countCutOff(verdict, sign);
     for (const [kind, urls] of Object.entries(problems)) add(this.#problems, kind, sign * count(urls));
     add(this.#incomplete, outcome?.crawler ?? crawler, sign * count(problems["incomplete"]));
+  }
+
+  #countCutOff({ outcome }: Verdict, sign: 1 | -1): void {
+    if (outcome === undefined || count(outcome.problems["host-limit"]) === 0) return;
+    this.#lacking.sitesCutOff += sign;
+    this.#lacking.sitesToContinue += sign * Number(this.#rules.hasRoom(outcome));
   }
 }
