@@ -295,7 +295,7 @@ test("removing a source ends the reading, and adding it again serves its files a
   expect(await node.message()).toContain("source removed was removed, so its 1 files are not served");
   expect(await readdir(at("removed"))).toEqual(["a.warc.gz"]);
   const added = await node.command("source", "add", "removed", "--folder", at("removed"), "--in-place", "--wait");
-  expect(added).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(/in place: +1 files/) as unknown });
+  expect(added).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(/in place: +1 file,/) as unknown });
   expect(await statusOf("removed")).toBe(200);
   expect((await node.command("source", "list")).stdout).toMatch(/removed +default +current +yes +1/);
   const refused = await node.command("source", "add", "other", "--folder", dirname(root), "--in-place");

@@ -90,15 +90,24 @@ export function stateText(crawl: CrawlStatus, language: Language): string {
   if (crawl.isPaused && crawl.state !== "paused") return crawl.isOver ? t.schedulePaused : t.pausing;
   if (crawl.obstacle !== undefined && crawl.state === "waiting")
     return t.obstacles[crawl.obstacle.kind](crawl.obstacle.subject);
-  if (crawl.state === "finished" && crawl.pages > 0 && beyondHostLimit(crawl.report) > 0)
-    return t.problems["host-limit"];
-  return crawl.state === "waiting" && crawl.nextMs !== undefined ? t.scheduled : runStateText(crawl, language);
+  if (crawl.state === "waiting" && crawl.nextMs !== undefined) return t.scheduled;
+  return runStateText(crawl, beyondHostLimit(crawl.report), language);
 }
 
-/** The state `finished` only says that no URL is left. */
-export function runStateText({ state, pages }: Pick<CrawlStatus, "state" | "pages">, language: Language): string {
+/**
+ * The state `finished` only says that no URL is left.
+ *
+ * @param leftOut - the number of URLs beyond a limit per host
+ */
+export function runStateText(
+  { state, pages }: Pick<CrawlStatus, "state" | "pages">,
+  leftOut: number,
+  language: Language,
+): string {
   const t = CRAWL_TEXTS[language];
-  return state === "finished" && pages === 0 ? t.noUsablePage : t.states[state];
+  if (state !== "finished") return t.states[state];
+  if (pages === 0) return t.noUsablePage;
+  return leftOut > 0 ? t.problems["host-limit"] : t.states.finished;
 }
 
 export function hasStarted(crawl: CrawlStatus): boolean {

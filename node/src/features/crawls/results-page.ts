@@ -92,7 +92,7 @@ export function runsPage(crawl: CrawlStatus, runs: readonly RunSummary[], langua
   const rows = runs.map(({ begunMs, endedMs, state, pages, bytes, ...run }) => [
     html`<a href="${resultsPath("seeds", crawl.id, { run: String(begunMs) })}">${timeOf(begunMs, language)}</a>`,
     endedMs === undefined ? t.replaced : timeOf(endedMs, language),
-    runStateText({ state, pages }, language),
+    runStateText({ state, pages }, run.problems["host-limit"] ?? 0, language),
     number(pages),
     size(bytes),
     problemsCell(run, undefined, language),
