@@ -291,5 +291,5 @@ test("a campaign is reported when a run ends, and when the number of refused sit
   const cutOff = { state: "complete", endedMs: 10, totals: { ...totals, problems: { "host-limit": 3 } } };
   expect(noticesWith(cutOff).at(-1)?.text).toMatch(/54 pages captured; a limit per host left out 3 URLs$/);
   const blocked = { state: "blocked", participants: [{ state: "limit" }] };
-  expect(noticesWith(blocked, 0)).toMatchObject([{ text: expect.stringContaining("has reached a limit") }]);
+  expect(noticesWith(blocked, 0)).toMatchObject([{ text: expect.stringContaining("has reached a limit") as string }]);
 });
