@@ -32,10 +32,12 @@ afterAll(() => cleanUp.disposeAsync());
 test("a peer's request for a replaced file is accepted only once the longer one is withdrawn", async () => {
   await partner.upload("default", asked);
   await partner.place.ask("withdraw", { collection: "default", hash: asked.sha256, reason: "privacy", askPeers: true });
-  const { request } = await library.until("the request", async () => {
+  expect(await partner.place.ask("withdrawal-request-list-sent", {})).toHaveLength(1);
+  const { request, answer } = await partner.until("the response", async () => {
     await partner.place.ask("withdrawal-request-refresh", {});
-    return (await library.place.ask("withdrawal-request-list", {}))[0];
+    return (await partner.place.ask("withdrawal-request-list-sent", {})).find((one) => one.answer !== undefined);
   });
+  expect(answer).toEqual({ state: "received" });
   const accept = () =>
     library.place.ask("withdrawal-request-decide", { peer: request.from, id: request.id, decision: "accept" });
   await expect(accept()).rejects.toThrow(`withdraw ${askedLong.sha256}`);

@@ -73,7 +73,7 @@ export function addCopies(node: WithPeers) {
     peers,
     logger,
     collections: services.collectionList.asIfRestored,
-    directory,
+    directory: gossip.currentDirectory,
     withdraw: copies.withdraw,
   });
 
