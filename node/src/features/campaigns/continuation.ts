@@ -49,7 +49,7 @@ export function limitAdvice(status: CampaignStatus): readonly string[] {
 
 /** URLs beyond a limit per host are fetched by `retry`, because participants of every version follow that. */
 const EFFECTS = {
-  retry: "the URLs that a limit per host left out are fetched, and failures are tried again",
+  retry: "the URLs that a limit per host left out are fetched as far as it now allows, and failures are tried again",
   continue: "the pages that were cut short are captured again",
 };
 
