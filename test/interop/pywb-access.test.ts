@@ -22,12 +22,20 @@ import { PYTHON_PINS, pythonEnv } from "./python-env.ts";
 const FIXTURES = process.env["ARCHIVE_FIXTURES"] ?? join(import.meta.dirname, "../../../shared/fixtures");
 const THEIR_FOLDER = join(FIXTURES, "pywb", "access");
 const DAY_MS = 86_400_000;
+/** Imported ages are rounded to days. With the real clock, a capture would fall into that margin on some days. */
+const NOW = new Date("2027-01-01T02:00:00Z");
 
 /** A capture for which pywb fails is not shown. */
 const PEER = `
-import contextlib, io, json, sys
+import contextlib, datetime, io, json, sys
 from pywb.utils.canonicalize import canonicalize
+from pywb.warcserver import access_checker
 from pywb.warcserver.access_checker import AccessChecker
+class FixedClock(datetime.datetime):
+    @classmethod
+    def now(cls, tz=None):
+        return cls.fromtimestamp(${NOW.getTime() / 1_000}, tz)
+access_checker.datetime = FixedClock
 def shown(checker, row, user):
     try:
         return any(one["access"] == "allow" for one in checker.wrap_iter([row], user))
@@ -50,7 +58,7 @@ interface Case {
   readonly captures: readonly { readonly url: string; readonly timestamp: string }[];
 }
 
-const ago = (days: number) => timestampOf(new Date(Date.now() - days * DAY_MS));
+const ago = (days: number) => timestampOf(new Date(NOW.getTime() - days * DAY_MS));
 /** Both sides of each date in the rules. */
 const TIMES = ["20140125120000", "20140126235958", "20140126235959", "20140127000000", "20140128120000"].concat(
   ["20141231235959", "20150101000000"],
@@ -93,7 +101,7 @@ function translated({ files, defaultAccess, embargo, user }: Case): CollectionCo
 }
 
 function shownBy(collection: CollectionConfig, { captures }: Case): readonly string[] {
-  const scope = scopeOf(collection, new Date());
+  const scope = scopeOf(collection, NOW);
   const shown = captures.filter(({ url, timestamp }) => isVisible(scope, { urlkey: surt(url), timestamp }));
   return shown.map(({ url, timestamp }) => `${url} ${timestamp}`);
 }

@@ -1,5 +1,6 @@
 /** Converts the dates and ages in pywb's rules and embargoes to periods of visibility rules. Pure. */
 import { membersOf } from "../../contract/settings/accept-entries.ts";
+import { DAY_MS } from "../../contract/time-units.ts";
 import { timestampOf } from "../../contract/timestamp.ts";
 
 /** Captures to hide. Without members: all of them. */
@@ -59,10 +60,16 @@ function ageOf(value: unknown): { readonly leastDays: number; readonly mostDays:
     AGE_UNITS.includes(unit) && Number.isInteger(count) && Number(count) >= 0;
   if (!Object.entries(units).every(isValid)) return undefined;
   const [years = 0, months = 0, weeks = 0, days = 0] = AGE_UNITS.map((unit) => Number(units[unit] ?? 0));
-  const fixedDays = weeks * 7 + days;
-  const leastDays = years * 365 + Math.max(0, Math.floor(months * 30.4) - 2) + fixedDays;
-  const mostDays = years * 366 + months * 31 + fixedDays;
+  const lengths = lengthsInDays(years * 12 + months).map((length) => length + weeks * 7 + days);
+  const [leastDays, mostDays] = [Math.min(...lengths), Math.max(...lengths)];
   return leastDays > 0 && mostDays <= MAX_DAYS ? { leastDays, mostDays } : undefined;
+}
+
+/** The lengths that this many months can have. They repeat every four years, unless they include a year such as 2100. */
+function lengthsInDays(months: number): readonly number[] {
+  return [2096, 2100].flatMap((year) =>
+    Array.from({ length: 48 }, (_none, end) => (Date.UTC(year, end) - Date.UTC(year, end - months)) / DAY_MS),
+  );
 }
 
 /** @returns no period if they have no capture in common */
