@@ -46,7 +46,8 @@ async function ask<T>(dataDir: string, path: string, params: unknown): Response<
 }
 
 async function post(socketPath: string, path: string, body: string) {
-  const call = request({ socketPath, path, method: "POST", timeout: REFUSAL_MS });
+  // The node may close a kept connection while this process is busy or suspended, and a command cannot be repeated safely.
+  const call = request({ socketPath, path, method: "POST", timeout: REFUSAL_MS, agent: false });
   // Most commands end sooner, and so never load the operations.
   call.once("timeout", () => {
     import("../../features/operations.ts").then(
