@@ -25,6 +25,8 @@ const EXPECTED_WARNINGS = [
   "INEFFECTIVE_DYNAMIC_IMPORT",
 ];
 
+/** @typedef {RegExp | {readonly importedBy: RegExp}} Part the modules that match, or the others that those import */
+
 /**
  * @typedef {object} Program
  * @property {Readonly<Record<string, string>>} entries files to start or import, by the name of what is made of them
@@ -32,7 +34,7 @@ const EXPECTED_WARNINGS = [
  * @property {string} out
  * @property {Readonly<Record<string, readonly string[]>>} [packageFiles] see `followFileUrls`
  * @property {readonly string[]} [onDemand] see `loadOnDemand`
- * @property {Readonly<Record<string, RegExp>>} [parts] modules that become one file with all that they import, except for what an
+ * @property {Readonly<Record<string, Part>>} [parts] modules that become one file with all that they import, except for what an
  *   earlier part has. Node loads a few large files much faster than many small ones
  * @property {boolean} [isOneFile] modules that are imported on demand are in it too, and still run only on demand
  * @property {string} [target] the oldest Node that must be able to parse it, if that is not ours
@@ -53,9 +55,9 @@ export async function bundle({ entries, sources, out, packageFiles = {}, onDeman
   const threads = separateThreads((modules) =>
     write(modules, [urls.plugin(), loadOnDemand(onDemand)], { dir: out, entryFileNames: CHUNK_NAMES }),
   );
-  const groups = Object.entries(parts).map(([name, test], index, all) => ({
-    name,
-    test,
+  const groups = Object.entries(parts).map(([name, part], index, all) => ({
+    name: (id, graph) => (isInPart(part, graph.getModuleInfo(id)) ? name : undefined),
+    debugName: name,
     priority: all.length - index,
   }));
   const replacing = replaced.map(([id, code]) => ({ name: "replaced", load: { filter: { id }, handler: () => code } }));
@@ -83,6 +85,13 @@ export async function bundle({ entries, sources, out, packageFiles = {}, onDeman
     if (isOld) rmSync(join(out, name));
   }
   return { inputs, files: [...files, NOTICES] };
+}
+
+/** @param {Part} part */
+function isInPart(part, module) {
+  const { id = "", importers = [] } = module ?? {};
+  if (part instanceof RegExp) return part.test(id);
+  return !part.importedBy.test(id) && importers.some((importer) => part.importedBy.test(importer));
 }
 
 async function write(input, plugins, { target, ...options }) {

@@ -25,6 +25,8 @@ const PROGRAMS = {
       warc: /src\/cli\/commands\/warc\.ts$/,
       commands: /src\/cli\/commands\/(?:files|serve|session|token)\.ts$/,
       archive: /src\/cli\/commands\/(?:backup|crawl|identity)\.ts$/,
+      // A command that shares one module with a later part would load that part, and the server's parts before it.
+      "command-imports": { importedBy: /src\/cli\/commands\/(?!import-pywb)/ },
       // Without a compile cache, parsing takes seven times the size of a file, and glibc keeps that of the largest one.
       http: /src\/web\/app\.ts$/,
       base: /src\/start\/base\.ts$/,
