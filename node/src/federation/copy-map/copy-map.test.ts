@@ -299,3 +299,19 @@ test("a holder that denies the collection for a while returns with its failures"
   await expectHolder(a, b, { state: "current" });
   expect(levelsOf(await a.map())).toEqual({ state: "TooFew", 1: 1 });
 });
+
+test("audits that a restarting holder has not answered are repeated within a minute", SLOW, async () => {
+  const network = await archives();
+  const owner = network.create("owner").add([1]);
+  const b = network.mirror("b", owner).add([1]);
+  await network.start();
+  await expectLevels(owner, { state: "NoMinimum", 2: 1 });
+  await owner.service.verify("news", NEVER);
+  await expectHolder(owner, b, { audits: { confirmed: { files: 1 } } });
+  b.auditOutcome = "unclear";
+  await owner.service.verify("news", NEVER);
+  await expectHolder(owner, b, { audits: { confirmed: { files: 0 } } });
+  b.auditOutcome = undefined;
+  network.skippedMs += 60_000;
+  await expectHolder(owner, b, { audits: { confirmed: { files: 1 } } });
+});
