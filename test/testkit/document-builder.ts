@@ -9,13 +9,15 @@ export interface PdfLine {
 }
 
 export interface PdfSpec {
-  readonly pages: readonly (readonly (string | PdfLine)[])[];
+  readonly pages: readonly (readonly (string | PdfLine | { readonly operators: string })[])[];
   readonly title?: string;
   readonly language?: string;
   /** Titles of the table of contents. */
   readonly chapters?: readonly string[];
   /** Unreferenced data between the pages, in place of the images of a print file. */
   readonly picture?: Uint8Array;
+  /** A file that is pinned to each page. */
+  readonly pinned?: Uint8Array;
   /** Replaces the content stream of the first page: deflate-compressed bytes. */
   readonly packedContent?: Uint8Array;
 }
@@ -28,11 +30,17 @@ const literal = (text: string): string => `(${text.replace(/[\\()]/g, "\\$&")})`
 
 function contentOf(lines: PdfSpec["pages"][number]): Buffer {
   const shown = lines.map((line, at) => {
+    if (typeof line !== "string" && "operators" in line) return line.operators;
     const { text, size = 12 } = typeof line === "string" ? { text: line } : line;
     return `BT /F1 ${size} Tf 50 ${TOP - at * LINE_HEIGHT} Td ${literal(text)} Tj ET`;
   });
   return Buffer.from(shown.join("\n"), "latin1");
 }
+
+const pinOf = (file: Uint8Array | undefined, object: number): string =>
+  file
+    ? `/Annots [<< /Subtype /FileAttachment /Rect [0 0 9 9] /FS << /F (file) /EF << /F ${object} 0 R >> >> >>] `
+    : "";
 
 export function pdfFile({
   pages,
@@ -41,6 +49,7 @@ export function pdfFile({
   chapters = [],
   picture = new Uint8Array(),
   packedContent,
+  pinned,
 }: PdfSpec): Buffer {
   const objects: Buffer[] = [];
   const add = (...parts: readonly (string | Uint8Array)[]): number =>
@@ -63,17 +72,18 @@ export function pdfFile({
     const next = at + 1 < chapters.length ? `/Next ${7 + at} 0 R` : "";
     add(`<< /Title ${literal(chapter)} /Parent ${outline} 0 R ${next} /Dest [${firstPage} 0 R /Fit] >>`);
   }
+  const pin = pinOf(pinned, firstPage + pages.length * 2);
   for (const [at, lines] of pages.entries()) {
     const number = firstPage + at * 2;
     add(
-      `<< /Type /Page /Parent ${tree} 0 R /MediaBox [0 0 595 842] /Contents ${number + 1} 0 R /Resources << /Font << /F1 ${font} 0 R >> >> >>`,
+      `<< /Type /Page ${pin}/Parent ${tree} 0 R /MediaBox [0 0 595 842] /Contents ${number + 1} 0 R /Resources << /Font << /F1 ${font} 0 R >> >> >>`,
     );
     const packed = at === 0 ? packedContent : undefined;
     const content = packed ?? contentOf(lines);
     const filter = packed === undefined ? "" : "/Filter /FlateDecode";
     add(`<< /Length ${content.length} ${filter} >>\nstream\n`, content, "\nendstream");
   }
-  add(`<< /Length ${picture.length} >>\nstream\n`, picture, "\nendstream");
+  for (const data of [pinned ?? [], picture].flat()) add(`<< /Length ${data.length} >>\nstream\n`, data, "\nendstream");
   return written(objects, `/Root ${catalog} 0 R /Info ${info} 0 R`);
 }
 

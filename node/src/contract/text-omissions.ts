@@ -7,8 +7,8 @@ export const OMISSIONS = {
   "too-slow": "reading it takes too much processor time",
   "no-space": "the volume had no space to unpack it",
   encrypted: "it is encrypted",
-  damaged: "it is damaged, incomplete, or in an unknown format",
-  "no-text": "it has only pictures, as a scan does",
+  damaged: "all or part of it is damaged, missing, or in an unknown format",
+  "no-text": "it has pages with only pictures, as a scan does",
 } as const;
 
 export type Omission = keyof typeof OMISSIONS;

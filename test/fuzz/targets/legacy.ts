@@ -2,7 +2,8 @@
  * RTF, and office files from before 2007: any input yields text or a typed error. Most changes to a compound file only break
  * its sectors. So an input can also be one stream, whose first byte says into which file it is put.
  */
-import { compoundFile, sampleStreams } from "../../testkit/compound-files.ts";
+import { compoundFile, packaged, rtfWithObject, sampleStreams } from "../../testkit/compound-files.ts";
+import { officeSample } from "../../testkit/office-samples.ts";
 import { type FuzzTarget, plainSeeds } from "../target.ts";
 import { office } from "./office.ts";
 
@@ -16,7 +17,9 @@ const FILES: readonly Readonly<Record<string, Buffer>>[] = [
   sampleStreams("letter.doc", "WordDocument", "1Table"),
   sampleStreams("sheet.xls", "Workbook"),
   sampleStreams("slides.ppt", "PowerPoint Document", "Current User"),
-  { WordDocument: WORD_95 },
+  sampleStreams("objects.xls", "Workbook"),
+  sampleStreams("objects.ppt", "PowerPoint Document", "Current User"),
+  { WordDocument: WORD_95, "ObjectPool/_1/\u0001Ole10Native": packaged("attached") },
   { Package: Buffer.from(String.raw`{\rtf1 wrapped}`) },
 ];
 const STREAMS = FILES.flatMap((file) => Object.entries(file).map(([name, bytes]) => ({ file, name, bytes })));
@@ -36,6 +39,8 @@ export const legacy: FuzzTarget = {
   seeds: () =>
     plainSeeds([
       ...RTF,
+      ...[false, true].map((isBinary) => rtfWithObject(packaged("<html>attached"), { isBinary })),
+      ...["objects.doc", "objects.xls"].map(officeSample),
       ...FILES.map(compoundFile),
       ...STREAMS.map(({ bytes }, at) => Buffer.concat([Buffer.of(at), bytes])),
     ]),
@@ -43,6 +48,7 @@ export const legacy: FuzzTarget = {
     ..."{ } {\\* \\u \\uc \\bin \\' \\par \\cell \\row \\nestcell \\itap \\ilvl \\cellx {\\footnote {\\header".split(
       " ",
     ),
+    "{\\objdata ",
     Buffer.alloc(4),
     Buffer.alloc(4, 0xff),
     Buffer.of(1, 0, 0, 0),

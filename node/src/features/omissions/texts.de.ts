@@ -9,8 +9,8 @@ export const de: typeof en = {
     "too-slow": "das Lesen braucht zu viel Rechenzeit",
     "no-space": "zum Entpacken fehlte Platz auf dem Datenträger",
     encrypted: "die Datei ist verschlüsselt",
-    damaged: "die Datei ist beschädigt, unvollständig oder hat ein unbekanntes Format",
-    "no-text": "die Datei enthält nur Bilder, etwa einen Scan",
+    damaged: "die Datei oder ein Teil davon ist beschädigt, unvollständig oder hat ein unbekanntes Format",
+    "no-text": "die Datei hat Seiten, die nur Bilder enthalten, etwa Scans",
   },
   ofHit: (reason) => `nicht vollständig durchsuchbar: ${reason}`,
   partlyIndexed: (collections) =>

@@ -1,4 +1,4 @@
-/** Collects the text of a document and of those embedded in it, within the limits. It notes the first reason to leave text out. */
+/** Collects the text of a document and of those embedded in it, within the limits. It notes why text is left out. */
 import type { Omission } from "../../contract/text-omissions.ts";
 import { levelText, unnumberedWords } from "../text/raised-text.ts";
 import type { DocumentText, ReadingLimits } from "./document-text.ts";
@@ -32,6 +32,11 @@ export class DocumentDraft {
     return this.#bodyChars === 0;
   }
 
+  /** Whether an embedded document is being read. */
+  get isEmbedded(): boolean {
+    return this.#depth > 0;
+  }
+
   /** Whether a limit is reached. Ask only before more is read, because the rest then counts as left out. */
   readonly isDone = (): boolean => {
     const isFull = this.#bodyChars >= this.limits.bodyChars;
@@ -40,8 +45,10 @@ export class DocumentDraft {
     return isFull || this.#isLate;
   };
 
+  /** The first cause is kept. But `too-slow` leads to another attempt, and `no-text` says that all text was read. */
   omit(omission: Omission | undefined): void {
-    this.#omission ??= omission;
+    const isReplaced = this.#omission === undefined || this.#omission === "no-text" || omission === "too-slow";
+    if (isReplaced && omission !== undefined) this.#omission = omission;
   }
 
   /** @param lines - may have the marks of `raised-text.ts` */
@@ -74,13 +81,23 @@ export class DocumentDraft {
     this.#concealedChars += text.length;
   }
 
-  /** Adds the text of an embedded file, if that is a document. An unreadable one does not affect the others. */
-  async addEmbedded(load: () => Promise<Uint8Array>): Promise<void> {
+  /** Adds the text of an embedded file. */
+  addEmbedded(load: () => Promise<Uint8Array>): Promise<void> {
+    return this.readEmbedded(async () => this.addFile(await load()));
+  }
+
+  /** Adds the text of a file at the current depth. */
+  async addFile(file: Uint8Array): Promise<void> {
+    await this.#readInto(new Uint8Array(file), this);
+  }
+
+  /** Reads an embedded document one level deeper. An unreadable one does not affect the others. */
+  async readEmbedded(read: () => Promise<void>): Promise<void> {
     if (this.isDone()) return;
     if (this.#depth >= MAX_DEPTH) return this.omit("too-deep");
     this.#depth += 1;
     try {
-      await this.#readInto(new Uint8Array(await load()), this);
+      await read();
     } catch (error) {
       if (error instanceof DocumentError && error.code === "TOO_MUCH") throw error;
       this.omit(omissionOf(error));

@@ -1,14 +1,12 @@
 /** Extracts the text of an EPUB 2 or 3 book: a ZIP file with XHTML pages and a list of their reading order. */
 import { posix } from "node:path";
-import { extractHtml } from "../text/html-text.ts";
+import { addMarkup } from "./attachment-text.ts";
 import type { DocumentDraft } from "./document-draft.ts";
 import { type DocumentProperties, usefulTitle } from "./document-text.ts";
 import { visitXml } from "./visit-xml.ts";
 import type { ZipParts } from "./zip-parts.ts";
 
 const CONTAINER = "META-INF/container.xml";
-/** Maximum nesting depth; deeper markup is malicious. */
-const MAX_DEPTH = 2_000;
 
 /**
  * @returns `undefined` for a ZIP file of another kind
@@ -34,13 +32,7 @@ export async function epubText(zip: ZipParts, draft: DocumentDraft): Promise<Doc
       draft.omit(locked.has(path) ? "encrypted" : "damaged");
       continue;
     }
-    // The caller tracks the time: this clock stays at 0 until the deadline passes.
-    const caps = { ...limits, timeMs: 0, depth: MAX_DEPTH };
-    const page = extractHtml(await zip.text(path), caps, () => Number(limits.isLate()), "xhtml");
-    draft.add(page.body);
-    draft.addHeading(page.headings);
-    draft.conceal(page.concealed);
-    draft.omit(page.omission);
+    addMarkup(await zip.text(path), draft, "xhtml");
   }
   return { title: usefulTitle(book.title, limits.titleChars), language: book.language || undefined };
 }

@@ -1,46 +1,77 @@
 /**
  * Extracts the text of RTF files, and of Word, Excel and PowerPoint files from before 2007. The library anydoc parses
- * them, as WebAssembly that has no access to the system. `legacy-parts.ts` adds the parts that it leaves out.
+ * them, as WebAssembly that has no access to the system. The files `*-parts.ts` find what it leaves out.
  */
 import { readFile, stat } from "node:fs/promises";
 import { type Block, type Document, type Format, type Inline, initSync, toDocument } from "@firecrawl/anydoc-wasm";
 import { messageOf } from "../../contract/coded-error.ts";
-import { openCompoundFile } from "./compound-file.ts";
+import { openCompoundFile, type Storage, writeCompoundFile } from "./compound-file.ts";
+import { earlyWordText, isWordTextCut, joinWordStories } from "./doc-parts.ts";
 import type { DocumentDraft } from "./document-draft.ts";
 import type { DocumentProperties } from "./document-text.ts";
-import { isRtf } from "./document-types.ts";
-import { DocumentError, encrypted } from "./errors.ts";
-import { earlyWordText, joinWordStories, rtfWithNotes, sheetRemarks, slideRemarks } from "./legacy-parts.ts";
+import { isCompoundFile, isRtf } from "./document-types.ts";
+import { DocumentError, encrypted, omissionOf } from "./errors.ts";
+import { isOnlyPicture, objectsIn, rtfObjectFile, wrappedFile } from "./ole-objects.ts";
+import { objectUnpacker, presentationParts } from "./ppt-parts.ts";
+import { rtfObjectData, rtfParts, rtfWithNotes } from "./rtf-parts.ts";
+import { wordArtIn } from "./word-art.ts";
+import { sheetRemarks, withHiddenCellsShown, workbookOutline } from "./xls-parts.ts";
 
 const MIB = 1_024 * 1_024;
 /** The libraries hold about four copies of a file. */
 const MAX_BYTES = 64 * MIB;
 const NO_PROPERTIES: DocumentProperties = { title: "", language: undefined };
 
+/** Empty if there is no such stream. */
+type ReadStream = (name: string) => Buffer;
+
 let loaded: Promise<unknown> | undefined;
 
-/**
- * @returns `undefined` for a compound file of another kind
- * @throws when it is corrupt, encrypted or too large
- */
-export async function legacyText(
-  document: Uint8Array | string,
-  draft: DocumentDraft,
-): Promise<DocumentProperties | undefined> {
+/** @throws when it is corrupt, encrypted or too large, or a compound file of another kind */
+export async function legacyText(document: Uint8Array | string, draft: DocumentDraft): Promise<DocumentProperties> {
   const bytes = await bytesOf(document);
-  if (isRtf(bytes)) return addParsed(rtfWithNotes(bytes), "rtf", draft);
-  const stream = openCompoundFile(bytes);
-  if (stream("EncryptedPackage") !== undefined) throw encrypted();
-  const word = stream("WordDocument");
-  if (word !== undefined) return addWord(bytes, word, draft);
-  const slides = stream("PowerPoint Document");
-  if (slides !== undefined) return addParsed(bytes, "ppt", draft, slideRemarks(slides));
-  const sheets = stream("Workbook") ?? stream("Book");
-  if (sheets !== undefined) return addParsed(bytes, "xlsx", draft, sheetRemarks(sheets));
-  // Office wraps embedded files of other formats.
-  const wrapped = stream("Package") ?? stream("CONTENTS");
-  if (wrapped !== undefined) await draft.addEmbedded(async () => wrapped);
-  return wrapped && NO_PROPERTIES;
+  if (isRtf(bytes)) await addRtf(bytes, draft);
+  else
+    await addStorage(
+      openCompoundFile(bytes, () => draft.omit("damaged")),
+      draft,
+    );
+  return NO_PROPERTIES;
+}
+
+/** By the name of the main stream. */
+const READERS = [
+  ["WORDDOCUMENT", addWord],
+  ["POWERPOINT DOCUMENT", addPresentation],
+  ["WORKBOOK", addWorkbook],
+  ["BOOK", addWorkbook],
+] as const;
+
+/** @param isWrapped - whether a wrapper holds it at the same depth */
+async function addStorage(storage: Storage, draft: DocumentDraft, isWrapped = false): Promise<void> {
+  // Files for both PowerPoint 95 and 97 have two versions of the presentation.
+  const { streams } = storage.storages.get("PP97_DUALSTORAGE") ?? storage;
+  if (streams.has("ENCRYPTEDPACKAGE") || streams.has("\tDRMCONTENT")) throw encrypted();
+  const stream: ReadStream = (name) => streams.get(name)?.() ?? Buffer.alloc(0);
+  const reader = READERS.find(([main]) => streams.has(main));
+  if (reader === undefined) return addWrapped(storage, draft, isWrapped);
+  const [name, add] = reader;
+  await add(stream(name), draft, stream);
+  for (const object of objectsIn(storage)) await draft.readEmbedded(() => addStorage(object, draft));
+}
+
+/** A wrapper is no level of its own, unless it is in another one. */
+async function addWrapped(wrapper: Storage, draft: DocumentDraft, isWrapped: boolean): Promise<void> {
+  if (draft.isEmbedded && isOnlyPicture(wrapper)) return;
+  const file = wrappedFile(wrapper);
+  if (file === undefined) return;
+  if (isWrapped) return draft.addEmbedded(async () => file);
+  if (!isCompoundFile(file)) return draft.addFile(file);
+  await addStorage(
+    openCompoundFile(file, () => draft.omit("damaged")),
+    draft,
+    true,
+  );
 }
 
 async function bytesOf(document: Uint8Array | string): Promise<Buffer> {
@@ -54,27 +85,67 @@ async function bytesOf(document: Uint8Array | string): Promise<Buffer> {
   return typeof document === "string" ? readFile(document) : Buffer.from(document.buffer, document.byteOffset, size);
 }
 
-async function addWord(file: Buffer, stream: Buffer, draft: DocumentDraft): Promise<DocumentProperties> {
-  const early = earlyWordText(stream);
-  if (early === undefined) return addParsed(joinWordStories(file, stream), "doc", draft);
-  draft.addUnformatted(early);
-  return NO_PROPERTIES;
+async function addRtf(rtf: Buffer, draft: DocumentDraft): Promise<void> {
+  const source = rtf.toString("latin1");
+  await addParsed(rtfWithNotes(source), "rtf", draft);
+  const { objects, isCut } = rtfParts(source);
+  if (isCut) draft.omit("damaged");
+  for (const object of objects) {
+    await draft.readEmbedded(async () => {
+      const file = rtfObjectFile(rtfObjectData(object));
+      if (file !== undefined) await draft.addFile(file);
+    });
+  }
 }
 
-async function addParsed(
-  bytes: Uint8Array,
-  format: Format,
-  draft: DocumentDraft,
-  remarks: Iterable<string> = [],
-): Promise<DocumentProperties> {
+async function addWord(main: Buffer, draft: DocumentDraft, stream: ReadStream): Promise<void> {
+  const early = earlyWordText(main);
+  if (early === undefined) {
+    const others = ["0TABLE", "1TABLE", "DATA"].map((name) => [name, stream(name)] as const);
+    const present = Object.fromEntries(others.filter(([, bytes]) => bytes.length > 0));
+    await addParsed(writeCompoundFile({ ...present, WORDDOCUMENT: joinWordStories(main) }), "doc", draft);
+    addRemarks(Object.values(present).flatMap(wordArtIn), draft);
+  } else draft.addUnformatted(early);
+  if (isWordTextCut(main)) draft.omit("damaged");
+}
+
+async function addPresentation(main: Buffer, draft: DocumentDraft, stream: ReadStream): Promise<void> {
+  const user = stream("CURRENT USER");
+  await addParsed(writeCompoundFile({ "POWERPOINT DOCUMENT": main, "CURRENT USER": user }), "ppt", draft);
+  const { remarks, objects, isDamaged } = presentationParts(main, user);
+  if (isDamaged) draft.omit("damaged");
+  addRemarks(remarks, draft);
+  const unpack = objectUnpacker();
+  for (const object of objects) await draft.addEmbedded(async () => unpack(object));
+}
+
+async function addWorkbook(main: Buffer, draft: DocumentDraft): Promise<void> {
+  const { hasCells, isIncomplete } = workbookOutline(main);
+  const addCells = (stream: Buffer) => addParsed(writeCompoundFile({ WORKBOOK: stream }), "xlsx", draft);
+  if (hasCells) {
+    await addCells(withHiddenCellsShown(main)).catch((error: unknown) => {
+      if (omissionOf(error) !== "too-large") throw error;
+      // The visible cells alone may be within the limits of the library.
+      draft.omit("too-large");
+      return addCells(main);
+    });
+  }
+  if (isIncomplete) draft.omit("damaged");
+  addRemarks([...sheetRemarks(main), ...wordArtIn(main)], draft);
+}
+
+/** Many sheets or slides have the same ones. */
+function addRemarks(remarks: readonly string[], draft: DocumentDraft): void {
+  for (const remark of new Set(remarks)) draft.add(remark);
+}
+
+async function addParsed(bytes: Uint8Array, format: Format, draft: DocumentDraft): Promise<void> {
   loaded ??= readFile(new URL(import.meta.resolve("@firecrawl/anydoc-wasm/anydoc_wasm_bg.wasm"))).then((module) =>
     initSync({ module }),
   );
   await loaded;
   const { blocks, notes } = parse(bytes, format);
   addBlocks([...blocks, ...notes.flatMap((note) => note.blocks)], draft);
-  for (const remark of new Set(remarks)) draft.add(remark);
-  return NO_PROPERTIES;
 }
 
 function parse(bytes: Uint8Array, format: Format): Document {

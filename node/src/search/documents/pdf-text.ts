@@ -11,6 +11,7 @@ import { LEVEL, RAISED } from "../text/raised-text.ts";
 import type { DocumentDraft } from "./document-draft.ts";
 import { type DocumentProperties, usefulTitle } from "./document-text.ts";
 import { encrypted } from "./errors.ts";
+import { hasScannedPage } from "./pdf-scans.ts";
 
 type Pdfjs = typeof import("pdfjs-dist/legacy/build/pdf.min.mjs");
 type PdfDocument = Awaited<ReturnType<Pdfjs["getDocument"]>["promise"]>;
@@ -72,9 +73,11 @@ export async function pdfText(document: Uint8Array | string, draft: DocumentDraf
     useSystemFonts: false,
     disableFontFace: true,
     useWasm: false,
+    // No picture is ever decoded.
+    maxImageSize: 0,
   });
   try {
-    return await textOf(await task.promise, draft);
+    return await textOf(await task.promise, draft, pdfjs);
   } catch (error) {
     throw error instanceof Error && error.name === "PasswordException" ? encrypted() : error;
   } finally {
@@ -96,22 +99,23 @@ async function partsOf(file: FileHandle, { PDFDataRangeTransport }: Pdfjs) {
   return { range, disableAutoFetch: true, disableStream: true };
 }
 
-async function textOf(document: PdfDocument, draft: DocumentDraft): Promise<DocumentProperties> {
+async function textOf(document: PdfDocument, draft: DocumentDraft, pdfjs: Pdfjs): Promise<DocumentProperties> {
   const { info } = await document.getMetadata().catch(() => ({ info: {} as Readonly<Record<string, unknown>> }));
   const { titleChars, headingChars } = draft.limits;
   let largest = "";
+  const attached = new Set<string>();
+  const pages: string[] = [];
   for (let number = 1; number <= Math.min(document.numPages, MAX_PAGES); number += 1) {
     // Loading the parser counts as time, too, and must not leave a document without any text.
     if (number > 1 && draft.isDone()) break;
-    const items = await addPage(document, number, draft);
+    const items = await addPage(document, number, draft, attached);
+    pages.push(items.map(({ str }) => str).join(""));
     if (number === 1) largest = largestLetters(items);
   }
   if (document.numPages > MAX_PAGES) draft.omit("too-long");
   draft.addHeading(await headingsOf(document, headingChars));
-  for (const [id, { content }] of (await document.getAttachments().catch(() => null)) ?? []) {
-    await draft.addEmbedded(async () => content ?? (await document.getAttachmentContent(id)) ?? new Uint8Array());
-  }
-  if (draft.isEmpty) draft.omit("no-text");
+  await addAttachments(document, attached, draft);
+  if (await hasScannedPage(document, pages, pdfjs, draft.isDone)) draft.omit("no-text");
   const language = info["Language"];
   return {
     title: usefulTitle(info["Title"], titleChars) || usefulTitle(largest, titleChars),
@@ -119,15 +123,25 @@ async function textOf(document: PdfDocument, draft: DocumentDraft): Promise<Docu
   };
 }
 
-/** A corrupt page does not affect the others. */
-async function addPage(document: PdfDocument, number: number, draft: DocumentDraft): Promise<readonly TextItem[]> {
+/**
+ * A corrupt page does not affect the others.
+ *
+ * @param attached - receives the ids of the files that are pinned to the page
+ */
+async function addPage(
+  document: PdfDocument,
+  number: number,
+  draft: DocumentDraft,
+  attached: Set<string>,
+): Promise<readonly TextItem[]> {
   try {
     const page = await document.getPage(number);
     const { items } = await page.getTextContent();
     draft.add(
       linesOf(items.map((item, at) => (isRaised(items, at) ? { ...item, str: RAISED + item.str + LEVEL } : item))),
     );
-    for (const { subtype, contentsObj, fieldValue } of await page.getAnnotations()) {
+    for (const { subtype, contentsObj, fieldValue, fileId } of await page.getAnnotations()) {
+      if (subtype === "FileAttachment" && fileId) attached.add(fileId);
       // A pop-up repeats the comment that it belongs to.
       if (subtype !== "Popup" && subtype !== "Link") draft.add(contentsObj?.str ?? "");
       if (fieldValue !== "Off") draft.add([fieldValue ?? []].flat().join(" "));
@@ -137,6 +151,17 @@ async function addPage(document: PdfDocument, number: number, draft: DocumentDra
   } catch {
     draft.omit("damaged");
     return [];
+  }
+}
+
+async function addAttachments(document: PdfDocument, ofPages: Set<string>, draft: DocumentDraft): Promise<void> {
+  const listed = await document.getAttachments().catch(() => {
+    draft.omit("damaged");
+    return null;
+  });
+  for (const id of new Set([...(listed?.keys() ?? []), ...ofPages])) {
+    const content = listed?.get(id)?.content;
+    await draft.addEmbedded(async () => content ?? (await document.getAttachmentContent(id)) ?? new Uint8Array());
   }
 }
 

@@ -12,11 +12,19 @@ declare module "pdfjs-dist/legacy/build/pdf.min.mjs" {
   interface Annotation {
     readonly subtype: string;
     readonly contentsObj?: { readonly str: string };
+    /** Of an attached file. */
+    readonly fileId?: string | null;
     readonly fieldValue?: string | readonly string[] | null;
   }
   interface Page {
     getTextContent(): Promise<{ readonly items: readonly TextItem[] }>;
     getAnnotations(): Promise<readonly Annotation[]>;
+    /** Two opposite corners. */
+    readonly view: readonly [number, number, number, number];
+    getOperatorList(options: { readonly annotationMode: number }): Promise<{
+      readonly fnArray: readonly number[];
+      readonly argsArray: readonly (readonly unknown[] | null)[];
+    }>;
     cleanup(): void;
   }
   interface Chapter {
@@ -35,6 +43,10 @@ declare module "pdfjs-dist/legacy/build/pdf.min.mjs" {
     readonly promise: Promise<PdfDocument>;
     destroy(): Promise<void>;
   }
+  export const OPS: Readonly<
+    Record<"save" | "restore" | "transform" | "constructPath" | "paintFormXObjectBegin" | "paintFormXObjectEnd", number>
+  >;
+  export const AnnotationMode: { readonly DISABLE: number };
   export const GlobalWorkerOptions: { workerSrc: string };
   /** Supplies byte ranges of a file on request. */
   export class PDFDataRangeTransport {
@@ -53,6 +65,7 @@ declare module "pdfjs-dist/legacy/build/pdf.min.mjs" {
     readonly cMapPacked: boolean;
     readonly useSystemFonts: boolean;
     readonly disableFontFace: boolean;
+    readonly maxImageSize: number;
     readonly useWasm: boolean;
   }): LoadingTask;
 }

@@ -5,6 +5,7 @@
 
 import { open } from "node:fs/promises";
 import { messageOf } from "../../contract/coded-error.ts";
+import { addAttachment } from "./attachment-text.ts";
 import { DocumentDraft } from "./document-draft.ts";
 import type { DocumentProperties, DocumentText, ReadingLimits } from "./document-text.ts";
 import { isCompoundFile, isPdf, isRtf, isZip } from "./document-types.ts";
@@ -20,7 +21,7 @@ import { openZipParts } from "./zip-parts.ts";
  */
 export async function readDocument(document: Uint8Array | string, limits: ReadingLimits): Promise<DocumentText> {
   try {
-    const draft = new DocumentDraft(limits, readInto);
+    const draft = new DocumentDraft(limits, readEmbeddedInto);
     const properties = await readInto(document, draft);
     if (properties === undefined) throw new Error("its format is unknown");
     return { ...properties, ...draft.result() };
@@ -39,6 +40,10 @@ async function readInto(document: Uint8Array | string, draft: DocumentDraft): Pr
   const properties = (await officeText(zip, draft)) ?? (await epubText(zip, draft));
   if (zip.isCut()) draft.omit("too-large");
   return properties;
+}
+
+async function readEmbeddedInto(file: Uint8Array, draft: DocumentDraft): Promise<void> {
+  if ((await readInto(file, draft)) === undefined) addAttachment(file, draft);
 }
 
 const START_BYTES = 4_096;

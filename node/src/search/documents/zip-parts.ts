@@ -5,7 +5,7 @@ import { decodeText } from "../text/charset.ts";
 import { DocumentError, encrypted } from "./errors.ts";
 
 /** Total for all parts read from one file. Text with markup rarely reaches a tenth of this. */
-const MAX_UNPACKED_BYTES = 64 * 1_024 * 1_024;
+export const MAX_UNPACKED_BYTES = 64 * 1_024 * 1_024;
 const MAX_PARTS = 100_000;
 
 export interface ZipParts extends Disposable {
