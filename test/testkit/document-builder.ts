@@ -16,7 +16,7 @@ export interface PdfSpec {
   readonly chapters?: readonly string[];
   /** Unreferenced data between the pages, in place of the images of a print file. */
   readonly picture?: Uint8Array;
-  /** A file that is pinned to each page. */
+  /** A file that is pinned to each page, in place of `picture`. */
   readonly pinned?: Uint8Array;
   /** Replaces the content stream of the first page: deflate-compressed bytes. */
   readonly packedContent?: Uint8Array;
@@ -37,6 +37,8 @@ function contentOf(lines: PdfSpec["pages"][number]): Buffer {
   return Buffer.from(shown.join("\n"), "latin1");
 }
 
+const filterOf = (packed: Uint8Array | undefined): string => (packed === undefined ? "" : "/Filter /FlateDecode");
+
 const pinOf = (file: Uint8Array | undefined, object: number): string =>
   file
     ? `/Annots [<< /Subtype /FileAttachment /Rect [0 0 9 9] /FS << /F (file) /EF << /F ${object} 0 R >> >> >>] `
@@ -47,9 +49,9 @@ export function pdfFile({
   title,
   language,
   chapters = [],
-  picture = new Uint8Array(),
-  packedContent,
   pinned,
+  picture = pinned ?? new Uint8Array(),
+  packedContent,
 }: PdfSpec): Buffer {
   const objects: Buffer[] = [];
   const add = (...parts: readonly (string | Uint8Array)[]): number =>
@@ -80,10 +82,9 @@ export function pdfFile({
     );
     const packed = at === 0 ? packedContent : undefined;
     const content = packed ?? contentOf(lines);
-    const filter = packed === undefined ? "" : "/Filter /FlateDecode";
-    add(`<< /Length ${content.length} ${filter} >>\nstream\n`, content, "\nendstream");
+    add(`<< /Length ${content.length} ${filterOf(packed)} >>\nstream\n`, content, "\nendstream");
   }
-  for (const data of [pinned ?? [], picture].flat()) add(`<< /Length ${data.length} >>\nstream\n`, data, "\nendstream");
+  add(`<< /Length ${picture.length} >>\nstream\n`, picture, "\nendstream");
   return written(objects, `/Root ${catalog} 0 R /Info ${info} 0 R`);
 }
 

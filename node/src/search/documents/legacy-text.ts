@@ -101,10 +101,11 @@ async function addRtf(rtf: Buffer, draft: DocumentDraft): Promise<void> {
 async function addWord(main: Buffer, draft: DocumentDraft, stream: ReadStream): Promise<void> {
   const early = earlyWordText(main);
   if (early === undefined) {
-    const others = ["0TABLE", "1TABLE", "DATA"].map((name) => [name, stream(name)] as const);
-    const present = Object.fromEntries(others.filter(([, bytes]) => bytes.length > 0));
+    // The stream "Data" holds the pictures, of which the library would make several copies.
+    const tables = ["0TABLE", "1TABLE"].map((name) => [name, stream(name)] as const);
+    const present = Object.fromEntries(tables.filter(([, bytes]) => bytes.length > 0));
     await addParsed(writeCompoundFile({ ...present, WORDDOCUMENT: joinWordStories(main) }), "doc", draft);
-    addRemarks(Object.values(present).flatMap(wordArtIn), draft);
+    addRemarks([...Object.values(present), stream("DATA")].flatMap(wordArtIn), draft);
   } else draft.addUnformatted(early);
   if (isWordTextCut(main)) draft.omit("damaged");
 }

@@ -12,7 +12,9 @@ const DESCRIPTION = /^\p{Cc}(?!OLE10NATIVE)/u;
 
 /** Whether an object is a photo of Microsoft Photo Editor, or has no data besides its preview, as a link has. */
 export function isOnlyPicture({ streams, storages }: Storage): boolean {
-  return streams.has("CONTENTSV30") || (storages.size === 0 && streams.keys().every((name) => DESCRIPTION.test(name)));
+  return (
+    streams.has("CONTENTSV30") || (storages.size === 0 && [...streams.keys()].every((name) => DESCRIPTION.test(name)))
+  );
 }
 
 /**

@@ -126,7 +126,6 @@ export function presentationParts(stream: Buffer, user: Buffer): PresentationPar
   const masters = [...ids.masters].map((id) => read(offsets.get(id), TYPE.slide, TYPE.master));
   const objects = [...ids.objects].map((id) => read(offsets.get(id), TYPE.object));
   const pages = [document, ...slides, ...masters];
-  const isWhole = (page: PptRecord | undefined) => page && recordsIn(page.data).every(([{ isCut }]) => !isCut);
   return {
     remarks: [
       ...pages.flatMap((page) => (page ? [...remarksIn(page.data)] : [])),
@@ -135,6 +134,12 @@ export function presentationParts(stream: Buffer, user: Buffer): PresentationPar
     objects: objects.filter((object) => object !== undefined),
     isDamaged: objects.includes(undefined) || !pages.every(isWhole),
   };
+}
+
+function isWhole(page: PptRecord | undefined): boolean {
+  if (page === undefined) return false;
+  for (const [{ isCut }] of recordsIn(page.data)) if (isCut) return false;
+  return true;
 }
 
 function* remarksIn(bytes: Buffer): Generator<string, void> {

@@ -46,10 +46,16 @@ export function workbookOutline(stream: Buffer): { readonly hasCells: boolean; r
   if (stream.length < 8 || stream.readUInt16LE(0) !== TYPE.begin) throw new Error("its format is unknown");
   const { starts, complete } = sheetsOf(stream);
   const isCut = starts.length === 0 || [0, ...starts].some((start) => !complete.has(start));
-  const hasEarlyTextBox =
-    versionOf(stream) < VERSION.excel97 &&
-    recordsOf(stream).some(({ type, data }) => type === TYPE.object && data[4] === KIND.textBox);
-  return { hasCells: starts.some((start) => stream[start + 6] === KIND.cells), isIncomplete: isCut || hasEarlyTextBox };
+  return {
+    hasCells: starts.some((start) => stream[start + 6] === KIND.cells),
+    isIncomplete: isCut || hasEarlyTextBox(stream),
+  };
+}
+
+function hasEarlyTextBox(stream: Buffer): boolean {
+  if (versionOf(stream) >= VERSION.excel97) return false;
+  for (const { type, data } of recordsOf(stream)) if (type === TYPE.object && data[4] === KIND.textBox) return true;
+  return false;
 }
 
 /** Where the sheets should start, and where runs of records start that have an end. */
