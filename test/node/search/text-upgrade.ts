@@ -5,6 +5,7 @@ import type { OpenSearchConfig } from "../../../node/src/contract/opensearch.ts"
 import { releasedProgram } from "../../cluster/released-program.mjs";
 import { LAST_RELEASE } from "../../cluster/releases.mjs";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
+import { pdfFile } from "../../testkit/document-builder.ts";
 import { configuredNode } from "../../testkit/node-config.ts";
 import { officeSample } from "../../testkit/office-samples.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
@@ -32,6 +33,14 @@ const FILE = gzipEach([
   warcRecord({ type: "resource", uri: `urn:text:${SITE}/same`, contentType: "text/plain", block: PROSE }),
   sample("letter.doc", "application/msword"),
   sample("letter.odt", "application/vnd.oasis.opendocument.text"),
+  sample("objects.xls", "application/vnd.ms-excel"),
+  warcRecord({
+    uri: `${SITE}/pinned.pdf`,
+    block: httpResponse({
+      headers: { "Content-Type": "application/pdf" },
+      body: pdfFile({ pages: [["cover"]], pinned: Buffer.from("enclosure") }),
+    }),
+  }),
   sample("locked.pdf", "application/pdf"),
 ]);
 
@@ -49,15 +58,17 @@ export async function upgradeTexts(openSearch: OpenSearchConfig | undefined): Pr
     await archive.upload(FILE);
     await archive.searchable(sha256Of(FILE));
     await expect.poll(() => counts(archive, "ferries quay cancelled letterhead"), PATIENTLY).toEqual([3, 0, 0, 0]);
+    await expect.poll(() => counts(archive, "cover enclosure lamprey"), PATIENTLY).toEqual([1, 0, 0]);
   }
   await using node = await startArchiveNode(place);
   await using archive = new NodeArchive(node);
   await expect.poll(() => counts(archive, "ferries quay cancelled letterhead"), PATIENTLY).toEqual([3, 1, 1, 2]);
+  await expect.poll(() => counts(archive, "cover enclosure lamprey"), PATIENTLY).toEqual([1, 1, 1]);
   const found = async (q: string) => (await archive.get(`/api/v1/search?q=${q}`)).json;
   await expect.poll(() => found("locked"), PATIENTLY).toMatchObject({ hits: [{ omission: "encrypted" }] });
   expect(await found("quay")).toMatchObject({
     hits: [{ snippet: "The <mark>quay</mark> 1 of the ferries", captures: { count: 1 } }],
-    coverage: { local: { documents: 7 } },
+    coverage: { local: { documents: 9 } },
     partlyIndexed: ["default"],
   });
 }

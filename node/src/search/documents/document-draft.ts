@@ -45,6 +45,9 @@ export class DocumentDraft {
     return isFull || this.#isLate;
   };
 
+  /** Whether to take a step that the main text does not need. Ask only right before it. */
+  readonly admitExtra = (): boolean => this.limits.admitExtra?.() ?? true;
+
   /** The first cause is kept. But `too-slow` leads to another attempt, and `no-text` says that all text was read. */
   omit(omission: Omission | undefined): void {
     const isReplaced = this.#omission === undefined || this.#omission === "no-text" || omission === "too-slow";
@@ -93,7 +96,7 @@ export class DocumentDraft {
 
   /** Reads an embedded document one level deeper. An unreadable one does not affect the others. */
   async readEmbedded(read: () => Promise<void>): Promise<void> {
-    if (this.isDone()) return;
+    if (this.isDone() || !this.admitExtra()) return;
     if (this.#depth >= MAX_DEPTH) return this.omit("too-deep");
     this.#depth += 1;
     try {

@@ -1,6 +1,7 @@
 /** Malicious documents, read in the real thread. */
 import { deflateSync } from "node:zlib";
 import { afterAll, expect, test } from "vitest";
+import { packaged, rtfWithObject } from "../../../../test/testkit/compound-files.ts";
 import { pdfFile } from "../../../../test/testkit/document-builder.ts";
 import { createDocumentReader, DOCUMENT_LIMITS } from "./document-reader.ts";
 
@@ -61,3 +62,27 @@ test.each([
     message: expect.stringContaining("processor time") as string,
   });
 });
+
+/** Its second page has no text, and draws a shape a hundred million times. */
+function pdfWithEndlessDrawing(): Buffer {
+  const naming = (form: number) => `/Resources << /XObject << /X ${100 + form} 0 R >>`;
+  const forms = [...Array<string>(8).fill("/X Do ".repeat(10)), "0 0 9 9 re f"].map(
+    (content, at) =>
+      `${100 + at} 0 obj << /Subtype /Form /BBox [0 0 9 9] ${naming(at + 1)} >> >> stream\n${content}\nendstream endobj\n`,
+  );
+  const source = pdfFile({ pages: [["outer"], [{ operators: "/X Do" }]] }).toString("latin1");
+  return Buffer.from(source.replaceAll("/Resources <<", naming(0)).replace("xref", `${forms.join("")}xref`), "latin1");
+}
+
+test.for([
+  ["an embedded file", () => rtfWithObject(packaged(`%PDF-1.7\n${"3 0 obj\n(text ".repeat(80_000)}`))],
+  ["the check for scans", pdfWithEndlessDrawing],
+] as const)(
+  "a document keeps its own text if %s ends the thread",
+  { tags: "full", timeout: DEADLINE_MS },
+  async ([, file]) => {
+    const strict = createDocumentReader({ ...DOCUMENT_LIMITS, cpuMs: 2_000, graceMs: 0 });
+    await using _end = { [Symbol.asyncDispose]: strict.end };
+    expect(await strict.read(file(), signal)).toMatchObject({ body: "outer", omission: "too-slow" });
+  },
+);

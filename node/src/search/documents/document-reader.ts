@@ -1,9 +1,10 @@
 /**
  * Reads documents one at a time in a separate thread. A crafted document can use unbounded time or memory; the thread
- * is then terminated, and only that document has no text. The thread starts with the first document.
+ * is then terminated, and only that document has no text. If an extra step such as an embedded file may be the cause, the
+ * document is read again without such steps. The thread starts with the first document.
  */
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
-import { isBeyondLimits, ThreadError } from "../../platform/threads/errors.ts";
+import { isFaultOfInput, ThreadError } from "../../platform/threads/errors.ts";
 import { WorkerCalls } from "../../platform/threads/worker-calls.ts";
 import { DEFAULT_CAPS } from "../text/extraction-caps.ts";
 import type { DocumentText } from "./document-text.ts";
@@ -17,6 +18,8 @@ export type DocumentCalls = {
     readonly titleChars: number;
     /** CPU time after which reading stops with the text found so far. */
     readonly cpuMs: number;
+    /** Set to 1 before an extra step, in shared memory, which outlives the thread. Without it, no such step is taken. */
+    readonly extraFlag: Uint8Array | undefined;
   }) => Promise<DocumentText>;
 };
 
@@ -66,16 +69,22 @@ export function createDocumentReader(limits: DocumentLimits = DOCUMENT_LIMITS): 
     isUsed = false;
     return thread.abandon();
   };
-  const attempt = async (document: Uint8Array | string, signal: AbortSignal): Promise<DocumentText> => {
+  const attempt = async (
+    document: Uint8Array | string,
+    signal: AbortSignal,
+    extraFlag?: Uint8Array,
+  ): Promise<DocumentText> => {
     const { cpuMs, graceMs, waitMs, memoryBytes } = limits;
     const watched = new AbortController();
     const watch = watchMemory(thread, memoryBytes, (error) => watched.abort(error));
     isUsed = true;
     try {
-      const input = { document, bodyChars, headingChars, titleChars, cpuMs };
+      const input = { document, bodyChars, headingChars, titleChars, cpuMs, extraFlag };
       const ended = AbortSignal.any([signal, watched.signal]);
       return await thread.callWithin("read", input, { cpuMs: cpuMs + graceMs, waitMs }, ended);
     } catch (error) {
+      // A library that has reached a limit may be left in any state.
+      if (endsThread(error)) await end();
       const isSlow = error instanceof ThreadError && error.code === "TOO_MUCH_WORK";
       throw isSlow ? new DocumentError("TOO_MUCH", { reason: error.message, omission: "too-slow" }) : error;
     } finally {
@@ -84,14 +93,15 @@ export function createDocumentReader(limits: DocumentLimits = DOCUMENT_LIMITS): 
   };
   const read = async (document: Uint8Array | string, signal: AbortSignal): Promise<DocumentText> => {
     const wasUsed = isUsed;
+    const extraFlag = new Uint8Array(new SharedArrayBuffer(1));
     try {
-      return await attempt(document, signal);
+      return await attempt(document, signal, extraFlag);
     } catch (error) {
-      // A library that has reached a limit may be left in any state.
-      if (!isBeyondLimits(error) && !(error instanceof DocumentError && error.code === "TOO_MUCH")) throw error;
-      await end();
-      if (!wasUsed || omissionOf(error) !== "too-large") throw error;
-      return read(document, signal);
+      if (!endsThread(error)) throw error;
+      const omission = omissionOf(error);
+      if (wasUsed && omission === "too-large") return read(document, signal);
+      if (Atomics.load(extraFlag, 0) === 0) throw error;
+      return { ...(await attempt(document, signal)), omission };
     }
   };
   return {
@@ -106,6 +116,9 @@ export function createDocumentReader(limits: DocumentLimits = DOCUMENT_LIMITS): 
     end,
   };
 }
+
+const endsThread = (error: unknown): boolean =>
+  isFaultOfInput(error) || (error instanceof DocumentError && error.code === "TOO_MUCH");
 
 /** The heap limit of a thread does not cover its buffers. */
 function watchMemory(

@@ -30,6 +30,8 @@ export interface ReadingLimits {
   readonly titleChars: number;
   /** Whether the deadline has passed. */
   readonly isLate: () => boolean;
+  /** Asked before each step that the main text does not need: embedded files, hidden cells and the check for scans. */
+  readonly admitExtra?: () => boolean;
 }
 
 /** Default titles that programs generate, and source file names. */

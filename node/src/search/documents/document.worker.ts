@@ -5,9 +5,13 @@ import type { DocumentCalls } from "./document-reader.ts";
 import { readDocument } from "./read-document.ts";
 
 const calls: DocumentCalls = {
-  read: ({ document, cpuMs: allowedMs, ...caps }) => {
+  read: ({ document, cpuMs: allowedMs, extraFlag, ...caps }) => {
     const endMs = threadCpuMs() + allowedMs;
-    return readDocument(document, { ...caps, isLate: () => threadCpuMs() > endMs });
+    const admitExtra = (): boolean => {
+      if (extraFlag !== undefined) Atomics.store(extraFlag, 0, 1);
+      return extraFlag !== undefined;
+    };
+    return readDocument(document, { ...caps, admitExtra, isLate: () => threadCpuMs() > endMs });
   },
 };
 

@@ -124,7 +124,7 @@ async function addWorkbook(main: Buffer, draft: DocumentDraft): Promise<void> {
   const { hasCells, isIncomplete } = workbookOutline(main);
   const addCells = (stream: Buffer) => addParsed(writeCompoundFile({ WORKBOOK: stream }), "xlsx", draft);
   if (hasCells) {
-    await addCells(withHiddenCellsShown(main)).catch((error: unknown) => {
+    await addCells(draft.admitExtra() ? withHiddenCellsShown(main) : main).catch((error: unknown) => {
       if (omissionOf(error) !== "too-large") throw error;
       // The visible cells alone may be within the limits of the library.
       draft.omit("too-large");

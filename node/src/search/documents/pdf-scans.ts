@@ -1,4 +1,5 @@
 /** Tells the scanned pages of a PDF from blank ones, without decoding any picture. */
+import type { DocumentDraft } from "./document-draft.ts";
 
 type Pdfjs = typeof import("pdfjs-dist/legacy/build/pdf.min.mjs");
 type PdfDocument = Awaited<ReturnType<Pdfjs["getDocument"]>["promise"]>;
@@ -18,14 +19,14 @@ export async function hasScannedPage(
   document: PdfDocument,
   texts: readonly string[],
   pdfjs: Pdfjs,
-  isDone: () => boolean,
+  draft: DocumentDraft,
 ): Promise<boolean> {
   if (texts.every((text) => text.trim() === "")) return true;
   const stamps = texts.map((text) => (text.length > MAX_STAMP_CHARS ? undefined : text.replace(/\P{L}/gu, "")));
   for (const [at, stamp] of stamps.entries()) {
     const hasOwnText = stamp === undefined || (stamp !== "" && stamp !== stamps[at - 1]);
     if (hasOwnText) continue;
-    if (isDone()) break;
+    if (draft.isDone() || !draft.admitExtra()) break;
     const isScanned = document.getPage(at + 1).then((page) => isPicture(page, pdfjs));
     if (await isScanned.catch(() => true)) return true;
   }

@@ -115,7 +115,7 @@ async function textOf(document: PdfDocument, draft: DocumentDraft, pdfjs: Pdfjs)
   if (document.numPages > MAX_PAGES) draft.omit("too-long");
   draft.addHeading(await headingsOf(document, headingChars));
   await addAttachments(document, attached, draft);
-  if (await hasScannedPage(document, pages, pdfjs, draft.isDone)) draft.omit("no-text");
+  if (await hasScannedPage(document, pages, pdfjs, draft)) draft.omit("no-text");
   const language = info["Language"];
   return {
     title: usefulTitle(info["Title"], titleChars) || usefulTitle(largest, titleChars),
