@@ -282,6 +282,29 @@ test("a change that may lie beyond a limit, or in what cannot be read, is never 
   for (const url of [`${HOME}map.gif`, scan]) expect((await feedOf(url))[0], url).toContain("The file differs");
 });
 
+test.for([
+  [
+    "a scanned page",
+    (pixel: string) => ({ pages: [[{ operators: `590 0 0 590 0 0 cm BI /W 1 /H 1 /BPC 8 /CS /G ID ${pixel} EI` }]] }),
+  ],
+  ["an unknown object", (data: string) => ({ pages: [], pinned: Buffer.from(`\x01${data}`) })],
+] as const)("a watch of a document with %s reports certain and possible changes", async ([name, partOf]) => {
+  const uri = `${HOME}${name.replaceAll(" ", "-")}.pdf`;
+  const version = (year: number, cover: string, data: string) => {
+    const part = partOf(data);
+    const body = pdfFile({ ...part, pages: [[cover], ...part.pages] });
+    const block = httpResponse({ headers: { "Content-Type": "application/pdf" }, body });
+    return warcRecord({ uri, date: `${year}-01-01T00:00:00Z`, block });
+  };
+  const drafts = [version(2010, "Draft", "a"), version(2011, "Draft", "a"), version(2012, "Draft", "b")];
+  await store(archives.library, "town", ...drafts, version(2013, "Final", "b"));
+  expect(await compared(uri, 2011, 2012)).toMatchObject({ unknown: "unreadable", complete: false });
+  await settled(`/api/v1/collections/town/text-changes?url=${uri}`);
+  expect(await feedOf(uri)).toEqual(
+    ["Final", "Possible change of 1 January 2012", "First"].map((text): unknown => expect.stringContaining(text)),
+  );
+});
+
 test("side by side, a frame says that it shows another variant", async () => {
   const uri = `${HOME}tabs`;
   const recorded = (date: string, body: string, request: Readonly<Record<string, string>>) =>

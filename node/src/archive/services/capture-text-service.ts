@@ -53,7 +53,7 @@ export interface ChangeAmount {
   readonly removedWords: number;
   /** Places in unchanged text where a link has another target, is new, or is gone. */
   readonly changedLinks: number;
-  /** Only the beginnings were compared. */
+  /** Only parts were compared. */
   readonly isCut: boolean;
 }
 

@@ -85,9 +85,7 @@ const ListedChange = Type.Object({
   ...Capture.properties,
   changed: Changed,
   amount: Type.Optional(Amount),
-  truncated: Type.Optional(
-    Type.Boolean({ description: "`true`: only the beginning of a text was compared or searched" }),
-  ),
+  truncated: Type.Optional(Type.Boolean({ description: "`true`: only a part of a text was compared or searched" })),
   contains: Type.Optional(Type.Boolean({ description: "Whether its text has the phrase" })),
   unknown: Type.Optional(Unknown),
 });

@@ -28,7 +28,7 @@ export const de: typeof en = {
   statusChanged: ({ before, after }) => `Der HTTP-Status hat sich von ${before} zu ${after} geändert.`,
   redirects: (time, target) => html`Die Aufnahme vom ${time} ist eine Weiterleitung${target && html` zu ${target}`}.`,
   empty: "Keine der Aufnahmen enthält Text. Falls Skripte ihn laden, wählen Sie „Beide Seiten“.",
-  cut: "Eine der Aufnahmen ist unvollständig oder sehr lang. Nur der erste Teil ihres Textes wird verglichen.",
+  cut: "Eine der Aufnahmen ist unvollständig, sehr lang oder teilweise nicht lesbar. Nur ein Teil ihres Textes wird verglichen.",
   notShown: {
     unavailable: "Diese Aufnahme ist zurzeit nicht verfügbar.",
     document: "Ein Dokument lässt sich hier nicht anzeigen.",

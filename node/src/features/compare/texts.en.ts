@@ -28,7 +28,7 @@ export const en = {
   redirects: (time: Html, target: Html | undefined) =>
     html`The capture of ${time} is a redirect${target && html` to ${target}`}.`,
   empty: "Neither capture has text. If scripts load it, compare the pages side by side.",
-  cut: "One of the captures is incomplete or very long. Only the first part of its text is compared.",
+  cut: "One of the captures is incomplete, very long or partly unreadable. Only a part of its text is compared.",
   notShown: { unavailable: "This capture is not available now.", document: "A document cannot be shown here." },
   gaps: {
     "no-text": (time: Html) => html`The capture of ${time} has no text. Compare the pages side by side.`,

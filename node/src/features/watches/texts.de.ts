@@ -41,9 +41,9 @@ export const de: typeof en = {
   },
   redirects: (target) => `Sie leitet zu <${target}> weiter.`,
   uncompared:
-    "Diese Aufnahme oder die davor ist zu lang, unvollständig oder nicht lesbar. Eine Änderung lässt sich daher nicht ausschließen.",
+    "Diese Aufnahme oder die davor ist zu lang, unvollständig oder nicht ganz lesbar. Eine Änderung lässt sich daher nicht ausschließen.",
   compared: {
-    beginning: "Nur der Anfang des Textes konnte verglichen werden.",
+    beginning: "Nur ein Teil des Textes konnte verglichen werden.",
     bytes: "Die Datei weicht ab, enthält aber keinen Text, der sich vergleichen ließe.",
     status: "Der Text konnte nicht verglichen werden.",
   },

@@ -40,9 +40,9 @@ export const en = {
   },
   redirects: (target: string) => `It redirects to <${target}>.`,
   uncompared:
-    "This capture or the one before it is too long, incomplete or unreadable, so a change cannot be ruled out.",
+    "This capture or the one before it is too long, incomplete or not fully readable, so a change cannot be ruled out.",
   compared: {
-    beginning: "Only the beginning of the text could be compared.",
+    beginning: "Only a part of the text could be compared.",
     bytes: "The file differs, but has no text that could be compared.",
     status: "The text could not be compared.",
   },

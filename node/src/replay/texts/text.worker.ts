@@ -1,7 +1,6 @@
 /** The thread that extracts and compares the texts of captures. */
 import { hash } from "node:crypto";
 import type { ComparedText } from "../../archive/services/capture-text-service.ts";
-import { isShortened } from "../../contract/text-omissions.ts";
 import { foldedWords } from "../../contract/text-words.ts";
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import { createDocumentReader } from "../../search/documents/document-reader.ts";
@@ -18,7 +17,7 @@ async function textOf(input: ExtractionInput): Promise<ComparedText> {
   const layout = isPdf(input.body) ? "printed" : "lines";
   const { body, omission } = await documents.read(input.body, new AbortController().signal);
   const text = blocksOfLines(body, layout);
-  return { ...text, isCut: text.isCut || isShortened(omission) };
+  return { ...text, isCut: text.isCut || omission !== undefined };
 }
 
 const calls: TextCalls = {
