@@ -1,8 +1,9 @@
 /** Malicious documents, read in the real thread. */
 import { deflateSync } from "node:zlib";
 import { afterAll, expect, test } from "vitest";
-import { packaged, rtfWithObject } from "../../../../test/testkit/compound-files.ts";
+import { packaged, rtfWithObject, sampleStreams } from "../../../../test/testkit/compound-files.ts";
 import { pdfFile } from "../../../../test/testkit/document-builder.ts";
+import { writeCompoundFile } from "./compound-file.ts";
 import { createDocumentReader, DOCUMENT_LIMITS } from "./document-reader.ts";
 
 const MIB = 1_024 * 1_024;
@@ -86,3 +87,16 @@ test.for([
     expect(await strict.read(file(), signal)).toMatchObject({ body: "outer", omission: "too-slow" });
   },
 );
+
+test("a presentation of 60 MB is read within the memory limit", { tags: "full", timeout: DEADLINE_MS }, async () => {
+  const streams = sampleStreams("objects.ppt", "PowerPoint Document", "Current User");
+  const record = Buffer.alloc(60_000_000);
+  record.writeUInt32LE(record.length - 8, 4);
+  const file = writeCompoundFile({
+    "POWERPOINT DOCUMENT": Buffer.concat([streams["PowerPoint Document"] as Buffer, record]),
+    "CURRENT USER": streams["Current User"] as Buffer,
+  });
+  const usual = createDocumentReader();
+  await using _end = { [Symbol.asyncDispose]: usual.end };
+  expect((await usual.read(file, signal)).body).toContain("lamprey");
+});

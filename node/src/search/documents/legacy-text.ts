@@ -15,7 +15,7 @@ import { isOnlyPicture, objectsIn, rtfObjectFile, wrappedFile } from "./ole-obje
 import { objectUnpacker, presentationParts } from "./ppt-parts.ts";
 import { rtfObjectData, rtfParts, rtfWithNotes } from "./rtf-parts.ts";
 import { wordArtIn } from "./word-art.ts";
-import { sheetRemarks, withHiddenCellsShown, workbookOutline } from "./xls-parts.ts";
+import { sheetRemarks, showHiddenCells, workbookOutline } from "./xls-parts.ts";
 
 const MIB = 1_024 * 1_024;
 /** The libraries hold about four copies of a file. */
@@ -56,7 +56,7 @@ async function addStorage(storage: Storage, draft: DocumentDraft, isWrapped = fa
   const reader = READERS.find(([main]) => streams.has(main));
   if (reader === undefined) return addWrapped(storage, draft, isWrapped);
   const [name, add] = reader;
-  await add(stream(name), draft, stream);
+  await add(stream(name), draft, stream, name);
   for (const object of objectsIn(storage)) await draft.readEmbedded(() => addStorage(object, draft));
 }
 
@@ -100,44 +100,60 @@ async function addRtf(rtf: Buffer, draft: DocumentDraft): Promise<void> {
 
 async function addWord(main: Buffer, draft: DocumentDraft, stream: ReadStream): Promise<void> {
   const early = earlyWordText(main);
+  if (isWordTextCut(main)) draft.omit("damaged");
   if (early === undefined) {
     // The stream "Data" holds the pictures, of which the library would make several copies.
     const tables = ["0TABLE", "1TABLE"].map((name) => [name, stream(name)] as const);
     const present = Object.fromEntries(tables.filter(([, bytes]) => bytes.length > 0));
-    await addParsed(writeCompoundFile({ ...present, WORDDOCUMENT: joinWordStories(main) }), "doc", draft);
-    addRemarks([...Object.values(present), stream("DATA")].flatMap(wordArtIn), draft);
+    await addStreams({ ...present, WORDDOCUMENT: joinWordStories(main) }, "doc", draft);
+    addRemarks([...Object.keys(present), "DATA"].map(stream).flatMap(wordArtIn), draft);
   } else draft.addUnformatted(early);
-  if (isWordTextCut(main)) draft.omit("damaged");
 }
 
 async function addPresentation(main: Buffer, draft: DocumentDraft, stream: ReadStream): Promise<void> {
-  const user = stream("CURRENT USER");
-  await addParsed(writeCompoundFile({ "POWERPOINT DOCUMENT": main, "CURRENT USER": user }), "ppt", draft);
-  const { remarks, objects, isDamaged } = presentationParts(main, user);
+  await addStreams({ "POWERPOINT DOCUMENT": main, "CURRENT USER": stream("CURRENT USER") }, "ppt", draft);
+  const { remarks, objects, isDamaged } = presentationParts(stream("POWERPOINT DOCUMENT"), stream("CURRENT USER"));
   if (isDamaged) draft.omit("damaged");
   addRemarks(remarks, draft);
   const unpack = objectUnpacker();
   for (const object of objects) await draft.addEmbedded(async () => unpack(object));
 }
 
-async function addWorkbook(main: Buffer, draft: DocumentDraft): Promise<void> {
+async function addWorkbook(main: Buffer, draft: DocumentDraft, stream: ReadStream, name: string): Promise<void> {
   const { hasCells, isIncomplete } = workbookOutline(main);
-  const addCells = (stream: Buffer) => addParsed(writeCompoundFile({ WORKBOOK: stream }), "xlsx", draft);
+  const remarks = [...sheetRemarks(main), ...wordArtIn(main)];
+  const addCells = (cells: Buffer) => addStreams({ WORKBOOK: cells }, "xlsx", draft);
   if (hasCells) {
-    await addCells(draft.admitExtra() ? withHiddenCellsShown(main) : main).catch((error: unknown) => {
+    await addCells(draft.admitExtra() ? showHiddenCells(main) : main).catch((error: unknown) => {
       if (omissionOf(error) !== "too-large") throw error;
       // The visible cells alone may be within the limits of the library.
       draft.omit("too-large");
-      return addCells(main);
+      return addCells(stream(name));
     });
   }
   if (isIncomplete) draft.omit("damaged");
-  addRemarks([...sheetRemarks(main), ...wordArtIn(main)], draft);
+  addRemarks(remarks, draft);
 }
 
 /** Many sheets or slides have the same ones. */
 function addRemarks(remarks: readonly string[], draft: DocumentDraft): void {
   for (const remark of new Set(remarks)) draft.add(remark);
+}
+
+/** @param streams - not to be used afterwards: one more copy takes a large file beyond the memory limit */
+async function addStreams(
+  streams: Readonly<Record<string, Buffer>>,
+  format: Format,
+  draft: DocumentDraft,
+): Promise<void> {
+  const file = writeCompoundFile(streams);
+  for (const stream of Object.values(streams)) free(stream);
+  await addParsed(file, format, draft).finally(() => free(file));
+}
+
+/** Releases the memory at once. It must come from `Buffer.alloc`, which shares it with no other buffer. */
+function free({ buffer }: Buffer): void {
+  if (buffer instanceof ArrayBuffer) buffer.transfer(0);
 }
 
 async function addParsed(bytes: Uint8Array, format: Format, draft: DocumentDraft): Promise<void> {

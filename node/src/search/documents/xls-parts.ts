@@ -80,14 +80,13 @@ const HIDING_BITS = new Map<number, { readonly at: number; readonly bits: number
   [TYPE.columns, { at: 8, bits: 0x01 }],
 ]);
 
-/** A copy in which no sheet, row or column is hidden. */
-export function withHiddenCellsShown(stream: Buffer): Buffer {
-  const copy = Buffer.from(stream);
-  for (const { type, data } of recordsOf(copy)) {
+/** Makes all sheets, rows and columns visible, in place. */
+export function showHiddenCells(stream: Buffer): Buffer {
+  for (const { type, data } of recordsOf(stream)) {
     const hiding = HIDING_BITS.get(type);
     if (hiding !== undefined) data[hiding.at] = (data[hiding.at] ?? 0) & ~hiding.bits;
   }
-  return copy;
+  return stream;
 }
 
 /** The first byte says how wide the characters are. */
