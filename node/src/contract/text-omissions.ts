@@ -19,7 +19,3 @@ export function parseOmission(code: unknown): Omission | undefined {
   if (typeof code !== "string") return undefined;
   return Object.hasOwn(OMISSIONS, code) ? (code as Omission) : "damaged";
 }
-
-/** Whether there is text that was not read. */
-export const isShortened = (omission: Omission | undefined): boolean =>
-  omission !== undefined && omission !== "no-text";

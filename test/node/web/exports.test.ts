@@ -220,3 +220,17 @@ test("the pages of a collection and of results offer the exports", async () => {
   const results = await fetch(`${node.webUrl}/search?q=fern`, { headers: { accept: "text/html" } });
   expect(await results.text()).toContain(`href="${SEARCH}?q=fern&amp;rows=links&amp;limit=1000"`);
 });
+
+test("a scanned page is a gap in the text of its document", async () => {
+  await using other = await startTestNode();
+  await using archive = new NodeArchive(other);
+  const scan = { operators: "590 0 0 590 0 0 cm BI /W 1 /H 1 /BPC 8 /CS /G ID a EI" };
+  const body = pdfFile({ pages: [["Cover sheet"], [scan]] });
+  await archive.upload(response("/scan.pdf", { headers: { "Content-Type": "application/pdf" }, body }));
+  const text = await (await fetch(`${other.webUrl}${COLLECTION}?rows=texts`)).text();
+  expect(text.match(/.+/g)?.map((line): unknown => JSON.parse(line))).toMatchObject([
+    { kind: "text", text: "Cover sheet" },
+    { kind: "gap", reason: "truncated" },
+    { kind: "end", complete: false },
+  ]);
+});

@@ -1,7 +1,6 @@
 /** The thread that extracts texts and links for exports, with the parsers of the indexer and of the crawler. */
 
 import { readHtml } from "../../collect/crawl/links/links.ts";
-import { isShortened } from "../../contract/text-omissions.ts";
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import { createDocumentReader } from "../../search/documents/document-reader.ts";
 import { isDocument } from "../../search/documents/document-types.ts";
@@ -18,25 +17,21 @@ const documents = createDocumentReader();
 /** The size of a body already limits its text. */
 const PAGE_CAPS = { ...DEFAULT_CAPS, bodyChars: Number.MAX_SAFE_INTEGER };
 
-async function pageOf(input: ExtractionInput): Promise<PageText & { readonly isCut: boolean }> {
-  if (isDocument(input.mime)) {
-    if (!isDocumentFile(input.body)) throw new Error("the format of the document is not supported");
-    const page = pageOfDocument(input.url, await documents.read(input.body, new AbortController().signal));
-    return { ...page, isCut: isShortened(page.omission) };
-  }
-  const page = extractText(input, PAGE_CAPS, threadCpuMs);
-  return { ...page, isCut: isShortened(page.omission) };
+async function pageOf(input: ExtractionInput): Promise<PageText> {
+  if (!isDocument(input.mime)) return extractText(input, PAGE_CAPS, threadCpuMs);
+  if (!isDocumentFile(input.body)) throw new Error("the format of the document is not supported");
+  return pageOfDocument(input.url, await documents.read(input.body, new AbortController().signal));
 }
 
 const calls: ContentCalls = {
   text: async (input) => {
-    const { title, body, concealed = "", declaredLanguage, isCut } = await pageOf(input);
+    const { title, body, concealed = "", declaredLanguage, omission } = await pageOf(input);
     return {
       language: body === "" ? undefined : detectLanguage(`${title}\n${body}`, declaredLanguage),
       title,
       text: body.trim(),
       hiddenText: concealed.trim(),
-      isCut,
+      isCut: omission !== undefined,
     };
   },
   links: ({ url, contentType, body }) => {
