@@ -68,4 +68,17 @@ test("the commonest words of a query that is too large are dropped and reported"
   expect(unlimited).toMatchObject({ total: 2, totalIsLowerBound: false, isPrefixCut: false });
   expect(ask("okapi common*", BUDGET_BYTES, "open")).toEqual(unlimited);
   expect(ask("common*")).toMatchObject({ total: PAGES, isPrefixCut: true });
+
+  // Nor do they make a word too common, in any place of a query.
+  const words = common.slice(0, 30);
+  for (const q of [
+    words.join(" "),
+    `"${words.slice(0, 20).join(" ")}"`,
+    `okapi -${words.join(" -")}`,
+    `okapi NOT (${words.join(" AND ")})`,
+    `zebra OR ${words.join(" OR ")}`,
+  ]) {
+    expect(ask(q, BUDGET_BYTES, "open")).toEqual({ ...ask(q, 1e9, "open"), total: 1, leftOut: [] });
+  }
+  expect(ask(all).leftOut.length).toBeGreaterThan(10);
 });

@@ -135,6 +135,10 @@ function testedClauses({ condition }: IndexQuery): readonly Clause[] {
   return leavesOf(condition).flatMap((leaf) => ("clause" in leaf ? leaf.clause : []));
 }
 
+function clausesOf(query: IndexQuery): readonly Clause[] {
+  return [...testedClauses(query), ...query.groups.flat(), ...query.excluded];
+}
+
 // Limits of memory and time
 
 /**
@@ -159,7 +163,7 @@ interface ReadingOptions {
   readonly languages: readonly string[];
   /** Documents of the index. */
   readonly documents: number;
-  /** Prefixes expand only to words of these. `undefined`: the caller may see all. */
+  /** Only these count for the limit of memory, and for the words of prefixes. `undefined`: the caller may see all. */
   readonly seen: SeenDocuments | undefined;
   /** Whether the deadline has passed. A few lists are always read. */
   readonly isLate: () => boolean;
@@ -176,11 +180,17 @@ export function loadQuery(
   lists: TermLists,
   { languages, documents, seen, isLate, budgetBytes }: ReadingOptions,
 ): LoadedQuery {
-  // Terms of prefixes that are read without hidden documents, so that those do not decide whether a prefix is cut.
+  // Terms that are read without hidden documents, so that those do not decide what is left out.
   const seenBytes = new Map<string, number>();
+  const bytesOf = (term: string): number => {
+    if (seen === undefined) return UNPACKED_FACTOR * lists.lengthOf(term);
+    const bytes = seenBytes.get(term) ?? SEEN_DOCUMENT_BYTES * lists.countSeen(term, seen);
+    seenBytes.set(term, bytes);
+    return bytes;
+  };
   const costs: ReadingCosts = {
     // When time is up, only a few lists are read, regardless of their size.
-    bytesOf: (term) => (isLate() ? 0 : (seenBytes.get(term) ?? UNPACKED_FACTOR * lists.lengthOf(term))),
+    bytesOf: (term) => (isLate() ? 0 : bytesOf(term)),
     // Ranking keeps one byte for each document and word.
     bytesPerWord: documents,
     budgetBytes,
@@ -196,7 +206,14 @@ export function loadQuery(
     isPrefixCut ||= kept.length < terms.length || isCut;
     return kept;
   };
-  const unread = new Set(isSmall ? [] : tooCommon(query, { languages, expand }, costs));
+  // Counting the visible documents takes as long as reading them. It is not needed if even all documents fit.
+  const atMost = {
+    ...costs,
+    bytesOf: (term: string) => (isLate() ? 0 : (seenBytes.get(term) ?? lists.mostBytesOf(term))),
+  };
+  const mostBytes = () => sum(clausesOf(query).map((one) => memoryCostOf(one, { languages, expand }, atMost).bytes));
+  const fits = isSmall || (seen !== undefined && mostBytes() <= budgetBytes);
+  const unread = new Set(fits ? [] : tooCommon(query, { languages, expand }, costs));
   let read = 0;
   let isOver = false;
   const isTimeUp = (): boolean => {
@@ -220,7 +237,7 @@ export function loadQuery(
 
 /** Upper bound for the number of terms searched. */
 function termsOf(query: IndexQuery, languages: readonly string[]): number {
-  const counts = [...query.groups.flat(), ...query.excluded, ...testedClauses(query)].map(
+  const counts = clausesOf(query).map(
     ({ kind, text }) => queryForms(text, languages).flat().length + (kind === "prefix" ? PREFIX_TERMS : 0),
   );
   return counts.reduce((sum, count) => sum + count, 0);
@@ -266,7 +283,7 @@ interface TermsOf {
 function tooCommon(query: IndexQuery, of: TermsOf, costs: ReadingCosts): ReadonlySet<Clause> {
   const requested = query.groups.flat();
   const tested = testedClauses(query);
-  const costed = [...tested, ...requested, ...query.excluded]
+  const costed = clausesOf(query)
     .map((clause) => ({ clause, ...memoryCostOf(clause, of, costs) }))
     .toSorted((a, b) => a.bytes - b.bytes);
   const read = new Set<string>();

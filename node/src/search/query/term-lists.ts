@@ -48,6 +48,7 @@ export const termStatements = (database: DatabaseSync) => {
 export const PREFIX_TERMS = 64;
 /** Number and impact of a document take two bytes in a long list, and a chunk with its positions at most eight. */
 const MAX_DOCUMENT_BYTES = 10;
+const MIN_DOCUMENT_BYTES = 2;
 /** Memory that a term takes besides its lists, bytes. */
 const TERM_BYTES = 500;
 /** Memory that a document takes in a list, for its id and the impact of the term; bytes. */
@@ -111,6 +112,18 @@ export class TermLists {
   lengthOf(term: string): number {
     const known = this.#lists.get(term);
     return known === undefined ? numberIn(this.#sql.length.get(term)) : memoryOf(known);
+  }
+
+  /** Upper bound for the memory of a term's list, whichever of its documents are visible. The list is not read. */
+  mostBytesOf(term: string): number {
+    const known = this.#lists.get(term);
+    if (known === undefined) return (SEEN_DOCUMENT_BYTES / MIN_DOCUMENT_BYTES) * this.lengthOf(term);
+    return Math.max(SEEN_DOCUMENT_BYTES * known.docs.length, memoryOf(known));
+  }
+
+  /** The number of visible documents with a term. Its list is not kept. */
+  countSeen(term: string, seen: SeenDocuments): number {
+    return this.#partsOf(term).reduce((sum, part) => sum + seenIn(part, seen), 0);
   }
 
   /** Reads the list of a term; `undefined` when no document has it. */
