@@ -48,7 +48,7 @@ export type ReaderFor = (caller: Caller) => Reader;
 export interface Search extends FederatedRequest {
   run(
     signal: AbortSignal,
-    change?: Partial<Pick<FederatedRequest, "q" | "offset" | "limit" | "scope" | "snapshot">>,
+    change?: Partial<Pick<FederatedRequest, "q" | "offset" | "limit" | "scope" | "snapshot" | "needsListing">>,
   ): Promise<FederatedResponse>;
   export(content: ExportContent, signal: AbortSignal, currentCaller?: CurrentCaller): AsyncIterable<ExportBatch>;
   /** The WARC records of hits in this archive. */

@@ -156,6 +156,18 @@ export interface FederatedRequest extends Omit<SearchRequest, "parsed"> {
   readonly named: readonly string[] | undefined;
   /** Those of `collections` whose full text is switched off. */
   readonly withoutFullText?: readonly string[];
+  /** For downloads: no peer is skipped because of its summary, and a merged response has a `listing`. */
+  readonly needsListing?: boolean;
+}
+
+/** What proves that the hits of several searches are all matches. Pages are named by their URL keys. */
+export interface PageListing {
+  /** The pages of `hits` in their order, before similar ones are collapsed. */
+  readonly shown: readonly string[];
+  /** All matching pages; absent unless each archive that responded has listed all its matches in one response. */
+  readonly all?: readonly string[];
+  /** Whether a peer has reported a match, even one that it did not send. */
+  readonly hasPeerMatches: boolean;
 }
 
 /** The outcome of querying one archive. */
@@ -198,6 +210,7 @@ export interface FederatedHit extends SearchHit {
 export interface FederatedResponse
   extends Omit<SearchResult, "hits" | "leftOut" | "isCut" | "isPrefixCut" | "mayHaveShifted"> {
   readonly hits: readonly FederatedHit[];
+  readonly listing?: PageListing;
   readonly coverage: {
     /** Documents of the archives that responded, as a share of those of all archives whose number is known: 0 to 1. */
     readonly documents: number;

@@ -7,6 +7,7 @@ import { withReader } from "../../../../test/testkit/readers.ts";
 import { AccessPolicy } from "../../archive/access.ts";
 import type { FederatedResponse } from "../../archive/archive.ts";
 import { ANONYMOUS } from "../../archive/caller.ts";
+import { withPendingText } from "../../federation/search/pending-text.ts";
 import { createLogger } from "../../platform/observability/logging.ts";
 import { createRegistry } from "../../platform/observability/registry.ts";
 import { CONDITIONS_FEATURE } from "../../protocol/limits.ts";
@@ -75,6 +76,12 @@ async function get(
   await app.register(resultsFilesRoutes, options);
   return await app.inject(path);
 }
+
+/** The number of different rows of a download, and its mark. */
+const extentOf = ({ body, headers }: Awaited<ReturnType<typeof get>>) => [
+  new Set(body.trim().split("\r\n").slice(1)).size,
+  headers["results-incomplete"],
+];
 
 const search = async (q: string, peers?: Readonly<Record<string, PeerHandler>>) =>
   (await get(`/api/v1/search?q=${q}`, peers)).json<FederatedResponse>();
@@ -170,6 +177,11 @@ test("the CSV says that it is incomplete if peers were not asked", async () => {
   expect(headers["results-incomplete"]).toBe("incomplete");
 });
 
+test("and if files are not indexed yet", async () => {
+  const federated = withPendingText(federationOf(own, {}), { pendingText: async () => ["web"] });
+  expect(extentOf(await get("/search.csv?q=ivy", {}, { federated }))).toEqual([250, "incomplete"]);
+});
+
 test("a list of tagged files that is cut says how many more there are", async () => {
   const tagged = Array.from({ length: 103 }, (_none, n) => ({
     collection: "web",
@@ -234,7 +246,7 @@ test("a download has all responses to a form, although they share an address", a
   expect([body.trim().split("\r\n").length - 1, headers["results-incomplete"]]).toEqual([250, undefined]);
 });
 
-test("a download says that its batches may have shifted", async () => {
+test("further pages of results say that they may have shifted, and a download has all hits", async () => {
   const search: FullTextArchive["search"] = {
     search: async (request, signal) => ({
       ...(await own.search.search(request, signal)),
@@ -242,24 +254,27 @@ test("a download says that its batches may have shifted", async () => {
     }),
   };
   const federated = federationOf({ ...own, search }, { settings: { timeoutMs: 60_000 } });
-  expect((await get("/search.csv?q=ivy", {}, { federated })).headers["results-incomplete"]).toBe("incomplete");
+  expect(extentOf(await get("/search.csv?q=ivy", {}, { federated }))).toEqual([250, undefined]);
   expect((await get("/api/v1/search?q=ivy&offset=20", {}, { federated })).body).toContain("hits may have moved");
 });
 
 test.each([
   ["its order", { moved: 1, added: 0 }],
   ["its total", { moved: 0, added: 1 }],
-])("a download is marked if %s changes between two batches", async (_name, { moved, added }) => {
-  const search: FullTextArchive["search"] = {
-    search: async (request, signal) => {
-      if (request.offset === 0) return own.search.search(request, signal);
-      const found = await own.search.search({ ...request, offset: request.offset - moved }, signal);
-      return { ...found, total: found.total + added, hits: found.hits.concat(found.hits.slice(0, added)) };
-    },
-  };
-  const federated = federationOf({ ...own, search }, { settings: { timeoutMs: 60_000 } });
-  expect((await get("/search.csv?q=ivy", {}, { federated })).headers["results-incomplete"]).toBe("incomplete");
-});
+])(
+  "a download from one archive has all hits although %s changes between pages of results",
+  async (_name, { moved, added }) => {
+    const search: FullTextArchive["search"] = {
+      search: async (request, signal) => {
+        if (request.offset === 0) return own.search.search(request, signal);
+        const found = await own.search.search({ ...request, offset: request.offset - moved }, signal);
+        return { ...found, total: found.total + added, hits: found.hits.concat(found.hits.slice(0, added)) };
+      },
+    };
+    const federated = federationOf({ ...own, search }, { settings: { timeoutMs: 60_000 } });
+    expect(extentOf(await get("/search.csv?q=ivy", {}, { federated }))).toEqual([250, undefined]);
+  },
+);
 
 test.each([
   ["loses a page", 0],
@@ -274,6 +289,28 @@ test.each([
   };
   const { headers } = await get("/search.csv?q=moss", {}, { federated: { ...real, search } });
   expect(headers["results-incomplete"]).toBe("incomplete");
+});
+
+test("a download is marked if a hit moves into an earlier batch, while the total and the other places stay", async () => {
+  const dated = pages(3_000, 3_120).map((page, at) => ({
+    ...page,
+    timestamp: `${2020 - Math.floor(at / 10)}010100000${9 - (at % 10)}`,
+    text: `yew ${page.text}`,
+  }));
+  const swapped = dated.map((page, at) => (at === 5 || at === 110 ? { ...page, url: dated[115 - at]!.url } : page));
+  await using before = await temporaryFullTextArchive({});
+  await using after = await temporaryFullTextArchive({});
+  await Promise.all([before.add(dated), after.add(swapped)]);
+  const changingAt = async (request: number) => {
+    let asked = 0;
+    const peer: PeerHandler = (...query) => leafPeer((asked++ < request ? before : after).leaf)(...query);
+    const found = await get("/search.csv?q=yew&sort=newest", { peer });
+    const hasAll = dated.every(({ url }) => found.body.includes(`"${url}"`));
+    return hasAll ? "all" : found.headers["results-incomplete"] && "marked";
+  };
+  const results = [];
+  for (const request of [0, 1, 2, 3, 4]) results.push(await changingAt(request));
+  expect(new Set(results)).toEqual(new Set(["all", "marked"]));
 });
 
 test("a download is complete if its total is an estimate only until the peer has sent all matches", async () => {
@@ -331,7 +368,7 @@ test("the CSV ends where peers can no longer be asked", async () => {
   const mayAskAnonymously = () => allowed.pop() ?? false;
   const federated = federationOf(own, { peers: { paging }, settings: { timeoutMs: 60_000 }, mayAskAnonymously });
   const { headers } = await get("/search.csv?q=fern", {}, { federated });
-  expect(headers["results-incomplete"]).toMatch(/^first-199-of-/);
+  expect(headers["results-incomplete"]).toMatch(/^first-200-of-/);
 });
 
 test("the CSV links a page that only a peer has to the view of all archives", async () => {

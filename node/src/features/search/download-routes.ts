@@ -9,6 +9,7 @@ import { ALL_ARCHIVES } from "../../contract/replay-path.ts";
 import { MAX_PAGED_HITS } from "../../contract/search-results.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
+import { isTimeout } from "../../search/errors.ts";
 import { takeSlot } from "../../web/limits/caller-slots.ts";
 import { COSTLY } from "../../web/limits/limit-untrusted.ts";
 import type { UntrustedLimits } from "../../web/limits/untrusted-slots.ts";
@@ -98,66 +99,42 @@ async function allowedHits(
 }
 
 async function allHits(search: Search, signal: AbortSignal): Promise<AllHits> {
-  const first = await searchArchives(search, signal);
+  const first = await searchArchives(search, signal, { needsListing: true });
   if ((first.totalEstimate ?? first.total) <= first.hits.length) return { hits: first.hits, response: first };
-  if (first.peers.some(({ returned }) => returned > 0)) return hitsWithPeers(search, first, signal);
-  // All hits are of this archive. Its own order may differ from one in which the words of peers count.
-  const isLocal = first.snapshot !== undefined;
-  const start = isLocal ? first : await search.run(signal, { scope: "local" });
-  const hits = [...start.hits];
-  let { coverage, totalIsLowerBound } = start;
-  for (let offset = BATCH_SIZE; offset < Math.min(start.total, MAX_PAGED_HITS); offset += BATCH_SIZE) {
-    const next = await search.run(signal, { scope: "local", offset, snapshot: start.snapshot });
-    totalIsLowerBound ||= next.total !== start.total || repeatsAny(hits, next.hits);
-    // Hits that have moved can be repeated. In an exact list, equal keys are those of different responses to a form.
-    const earlier = new Set(next.totalIsLowerBound ? hits.map(keyOf) : []);
-    hits.push(...next.hits.filter((hit) => !earlier.has(keyOf(hit))));
-    totalIsLowerBound ||= next.totalIsLowerBound;
-    if (next.coverage.local.status !== "ok") ({ coverage } = next);
-  }
-  return { hits, response: { ...start, coverage, totalIsLowerBound, peers: first.peers } };
+  return first.listing?.hasPeerMatches ? hitsWithPeers(search, first, signal) : ownHits(search, first, signal);
 }
 
-const keyOf = ({ collection, timestamp, url }: FederatedHit): string => `${collection} ${timestamp} ${url}`;
-
-/**
- * A list whose order has changed repeats one hit and skips another. Responses to a form share their key, so their text is
- * compared too, unless it was incomplete and may have been read again.
- */
-function repeatsAny(earlier: readonly FederatedHit[], batch: readonly FederatedHit[]): boolean {
-  const withText = (hit: FederatedHit): string => `${keyOf(hit)} ${hit.simhash?.join()} ${hit.snippet}`;
-  const seen = new Set(earlier.map((hit) => (hit.omission === undefined ? withText(hit) : keyOf(hit))));
-  return batch.some((hit) => seen.has(withText(hit)) || seen.has(keyOf(hit)));
+/** The hits of a single search cannot shift. If it takes too long, the download ends after the first hits. */
+async function ownHits(search: Search, first: FederatedResponse, signal: AbortSignal): Promise<AllHits> {
+  const all = await search.run(signal, { scope: "local", limit: MAX_PAGED_HITS }).catch((error: unknown) => {
+    if (!isTimeout(error)) throw error;
+    return first;
+  });
+  // Peers may have been skipped. If they were asked, the word forms of their languages may have found more here.
+  const lacksMore = first.listing === undefined ? first.totalIsLowerBound : first.total > all.total;
+  const totalIsLowerBound = all.totalIsLowerBound || lacksMore;
+  return { hits: all.hits, response: { ...all, totalIsLowerBound, peers: first.peers } };
 }
 
 /**
- * Each batch is a search of its own, and counts towards the rate limits. The list ends where time runs out or an archive
- * drops out, because further batches would be parts of another list. There is no snapshot across archives. So the list
- * counts as complete only if its exact totals agree, and each batch begins with the last hit of the one before. A total is
- * often an estimate until the peers have sent all their matches, so only the last one must be exact.
+ * Peers send the titles of only one batch at a time. Each batch is a search of its own, and counts towards the rate
+ * limits. The list ends where time runs out or an archive drops out. Hits can move between batches, so the list is
+ * complete only if the last search names all matching pages, and each of them has arrived.
  */
 async function hitsWithPeers(search: Search, first: FederatedResponse, signal: AbortSignal): Promise<AllHits> {
-  const hits = new Map(first.hits.map((hit) => [hit.url, hit]));
-  let response = first;
-  let isDoubtful = false;
-  for (let offset = BATCH_SIZE - 1; offset < MAX_PAGED_HITS - 1; offset += BATCH_SIZE - 1) {
-    const limit = Math.min(BATCH_SIZE, MAX_PAGED_HITS - offset);
-    const next = await untilAborted(search.run(signal, { offset, limit }), signal);
-    if (next === undefined || lacksArchivesOf(first, next)) break;
-    for (const hit of next.hits) hits.set(hit.url, hit);
-    isDoubtful ||= !continues(response, next);
-    const totalIsLowerBound = isDoubtful || next.totalIsLowerBound;
-    // Longer lists give better totals.
-    response = { ...next, totalIsLowerBound, peers: first.peers, coverage: first.coverage };
-    if (next.hits.length < limit) break;
+  const byPage = ({ hits, listing }: FederatedResponse) => hits.map((hit, at) => [listing?.shown[at], hit] as const);
+  const hits = new Map(byPage(first));
+  let last = first;
+  for (let offset = BATCH_SIZE; offset < MAX_PAGED_HITS; offset += BATCH_SIZE) {
+    const next = await untilAborted(search.run(signal, { offset, needsListing: true }), signal);
+    if (next?.listing === undefined || lacksArchivesOf(first, next)) break;
+    for (const [page, hit] of byPage(next)) hits.set(page, hit);
+    last = next;
+    if (next.hits.length < BATCH_SIZE) break;
   }
+  const isComplete = !last.totalIsLowerBound && last.listing?.all?.every((page) => hits.has(page));
+  const response = { ...last, totalIsLowerBound: !isComplete, peers: first.peers, coverage: first.coverage };
   return { hits: [...hits.values()], response };
-}
-
-function continues(before: FederatedResponse, next: FederatedResponse): boolean {
-  if (next.hits[0]?.url !== before.hits.at(-1)?.url) return false;
-  if (before.totalEstimate !== undefined) return true;
-  return !before.totalIsLowerBound && next.total === before.total;
 }
 
 function cellsOf(hit: FederatedHit, origin: string, self: string): readonly string[] {

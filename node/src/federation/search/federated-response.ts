@@ -3,11 +3,13 @@
  * notice about what is missing. Pure.
  */
 import type { ArchiveReport, FederatedHit, FederatedRequest, FederatedResponse } from "../../archive/archive.ts";
+import type { PageListing } from "../../archive/services/search-services.ts";
 import { countOf, joinSamples, unpackSample } from "../../protocol/document-samples.ts";
 import { SearchError } from "../../search/errors.ts";
 import { isNearDuplicate } from "../../search/query/shown-hits.ts";
 import { PREFIX_TERMS } from "../../search/query/term-lists.ts";
-import { type Merged, shownHits } from "./merge.ts";
+import { hasMoreMatches } from "./counts.ts";
+import { type Merged, type MergedHit, shownHits } from "./merge.ts";
 import type { Outcome } from "./peer-client.ts";
 import type { PeerSearchStatus } from "./peer-selection.ts";
 import type { StatisticsCache } from "./statistics-cache.ts";
@@ -36,7 +38,8 @@ export function buildResponse(
   archives: Archives,
 ): Omit<FederatedResponse, "tookMs"> {
   const { self, skipped, statistics } = archives;
-  const hits = pageOfHits(request, merged, archives);
+  const page = pageOfHits(request, merged);
+  const hits = withReplaySources(page, archives);
   const reportOf = (nodeId: string, { status, tookMs, leaf }: Outcome): ArchiveReport =>
     archiveReport({
       nodeId,
@@ -69,6 +72,7 @@ export function buildResponse(
     noResultsNotice(merged.total, answered, failed);
   return {
     hits,
+    ...(request.needsListing && { listing: listingOf(page, merged, archives) }),
     total: merged.total,
     totalIsLowerBound: merged.totalIsLowerBound || isIncomplete,
     ...(merged.totalEstimate === undefined ? {} : { totalEstimate: merged.totalEstimate }),
@@ -92,12 +96,24 @@ function unknownToPeers(named: readonly string[], { peers, skipped }: Archives):
   return named.filter((name) => [...peers.values()].every(({ leaf }) => leaf?.collections?.includes(name) === false));
 }
 
-/** The requested hits, each marked with where it can be replayed from. */
-function pageOfHits({ offset, limit }: FederatedRequest, merged: Merged, { local, peers }: Archives): FederatedHit[] {
+/** A hit without title and snippet keeps its place, or further pages would shift. Only the first page is filled up. */
+function pageOfHits({ offset, limit }: FederatedRequest, { hits, pages }: Merged): readonly MergedHit[] {
+  return offset === 0 ? hits.slice(0, limit) : shownHits(pages.slice(offset, offset + limit));
+}
+
+function listingOf(hits: readonly MergedHit[], merged: Merged, { peers }: Archives): PageListing {
+  const { pages, total, totalIsLowerBound } = merged;
+  return {
+    shown: hits.map(({ urlkey }) => urlkey),
+    ...(!totalIsLowerBound && pages.length === total && { all: pages.map(({ urlkey }) => urlkey) }),
+    hasPeerMatches: [...peers.values()].some(({ leaf }) => leaf && (leaf.hits.length > 0 || hasMoreMatches(leaf, 2))),
+  };
+}
+
+/** Marks each hit with where it can be replayed from. */
+function withReplaySources(hits: readonly MergedHit[], { local, peers }: Archives): FederatedHit[] {
   const localHits = Map.groupBy(local.leaf?.hits ?? [], ({ urlkey }) => urlkey);
   const servesNoCaptures = (nodeId: string): boolean => peers.get(nodeId)?.leaf?.showsCaptures === false;
-  // A hit without title and snippet keeps its place, or further pages would shift. Only the first page is filled up.
-  const hits = offset === 0 ? merged.hits.slice(0, limit) : shownHits(merged.pages.slice(offset, offset + limit));
   return hits.map(({ urlkey, ...hit }) => {
     const own = localHits.get(urlkey)?.flatMap(({ shown }) => shown ?? []) ?? [];
     const here = own.find(({ timestamp }) => timestamp === hit.timestamp) ?? own[0];
@@ -243,7 +259,7 @@ export function localIndexNotice(status: PeerSearchStatus, ignoredWords: readonl
   if (status !== "ok" && status !== "partial")
     return "the index of this archive did not respond: try again in a second";
   if (ignoredWords.length === 0) return undefined;
-  return `ignored in this archive, because too many of its pages contain it: ${ignoredWords.join(", ")}`;
+  return `ignored in this archive, because the search reached its limit of time or memory: ${ignoredWords.join(", ")}`;
 }
 
 function localNotice({ local, localError }: Archives): string | undefined {

@@ -168,9 +168,11 @@ function select(
   { request, analyzed, mirrors, budgetMs }: Pick<SearchPlan, "request" | "analyzed" | "mirrors" | "budgetMs">,
 ): Selection {
   // Summaries do not say which collections a peer has, and only its answer shows whether such a name exists.
-  // They also lag behind the files that move between the holders of a mirror.
+  // They also lag behind the files that move between the holders of a mirror, and behind new pages.
   const mustAskAll =
-    mirrors !== undefined || request.named?.some((name) => !request.collections.includes(name)) === true;
+    request.needsListing === true ||
+    mirrors !== undefined ||
+    request.named?.some((name) => !request.collections.includes(name)) === true;
   const { self, directory, checks, health, statistics, profiles, settings, random } = deps;
   const peers = checks.withDemotions(directory.known());
   const nodeIds = new Set(peers.map(({ nodeId }) => nodeId));

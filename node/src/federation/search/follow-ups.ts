@@ -81,8 +81,10 @@ export function combine(first: Outcome, second: Outcome | undefined, { isForDisp
   // A larger size makes an archive list more hits, which could change the order.
   const keys = new Set(known.map(keyOf));
   const same = hits.filter((hit) => keys.has(keyOf(hit)));
-  const { rest, levels } = same.length === hits.length ? second.leaf : first.leaf;
-  return { ...second, leaf: { ...second.leaf, hits: same, rest, levels } };
+  if (same.length === hits.length) return { ...second, leaf: { ...second.leaf, hits } };
+  // If hits have both come and gone, those that remain are not all matches of either response.
+  const rest = same.length < known.length ? undefined : first.leaf.rest;
+  return { ...second, leaf: { ...second.leaf, hits: same, rest, levels: first.leaf.levels } };
 }
 
 const isComplete = ({ status }: Outcome): boolean => status === "ok" || status === "incompatible";

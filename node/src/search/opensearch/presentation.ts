@@ -15,6 +15,11 @@ import { type DocumentRef, readDocuments } from "./stored-documents.ts";
 /** Texts of pages that are read in one request for their capture times. */
 const TEXTS_PER_REQUEST = 5_000;
 
+/** Documents that are held with their whole texts while they are presented. A download has ten times as many hits. */
+const PRESENTED_AT_ONCE = 100;
+
+type Presentable = Pick<Candidate, "doc" | "page" | "host">;
+
 interface Positions {
   readonly placed: readonly Occurrence[];
   readonly titleWords: number;
@@ -74,8 +79,17 @@ export class HitReader {
   }
 
   /** In the given order. Documents that were removed meanwhile are left out. */
-  async present(candidates: readonly Pick<Candidate, "doc" | "page" | "host">[]): Promise<PresentedDocument[]> {
-    if (candidates.length === 0) return [];
+  async present(candidates: readonly Presentable[]): Promise<PresentedDocument[]> {
+    const presented: PresentedDocument[] = [];
+    for (let at = 0; at < candidates.length; at += PRESENTED_AT_ONCE) {
+      const batch = candidates.slice(at, at + PRESENTED_AT_ONCE);
+      presented.push(...(await this.#presentBatch(batch)));
+      if (at > 0) for (const { doc } of batch) this.#documents.delete(doc);
+    }
+    return presented;
+  }
+
+  async #presentBatch(candidates: readonly Presentable[]): Promise<PresentedDocument[]> {
     await this.read(candidates.map(({ doc }) => doc));
     const timelines = this.#hasRepeats ? await this.#readTimes(candidates.map(({ page }) => page)) : undefined;
     return candidates.flatMap(({ doc, page, host }) => {

@@ -97,10 +97,10 @@ export function searchOf(
  *
  * @throws {AccessError} `COLLECTION_UNKNOWN` when no peer has one of those either; whatever the search throws
  */
-export async function searchArchives(search: Search, signal: AbortSignal): Promise<FederatedResponse> {
+export async function searchArchives(search: Search, ...asked: Parameters<Search["run"]>): Promise<FederatedResponse> {
   const elsewhere = search.named?.filter((name) => !search.collections.includes(name)) ?? [];
   if (search.scope === "local") refuseUnknown(elsewhere);
-  const result = withSwitchedOff(await search.run(signal), search);
+  const result = withSwitchedOff(await search.run(...asked), search);
   refuseUnknown(elsewhere.filter((name) => result.unknownToPeers?.includes(name)));
   if (elsewhere.length === 0) return result;
   return withNotice(result, `not in this archive, so only peers were asked for them: ${quoted(elsewhere)}`);

@@ -75,6 +75,13 @@ export function sameResultsCases({ newIndex }: OpenSearchUnderTest): void {
       expect(found, sort).toEqual(expected);
     }
 
+    // A download takes all its hits from one search.
+    const [many, downloaded] = await both(async (archive) => {
+      const { hits } = await archive.ask(`${common}`, { collections, limit: 1_000 });
+      return new Set(hits.map(({ url }) => url)).size;
+    });
+    expect([many > 200, downloaded]).toEqual([true, many]);
+
     const ask = (archive: FullTextArchive, query: string) =>
       archive.leaf.ask(
         { query: parseQuery(query), collections, size: 10, features: true, stats: true, budgetMs: 60_000 },
