@@ -98,6 +98,9 @@ export const CampaignParticipantSchema = Type.Object({
   refused: Count,
   pages: Count,
   bytes: Count,
+  unfetched: Type.Optional(
+    Type.Integer({ minimum: 1, description: "URLs of its sites that a limit per host left out." }),
+  ),
   incomplete: Type.Optional(
     Type.Integer({ minimum: 1, description: "Its URLs of which something was left out. Only it can list them." }),
   ),
@@ -161,6 +164,17 @@ export function isBlockedByLimit({ state, participants }: Pick<CampaignProgress,
   return limited.length > 0 && !limited.some(({ awaitsApproval }) => awaitsApproval);
 }
 
+/** The number of URLs that are incomplete, or that a limit per host left out. */
+export const omittedUrls = (problems: CampaignTotals["problems"]): number =>
+  (problems["incomplete"] ?? 0) + (problems["host-limit"] ?? 0);
+
+export interface SiteOmissions {
+  /** As in {@link omittedUrls}. */
+  readonly urls: number;
+  /** The hashes of the site's files, which tell one crawl of it from another. */
+  readonly files: readonly string[];
+}
+
 export interface CampaignSiteQuery {
   /** Absent: the current run. */
   readonly run?: number | undefined;
@@ -190,8 +204,8 @@ export interface CampaignViews {
   readonly progress: (name: string) => CampaignProgress | undefined;
   /** @returns `undefined` likewise, and for an unknown run */
   readonly sites: (name: string, query: CampaignSiteQuery) => Promise<CampaignSitePage | undefined>;
-  /** The incomplete URLs of one site that count in `incomplete` of this participant. */
-  readonly incompleteOf: (name: string, crawler: string, site: string) => number;
+  /** What this participant has reported of one site; `undefined` if no report of it counts. */
+  readonly incompleteOf: (name: string, crawler: string, site: string) => SiteOmissions | undefined;
   /** Called after the progress of a campaign has changed. @returns unsubscribes */
   readonly onChange: (listener: () => void) => () => void;
 }

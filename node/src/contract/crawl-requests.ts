@@ -71,12 +71,21 @@ export const isLimit = (state: string): boolean => state.endsWith("-limit");
 
 interface EndedRun {
   readonly state: string;
-  readonly report?: (ReportedProblems & { readonly cutShort?: number }) | undefined;
+  readonly report?:
+    | (ReportedProblems & { readonly cutShort?: number; readonly omissions?: readonly { readonly kind: string }[] })
+    | undefined;
 }
 
 /** The number of URLs that a limit per host left out. */
 export const beyondHostLimit = (report: ReportedProblems | undefined): number =>
   report?.problems.find(({ kind }) => kind === "host-limit")?.count ?? 0;
+
+/** The limit that has left URLs of a run out. One per host does not end the run, so the state does not name it. */
+export function cutOffBy({ state, report }: EndedRun): string | undefined {
+  if (isLimit(state)) return state;
+  if (beyondHostLimit(report) > 0) return "host-limit";
+  return report?.omissions?.some(({ kind }) => kind === "queue-full") ? "queue-limit" : undefined;
+}
 
 /** Whether a limit of the run or of a host, or the budget of a page, has left something out. */
 export const isCutShort = ({ state, report }: EndedRun): boolean =>

@@ -76,6 +76,11 @@ test("a campaign says which limit has left pages out, and fetches them after tha
   expect(await refusal()).toContain("raise --max-pages (now 1) with archive-node campaign set rescue");
   expect((await run("status")).stdout).toContain("the run has reached a limit");
   expect(await page()).toMatch(/Blocked: the run has reached a limit.*limits of each participant \(1 page\)/s);
+  expect(await run("campaign omissions rescue")).toMatchObject({
+    stdout: expect.stringMatching(/\/one +queued.*\/two +queued/s) as string,
+    stderr: expect.stringContaining("unfinished sites") as string,
+  });
+  expect((await user.get("/campaigns/omissions?name=rescue")).text).toMatch(/Unfinished sites: 1.*Left in the queue/s);
 
   await run("campaign set rescue --max-pages 100");
   await campaign.until([owner], { pages: 2, problems: { "host-limit": 1 } }, { result: "sites-cut-off" });
@@ -83,6 +88,12 @@ test("a campaign says which limit has left pages out, and fetches them after tha
   expect((await run("campaign show rescue")).stdout).toContain("complete (1 cut off by a limit)");
   expect((await run("campaign omissions rescue")).stderr).toContain("left out 1 URL of 1 site");
   expect(await page()).toMatch(/Ended: a limit cut off 1 site.*Change the limits.*Continue with a larger budget/s);
+  expect((await owner.api.get("/api/v1/campaigns/rescue/omissions")).json).toEqual({
+    pages: [{ url: `${site?.seed}two`, unfetched: "host-limit", isCutShort: false, omissions: [] }],
+    isListed: true,
+    elsewhere: [],
+  });
+  expect(await page()).toContain("/campaigns/omissions?name=rescue");
 
   await run("campaign set rescue --max-host-pages 50");
   expect((await run("campaign continue rescue")).stdout).toContain("left out are fetched");

@@ -23,9 +23,11 @@ const timeOf = (ms: number | undefined) => (ms === undefined ? undefined : whole
 function stateOf({ ended, progress }: CampaignStatus): string {
   const state = ended ?? progress?.state ?? "unknown";
   if (progress?.result === "nothing-captured") return `failed (${state} without a page)`;
+  const incomplete = progress?.totals.problems["incomplete"];
   const lacks = [
     progress?.result === "sites-missing" && `${progress.sitesWithoutPage} without a page`,
     progress?.sitesCutOff && `${progress.sitesCutOff} cut off by a limit`,
+    state === "complete" && incomplete && count(incomplete, "incomplete page", "incomplete pages"),
     progress && isBlockedByLimit(progress) && "limit reached",
   ].filter(Boolean);
   return lacks.length === 0 ? state : `${state} (${lacks.join(", ")})`;

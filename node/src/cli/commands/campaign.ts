@@ -145,7 +145,7 @@ export const COMMANDS: Commands = {
   "campaign omissions": archiveCommand({
     description:
       "Lists what was cut short, held back or cannot be recorded, for each page that this archive has crawled in the " +
-      "current run.",
+      "current run, and the URLs that a limit left out.",
     operands: ["NAME", "[SITE]"],
     isInterruptible: true,
     run: async ({ name, site }, io) => {
@@ -153,10 +153,12 @@ export const COMMANDS: Commands = {
       const first = await io.call("campaign-omissions", wanted);
       if (!first.isListed) warn("this volume has no list for the run; `campaign sites` prints its totals");
       if (first.unlisted !== undefined)
-        warn(`incomplete URLs that the list lacks, as after a restore or a failover: ${first.unlisted}`);
+        warn(`URLs that the list lacks, as after a restore or a failover: ${first.unlisted}`);
+      if (first.unfinishedSites !== undefined)
+        warn(`unfinished sites, which may lack more than is listed: ${first.unfinishedSites}`);
       const status = await io.call("campaign-show", { name });
       for (const { nodeId, incomplete } of first.elsewhere)
-        warn(`${printable(nameIn(status, nodeId))} has its own list of incomplete URLs: ${incomplete}`);
+        warn(`${printable(nameIn(status, nodeId))} has its own list of incomplete or unfetched URLs: ${incomplete}`);
       for (const line of limitAdvice(status)) warn(line);
       return showOmissions(io, first, (after) => io.call("campaign-omissions", { ...wanted, after }));
     },

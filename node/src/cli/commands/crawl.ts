@@ -6,7 +6,7 @@ import { isStartFailure } from "../../collect/browser/start-failure.ts";
 import type { CrawlInput, CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import { CrawlError } from "../../collect/crawl/errors.ts";
 import { reportLines } from "../../collect/crawl/report/crawl-report.ts";
-import { isCutShort } from "../../contract/crawl-requests.ts";
+import { cutOffBy, isCutShort } from "../../contract/crawl-requests.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { archivedPath } from "../../contract/replay-path.ts";
 import { badUsage, StartError } from "../../platform/config/errors.ts";
@@ -96,7 +96,7 @@ export const COMMANDS: Commands = {
       // The address that a node knows for itself may not work on another machine.
       const webUrl = "url" in named ? named.url.replace(/\/+$/, "") : started.webUrl();
       const url = timestamp && `${webUrl ?? ""}${archivedPath(collection, timestamp, seed)}`;
-      await io.show({ ...status, url }, url);
+      await io.show({ ...status, cutOffBy: cutOffBy(status), url }, url);
       if (url && webUrl === undefined) warn(`to read it: archive-node serve --data ${folder}`);
       return exitCodeOf(status, moreSeeds.length > 0, io.signal.aborted);
     },
@@ -105,7 +105,7 @@ export const COMMANDS: Commands = {
     description: "Lists the crawls with their state. Needs a running node.",
     run: listing("crawl-list", {
       ID: "id",
-      STATE: stateOf,
+      STATE: (status) => (status.isPaused ? "paused" : stateOf(status)),
       ...columnsOf("pages", "bytes", "collection", "seed"),
       PROBLEM: (status) => lacksOf(status).join(", "),
     }),
@@ -135,7 +135,7 @@ export const COMMANDS: Commands = {
     run: async ({ id }, io) => {
       await using started = await start(io, id);
       const status = await followCrawl(started, io);
-      await io.show(status, reportOf(status));
+      await io.show({ ...status, cutOffBy: cutOffBy(status) }, reportOf(status));
       return exitCodeOf(status, true, io.signal.aborted);
     },
   }),
@@ -156,9 +156,13 @@ function onCrawl(
 }
 
 /** The state `finished` only says that no URL is left. */
-function stateOf({ state, isPaused, pages }: Pick<CrawlStatus, "state" | "isPaused" | "pages">): string {
-  if (isPaused) return "paused";
-  return state === "finished" && pages === 0 ? "ended without a usable page" : state;
+function stateOf(status: Pick<CrawlStatus, "state" | "pages" | "report">): string {
+  return status.state === "finished" && status.pages === 0 ? "ended without a usable page" : stateWithLimit(status);
+}
+
+function stateWithLimit(status: Pick<CrawlStatus, "state" | "report">): string {
+  const limit = cutOffBy(status);
+  return status.state === "finished" && limit !== undefined ? `finished (cut off by ${limit})` : status.state;
 }
 
 function exitCodeOf(status: CrawlStatus, hasMoreSeeds: boolean, isInterrupted: boolean): number {
@@ -182,7 +186,9 @@ function reportOf(status: CrawlStatus): string {
   );
   const { id, isOver, report } = status;
   const steps = [
-    ...(report?.incomplete === undefined ? [] : [`to list what each page lacks: archive-node crawl omissions ${id}`]),
+    ...(report?.incomplete === undefined && cutOffBy(status) === undefined
+      ? []
+      : [`to list what each page lacks: archive-node crawl omissions ${id}`]),
     ...(isOver && isCutShort(status) ? [`to continue with a larger budget: archive-node crawl continue ${id}`] : []),
   ];
   return [summaryOf(status), ...lines, ...steps].join("\n");
@@ -259,9 +265,9 @@ async function followCrawl(started: StartedCrawl, { stderr, signal }: CommandIo)
 }
 
 function summaryOf(status: CrawlStatus): string {
-  const { state, pages, bytes, excluded } = status;
+  const { pages, bytes, excluded } = status;
   return [
-    `${state}: ${pages} ${pages === 1 ? "page" : "pages"}, ${(bytes / 1024 ** 2).toFixed(1)} MiB`,
+    `${stateWithLimit(status)}: ${pages} ${pages === 1 ? "page" : "pages"}, ${(bytes / 1024 ** 2).toFixed(1)} MiB`,
     ...(excluded === 0 ? [] : [`${excluded} excluded by robots.txt or settings`]),
     ...lacksOf(status),
   ].join(", ");

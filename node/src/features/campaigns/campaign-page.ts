@@ -7,6 +7,7 @@ import {
   type CampaignProgress,
   hasOnlyFailed,
   isBlockedByLimit,
+  omittedUrls,
 } from "../../contract/campaign-view.ts";
 import type { CampaignTerms } from "../../protocol/campaign.ts";
 import type { CampaignStatus } from "../../protocol/campaign-status.ts";
@@ -86,7 +87,10 @@ function overview(status: CampaignStatus, progress: CampaignProgress, language: 
   const figure = (label: string, value: Part, detail?: Part) =>
     html`<div><dt>${label}</dt><dd><b>${value}</b><span class="facts">${detail}</span></dd></div>`;
   const at = (ms: number | undefined, text: (time: Html) => Html) => (ms ? text(timeOf(ms, language)) : undefined);
-  const lacks = totals.problems["incomplete"] ? omissionsLink(status.name, {}, language) : undefined;
+  const lacks =
+    omittedUrls(totals.problems) > 0 || isBlockedByLimit(progress)
+      ? omissionsLink(status.name, {}, language)
+      : undefined;
   const finished = totals.done + totals.refused;
   const unknown = state === "running" || state === "blocked" ? t.notKnown : "–";
   return html`<progress class="campaign-progress" value="${finished}" max="${Math.max(1, totals.sites)}" aria-label="${t.progress}"></progress>

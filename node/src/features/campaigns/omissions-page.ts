@@ -19,23 +19,27 @@ interface OmissionsPage {
   /** `undefined` if the volume has no list. */
   readonly urls: readonly CrawledUrl[] | undefined;
   readonly unlisted: number | undefined;
+  /** Number of sites. */
+  readonly unfinished: number | undefined;
   readonly hasMore: boolean;
   readonly elsewhere: Elsewhere;
 }
 
 export function omissionsPage(page: OmissionsPage, language: Language): string {
-  const { status, site, urls, unlisted, hasMore, elsewhere } = page;
+  const { status, site, urls, unlisted, unfinished, hasMore, elsewhere } = page;
   const { omissions: t, campaign } = CAMPAIGN_TEXTS[language];
   const { crawl, incomplete, none } = CRAWL_TEXTS[language];
   const { name } = status;
   const others = elsewhere.map((one) => `${nameIn(status, one.nodeId)} (${incomplete(one.incomplete)})`);
   const list = urls?.length
-    ? html`<ul class="plain changes">${urls.map((url) => urlItem(url, language))}</ul>`
+    ? html`<ul class="plain changes">${urls.map((url) => urlItem(url, language, url.result === "queued" ? [t.queued] : []))}</ul>`
     : html`<p class="empty">${urls === undefined ? crawl.noLists : none}</p>`;
   const next = partPath("omissions", name, { ...(site && { site }), after: String(urls?.at(-1)?.id) });
+  const { number } = FORMATS[language];
+  const notices = [unlisted && t.unlisted(number(unlisted)), unfinished && t.unfinished(number(unfinished))];
   const main = html`<h1>${t.title} <span class="url">${site ?? name}</span></h1>
 <p class="crawl-actions"><a href="${campaignPath(name)}">${campaign} ${name}</a>${site && html`<a href="${partPath("omissions", name)}">${t.allSites}</a>`}</p>
 <p class="hint">${t.ofThisArchive} ${others.length === 0 ? undefined : t.elsewhere(FORMATS[language].list(others))}</p>
-${unlisted && html`<p class="notice">${t.unlisted(FORMATS[language].number(unlisted))}</p>`}${list}${hasMore ? html`<p><a href="${next}">${crawl.nextPage}</a></p>` : undefined}`;
+${notices.map((text) => text && html`<p class="notice">${text}</p>`)}${list}${hasMore ? html`<p><a href="${next}">${crawl.nextPage}</a></p>` : undefined}`;
   return pageOf({ language, title: `${t.title} ${site ?? name}`, main, query: "" });
 }

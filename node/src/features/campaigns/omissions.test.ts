@@ -15,12 +15,14 @@ test("a volume that has only a part of a run, or another run, does not pass for 
   frontier.sites.apply({ site: "example.org", key: "" }, ["https://example.org/"], "Page");
   const result = { result: "fetched", bytes: 1, links: [], loaded: [], omissions: [{ kind: "truncated", links: 0 }] };
   frontier.settle({ target: frontier.take("example.org"), ...result } as unknown as Settled);
+  frontier.sites.addFiles("example.org", ["a.warc.gz"]);
+  frontier.sites.setContent("a.warc.gz", { hash: "written", size: 1 });
   frontier.close();
-  const reported = new Map([["example.org", 1]]);
+  const reported = new Map([["example.org", { urls: 1, files: ["written"] }]]);
   const parts = {
     campaigns: {
       service: { get: () => ({ held: { definition: { id: "c1" } } }) },
-      incompleteOf: (_name: string, _crawler: string, site: string) => reported.get(site) ?? 0,
+      incompleteOf: (_name: string, _crawler: string, site: string) => reported.get(site),
     },
     crawls: { urls: async (_name: string, query: UrlQuery) => listUrls(file, query) },
   } as unknown as Parameters<typeof ownOmissions>[0];
@@ -32,6 +34,9 @@ test("a volume that has only a part of a run, or another run, does not pass for 
   expect(await listed(7, 3)).toMatchObject({ urls: [{ url: "https://example.org/" }], unlisted: 2 });
   expect(await listed(7, 1)).not.toHaveProperty("unlisted");
   expect(await listed(8, 1)).toBeUndefined();
+  // A new volume crawls the site again, and has found as many incomplete pages as the lost one had reported.
+  reported.set("example.org", { urls: 1, files: ["lost"] });
+  expect(await listed(7, 1)).toMatchObject({ unlisted: 1 });
   // The listed site is still being crawled, so the reported page is another one.
   reported.clear();
   expect(await listed(7, 1)).toMatchObject({ unlisted: 1 });

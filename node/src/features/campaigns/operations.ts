@@ -24,7 +24,7 @@ import { operation } from "../declare.ts";
 import type { FeatureOptions } from "../options.ts";
 import { seedsText } from "./downloads.ts";
 import { visibleCampaigns } from "./listed.ts";
-import { elsewhereOf, ownOmissions } from "./omissions.ts";
+import { elsewhereOf, ownOmissions, unfinishedSitesOf } from "./omissions.ts";
 import { authorizeChange, authorizedCreation, authorizeOptions, visibleCampaign } from "./permissions.ts";
 
 /** A campaign has up to a million seeds, which are sorted and stored, or fetched from its owner. */
@@ -108,17 +108,23 @@ export const CAMPAIGN_OPERATIONS = {
         Type.Integer({
           minimum: 1,
           description:
-            "Incomplete pages of any site that this archive has reported and the list lacks, as after a restore. Only on the first page",
+            "Incomplete or unfetched URLs of any site that this archive has reported and the list lacks, as after a restore. Only on the first page",
+        }),
+      ),
+      unfinishedSites: Type.Optional(
+        Type.Integer({
+          minimum: 1,
+          description: "Sites that are not crawled to their end, and may lack more than is listed",
         }),
       ),
       elsewhere: Type.Array(Type.Object({ nodeId: NodeIdSchema, incomplete: Type.Integer({ minimum: 1 }) }), {
-        description: "The other participants that have incomplete pages, on any site. Each lists its own",
+        description: "The other participants that have incomplete or unfetched URLs, on any site. Each lists its own",
       }),
     }),
     run: async (needs, { name, site, ...page }, { caller, signal }) => {
       const status = visibleCampaign(needs, name, caller);
       const own = await incompletePages((query) => ownOmissions(needs, status, { ...query, site }, signal), page);
-      return { ...own, elsewhere: elsewhereOf(status) };
+      return { ...own, elsewhere: elsewhereOf(status), unfinishedSites: unfinishedSitesOf(status) };
     },
     http: "GET /api/v1/campaigns/:name/omissions",
   }),

@@ -21,7 +21,7 @@ import { campaignFormRoutes } from "./form-routes.ts";
 import { invitationRoutes } from "./invitation-routes.ts";
 import { campaignsPage } from "./list-page.ts";
 import { listedFor } from "./listed.ts";
-import { elsewhereOf, ownOmissions } from "./omissions.ts";
+import { elsewhereOf, ownOmissions, unfinishedSitesOf } from "./omissions.ts";
 import { omissionsPage } from "./omissions-page.ts";
 import { mayChange, visibleCampaign } from "./permissions.ts";
 import { firstSeeds, reasonOf, sendSeeds, sendSitesCsv } from "./shown.ts";
@@ -112,7 +112,9 @@ export const campaignPageRoutes: Routes = async (app, options) => {
     const { urls: found, unlisted } = (await ownOmissions(options, status, query, requestSignal(request))) ?? {};
     const page = { status, site, urls: found?.slice(0, URLS_PER_PAGE), unlisted, elsewhere: elsewhereOf(status) };
     const hasMore = (found?.length ?? 0) > URLS_PER_PAGE;
-    return sendPage(reply, (language) => omissionsPage({ ...page, hasMore }, language));
+    return sendPage(reply, (language) =>
+      omissionsPage({ ...page, hasMore, unfinished: unfinishedSitesOf(status) }, language),
+    );
   });
 
   app.get("/campaigns/sites.csv", pageRoute(DOWNLOADING, { querystring: OfSites }), (request, reply) => {

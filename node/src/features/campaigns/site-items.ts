@@ -6,6 +6,7 @@ import {
   type CampaignTotals,
   isBlockedByLimit,
   lacksPage,
+  omittedUrls,
   SITE_STATES,
 } from "../../contract/campaign-view.ts";
 import type { CampaignStatus } from "../../protocol/campaign-status.ts";
@@ -108,7 +109,7 @@ function siteRow(site: CampaignSite, part: SitesPart, language: Language): reado
 
 /** Only the crawler of a site has the list, and only for the current run. */
 function omissionsNote({ site, crawler, problems }: CampaignSite, { status, filter }: SitesPart, language: Language) {
-  if (!problems["incomplete"] || crawler === undefined || filter.run !== undefined) return undefined;
+  if (omittedUrls(problems) === 0 || crawler === undefined || filter.run !== undefined) return undefined;
   return crawler === status.self
     ? omissionsLink(status.name, { site }, language)
     : CAMPAIGN_TEXTS[language].omissions.listedBy(nameIn(status, crawler));

@@ -114,13 +114,16 @@ export const de: typeof en = {
   },
 
   omissions: {
-    title: "Unvollständige Seiten",
+    title: "Unvollständige und fehlende Seiten",
     link: "Was fehlt",
     listedBy: (name) => `Was fehlt, steht in der Liste von ${name}`,
     allSites: "Alle Websites",
-    ofThisArchive: "Die Liste enthält die Seiten, die dieses Archiv im aktuellen Lauf gecrawlt hat.",
+    ofThisArchive:
+      "Die Liste enthält die Seiten, die dieses Archiv im aktuellen Lauf unvollständig erfasst oder ausgelassen hat.",
+    queued: "In der Warteschlange verblieben",
+    unfinished: (count) => `Nicht abgeschlossene Websites: ${count}. Dort kann mehr fehlen, als die Liste zeigt.`,
     unlisted: (count) =>
-      `Unvollständige Seiten, die in der Liste fehlen: ${count}. Sie wurden vor einer Wiederherstellung oder einem Failover gecrawlt oder gerade erneut aufgenommen.`,
+      `URLs, die in der Liste fehlen: ${count}. Sie wurden vor einer Wiederherstellung oder einem Failover gecrawlt oder gerade erneut aufgenommen.`,
     elsewhere: (names) => `Andere Teilnehmer haben eigene Listen: ${names}.`,
   },
 

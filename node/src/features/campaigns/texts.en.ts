@@ -122,13 +122,15 @@ export const en = {
   },
 
   omissions: {
-    title: "Incomplete pages",
+    title: "Incomplete and missing pages",
     link: "What is missing",
     listedBy: (name: string) => `${name} has the list of what is missing`,
     allSites: "All sites",
-    ofThisArchive: "The list has the pages that this archive has crawled in the current run.",
+    ofThisArchive: "The list has the pages that this archive has captured incompletely or left out in the current run.",
+    queued: "Left in the queue",
+    unfinished: (count: string) => `Unfinished sites: ${count}. They may lack more than the list shows.`,
     unlisted: (count: string) =>
-      `Incomplete pages that the list lacks: ${count}. They were crawled before a restore or a failover, or have just been captured again.`,
+      `URLs that the list lacks: ${count}. They were crawled before a restore or a failover, or have just been captured again.`,
     elsewhere: (names: string) => `Other participants have their own lists: ${names}.`,
   },
 

@@ -172,8 +172,13 @@ ${hasMore ? more : undefined}</section>`;
   });
 }
 
-export function urlItem({ url, status, bytes, problem, detail, omissions }: CrawledUrl, language: Language): Html {
+export function urlItem(
+  { url, status, bytes, problem, detail, omissions }: CrawledUrl,
+  language: Language,
+  notes: readonly string[] = [],
+): Html {
   const facts = [
+    ...notes,
     ...(problem === undefined ? [] : [CRAWL_TEXTS[language].problems[problem]]),
     ...(status === undefined ? [] : [`HTTP ${status}`]),
     ...(detail === undefined || detail === `status ${status}` ? [] : [inEnglish(detail)]),

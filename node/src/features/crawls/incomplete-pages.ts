@@ -1,14 +1,23 @@
 /** The list of incomplete pages, as the operations of crawls and of campaigns return it. */
 
-import Type from "typebox";
-import type { UrlListing, UrlQuery } from "../../collect/crawl/frontier/frontier-urls.ts";
+import Type, { type Static } from "typebox";
+import type { CrawledUrl, UrlListing, UrlQuery } from "../../collect/crawl/frontier/frontier-urls.ts";
 import { CUT_SHORT, IncompletePageSchema } from "../../collect/crawl/report/crawl-report.ts";
 import { NEXT, PAGING } from "../../web/responses/paging.ts";
 
 export const INCOMPLETE_PAGES = {
   input: { limit: PAGING.limit, after: Type.Optional(Type.String({ ...PAGING.after, pattern: "^\\d{1,15}$" })) },
   output: {
-    pages: Type.Array(IncompletePageSchema),
+    pages: Type.Array(
+      Type.Object({
+        ...IncompletePageSchema.properties,
+        unfetched: Type.Optional(
+          Type.Enum(["host-limit", "queued"], {
+            description: "Why it was not fetched: its host reached a limit, or it was left in the queue",
+          }),
+        ),
+      }),
+    ),
     isListed: Type.Boolean({ description: "False if this volume has no list for the run, as after a restore" }),
     next: NEXT,
   },
@@ -20,9 +29,7 @@ export async function incompletePages(
 ) {
   const found = await list({ after: Number(after ?? 0), limit: limit + 1 });
   const urls = found?.urls.slice(0, limit) ?? [];
-  const pages = urls.map(({ url, omissions }) => {
-    return { url, isCutShort: omissions.some(({ kind }) => CUT_SHORT.includes(kind)), omissions };
-  });
+  const pages = urls.map(pageOf);
   const hasMore = (found?.urls.length ?? 0) > limit;
   const next = hasMore ? String(urls.at(-1)?.id) : undefined;
   return {
@@ -31,4 +38,10 @@ export async function incompletePages(
     next,
     ...(found?.unlisted !== undefined && { unlisted: found.unlisted }),
   };
+}
+
+function pageOf({ url, omissions, problem, result }: CrawledUrl): Static<typeof INCOMPLETE_PAGES.output.pages>[number] {
+  const page = { url, isCutShort: omissions.some(({ kind }) => CUT_SHORT.includes(kind)), omissions: [...omissions] };
+  if (problem === "host-limit") return { ...page, unfetched: problem };
+  return result === "queued" ? { ...page, unfetched: result } : page;
 }

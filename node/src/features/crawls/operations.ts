@@ -13,7 +13,7 @@ import type {
 } from "../../collect/crawl/crawl-service.ts";
 import { CrawlRequestSchema, Patterns, Schedule } from "../../collect/crawl/crawl-service.ts";
 import { checkDeletable } from "../../collect/crawl/errors.ts";
-import { crawlName } from "../../contract/crawl-requests.ts";
+import { crawlName, cutOffBy } from "../../contract/crawl-requests.ts";
 import { ScheduleZoneInput, scheduleText } from "../../contract/time-zone.ts";
 import { OperationError } from "../../operations/errors.ts";
 import { type Call, operationsWith, unchanged } from "../../operations/operation.ts";
@@ -39,7 +39,8 @@ function stored({ settings }: CrawlNeeds, { id }: { readonly id: string }): unkn
 }
 const version = { key: "id", read: stored } as const;
 
-function shown(crawl: CrawlStatus, { caller, isLocal }: Call): CrawlStatus {
+function shown(status: CrawlStatus, { caller, isLocal }: Call): CrawlStatus {
+  const crawl = { ...status, cutOffBy: cutOffBy(status) };
   if (isLocal) return crawl;
   const { proxy } = crawl.settings;
   const members = SHOWN_SETTINGS.map((name) => [name, crawl.settings[name]]);
@@ -140,8 +141,8 @@ export const CRAWL_OPERATIONS = {
     input: Type.Object({ id: CrawlId, ...INCOMPLETE_PAGES.input }),
     output: Type.Object(INCOMPLETE_PAGES.output),
     run: async ({ crawls }, { id, ...page }, { caller, signal }) => {
-      await visibleCrawl(crawls, id, caller);
-      return incompletePages((query) => crawls.urls(id, { ...query, list: "incomplete" }, signal), page);
+      const list = (await visibleCrawl(crawls, id, caller)).isOver ? "omitted-or-queued" : "omitted";
+      return incompletePages((query) => crawls.urls(id, { ...query, list }, signal), page);
     },
     http: `GET ${PATH}/:id/omissions`,
   }),

@@ -1,7 +1,7 @@
 /** The list of crawls. Pure. */
 
 import type { CrawlStatus } from "../../collect/crawl/crawl-service.ts";
-import { beyondHostLimit, retriedCount } from "../../contract/crawl-requests.ts";
+import { beyondHostLimit, cutOffBy, retriedCount } from "../../contract/crawl-requests.ts";
 import { pageHeading } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { Html, html, type Part } from "../../web/ui/html.ts";
@@ -91,6 +91,7 @@ export function stateText(crawl: CrawlStatus, language: Language): string {
   if (crawl.obstacle !== undefined && crawl.state === "waiting")
     return t.obstacles[crawl.obstacle.kind](crawl.obstacle.subject);
   if (crawl.state === "waiting" && crawl.nextMs !== undefined) return t.scheduled;
+  if (crawl.state === "finished" && cutOffBy(crawl) === "queue-limit") return t.queueLimit;
   return runStateText(crawl, beyondHostLimit(crawl.report), language);
 }
 

@@ -42,8 +42,12 @@ export const CrawlStatusSchema = Type.Object({
   state: Type.String({
     description:
       "`waiting`, `elsewhere`, `running`, `paused`, `finished`, `page-limit`, `byte-limit`, `time-limit`, " +
-      "`unreachable` or `stopped`",
+      "`unreachable` or `stopped`. `finished` only means that the queue is empty: see `cutOffBy`",
   }),
+  cutOffBy: optionalText(
+    "The limit that has left URLs out, also in the state `finished`: `page-limit`, `byte-limit`, `time-limit`, " +
+      "`host-limit` or `queue-limit`",
+  ),
   obstacle: Type.Optional(
     Type.Object({ kind: Type.String(), subject: Type.String() }, { description: "Why it cannot run now" }),
   ),

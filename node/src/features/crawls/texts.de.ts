@@ -28,6 +28,7 @@ export const de: typeof en = {
     unreachable: "Fehlgeschlagen: keine Seite abgerufen",
     stopped: "Gestoppt",
   },
+  queueLimit: "Limit der Warteschlange erreicht",
   noUsablePage: "Ohne brauchbare Seite beendet",
   problems: {
     login: "Anmeldeseite",

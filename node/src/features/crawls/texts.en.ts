@@ -34,6 +34,7 @@ export const en = {
     unreachable: "Failed: no page was fetched",
     stopped: "Stopped",
   } satisfies Record<CrawlState, string>,
+  queueLimit: "Queue limit reached",
   noUsablePage: "Ended without a usable page",
   problems: {
     login: "Login page",

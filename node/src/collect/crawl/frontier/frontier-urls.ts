@@ -2,6 +2,7 @@
 import { existsSync } from "node:fs";
 import type { DatabaseSync } from "node:sqlite";
 import { openForReading } from "../../../archive/storage/database.ts";
+import type { SiteOmissions } from "../../../contract/campaign-view.ts";
 import type { ProblemKind, ReportedOmission } from "../report/crawl-report.ts";
 import { withoutSessions } from "../report/reported-urls.ts";
 import { readRunDefinition } from "../run/run-definition.ts";
@@ -15,8 +16,11 @@ import { unrecordedIn } from "./unrecorded-urls.ts";
  */
 export type UrlList = "queued" | "fetched" | "problems" | "incomplete" | "excluded" | "all";
 
+/** `omitted`: incomplete, or beyond a limit per host. The queue of a run that does not go on is left out too. */
+type OmissionList = "omitted" | "omitted-or-queued";
+
 export interface UrlQuery {
-  readonly list: UrlList;
+  readonly list: UrlList | OmissionList;
   /** In a campaign: there is no list if the volume has that of another run. */
   readonly run?: string | undefined;
   /** In a campaign: only the URLs of this site. */
@@ -48,12 +52,21 @@ export interface UrlListing {
   readonly urls: readonly CrawledUrl[];
   /** Length of the queue; counted only for the list `queued`. */
   readonly queued: number | undefined;
-  /** The number of incomplete URLs of each site that has any; counted only for the first page of a campaign's `run`. */
-  readonly incomplete?: ReadonlyMap<string, number>;
+  /** The sites that have URLs in the list `omitted`; only for the first page of a campaign's `run`. */
+  readonly sites?: ReadonlyMap<string, SiteOmissions>;
 }
 
+interface ListDefinition {
+  /** Several conditions are alternatives. Each is read on its own, because `OR` would sort all rows for each page. */
+  readonly where: string | readonly string[];
+  readonly isNewestFirst: boolean;
+}
+
+const INCOMPLETE = `id IN (${INCOMPLETE_IDS})`;
+const OMITTED = [INCOMPLETE, "problem = 'host-limit'"];
+
 /** Each uses an index in its order, so that a page of a large crawl is read quickly. The queue begins with the oldest URL. */
-const LISTS: Readonly<Record<UrlList, { readonly where: string; readonly isNewestFirst: boolean }>> = {
+const LISTS: Readonly<Record<UrlQuery["list"], ListDefinition>> = {
   queued: { where: "state = 'waiting'", isNewestFirst: false },
   fetched: { where: "state = 'fetched' AND problem IS NULL AND coalesce(status, 0) < 400", isNewestFirst: true },
   excluded: { where: "state = 'excluded'", isNewestFirst: true },
@@ -63,7 +76,12 @@ const LISTS: Readonly<Record<UrlList, { readonly where: string; readonly isNewes
             UNION SELECT id FROM urls INDEXED BY problem_urls WHERE problem IS NOT NULL AND state = 'fetched')`,
     isNewestFirst: true,
   },
-  incomplete: { where: `id IN (${INCOMPLETE_IDS})`, isNewestFirst: false },
+  incomplete: { where: INCOMPLETE, isNewestFirst: false },
+  omitted: { where: OMITTED, isNewestFirst: false },
+  "omitted-or-queued": {
+    where: [...OMITTED, "state = 'waiting'", "state = 'running'", "state = 'held'"],
+    isNewestFirst: false,
+  },
   all: { where: "state NOT IN ('absent', 'unwanted')", isNewestFirst: false },
 };
 
@@ -74,13 +92,11 @@ export function listUrls(file: string, { list, run, site, after, limit }: UrlQue
   // The crawl thread may still be creating or migrating it.
   if (Number(database.prepare("PRAGMA user_version").get()?.["user_version"]) < LISTABLE_VERSION) return undefined;
   const hasOmissions = hasPageOmissions(database);
-  if (list === "incomplete" && !hasOmissions) return undefined;
+  if ([LISTS[list].where].flat().includes(INCOMPLETE) && !hasOmissions) return undefined;
+  // The rows and their counts must be of the same moment. Closing the database ends the transaction.
+  database.exec("BEGIN");
   if (!hasRun(database, run)) return undefined;
-  const { where, isNewestFirst } = LISTS[list];
-  const order = isNewestFirst ? "id < ? ORDER BY id DESC" : "id > ? ORDER BY id";
-  const rows = database
-    .prepare(`SELECT * FROM urls WHERE ${site === undefined ? "" : "site = ? AND "}${where} AND ${order} LIMIT ?`)
-    .all(...(site === undefined ? [] : [site]), after ?? (isNewestFirst ? Number.MAX_SAFE_INTEGER : 0), limit);
+  const rows = rowsOf(database, { list, site, after, limit });
   const count = "SELECT count(*) AS n FROM urls WHERE state = 'waiting'";
   const unrecorded = unrecordedIn(database);
   return {
@@ -88,15 +104,31 @@ export function listUrls(file: string, { list, run, site, after, limit }: UrlQue
       .map((row) => urlOf(row, unrecorded))
       .map((url) => ({ ...url, omissions: hasOmissions ? omissionsOfPage(database, url.id) : [] })),
     queued: list === "queued" ? Number(database.prepare(count).get()?.["n"]) : undefined,
-    ...(run !== undefined && hasOmissions && !after && { incomplete: incompleteBySite(database) }),
+    ...(run !== undefined && hasOmissions && !after && { sites: omittedBySite(database) }),
   };
 }
 
-function incompleteBySite(database: DatabaseSync): ReadonlyMap<string, number> {
-  const counts = database.prepare(
-    `SELECT site, count(*) AS n FROM urls WHERE ${LISTS.incomplete.where} GROUP BY +site`,
+function rowsOf(database: DatabaseSync, { list, site, after, limit }: UrlQuery) {
+  const { where, isNewestFirst } = LISTS[list];
+  const [range, order] = isNewestFirst ? ["id < :after", "id DESC"] : ["id > :after", "id"];
+  const first = `ORDER BY ${order} LIMIT :limit`;
+  const ofSite = site === undefined ? "" : "site = :site AND ";
+  const ids = [where]
+    .flat()
+    .map((one) => `SELECT id FROM (SELECT id FROM urls WHERE ${ofSite}${one} AND ${range} ${first})`);
+  return database
+    .prepare(`SELECT * FROM urls WHERE id IN (${ids.join(" UNION ALL ")}) ${first}`)
+    .all({ ...(site !== undefined && { site }), after: after ?? (isNewestFirst ? Number.MAX_SAFE_INTEGER : 0), limit });
+}
+
+function omittedBySite(database: DatabaseSync): ReadonlyMap<string, SiteOmissions> {
+  const urls = OMITTED.map((where) => `SELECT site FROM urls WHERE ${where}`).join(" UNION ALL ");
+  const counts = database.prepare(`SELECT site, count(*) AS n FROM (${urls}) GROUP BY site`);
+  const files = database.prepare(
+    "SELECT hash FROM site_files JOIN files ON name = file WHERE site = ? AND hash NOT NULL",
   );
-  return new Map(counts.all().map(({ site, n }) => [String(site), Number(n)]));
+  const filesOf = (site: string) => files.all(site).map(({ hash }) => String(hash));
+  return new Map(counts.all().map(({ site, n }) => [String(site), { urls: Number(n), files: filesOf(String(site)) }]));
 }
 
 function hasRun(database: DatabaseSync, run: UrlQuery["run"]): boolean {

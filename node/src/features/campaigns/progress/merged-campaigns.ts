@@ -1,6 +1,7 @@
 /** The merged views of all campaigns, for pages, reports, files and the work. Each is updated when it is next read. */
 
 import type { CampaignViews } from "../../../contract/campaign-view.ts";
+import { omittedUrls } from "../../../contract/campaign-view.ts";
 import type { Measured } from "../../../protocol/campaign-messages.ts";
 import type { HeldCampaigns } from "../definitions/held-campaigns.ts";
 import type { HeldReports } from "../reports/held-reports.ts";
@@ -59,7 +60,8 @@ export class MergedCampaigns implements CampaignViews, CampaignFiles {
 
   readonly incompleteOf: CampaignViews["incompleteOf"] = (name, crawler, site) => {
     const outcome = this.get(name)?.board.verdictOf(site)?.outcome;
-    return outcome?.crawler === crawler ? (outcome.problems["incomplete"] ?? 0) : 0;
+    if (outcome?.crawler !== crawler) return undefined;
+    return { urls: omittedUrls(outcome.problems), files: outcome.files.map(({ hash }) => hash) };
   };
 
   readonly files: CampaignFiles["files"] = (name) => this.get(name)?.files ?? [];

@@ -31,6 +31,7 @@ export class Tally {
   readonly #crawlers = new Map<string, CrawlerTotals>();
   /** By crawler. */
   readonly #incomplete = new Map<string, number>();
+  readonly #unfetched = new Map<string, number>();
   readonly #lacking = { sitesWithoutPage: 0, sitesCutOff: 0, sitesToContinue: 0 };
   readonly #rules: Pick<SiteRules, "hasRoom">;
 
@@ -52,9 +53,14 @@ export class Tally {
     return { ...this.#lacking };
   }
 
-  of(crawler: string): CrawlerTotals & Pick<CampaignParticipant, "incomplete"> {
+  of(crawler: string): CrawlerTotals & Pick<CampaignParticipant, "incomplete" | "unfetched"> {
+    const unfetched = this.#unfetched.get(crawler) ?? 0;
     const incomplete = this.#incomplete.get(crawler) ?? 0;
-    return { ...(this.#crawlers.get(crawler) ?? NO_WORK), ...(incomplete > 0 && { incomplete }) };
+    return {
+      ...(this.#crawlers.get(crawler) ?? NO_WORK),
+      ...(incomplete > 0 && { incomplete }),
+      ...(unfetched > 0 && { unfetched }),
+    };
   }
 
   count(verdict: Verdict, sign: 1 | -1): void {
@@ -81,6 +87,7 @@ export class Tally {
 
   #countCutOff({ outcome }: Verdict, sign: 1 | -1): void {
     if (outcome === undefined || count(outcome.problems["host-limit"]) === 0) return;
+    add(this.#unfetched, outcome.crawler, sign * count(outcome.problems["host-limit"]));
     this.#lacking.sitesCutOff += sign;
     this.#lacking.sitesToContinue += sign * Number(this.#rules.hasRoom(outcome));
   }
