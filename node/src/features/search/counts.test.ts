@@ -297,15 +297,16 @@ test("a download is marked if a hit moves into an earlier batch, while the total
     timestamp: `${2020 - Math.floor(at / 10)}010100000${9 - (at % 10)}`,
     text: `yew ${page.text}`,
   }));
-  const swapped = dated.map((page, at) => (at === 5 || at === 110 ? { ...page, url: dated[115 - at]!.url } : page));
+  const moved = dated[110]!.url;
+  const changed = dated.with(5, { ...dated[5]!, url: moved }).with(110, { ...dated[110]!, url: `${moved}/new` });
   await using before = await temporaryFullTextArchive({});
   await using after = await temporaryFullTextArchive({});
-  await Promise.all([before.add(dated), after.add(swapped)]);
+  await Promise.all([before.add(dated), after.add(changed)]);
   const changingAt = async (request: number) => {
     let asked = 0;
     const peer: PeerHandler = (...query) => leafPeer((asked++ < request ? before : after).leaf)(...query);
     const found = await get("/search.csv?q=yew&sort=newest", { peer });
-    const hasAll = dated.every(({ url }) => found.body.includes(`"${url}"`));
+    const hasAll = dated.toSpliced(5, 1).every(({ url }) => found.body.includes(`"${url}"`));
     return hasAll ? "all" : found.headers["results-incomplete"] && "marked";
   };
   const results = [];
