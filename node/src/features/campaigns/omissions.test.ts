@@ -4,6 +4,8 @@ import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { Frontier } from "../../collect/crawl/frontier/frontier.ts";
 import { listUrls, type UrlQuery } from "../../collect/crawl/frontier/frontier-urls.ts";
 import type { Settled } from "../../collect/crawl/frontier/targets.ts";
+import type { CrawlTask } from "../../collect/crawl/run/crawl-calls.ts";
+import { definitionOf } from "../../collect/crawl/run/run-definition.ts";
 import type { CampaignStatus } from "../../protocol/campaign-status.ts";
 import { ownOmissions } from "./omissions.ts";
 
@@ -40,4 +42,18 @@ test("a volume that has only a part of a run, or another run, does not pass for 
   // The listed site is still being crawled, so the reported page is another one.
   reported.clear();
   expect(await listed(7, 1)).toMatchObject({ unlisted: 1 });
+});
+
+test("the unfetched URLs of a campaign do not show the secrets of its saved login", async () => {
+  await using folder = await tempDir("campaign-omissions");
+  const file = join(folder.path, "frontier.db");
+  const frontier = new Frontier(file);
+  frontier.begin(definitionOf({ campaign: { run: "7" }, session: "club" } as CrawlTask), 0, []);
+  const urls = ["https://example.org/feed/a1b2c3d4e5", "https://example.org/next?u=a1b2c3d4e5"];
+  frontier.sites.apply({ site: "example.org", key: "" }, urls, "Page");
+  const result = { result: "excluded", bytes: 0, links: [], loaded: [], problem: { kind: "host-limit" } };
+  frontier.settle({ target: frontier.take("example.org"), ...result } as unknown as Settled);
+  frontier.close();
+  const listed = listUrls(file, { list: "omitted-or-queued", run: "7", limit: 9 })?.urls.map(({ url }) => url);
+  expect(listed).toEqual(["https://example.org/feed/…", "https://example.org/next?u=…"]);
 });

@@ -9,6 +9,8 @@ import { withoutSessions } from "../report/reported-urls.ts";
 
 /** @returns what makes a text with such URLs fit for the report */
 export function unrecordedIn(database: DatabaseSync): (text: string) => string {
-  const hasLogin = prepared(database, `SELECT 1 FROM run WHERE instr(definition, '"session":')`).get() !== undefined;
-  return hasLogin ? (text) => withoutRandomWords(withoutSessions(text)) : withoutSessions;
+  // The definition of a campaign's run does not name the login, which can come and go during the run.
+  const runs = `SELECT 1 FROM run WHERE instr(definition, '"session":') OR instr(definition, '"campaign":')`;
+  const mayHaveLogin = prepared(database, runs).get() !== undefined;
+  return mayHaveLogin ? (text) => withoutRandomWords(withoutSessions(text)) : withoutSessions;
 }
