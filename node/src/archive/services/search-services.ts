@@ -156,7 +156,7 @@ export interface FederatedRequest extends Omit<SearchRequest, "parsed"> {
   readonly named: readonly string[] | undefined;
   /** Those of `collections` whose full text is switched off. */
   readonly withoutFullText?: readonly string[];
-  /** For downloads: no peer is skipped because of its summary, and a merged response has a `listing`. */
+  /** For downloads: neither the cache nor the summaries of peers are relied on, and a merged response has a `listing`. */
   readonly needsListing?: boolean;
 }
 
@@ -166,8 +166,8 @@ export interface PageListing {
   readonly shown: readonly string[];
   /** All matching pages; absent unless each archive that responded has listed all its matches in one response. */
   readonly all?: readonly string[];
-  /** Whether a peer has reported a match, even one that it did not send. */
-  readonly hasPeerMatches: boolean;
+  /** `some`: a peer has reported a match, sent or not. `unknown`: none has, but one was skipped or cut a prefix. */
+  readonly peerMatches: "some" | "unknown" | "none";
 }
 
 /** The outcome of querying one archive. */

@@ -1,7 +1,15 @@
 /** Counts and downloads of searches over two real indexes that hold copies of each other's pages. */
 
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { federationOf, leafPeer, type PeerHandler, SELF } from "../../../../test/testkit/federation-in-process.ts";
+import {
+  type FederationOptions,
+  federatedRequest,
+  federationOf,
+  leafPeer,
+  leafProfile,
+  type PeerHandler,
+  SELF,
+} from "../../../../test/testkit/federation-in-process.ts";
 import { type FullTextArchive, temporaryFullTextArchive } from "../../../../test/testkit/full-text-archive.ts";
 import { withReader } from "../../../../test/testkit/readers.ts";
 import { AccessPolicy } from "../../archive/access.ts";
@@ -312,6 +320,76 @@ test("a download is marked if a hit moves into an earlier batch, while the total
   const results = [];
   for (const request of [0, 1, 2, 3, 4]) results.push(await changingAt(request));
   expect(new Set(results)).toEqual(new Set(["all", "marked"]));
+});
+
+/** The summary of the peer `behind` is that of `summarized`, which has no page with the word `q`. */
+async function withSummary({ peers, ...options }: FederationOptions, q = "oak", summarized = own) {
+  const profiles = { behind: leafProfile(summarized.leaf) };
+  const federated = federationOf(own, {
+    peers: { behind: paging, ...peers },
+    profiles,
+    settings: { timeoutMs: 60_000 },
+    ...options,
+  });
+  const reports = async () => (await federated.search(federatedRequest(q), AbortSignal.timeout(60_000))).peers;
+  await expect.poll(reports, { timeout: 60_000 }).toContainEqual(expect.objectContaining({ status: "not_needed" }));
+  return extentOf(await get(`/search.csv?q=${q}`, {}, { federated }));
+}
+
+test("a download asks a peer whose summary shows no hits", async () => {
+  expect(await withSummary({})).toEqual([200, undefined]);
+});
+
+test("such a peer does not take the place of one with hits, and the download is marked if it is not asked", async () => {
+  const options = { maxPeers: 1, known: { behind: { weight: 200 } } };
+  expect(await withSummary({ ...options, peers: { behind: leafPeer(own.leaf), paging } })).toEqual([200, "incomplete"]);
+  expect(await withSummary({ ...options, peers: { paging } }, "ivy", other)).toEqual([250, "incomplete"]);
+});
+
+test("a download is not taken from the cache", async () => {
+  let held = own;
+  const peer: PeerHandler = (...query) => leafPeer(held.leaf)(...query);
+  const federated = federationOf(own, { peers: { peer }, settings: { timeoutMs: 60_000, cacheMs: 3_600_000 } });
+  const download = async () => extentOf(await get("/search.csv?q=w7 OR w1200", {}, { federated }));
+  expect(await download()).toEqual([1, undefined]);
+  held = other;
+  expect(await download()).toEqual([2, undefined]);
+});
+
+test("a download is marked if a peer reports matches and does not send them", async () => {
+  const peer: PeerHandler = async (...query) => {
+    const { body } = await paging(...query);
+    return { status: 200, body: { ...(body as object), results: [], others: [], rest: undefined } };
+  };
+  expect(extentOf(await get("/search.csv?q=ivy OR w1200", { peer }))).toEqual([
+    250,
+    expect.stringMatching(/^first-250-of|^incomplete/),
+  ]);
+});
+
+test("and if a peer without hits has not searched for all words of a prefix", async () => {
+  expect(extentOf(await get("/search.csv?q=ivy OR w12* -oak", { paging }))).toEqual([250, "incomplete"]);
+});
+
+test("and if a peer replaces a page between two rounds of one search", async () => {
+  const elms = pages(4_000, 4_091).map((page) => ({ ...page, text: `elm ${page.text}` }));
+  await using archive = await temporaryFullTextArchive({});
+  await archive.add(elms.slice(0, -1), "before");
+  await archive.add(elms.slice(1), "after");
+  const peer: PeerHandler = (message, signal) =>
+    leafPeer(archive.leaf, [message.show ? "after" : "before"])(message, signal);
+  expect(extentOf(await get("/search.csv?q=elm", { peer }))).toEqual([89, expect.any(String)]);
+});
+
+test("a download has the first hits if the search for all takes too long", async () => {
+  const search: FullTextArchive["search"] = {
+    search: async (request, signal) => {
+      if (request.limit > 100) throw new DOMException("too slow", "TimeoutError");
+      return own.search.search(request, signal);
+    },
+  };
+  const federated = federationOf({ ...own, search }, {});
+  expect(extentOf(await get("/search.csv?q=ivy", {}, { federated }))).toEqual([100, "first-100-of-250"]);
 });
 
 test("a download is complete if its total is an estimate only until the peer has sent all matches", async () => {

@@ -101,7 +101,7 @@ async function allowedHits(
 async function allHits(search: Search, signal: AbortSignal): Promise<AllHits> {
   const first = await searchArchives(search, signal, { needsListing: true });
   if ((first.totalEstimate ?? first.total) <= first.hits.length) return { hits: first.hits, response: first };
-  return first.listing?.hasPeerMatches ? hitsWithPeers(search, first, signal) : ownHits(search, first, signal);
+  return first.listing?.peerMatches === "some" ? hitsWithPeers(search, first, signal) : ownHits(search, first, signal);
 }
 
 /** The hits of a single search cannot shift. If it takes too long, the download ends after the first hits. */
@@ -111,7 +111,7 @@ async function ownHits(search: Search, first: FederatedResponse, signal: AbortSi
     return first;
   });
   // Peers may have been skipped. If they were asked, the word forms of their languages may have found more here.
-  const lacksMore = first.listing === undefined ? first.totalIsLowerBound : first.total > all.total;
+  const lacksMore = first.listing?.peerMatches === "none" ? first.total > all.total : first.totalIsLowerBound;
   const totalIsLowerBound = all.totalIsLowerBound || lacksMore;
   return { hits: all.hits, response: { ...all, totalIsLowerBound, peers: first.peers } };
 }

@@ -101,13 +101,20 @@ function pageOfHits({ offset, limit }: FederatedRequest, { hits, pages }: Merged
   return offset === 0 ? hits.slice(0, limit) : shownHits(pages.slice(offset, offset + limit));
 }
 
-function listingOf(hits: readonly MergedHit[], merged: Merged, { peers }: Archives): PageListing {
+function listingOf(hits: readonly MergedHit[], merged: Merged, archives: Archives): PageListing {
   const { pages, total, totalIsLowerBound } = merged;
   return {
     shown: hits.map(({ urlkey }) => urlkey),
     ...(!totalIsLowerBound && pages.length === total && { all: pages.map(({ urlkey }) => urlkey) }),
-    hasPeerMatches: [...peers.values()].some(({ leaf }) => leaf && (leaf.hits.length > 0 || hasMoreMatches(leaf, 2))),
+    peerMatches: peerMatchesOf(archives),
   };
+}
+
+function peerMatchesOf({ peers, skipped }: Archives): PageListing["peerMatches"] {
+  const leaves = [...peers.values()].flatMap(({ leaf }) => leaf ?? []);
+  if (leaves.some((leaf) => leaf.hits.length > 0 || hasMoreMatches(leaf, 2))) return "some";
+  const isUnknown = leaves.some((leaf) => leaf.isPrefixCut) || skipped.some(({ status }) => status !== "covered");
+  return isUnknown ? "unknown" : "none";
 }
 
 /** Marks each hit with where it can be replayed from. */

@@ -91,7 +91,8 @@ async function searchCached(
 ): Promise<FederatedResponse> {
   const { settings, cache, metrics, clock } = deps;
   const { cacheMs = 0 } = settings();
-  if (cacheMs === 0 || request.scope === "local") return collapse(deps, request, await search(deps, request, signal));
+  const isCached = cacheMs > 0 && request.scope !== "local" && !request.needsListing;
+  if (!isCached) return collapse(deps, request, await search(deps, request, signal));
   const startedMs = clock.monotonicMs();
   const key = cache.keyOf(request);
   using deadline = new Deadline(clock, CACHE_READ_MS, signal);
@@ -168,11 +169,9 @@ function select(
   { request, analyzed, mirrors, budgetMs }: Pick<SearchPlan, "request" | "analyzed" | "mirrors" | "budgetMs">,
 ): Selection {
   // Summaries do not say which collections a peer has, and only its answer shows whether such a name exists.
-  // They also lag behind the files that move between the holders of a mirror, and behind new pages.
+  // They also lag behind the files that move between the holders of a mirror.
   const mustAskAll =
-    request.needsListing === true ||
-    mirrors !== undefined ||
-    request.named?.some((name) => !request.collections.includes(name)) === true;
+    mirrors !== undefined || request.named?.some((name) => !request.collections.includes(name)) === true;
   const { self, directory, checks, health, statistics, profiles, settings, random } = deps;
   const peers = checks.withDemotions(directory.known());
   const nodeIds = new Set(peers.map(({ nodeId }) => nodeId));
@@ -182,6 +181,7 @@ function select(
     self,
     maxPeers: mirrors?.maxPeers(settings().maxPeers) ?? settings().maxPeers,
     random,
+    asksUnneeded: request.needsListing === true,
     gainOf: (peer) => {
       const profile = mustAskAll ? undefined : profiles.of(request.audience, peer.nodeId);
       return expectedGain(peer, profile === undefined ? 1 : mayMatch(profile, analyzed), health);

@@ -57,6 +57,8 @@ export interface SelectionRules {
   readonly isThrottled: (nodeId: string) => boolean;
   /** How much a peer is expected to add to the response in a given time; 0: it certainly has nothing. */
   readonly gainOf: (peer: KnownPeer) => number;
+  /** Whether peers without gain get the slots that the others leave free. Their summaries may lack new pages. */
+  readonly asksUnneeded?: boolean;
   /** Returns a random number from 0 to 1. */
   readonly random: () => number;
 }
@@ -73,9 +75,13 @@ export function selectPeers(known: readonly KnownPeer[], rules: SelectionRules):
   const isDue = ({ peer, status }: SkippedPeer): boolean => status === "breaker_open" && rules.isTrialDue(peer.nodeId);
   const left = ready.filter((peer) => !chosen.preferred.includes(peer) && !chosen.exploratory.includes(peer));
   const hasMissed = mayMissAgain(rules);
-  const summaryChecks = chooseSummaryCheck(unneeded, rules);
+  const available = unneeded.filter((peer) => skipReason(peer, rules) === undefined);
+  const hasSlot = ({ isTrusted }: KnownPeer, at: number): boolean =>
+    ready.length + at < (rules.maxPeers ?? (isTrusted ? MAX_SEARCH_PEERS : DEFAULT_PEERS));
+  const added = rules.asksUnneeded ? available.toSorted(byPreference(rules, gains)).filter(hasSlot) : [];
+  const summaryChecks = rules.asksUnneeded ? [] : chooseSummaryCheck(available, rules);
   return {
-    asked: [...chosen.preferred, ...chosen.exploratory.filter((peer) => !hasMissed(peer))],
+    asked: [...chosen.preferred, ...chosen.exploratory.filter((peer) => !hasMissed(peer)), ...added],
     tried: [
       ...blocked.filter(isDue),
       ...chosen.exploratory.filter(hasMissed).map(notSelected),
@@ -84,7 +90,7 @@ export function selectPeers(known: readonly KnownPeer[], rules: SelectionRules):
     others: [
       ...blocked.filter((one) => !isDue(one)),
       ...left.map(notSelected),
-      ...unneeded.filter((peer) => !summaryChecks.includes(peer)).map(notNeeded),
+      ...unneeded.filter((peer) => !summaryChecks.includes(peer) && !added.includes(peer)).map(notNeeded),
     ],
   };
 }
@@ -121,9 +127,8 @@ const notNeeded = (peer: KnownPeer): SkippedPeer => ({ peer, status: "not_needed
  */
 const SUMMARY_CHECK_RATE = 0.05;
 
-function chooseSummaryCheck(unneeded: readonly KnownPeer[], rules: SelectionRules): readonly KnownPeer[] {
+function chooseSummaryCheck(available: readonly KnownPeer[], rules: SelectionRules): readonly KnownPeer[] {
   if (rules.random() < 1 - SUMMARY_CHECK_RATE) return [];
-  const available = unneeded.filter((peer) => skipReason(peer, rules) === undefined);
   return available.slice(Math.floor(rules.random() * available.length)).slice(0, 1);
 }
 
