@@ -47,7 +47,7 @@ export const CRAWL_CONDITIONS = {
     meaning: "The crawl of this generation has ended, and its files are stored. Never True with a schedule.",
     reasons: {
       Finished: "Nothing to do. `status.failures` counts the URLs that could not be fetched.",
-      LimitReached: "The crawl ended at one of `spec.limits`, or `spec.hostLimits` left URLs out.",
+      LimitReached: "The crawl ended at one of `spec.limits`, or `spec.hostLimits` or a full queue left URLs out.",
       SitesRefused: "Some sites refused their crawler. See `status.refusedSites`, and use `spec.assign`.",
       Pending: "The crawl has not started, or its state is not known. See the Ready condition.",
       Running: "Wait.",

@@ -25,7 +25,7 @@ export type SiteRefusal = (typeof SITE_REFUSALS)[number];
 const Problems = Type.Record(Type.String(), Count, {
   description:
     "Number of URLs, by the kinds of a crawl's report. `incomplete`: something was left out of them. `cut-short`: " +
-    "those of them that the command `continue` captures again.",
+    "those of them that the command `continue` captures again. `queue-full`: those whose links did not fit into the queue.",
 });
 
 export const CampaignSiteSchema = Type.Object({

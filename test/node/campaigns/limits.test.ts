@@ -1,4 +1,8 @@
-/** Each limit that cuts off a campaign or a crawl shows in the API, the command and the page. */
+/**
+ * Each limit that cuts off a campaign or a crawl shows in the API, the command and the page.
+ *
+ * @module-tag full
+ */
 import { globSync } from "node:fs";
 import { DatabaseSync } from "node:sqlite";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -64,7 +68,11 @@ async function withFullQueue<T>(start: (seed: string) => Promise<T>): Promise<T>
 
 test("a full queue leaves the pages of a campaign incomplete", async () => {
   const campaign = await withFullQueue((seed) => create("queue", `${seed} --delay 0`));
-  await campaign.until([owner], { pages: 1, problems: { incomplete: 1 } }, { state: "complete" });
+  await campaign.until(
+    [owner],
+    { pages: 1, problems: { incomplete: 1, "queue-full": 1 } },
+    { result: "sites-cut-off" },
+  );
   expect((await run("campaign show queue")).stdout).toContain("complete (1 incomplete page)");
   expect(await page("/campaign?name=queue")).toContain("Ended: 1 page is incomplete");
   expect((await run("campaign omissions queue")).stdout).toContain("queue-full");

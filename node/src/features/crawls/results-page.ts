@@ -31,6 +31,7 @@ export function problemsOf(problems: Readonly<Partial<Record<string, number>>>, 
     incomplete: t.crawl.lists.incomplete,
     "host-limit": t.results.beyondHostLimit,
     "cut-short": t.results.cutShort,
+    "queue-full": t.omissions["queue-full"],
   };
   return Object.entries(problems).map(
     ([kind, count = 0]) => `${Object.hasOwn(names, kind) ? names[kind] : kind}: ${FORMATS[language].number(count)}`,

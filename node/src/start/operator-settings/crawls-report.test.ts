@@ -40,3 +40,15 @@ test.each([
   };
   expect(await reported({ campaigns })).toMatchObject([{ phase: "Complete", ...expected }]);
 });
+
+test("a full queue is a limit of a crawl and of a campaign", async () => {
+  const report = { problems: [], incomplete: 1, omissions: [{ kind: "queue-full" }] };
+  const crawl = { id: "news", owner: "operator", state: "finished", isOver: true, pages: 2, settings: {}, report };
+  const totals = { sites: 1, done: 1, refused: 0, pages: 2, problems: { incomplete: 1, "queue-full": 1 } };
+  const campaigns = {
+    list: () => [{ name: "vote", entryOwner: "operator", held: { definition: { version: 1 } } }],
+    progress: () => ({ state: "complete", version: 1, totals, participants: [] }),
+  };
+  const expected = { result: "LimitReached", message: expect.stringContaining("queue") as string };
+  expect(await reported({ crawls: { all: async () => [crawl] }, campaigns })).toMatchObject([expected, expected]);
+});

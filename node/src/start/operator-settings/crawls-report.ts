@@ -4,7 +4,7 @@ import type { CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import type { CrawlLifecycle } from "../../collect/crawl/lifecycle/crawl-lifecycle.ts";
 import { obstacleText } from "../../collect/crawl/lifecycle/obstacle-text.ts";
 import type { CampaignProgress, CampaignViews, ParticipantState } from "../../contract/campaign-view.ts";
-import { beyondHostLimit, hasFailed } from "../../contract/crawl-requests.ts";
+import { beyondHostLimit, cutOffBy, hasFailed } from "../../contract/crawl-requests.ts";
 import {
   type AdminCrawl,
   type AdminCrawls,
@@ -110,7 +110,7 @@ function completed({ state, report }: CrawlStatus): Outcome {
     leftOut > 0 && `URLs that hostLimits left out: ${leftOut}`,
     report?.incomplete !== undefined && `incomplete pages: ${report.incomplete} (${kinds})`,
   ].filter(Boolean);
-  const result = state.endsWith("-limit") || leftOut > 0 ? "LimitReached" : "Finished";
+  const result = cutOffBy({ state, report }) === undefined ? "Finished" : "LimitReached";
   return { phase: "Complete", result, ...(lacks.length > 0 && { message: lacks.join("; ") }) };
 }
 
@@ -193,14 +193,15 @@ function outcomeOfCampaign(progress: CampaignProgress): Outcome {
 function completedCampaign({ result, sitesWithoutPage, sitesCutOff, totals }: CampaignProgress): Outcome {
   if (result === "nothing-captured")
     return nothingCaptured(Object.entries(totals.problems).map((pair) => pair.join(": ")));
-  const { incomplete } = totals.problems;
+  const { incomplete, "queue-full": queueFull } = totals.problems;
   const lacks = [
     (sitesWithoutPage ?? 0) > totals.refused && `no page was captured of ${sitesWithoutPage} of ${totals.sites} sites`,
     sitesCutOff !== undefined &&
       `hostLimits cut off ${sitesCutOff} of ${totals.sites} sites: raise them, and continue the campaign in the archive`,
     incomplete !== undefined && `incomplete pages: ${incomplete}`,
+    queueFull !== undefined && `pages whose links did not fit into the queue: ${queueFull}`,
   ].filter(Boolean);
-  const ending = sitesCutOff === undefined ? "Finished" : "LimitReached";
+  const ending = sitesCutOff === undefined && queueFull === undefined ? "Finished" : "LimitReached";
   return {
     phase: "Complete",
     result: totals.refused > 0 ? "SitesRefused" : ending,

@@ -5,7 +5,7 @@ import { inTransaction, prepared } from "../../../archive/storage/database.ts";
 import { type CrawlScope, Scope, siteOf } from "../scope/scope.ts";
 import type { SiteProgress, SiteTask } from "../sites/site-orders.ts";
 import type { FetchResults } from "./fetch-results.ts";
-import { countIncomplete, IS_URL_CUT_SHORT } from "./page-omissions.ts";
+import { countIncomplete, IS_URL_CUT_SHORT, IS_URL_QUEUE_FULL } from "./page-omissions.ts";
 import type { QueuedLinks } from "./queued-links.ts";
 import { seedListOf } from "./seed-list.ts";
 import { type FetchResult, seedTarget } from "./targets.ts";
@@ -97,11 +97,13 @@ export class OrderedSites {
     const failed = this.#sql("SELECT count(*) AS urls FROM urls WHERE site = ? AND state = 'failed'").get(site);
     const totals = urlTotals(this.#database, "site", site);
     const incomplete = countIncomplete(this.#database, "site", site);
-    const cutShort = incomplete > 0 ? countIncomplete(this.#database, "site", site, IS_URL_CUT_SHORT) : 0;
+    const count = (which: string) => (incomplete > 0 ? countIncomplete(this.#database, "site", site, which) : 0);
+    const [cutShort, queueFull] = [count(IS_URL_CUT_SHORT), count(IS_URL_QUEUE_FULL)];
     const problems = {
       ...totals.problems,
       ...(incomplete > 0 && { incomplete }),
       ...(cutShort > 0 && { "cut-short": cutShort }),
+      ...(queueFull > 0 && { "queue-full": queueFull }),
     };
     return { ...totals, problems, failed: Number(failed?.["urls"]) };
   }

@@ -26,6 +26,7 @@ const CUT_SHORT_IDS = `SELECT page FROM page_omissions WHERE ${IS_CUT_SHORT}`;
 /** SQL conditions for the URLs of one site, which are few among all. */
 const IS_URL_INCOMPLETE = `EXISTS (${INCOMPLETE_IDS} AND page = urls.id)`;
 export const IS_URL_CUT_SHORT = `EXISTS (${CUT_SHORT_IDS} AND page = urls.id)`;
+export const IS_URL_QUEUE_FULL = `EXISTS (${INCOMPLETE_IDS} AND page = urls.id AND kind = 'queue-full')`;
 
 /** Each time that a page is continued, its budgets grow by this factor. */
 const BUDGET = { growth: 4, most: 64 };

@@ -27,8 +27,11 @@ export interface SiteProgress {
   readonly bytes: number;
   /** URLs that could not be fetched. */
   readonly failed: number;
-  /** `incomplete`: URLs of which something was left out. `cut-short`: those that a larger budget may complete. */
-  readonly problems: Readonly<Partial<Record<ProblemKind | "incomplete" | "cut-short", number>>>;
+  /**
+   * `incomplete`: URLs of which something was left out. `cut-short`: those that a larger budget may complete.
+   * `queue-full`: those whose links did not fit into the queue.
+   */
+  readonly problems: Readonly<Partial<Record<ProblemKind | "incomplete" | "cut-short" | "queue-full", number>>>;
   /** Why the first failed seed failed, such as `status 403`. */
   readonly detail?: string;
   /** The files with its records and with the payloads of this run that they refer to. Empty until it has ended. */

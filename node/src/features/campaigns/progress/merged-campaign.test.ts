@@ -150,6 +150,7 @@ const DISALLOWED = { result: "robots", pages: 0, problems: { robots: 1 } } as co
 test.each([
   [{}, { pages: 0 }, "captured", undefined],
   [{}, { result: "limited" as const, problems: { "host-limit": 2 } }, "sites-cut-off", undefined],
+  [{}, { problems: { incomplete: 1, "queue-full": 1 } }, "sites-cut-off", undefined],
   [{}, REFUSED, "sites-missing", 1],
   [{}, DISALLOWED, "sites-missing", 1],
   [REFUSED, DISALLOWED, "nothing-captured", 2],

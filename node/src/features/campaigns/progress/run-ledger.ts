@@ -184,7 +184,7 @@ export class RunLedger {
 }
 
 const isKnownProblem = (kind: string): boolean =>
-  PROBLEM_KINDS.has(kind) || kind === "incomplete" || kind === "cut-short";
+  PROBLEM_KINDS.has(kind) || kind === "incomplete" || kind === "cut-short" || kind === "queue-full";
 
 /** Otherwise a member could add any number of kinds to the totals. */
 function knownProblems(problems: SiteEntry["problems"]): SiteEntry["problems"] {

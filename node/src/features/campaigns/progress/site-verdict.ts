@@ -50,7 +50,14 @@ interface Rated {
 /** A person may have lifted the cause of the last three. */
 const RETRIED_PROBLEMS = [...FAILURES, "login", "robots", "host-limit"];
 
-const UNCOUNTED: ReadonlySet<string> = new Set(["host-limit", "robots", "pattern", "incomplete", "cut-short"]);
+const UNCOUNTED: ReadonlySet<string> = new Set([
+  "host-limit",
+  "robots",
+  "pattern",
+  "incomplete",
+  "cut-short",
+  "queue-full",
+]);
 
 export const refusalOf = ({ result }: SiteOutcome): SiteRefusal | undefined =>
   result === "unreachable" || result === "forbidden" ? result : undefined;

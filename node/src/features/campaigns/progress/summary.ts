@@ -28,12 +28,12 @@ export function campaignState(totals: CampaignTotals, facts: RunFacts): Campaign
 
 /** Of a run that is complete. */
 export function campaignResult(
-  { pages }: CampaignTotals,
+  { pages, problems }: CampaignTotals,
   { sitesWithoutPage, sitesCutOff }: LackingSites,
 ): CampaignResult {
   if (pages === 0) return "nothing-captured";
   if (sitesWithoutPage > 0) return "sites-missing";
-  return sitesCutOff > 0 ? "sites-cut-off" : "captured";
+  return sitesCutOff > 0 || problems["queue-full"] ? "sites-cut-off" : "captured";
 }
 
 export function participantState({ state, isSilent, capacity }: Member, crawling: number): ParticipantState {
