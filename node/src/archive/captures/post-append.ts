@@ -41,7 +41,8 @@ function bodyBytes(http: HttpHead, body: Uint8Array): Buffer {
   return Buffer.from(body.subarray(0, Number.isNaN(length) ? 0 : Math.max(0, length)));
 }
 
-function canonicalBody(mime: string, body: Buffer): string {
+/** The fields of a body as a query string. */
+export function canonicalBody(mime: string, body: Buffer): string {
   return queryOf(mime, body).slice(0, MAX_QUERY_CHARS);
 }
 

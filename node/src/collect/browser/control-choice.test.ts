@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { isActionUrl } from "../safety/site-actions.ts";
 import { purposeOf } from "./control-choice.ts";
 import { ControlCombinations } from "./control-combinations.ts";
+import { unnumberedName } from "./request-names.ts";
 import { TriedControls } from "./tried-controls.ts";
 
 test.each([
@@ -129,4 +130,26 @@ test.each([
   for (const [at, path] of requests.entries())
     combinations.addRequests([`https://example.org/${path}`], { ...CONTROL, role: "button", label: String(at) });
   expect(combinations.untried()).toBe(expected);
+});
+
+const FORM = "application/x-www-form-urlencoded";
+const dashboard = (values: readonly unknown[], changed: readonly string[]) =>
+  JSON.stringify({ inputs: values.map((value) => ({ value })), changed });
+const multipart = (...values: readonly string[]) =>
+  `${values.map((value, at) => `--b\r\nContent-Disposition: form-data; name="f${at}"\r\n\r\n${value}\r\n`).join("")}--b--`;
+
+test.each([
+  [FORM, ["region=north&year=2020", "region=south&year=2020", "region=north&year=2021"], true],
+  [FORM, ["list=all", "list=all&region=south", "list=all&year=2021"], true],
+  ["application/json", [dashboard(["n", 1], []), dashboard(["s", 1], ["region"]), dashboard(["n", 2], ["year"])], true],
+  ["multipart/form-data; boundary=b", [multipart("n", "1"), multipart("s", "1"), multipart("n", "2")], true],
+  [FORM, ["tab=first&id=1", "tab=second&id=2", "tab=third&id=3"], false],
+  ["application/json", ['{"query":"a"}', '{"query":"b","book":1}', '{"query":"c","year":1}'], false],
+])("plain buttons that post %s: %j are reported: %s", (type, bodies, isReported) => {
+  const combinations = new ControlCombinations();
+  for (const [at, body] of bodies.entries()) {
+    const control = at === 0 ? undefined : ({ ...CONTROL, role: "button", label: String(at) } as const);
+    combinations.addRequests([unnumberedName("https://example.org/data", Buffer.from(body), type)], control);
+  }
+  expect(combinations.untried()).toBe(isReported ? '"1" with "2"' : undefined);
 });

@@ -5,6 +5,7 @@
 import { isActionLabel } from "../safety/site-actions.ts";
 import { type Control, nameOf } from "./control-choice.ts";
 import type { PageState, PlacedControl } from "./page-states.ts";
+import { partsOf, type RequestParts } from "./request-names.ts";
 
 /** What a press has made of the page. */
 export interface View {
@@ -18,14 +19,12 @@ export interface View {
 /** A control that has loaded data at each press, with the state in which it was found. */
 type Pager = PlacedControl & { readonly state: PageState };
 
-interface DataRequest {
-  /** Origin, segments of the path, and parameters. */
-  readonly parts: readonly string[];
+interface DataRequest extends RequestParts {
   /** The choice that has sent it. */
   readonly control: Control | undefined;
 }
 
-const MAX = { views: 1_000, pagers: 8, choices: 100, requests: 200, requestChars: 2_048 };
+const MAX = { views: 1_000, pagers: 8, choices: 100, requests: 200 };
 
 export class ControlCombinations<T extends Pager> {
   readonly #views = new Map<PageState, View>();
@@ -51,8 +50,7 @@ export class ControlCombinations<T extends Pager> {
   /** @param names - of requests for data. @param control - the choice that has sent them */
   addRequests(names: readonly string[], control?: Control): void {
     for (const name of names.slice(0, MAX.requests - this.#requests.length)) {
-      const parts = name.slice(0, MAX.requestChars).split(/(?<![:/])[/?&]/);
-      this.#requests.push({ parts, control });
+      this.#requests.push({ ...partsOf(name), control });
     }
   }
 
@@ -84,21 +82,38 @@ const FILTER = /sort|filt(?:er|r)|facet/i;
 /** Two controls that each change another part of the same request, such as its region and its year. */
 function varyingOneRequest(requests: readonly DataRequest[]): readonly Control[] | undefined {
   for (const base of requests) {
-    const changes = requests.flatMap(({ parts, control }) => {
-      const at = control && onlyDifference(base.parts, parts);
-      return control && at ? { control, at } : [];
+    const changes = requests.flatMap(({ control, ...request }) => {
+      const parts = control && changedParts(base, request);
+      return control && parts?.size ? { control, parts } : [];
     });
-    const [first] = changes;
-    const other = changes.find(({ control, at }) => at !== first?.at && control !== first?.control);
-    if (first && other) return [first.control, other.control];
+    const [first] = changes.sort((a, b) => a.parts.size - b.parts.size);
+    if (first === undefined) continue;
+    const other = changes.find(
+      ({ control, parts }) => control !== first.control && areIndependent(first.parts, parts, base),
+    );
+    if (other !== undefined) return [first.control, other.control];
   }
   return undefined;
 }
 
-/** The index of the one part that differs; otherwise 0, as for another origin. */
-function onlyDifference(one: readonly string[], other: readonly string[]): number {
-  const at = one.length === other.length ? one.findIndex((part, index) => part !== other[index]) : -1;
-  return at > 0 && at === one.findLastIndex((part, index) => part !== other[index]) ? at : 0;
+/** @returns the fields that differ, or the one segment of the path; `undefined`: it asks for something else */
+function changedParts(base: RequestParts, { path, fields }: RequestParts): ReadonlySet<string> | undefined {
+  if (path.length !== base.path.length || path[0] !== base.path[0]) return undefined;
+  const parts = new Set(path.flatMap((segment, at) => (segment === base.path[at] ? [] : `/${at}`)));
+  const isElsewhere = parts.size > 0;
+  for (const [key, value] of fields) if (value !== base.fields.get(key)) parts.add(key);
+  for (const key of base.fields.keys()) if (!fields.has(key)) parts.add(key);
+  return isElsewhere && parts.size > 1 ? undefined : parts;
+}
+
+/**
+ * Each changes a part that the other leaves alone. Both may change a counter, or the name of the pressed control. But
+ * such a field may also name an operation, so the fields that they add then say nothing.
+ */
+function areIndependent(one: ReadonlySet<string>, other: ReadonlySet<string>, base: RequestParts): boolean {
+  const hasOwn = (a: ReadonlySet<string>, b: ReadonlySet<string>) =>
+    [...a].some((key) => !b.has(key) && base.fields.has(key));
+  return [...one].every((key) => !other.has(key)) || (hasOwn(one, other) && hasOwn(other, one));
 }
 
 /** Options of one list exclude each other, and so do similar tabs and radio buttons. Check boxes do not. */

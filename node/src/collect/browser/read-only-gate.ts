@@ -80,9 +80,9 @@ export class ReadOnlyGate {
     await this.#recorder.handler({ ...admitted, isOfControl }, response);
   }
 
-  #note({ url, body }: ProxiedRequest): void {
+  #note({ url, body, headers }: ProxiedRequest): void {
     this.passed += 1;
-    if (this.#urls.length < MAX_NOTED_URLS) this.#urls.push(unnumberedName(url, body));
+    if (this.#urls.length < MAX_NOTED_URLS) this.#urls.push(unnumberedName(url, body, headers["content-type"]));
   }
 
   /** The names of the requests that have passed since the last call. */

@@ -1,8 +1,10 @@
 /** Names the requests of a page, so that a new one can be told from a repeated one. Pure. */
 import { hash } from "node:crypto";
+import { canonicalBody } from "../../archive/captures/post-append.ts";
 
 /** The clock of a browser pod may differ. */
 const NOW_MS = 60_000;
+const MAX = { fields: 200, bodyBytes: 1024 ** 2, nameChars: 4_096 };
 const CODE = /\.(?:m?js|css|wasm|woff2?|ttf|otf|ico)$/;
 
 /** The URL, with the digest of a body as its fragment. */
@@ -13,9 +15,40 @@ export const requestName = (url: string, body: Buffer | null | undefined): strin
 const withoutCounter = (query: string): string =>
   /(?:^|[?&])(?:start|iDisplayStart)=/.test(query) ? query.replace(/(?<=^|[?&])(?:draw|sEcho)=\d+/, "") : query;
 
-/** The same for requests that differ only in their number. */
-export const unnumberedName = (url: string, body: Buffer | undefined): string =>
-  requestName(url, body && Buffer.from(withoutCounter(body.toString("latin1")), "latin1"));
+/**
+ * The same for requests that differ only in their number. The fragment also has short digests of the body's fields.
+ *
+ * @param type - of the body
+ */
+export function unnumberedName(url: string, body: Buffer | undefined, type = ""): string {
+  if (body === undefined) return url;
+  const unnumbered = Buffer.from(withoutCounter(body.toString("latin1")), "latin1");
+  const fields = body.length > MAX.bodyBytes ? [] : [...new URLSearchParams(canonicalBody(type, unnumbered))];
+  const digests = fields.slice(0, MAX.fields).map((field) => field.map(shortDigest).join("="));
+  return [requestName(url, unnumbered), ...digests].join("&");
+}
+
+const shortDigest = (text: string): string => hash("sha1", text, "base64url").slice(0, 4);
+
+export interface RequestParts {
+  /** The origin, and the segments of the path. */
+  readonly path: readonly string[];
+  /** Of the query and the body. */
+  readonly fields: ReadonlyMap<string, string>;
+}
+
+export function partsOf(name: string): RequestParts {
+  const [address = "", query = ""] = name
+    .slice(0, MAX.nameChars)
+    .replace(/#[^&]*/, "?")
+    .split(/\?(.*)/s, 2);
+  const fields = new Map<string, string>();
+  for (const [at, field] of query.split(/[?&]/, MAX.fields).entries()) {
+    const key = field.includes("=") ? field.slice(0, field.indexOf("=")) : String(at);
+    if (field !== "") fields.set(fields.has(key) ? `${key} ${at}` : key, field);
+  }
+  return { path: address.split(/(?<![:/])\//, MAX.fields), fields };
+}
 
 /** Removes counters, random numbers and the current time. */
 export function withoutCacheBusters(name: string, nowMs: number): string {
