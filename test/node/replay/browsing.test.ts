@@ -258,3 +258,24 @@ test("for a page that is not archived, a reader gets a notice and a script gets 
     json: { code: "capture-unknown" },
   });
 });
+
+test.for([
+  ["?s=tree+ferns", "tree ferns"],
+  ["find?tx_solr%5Bq%5D=M%C3%B6we", "Möwe"],
+  ["find?query=NOT+(%22%3Cb%3E+site:a", "not b site a"],
+  ["?q=node/7", undefined],
+  ["?page=2&q=", undefined],
+])("in place of the uncaptured results %s, the archive offers to search for: %s", async ([path, words]) => {
+  if (!hasBrowser()) return;
+  const { status, text } = await archive.get(`/default/2026mp_/https://wood.example/${path}`);
+  const query = /id="site-search" href="[^"?]*\/search\?([^"]*)/.exec(text)?.[1]?.replace(/&(?:amp|#38);/g, "&");
+  const expected = words && String(new URLSearchParams({ q: `${words} site:wood.example`, collection: "default" }));
+  expect([status, query]).toEqual([404, expected]);
+  if (query !== undefined) expect((await archive.get(`/search?${query}`)).status).toBe(200);
+});
+
+test.for(["web", "memento"])("in the view %s, the offered search covers all collections", async (view) => {
+  if (!hasBrowser()) return;
+  const { text } = await archive.get(`/${view}/2026mp_/https://wood.example/?q=oak`);
+  expect(text).toContain('/search?q=oak+site%3Awood.example"');
+});

@@ -104,7 +104,12 @@ export const captureRoutes: FastifyPluginAsyncTypebox<CaptureRoutesOptions> = as
     if (purpose === "mp" && request.body === undefined && options.sites?.areFor(request) === true) {
       return sendRedirect(reply, pagePath(collection, timestamp, archivedUrl(request.originalUrl, slashes + 2)));
     }
-    return sendCapture(request, reply, { view, collection, timestamp, purpose, slashes: slashes + 2 }, options);
+    return sendCapture(
+      request,
+      reply,
+      { view, collection: view.name, timestamp, purpose, slashes: slashes + 2 },
+      options,
+    );
   };
   const sendOfTicket = async (request: RequestWith<"ticket">, reply: FastifyReply) => {
     const { stamp, ticket } = request.params;

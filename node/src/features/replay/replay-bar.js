@@ -47,14 +47,21 @@
     history.replaceState(null, "", shown + wantedFragment);
   };
 
+  /** A link in the frame cannot leave its sandbox, which has no login. @param {Document} page - says what is missing */
+  const offerSearch = (page) => {
+    const link = page.getElementById("site-search");
+    if (link !== null) document.getElementById("bar")?.append(link);
+  };
+
   const follow = async () => {
     if (asking) return;
     asking = true;
     while (wanted !== shown) {
       shown = wanted;
       const answer = await fetch(shown, { headers: { accept: "text/html" } }).catch(() => undefined);
-      if (answer?.ok !== true || !isFramed(new URL(answer.url)) || wanted !== shown) continue;
-      show(new DOMParser().parseFromString(await answer.text(), "text/html"));
+      document.getElementById("site-search")?.remove();
+      if (answer === undefined || !isFramed(new URL(answer.url)) || wanted !== shown) continue;
+      (answer.ok ? show : offerSearch)(new DOMParser().parseFromString(await answer.text(), "text/html"));
     }
     asking = false;
   };

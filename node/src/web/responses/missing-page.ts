@@ -7,7 +7,7 @@ import { languageOf } from "../requests/language.ts";
 import { Html, html } from "../ui/html.ts";
 import type { Language } from "../ui/language.ts";
 import { calendarPath } from "../ui/paths.ts";
-import { PROBLEM_TEXTS } from "../ui/problem-page.ts";
+import { PROBLEM_TEXTS, searchOffer } from "../ui/problem-page.ts";
 
 export interface MissingPage {
   readonly collection: string;
@@ -50,11 +50,11 @@ export function missingPage(page: MissingPage, language: Language): string {
 <meta name="viewport" content="width=device-width">
 <meta name="color-scheme" content="light dark">
 <title>${t.title}</title>
-<style>body{font:1rem/1.5 system-ui,sans-serif;max-width:42rem;margin:3rem auto;padding:0 1rem;overflow-wrap:anywhere}</style>
+<style>html{background:Canvas}body{font:1rem/1.5 system-ui,sans-serif;max-width:42rem;margin:3rem auto;padding:0 1rem;overflow-wrap:anywhere}</style>
 <body data-page="${JSON.stringify({ url, timestamp })}">
 <h1>${t.heading}</h1>
 <p>${isViewOfArchives(collection) ? t.nowhere(html`<b>${url}</b>`) : t.text(html`<b>${url}</b>`, html`<b>${collection}</b>`)}</p>
-${isIncomplete ? html`<p>${PROBLEM_TEXTS[language].holdersMissing}</p>` : undefined}
+${isIncomplete ? html`<p>${PROBLEM_TEXTS[language].holdersMissing}</p>` : undefined}${searchOffer(page, language)}
 <p><a href="${archive}${calendarPath(collection, url)}" target="_blank">${t.captures}</a></p>${elsewhere && html`\n<p><a href="${elsewhere}">${t.everywhere}</a></p>`}
 ${report}
 </html>

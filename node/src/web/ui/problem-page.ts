@@ -8,6 +8,7 @@ import { pageOf } from "./layout.ts";
 import { calendarPath, viewLink } from "./paths.ts";
 import { de } from "./problem-texts.de.ts";
 import { en } from "./problem-texts.en.ts";
+import { searchInPlaceOf } from "./site-search.ts";
 
 export const PROBLEM_TEXTS: Catalog<typeof en> = { en, de };
 
@@ -80,9 +81,26 @@ export function notArchivedPage(
   ];
   const main = html`<h1>${t.heading}</h1>
 <p>${t.text(urlText(url), placeName(collection, archives, language))}${embargoDays === undefined ? "" : ` ${t.embargo(embargoDays)}`}</p>
-${holdersNotice(isIncomplete, language)}
+${holdersNotice(isIncomplete, language)}${searchOffer({ collection, url }, language)}
 <ul>${links.map((link) => link && html`<li>${link}</li>`)}</ul>`;
   return pageOf({ language, title: t.title, main, query: url });
+}
+
+/**
+ * For the URL of a site's search. `replay-bar.js` finds the link by its id.
+ *
+ * @param page.archive - for a page among archived ones: what precedes the paths of the archive's own pages
+ */
+export function searchOffer(
+  page: { readonly collection: string; readonly url: string; readonly archive?: string },
+  language: Language,
+): Html | undefined {
+  const search = searchInPlaceOf(page.collection, page.url);
+  if (search === undefined) return undefined;
+  const t = PROBLEM_TEXTS[language].notArchived;
+  const target = page.archive === undefined ? undefined : html` target="_blank"`;
+  return html`<p>${t.notSearched(html`<bdi>${search.words}</bdi>`)}</p>
+<p><a id="site-search" href="${page.archive}${search.path}" rel="nofollow"${target}><b>${t.search(search.host)}</b></a></p>`;
 }
 
 /** The name of the Memento or CDX archive that a view stands for, or else a link to the view. */

@@ -59,6 +59,8 @@ export const de: typeof en = {
     nowhere: (url) => html`Keines der Archive, die geantwortet haben, besitzt eine Aufnahme von ${url}.`,
     embargo: (days) => `Aufnahmen werden angezeigt, sobald sie ${count(days, "Tag", "Tage")} alt sind.`,
     elsewhere: (collection) => `Aufnahmen in ${collection}`,
+    notSearched: (words) => html`Für „${words}“ sind keine Ergebnisse der Suche dieser Website archiviert.`,
+    search: (host) => `Archivierte Seiten von ${host} durchsuchen`,
     captures: "Aufnahmen dieser URL",
     everywhere: "In allen Archiven suchen",
     host: (host) => `Andere Seiten von ${host}`,

@@ -55,6 +55,8 @@ export const en = {
     nowhere: (url: Html) => html`None of the archives that responded has a capture of ${url}.`,
     embargo: (days: number) => `Captures are shown when they are ${count(days, "day", "days")} old.`,
     elsewhere: (collection: string) => `Captures in ${collection}`,
+    notSearched: (words: Html) => html`The site’s own search has no archived results for “${words}”.`,
+    search: (host: string) => `Search the archived pages of ${host}`,
     captures: "Captures of this URL",
     everywhere: "Look in all archives",
     host: (host: string) => `Other pages of ${host}`,
