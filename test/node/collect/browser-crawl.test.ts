@@ -129,6 +129,44 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
     await picture.body?.cancel();
   });
 
+  test("a site's search shows each page, and other words lead to the search of the archive", {
+    timeout: 240_000,
+    tags: ["full"],
+  }, async () => {
+    const header = `<header><h1>Wood</h1><form action="/find"><input name="q"></form></header>`;
+    const pages: Readonly<Record<string, string>> = {
+      "/": `<h1>All trees</h1><a href="/oak">1</a>`,
+      "/oak": `<h1>Oak, the king</h1>Acorns <a href="/ash">2</a>`,
+      "/ash": `<h1>Ash</h1><a href="/find?q=All+trees">3</a>`,
+      "/find?q=All+trees": `<h1>Ash</h1><a href="/listed">4</a>`,
+      "/find?q=Oak%2C+the+king": `<a href="/oak?mark=king">Found</a><a href="/endless">5</a><script>fetch("/hits" + location.search)</script>`,
+      "/oak?mark=king": "<h1>Marked</h1>",
+    };
+    await using site = await startWebsite((path) =>
+      pages[path] === undefined ? `<p>${path}` : `${header}${pages[path]}`,
+    );
+    // Five pages are linked, and one has the results for the first word.
+    const address = await crawled(`${site.url}/`, "--scope", "host", "--delay", "0", "--max-pages", "7");
+    expect(site.asked).toEqual(expect.arrayContaining(["/find?q=Ash", "/hits?q=Oak%2C+the+king", "/listed"]));
+    expect(site.asked).not.toContain("/endless");
+    const search = async (within: Pick<Page, "locator">, words: string) => {
+      await within.locator("[name=q]").fill(words);
+      await within.locator("[name=q]").press("Enter");
+    };
+    const page = await opened(address);
+    await search(page, "oak, the king");
+    await page.getByText("Found").click();
+    await shows(page, "Marked");
+    await search(page, "acorns");
+    const offer = { name: "Search the archived pages of 127.0.0.1" };
+    const [results] = await Promise.all([page.context().waitForEvent("page"), page.getByRole("link", offer).click()]);
+    await results.locator("main a[href$='/oak']").first().waitFor();
+    const rewritten = await opened(`${address}#rewritten`);
+    await search(rewritten.frameLocator("#archived"), "acorns");
+    await rewritten.locator("#bar").getByRole("link", offer).click();
+    await rewritten.locator("main a[href$='/oak']").first().waitFor();
+  });
+
   test("pages that need scripts are retried with a browser, within the limits of the command", async () => {
     await using site = await application();
     const limits = ["--scope", "host", "--depth", "0", "--delay", "0", "--max-time", "1h", "--max-host-size", "1MB"];

@@ -175,6 +175,9 @@ const FLEETING = `<p aria-haspopup="true" onclick="tour.hidden = false">Help</p>
 const searching = (title: string) => `<h1>${title}</h1><h2>Alder birch cedar</h2>
   <nav><input type="search" oninput="fetch('/got/part-' + [...this.value].reverse().join('') + '.json')"></nav>`;
 
+const suggesting = (title: string) => `<title>${title} | Wood</title>
+  <nav><input type="search" oninput="fetch('/got/suggest?q=' + this.value)"></nav>`;
+
 const SLOW_WORKER = `<p>Starting<script>
   const work = "for (const end = Date.now() + 26000; Date.now() < end; ); postMessage(0)";
   new Worker(URL.createObjectURL(new Blob([work]))).onmessage = () => fetch("/got/package");
@@ -206,9 +209,14 @@ const PAGES: Readonly<Record<string, string | SiteHandler>> = {
   "/fleeting": FLEETING,
   "/figures": `<p><button onclick="show(region = 'south')">South</button><p><button onclick="show(year = 2021)">Later</button>
     <script>let region = "north", year = 2020; const show = () => fetch("/got/" + region + "?year=" + year); show()</script>`,
+  "/posted": `<p><button onclick="show(region = 'south')">South</button><p><button onclick="show(year = 2021)">Later</button>
+    <script>let region = "north", year = 2020;
+    const show = () => fetch("/got/figures", { method: "POST", body: JSON.stringify({ region, year }) }); show()</script>`,
   "/parts": `${'<p role="tab">Part</p>'.repeat(8)}<p role="tab" onclick="fetch('/got/ninth')">Last</p>`,
   "/search-1": searching("Oak"),
   "/search-2": searching("Alder birch"),
+  "/suggest-1": suggesting("Oak"),
+  "/suggest-2": suggesting("Alder, birch"),
   "/own-names": OWN_NAMES,
   "/forging": FORGING,
   "/polled": `<div style="height: 3000px"></div><script>const timer = setInterval(() => pageYOffset > 1000 && (clearInterval(timer), fetch("/got/polled")), 50)</script>`,
@@ -313,10 +321,14 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
     expect([gaps.omissions(), got()]).toEqual([[{ kind: "consent-banner", links: 0, detail: '"Accept"' }], []]);
   });
 
-  test("plain buttons that vary one request are reported", { timeout: TEST_MS, tags: ["full"] }, async () => {
-    const { gaps } = await openOnce("/figures", browserWith({}));
-    expect(gaps.omissions()).toEqual([{ kind: "combinations", links: 0, detail: '"South" with "Later"' }]);
-  });
+  test.for(["/figures", "/posted"])(
+    "plain buttons that vary one request are reported: %s",
+    { timeout: TEST_MS, tags: ["full"] },
+    async (path) => {
+      const { gaps } = await openOnce(path, browserWith({ readOnlyPosts: [`${site.url}/got/figures`] }));
+      expect(gaps.omissions()).toEqual([{ kind: "combinations", links: 0, detail: '"South" with "Later"' }]);
+    },
+  );
 
   test("a control that is skipped after similar ones is reported", { timeout: TEST_MS, tags: ["full"] }, async () => {
     const { gaps } = await openOnce("/parts", browserWith({}));
@@ -330,6 +342,18 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
     expect((await open("/search-1")).gaps.omissions()).toMatchObject([{ kind: "search" }]);
     await open("/search-2");
     expect(got()).toContain("part-hcrib%20redlA.json");
+  });
+
+  test("a server that answers while a reader types is asked for each further page", {
+    timeout: TEST_MS,
+    tags: ["full"],
+  }, async () => {
+    const own = browserWith({});
+    const first = await open("/suggest-1", own);
+    const second = await openOnce("/suggest-2", own);
+    expect([first.gaps.omissions(), second.gaps.omissions()]).toMatchObject([[{ kind: "search" }], []]);
+    // The last letter is typed separately, and Escape empties the field.
+    expect(got().toSorted()).toEqual(["suggest?q=", "suggest?q=Alder,%20birc", "suggest?q=Alder,%20birch"]);
   });
 
   test("a control whose time a pause has used up is tried again, despite the cache", { timeout: TEST_MS }, async () => {

@@ -19,6 +19,8 @@ export interface TrialPlace {
   readonly loadedAfter: (reactionMs: number) => Promise<readonly string[]>;
   /** Called after each press and its reaction, to note what the page shows now. */
   readonly pressed: (control: Control) => Promise<void>;
+  /** The addresses that the page opens during this work are the results of a search, and no pages of the site. */
+  readonly asResults: (work: () => Promise<unknown>) => Promise<void>;
   readonly hasTime: () => boolean;
   /** The factor for the number of presses. */
   readonly budget: number;
@@ -51,6 +53,8 @@ const PROBE = { most: 3, inVain: 1 };
 const MAX_WORDS_IN_VAIN = { whole: 2, divided: 6 };
 /** Each takes up to the whole budget for searches. On further pages, only their heading is typed. */
 const MAX_SEARCHED_PAGES = 12;
+/** `words`: for a divided index, of which each word loads a part. */
+const MAX_HEADING = { chars: 200, words: 6 };
 const LETTERS = "abcdefghijklmnopqrstuvwxyz".split("");
 
 /** Stands for the key that turns slides. */
@@ -169,10 +173,26 @@ const follow: TryControl = async ({ key }, { call, loadedAfter }) => {
 /** What the requests of a search have shown about it. */
 interface SearchSigns {
   hasLoaded: boolean;
-  isOnServer: boolean;
+  /** Whatever its method. */
+  hasFormOfServer: boolean;
+  /** The typed word was in a request. */
+  asksWhileTyping: boolean;
+  /** It was in a request that a script sent on Enter. */
+  asksOnEnter: boolean;
+  /** It was in the address that Enter led to. */
+  opensResults: boolean;
   /** Words load parts of an index that the crawl cannot list. */
   hasUnlistedParts: boolean;
 }
+
+/** The signs that the crawl remembers for further pages. With any of them, no crawl can capture the whole search. */
+const MARKS = {
+  hasUnlistedParts: "divided",
+  asksWhileTyping: "suggesting",
+  asksOnEnter: "answering",
+  opensResults: "opening",
+} as const;
+type Mark = keyof typeof MARKS;
 
 const search: TryControl = async (control, place) => {
   const { call, loadedAfter, page } = place;
@@ -182,41 +202,65 @@ const search: TryControl = async (control, place) => {
   const hasLoaded = (await loadedAfter(SLOW_REACTION_MS)).length > 0;
   // A field may offer its values as a list.
   if (control.role === "field") await place.pressed(control);
-  const signs = { hasLoaded, isOnServer: false, hasUnlistedParts: false };
-  const words = ((await call<string[]>("words")) ?? []).filter((word) => !isActionLabel(word));
-  if (place.trials < MAX_SEARCHED_PAGES * place.budget && (await typeWords(words, place, signs)))
-    await typeLetters(place);
-  const learnt = await typeHeading(`divided ${identityOf(control)}`, place, signs);
-  if (place.isNewWord(`submitted ${identityOf(control)}`)) await submit(words[0] ?? "a", place, signs);
+  const trial = await useField(control, place, hasLoaded);
   await page.keyboard.press("Escape");
-  return { isUseful: true, ...cutShortIn(place), ...learnt, ...(signs.isOnServer && { gap: "search" }) };
+  return trial;
 };
 
-/**
- * On each page of a site whose index has parts that cannot be listed. The page is among the results, so what the search
- * needs to show it is loaded.
- *
- * @param mark - by which the crawl remembers such a search
- */
-async function typeHeading(
-  mark: string,
-  place: TrialPlace,
-  signs: SearchSigns,
-): Promise<Pick<Trial, "isRepeated" | "gap">> {
-  const isNews = signs.hasUnlistedParts && place.isNewWord(mark);
-  if (!place.isKnownWord(mark)) return { isRepeated: false };
-  await type((await place.call<string>("heading")) || "a", place);
-  return { isRepeated: true, ...(isNews && { gap: "search" }) };
+async function useField(control: Control, place: TrialPlace, hasLoaded: boolean): Promise<Trial> {
+  const { call } = place;
+  const signs = {
+    hasLoaded,
+    hasFormOfServer: false,
+    asksWhileTyping: false,
+    asksOnEnter: false,
+    opensResults: false,
+    hasUnlistedParts: false,
+  };
+  const marks = Object.keys(MARKS) as Mark[];
+  const wordFor = (mark: Mark) => `${MARKS[mark]} ${identityOf(control)}`;
+  const has = (mark: Mark) => signs[mark] || place.isKnownWord(wordFor(mark));
+  const words = ((await call<string[]>("words")) ?? []).filter((word) => !isActionLabel(word));
+  // A router may replace the page when a word is submitted.
+  const heading = String((await call<string>("heading")) || "a").slice(0, MAX_HEADING.chars);
+  const wantsWords = has("hasUnlistedParts") ? place.trials < MAX_SEARCHED_PAGES * place.budget : !marks.some(has);
+  if (wantsWords && (await typeWords(words, place, signs))) await typeLetters(place);
+  await typeHeading(heading, place, has);
+  if (place.isNewWord(`submitted ${identityOf(control)}`)) await submit(words[0] ?? "a", place, signs);
+  // A script may take the text for a command, as a palette of commands does.
+  const mayEnter = has("opensResults") || (has("asksOnEnter") && !isActionLabel(heading));
+  if (mayEnter) await place.asResults(() => enter(heading, place));
+  const learnt = marks.filter((mark) => signs[mark] && place.isNewWord(wordFor(mark)));
+  const isNews = signs.hasFormOfServer || learnt.length > 0;
+  return { isUseful: true, isRepeated: marks.some(has), ...cutShortIn(place), ...(isNews && { gap: "search" }) };
+}
+
+/** The page is among the results for its heading, so what the search needs to show it is loaded. */
+async function typeHeading(heading: string, place: TrialPlace, has: (mark: Mark) => boolean): Promise<void> {
+  const start = heading
+    .match(/[\p{L}\d_]{1,24}/gu)
+    ?.slice(0, MAX_HEADING.words)
+    .join(" ");
+  if (has("hasUnlistedParts")) await type(start ?? "a", place);
+  if (has("asksWhileTyping") && !has("opensResults")) await type(heading, place);
+}
+
+/** @returns what the key has loaded; `undefined` without a search field */
+async function enter(text: string, place: TrialPlace): Promise<readonly string[] | undefined> {
+  if ((await type(text, place)) === undefined) return undefined;
+  await place.page.keyboard.press("Enter");
+  return place.loadedAfter(SLOW_REACTION_MS);
 }
 
 async function submit(word: string, place: TrialPlace, signs: SearchSigns): Promise<void> {
-  if ((await type(word, place)) === undefined) return;
-  await place.page.keyboard.press("Enter");
-  const loaded = await place.loadedAfter(SLOW_REACTION_MS);
-  const path = URL.parse((await place.call<string>("destination")) ?? "")?.pathname;
+  const loaded = await enter(word, place);
+  if (loaded === undefined) return;
+  const url = URL.parse((await place.call<string>("destination")) ?? "");
   // A static page of results searches an index by itself.
-  const isFormOfServer = path !== undefined && !/\.html?$/.test(path) && !signs.hasLoaded;
-  signs.isOnServer ||= isFormOfServer || loaded.some((name) => isQuery(name, word));
+  const isFormOfServer = url !== null && (signs.asksWhileTyping || !(/\.html?$/.test(url.pathname) || signs.hasLoaded));
+  signs.hasFormOfServer = isFormOfServer;
+  signs.asksOnEnter = loaded.some((name) => isQuery(name, word));
+  signs.opensResults = isFormOfServer && isQuery(url.href.replace(/#.*/, ""), word);
 }
 
 /** Many indexes have one file for each initial. */
@@ -246,7 +290,7 @@ async function typeWords(words: readonly string[], place: TrialPlace, signs: Sea
 
 function noteSigns(signs: SearchSigns, loaded: readonly string[], word: string, isFirst: boolean): void {
   signs.hasLoaded ||= loaded.length > 0;
-  signs.isOnServer ||= loaded.some((name) => isQuery(name, word));
+  signs.asksWhileTyping ||= loaded.some((name) => isQuery(name, word));
   signs.hasUnlistedParts ||= !isFirst && loaded.some((name) => isIndexPart(name, word) && !isListedIndexPart(name));
 }
 

@@ -12,7 +12,6 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
   const MAX_STYLED = 2_000;
   const MAX_CHARS = 200;
   const MAX_WORDS = 60;
-  const HEADING_WORDS = 6;
   const FIELDS = "input:is([type=search], [type=text], [type=''], :not([type]))";
   const DISCLOSURES =
     "summary, [aria-expanded], [aria-haspopup]:not([aria-haspopup=false]), [aria-controls], [role=tab], [popovertarget], [commandfor], [data-toggle], [data-bs-toggle]";
@@ -444,12 +443,18 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
       field?.select();
       return field !== undefined;
     },
-    /** The beginning of the page's title. */
-    heading: () =>
-      (all("h1")[0]?.textContent || document.title)
-        .match(/[\p{L}\d_]{1,24}/gu)
-        ?.slice(0, HEADING_WORDS)
-        .join(" "),
+    /** What a reader knows the page by. Many sites have their own name in an `h1`, and at the end of each title. */
+    heading: () => {
+      const [title = ""] = document.title.split(/ [|–—·»-] /, 1);
+      const headings = [...all(":is(main, [role=main], article) h1"), ...all(`h1:not(:is(${SITE_AREAS}) *)`)];
+      const text = headings[0]?.textContent.trim() || title || all("h1")[0]?.textContent || "";
+      // The marks at the end are links to the heading.
+      return text
+        .slice(0, MAX_CHARS)
+        .replace(/[\s\p{Cc}]+/gu, " ")
+        .replace(/(?:[¶\u200b]| #)$/, "")
+        .trim();
+    },
     /** Words that a reader of this page might search for. */
     words: () => {
       const headings = all("h1, h2, h3, dt").slice(0, MAX_WORDS);

@@ -35,6 +35,8 @@ export interface OpenOptions {
   readonly mayFollow?: (url: string) => boolean;
   /** The factor for the times and numbers that may be spent on the page. Default: 1. */
   readonly budget?: number;
+  /** Its controls are not tried. */
+  readonly isOnlyRead?: boolean;
 }
 
 interface Attempt extends OpenOptions {
@@ -224,7 +226,7 @@ export class PageBrowser {
       const visit = new PageVisit(page, { recorder, gate, ...memory, gaps, budget, isLoggedIn, nowMs, signal: during });
       const shown = await within(Promise.race([visit.show(`${url}${route}`, steps), hung]), TIMES_MS.reading * budget);
       const finish = async () => {
-        if (interact) await visit.explore({ isLoggedIn, mayFollow });
+        if (interact && attempt.isOnlyRead !== true) await visit.explore({ isLoggedIn, mayFollow });
         await visit.finish();
         await within(visit.leave(), TIMES_MS.leaving);
       };

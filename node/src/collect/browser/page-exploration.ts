@@ -87,6 +87,8 @@ const MAX_KNOWN = 50_000;
 export class PageExploration {
   /** What the controls revealed or opened. */
   found: References = joined();
+  /** Where the site's searches show their results for the heading of the page. */
+  readonly results: string[] = [];
   readonly #page: Frame;
   readonly #parts: ExplorationParts;
   readonly #budget: number;
@@ -335,6 +337,11 @@ export class PageExploration {
         observed.revealed.push(...(await this.#scan(frameId, state, depth + 1)));
         if (["control", "item"].includes(groupOf(candidate)))
           await this.#noteView(frameId, state, hasLoadedData || one.isSwitch === true);
+      },
+      asResults: async (work) => {
+        await this.#collect(frameId, "takeOpened");
+        await work();
+        this.results.push(...referencesIn(await this.#call<Reported>(frameId, "takeOpened")).opened.slice(-1));
       },
       hasTime: () => performance.now() < endMs,
       budget: this.#budget,

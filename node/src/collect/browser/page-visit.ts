@@ -18,6 +18,8 @@ import { emptyTab, evaluateIn, screenshotOf } from "./tab.ts";
 import type { TriedControls } from "./tried-controls.ts";
 
 export interface ShownPage extends Omit<PageReading, "opened"> {
+  /** Where the site's searches show their results for its heading. */
+  readonly results?: readonly string[];
   /** PNG of the viewport. */
   readonly screenshot: Buffer;
   readonly date: Date;
@@ -249,7 +251,8 @@ export class PageVisit {
     const { links } = joined(shown, { links: opened.filter((url) => !isActionUrl(url)) });
     const named = new Set(shown.resources);
     const isSafe = (url: string) => !this.#parts.gate.wasRefused(url) && (named.has(url) || !isActionUrl(url));
-    return { ...shown, links, resources: resources.filter(isSafe) };
+    const results = (this.#exploration?.results ?? []).filter((url) => !isActionUrl(url));
+    return { ...shown, links, results, resources: resources.filter(isSafe) };
   }
 }
 

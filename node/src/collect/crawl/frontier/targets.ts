@@ -31,8 +31,11 @@ export interface Target {
   readonly level: number;
   /** Redirects in a row that led to it. */
   readonly hops: number;
-  /** `sitemap`: guessed, not linked. `entry`: of a feed that is a seed; captured once, also by later runs. */
-  readonly origin?: "sitemap" | "entry" | undefined;
+  /**
+   * `sitemap`: guessed, not linked. `entry`: of a feed that is a seed; captured once, also by later runs. `search`: the
+   * results of the site's search for a page, as a resource of that page.
+   */
+  readonly origin?: "sitemap" | "entry" | "search" | undefined;
   /** A sitemap that robots.txt or an index names, so it should exist. */
   readonly isListed?: boolean | undefined;
   /** In a crawl that is handed sites, the one whose seed led to it. Its host may belong to another one. */
@@ -49,7 +52,7 @@ export const seedTarget = (url: string): Target => ({ url, depth: 0, level: 0, h
 
 /** For the safety rule. A person has chosen a seed, but not where it redirects. */
 export function causeOf({ depth, level, hops, origin }: Target): "person" | "page" | "link" {
-  if (level > 0) return "page";
+  if (level > 0 && origin !== "search") return "page";
   return depth === 0 && hops === 0 && origin === undefined ? "person" : "link";
 }
 

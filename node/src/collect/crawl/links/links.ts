@@ -1,5 +1,6 @@
 /** Finds the links of a page, an SVG image or an XSLT sheet: to other pages, and to resources such as images and styles. */
 import { Parser } from "htmlparser2";
+import { isSearchField } from "../../../contract/site-search.ts";
 import { encodeAs } from "../../../search/text/charset.ts";
 import { metaPolicyOf, type ReferrerPolicy, referrerPolicyOf } from "../fetch/referrer.ts";
 import { type Omission, unread } from "../report/omissions.ts";
@@ -407,5 +408,7 @@ const ACTIVE: ReadonlySet<string> = new Set(["iframe", "frame", "video", "audio"
  */
 function needsBrowser(name: string, attributes: Readonly<Record<string, string | undefined>>): boolean {
   const isProgram = name === "script" && PROGRAM.test((attributes["type"] ?? "").trim());
-  return isProgram || ACTIVE.has(name) || attributes["onload"] !== undefined;
+  const type = name === "input" ? (attributes["type"] ?? "text").toLowerCase() : "";
+  const isSearch = type === "search" || (type === "text" && isSearchField(attributes["name"] ?? ""));
+  return isProgram || isSearch || ACTIVE.has(name) || attributes["onload"] !== undefined;
 }

@@ -26,6 +26,7 @@ import {
   type PageAnalysis,
   type Redirect,
   redirection,
+  resultsTarget,
   withRenderedLinks,
 } from "../links/page-links.ts";
 import type { PageReader } from "../links/page-reader.ts";
@@ -35,7 +36,7 @@ import { type Omission, unread } from "../report/omissions.ts";
 import { renderedIdentity } from "../report/page-identity.ts";
 import { isLogin, isLoginUrl } from "../report/page-problems.ts";
 import { seedsAfter } from "../scope/moved-site.ts";
-import type { Scope } from "../scope/scope.ts";
+import { crawlableUrl, type Scope } from "../scope/scope.ts";
 import { renderedRecords } from "../warc/records.ts";
 import { sha1Field } from "../warc/warc-writer.ts";
 import { gapsIn } from "./browser-gaps.ts";
@@ -132,7 +133,7 @@ export class PageCaptures {
   async capture(target: QueuedTarget, signal: AbortSignal): Promise<void> {
     // Its site may be taken away during the request.
     this.#scopes.set(target, this.#parts.scopeOf(target));
-    const isPage = target.level === 0 && target.origin !== "sitemap";
+    const isPage = target.origin === "search" || (target.level === 0 && target.origin !== "sitemap");
     const cause = { referer: refererFor(target.url, target.source), isPage };
     const get = () => this.#parts.fetcher.get(withoutRoute(target.url), this.#config.limits.bytes, signal, cause);
     const pauseMs = Math.max(this.#config.delayMs, this.#parts.rules.known(target.url)?.delayMs ?? 0);
@@ -165,10 +166,18 @@ export class PageCaptures {
   }
 
   /** Whether the crawl would fetch a link of a page. */
-  #mayFollow(from: Target, url: string): boolean {
+  #mayFollow(from: Target, url: string, depth = from.depth): boolean {
     const { isInScope, maxDepth } = this.#following(from);
     const { isExcluded, rules } = this.#parts;
-    return from.depth < maxDepth && isInScope(url) && !isExcluded(url) && rules.known(url)?.allows(url) === true;
+    return depth < maxDepth && isInScope(url) && !isExcluded(url) && rules.known(url)?.allows(url) === true;
+  }
+
+  /** Also for a page at the maximum depth, unless the crawl follows no links at all. */
+  #resultsFor(page: Target, { results = [] }: RenderedPage, { source }: PageAnalysis): readonly Target[] {
+    return results
+      .flatMap((url) => crawlableUrl(url) ?? [])
+      .filter((url) => this.#mayFollow(page, url, 0))
+      .map((url) => resultsTarget(url, page, source));
   }
 
   /**
@@ -209,6 +218,8 @@ export class PageCaptures {
     });
     // Only now, since a page that is interrupted loses the links that its controls revealed.
     if (found.tried !== undefined) this.#parts.frontier.controls.add(found.tried);
+    // A link may have turned results into a page.
+    if (target.origin === "search") this.#parts.hosts.add(new URL(page.url).host);
     // A new page returns links to the queue that were taken for a trap.
     if (identity !== undefined) this.#parts.hosts.add(new URL(page.url).host);
     for (const seed of seeds) this.#scopes.get(target)?.add(seed);
@@ -266,7 +277,8 @@ export class PageCaptures {
     using _open = this.#references.during({ target, source: found.source });
     const route = routeOf(target.url);
     const budget = this.#parts.frontier.budgetOf(target);
-    const options = { route, budget, mayFollow: (url: string) => this.#mayFollow(target, url) };
+    const isOnlyRead = target.origin === "search";
+    const options = { route, budget, isOnlyRead, mayFollow: (url: string) => this.#mayFollow(target, url) };
     const rendered = await this.#browser.open(page, signal, options).catch((error: unknown) => {
       if (!(error instanceof CrawlError)) throw error;
       this.browserError = `${page.url}: ${error.message}`;
@@ -286,13 +298,14 @@ export class PageCaptures {
     }
     const hide = (shown: string) => records.secrets?.hideInText(shown) ?? shown;
     const text = hide(rendered.text);
-    records.addSiteFiles(target, await records.write(renderedRecords(`${page.url}${route}`, { ...rendered, text })));
+    if (!isOnlyRead)
+      records.addSiteFiles(target, await records.write(renderedRecords(`${page.url}${route}`, { ...rendered, text })));
     const { problem } = found;
     const linked = { ...plain, ...withRenderedLinks(all, rendered, target, this.#following(target)) };
     const gaps = gapsIn(rendered.loaded, { ...target, source: found.source });
     return {
       ...linked,
-      links: [...linked.links, ...gaps.links],
+      links: [...linked.links, ...gaps.links, ...this.#resultsFor(target, rendered, found)],
       omissions: [...linked.omissions, ...gaps.omissions, ...rendered.gaps.omissions(hide)],
       bytes,
       tried,
