@@ -217,6 +217,9 @@ const PAGES: Readonly<Record<string, string | SiteHandler>> = {
   "/search-2": searching("Alder birch"),
   "/suggest-1": suggesting("Oak"),
   "/suggest-2": suggesting("Alder, birch"),
+  "/to-file": `<h1>Oak</h1><form action="/file.html"><input name="q"></form>`,
+  "/to-program": `<h1>Oak</h1><form action="/program.html"><input name="q"></form>`,
+  "/program.html?q=oak": "Found",
   "/own-names": OWN_NAMES,
   "/forging": FORGING,
   "/polled": `<div style="height: 3000px"></div><script>const timer = setInterval(() => pageYOffset > 1000 && (clearInterval(timer), fetch("/got/polled")), 50)</script>`,
@@ -355,6 +358,18 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
     // The last letter is typed separately, and Escape empties the field.
     expect(got().toSorted()).toEqual(["suggest?q=", "suggest?q=Alder,%20birc", "suggest?q=Alder,%20birch"]);
   });
+
+  test.for([
+    ["/to-file", [], []],
+    ["/to-program", ["/program.html?q=Oak"], [{ kind: "search" }]],
+  ] as const)(
+    "results at the path of a file are told apart by their content: %s",
+    { timeout: TEST_MS, tags: ["full"] },
+    async ([path, ...expected]) => {
+      const { results = [], gaps } = await openOnce(path, browserWith({}));
+      expect([paths(results), gaps.omissions()]).toMatchObject(expected);
+    },
+  );
 
   test("a control whose time a pause has used up is tried again, despite the cache", { timeout: TEST_MS }, async () => {
     let pauseMs = 4_500;

@@ -21,6 +21,7 @@ export interface TrialPlace {
   readonly pressed: (control: Control) => Promise<void>;
   /** The addresses that the page opens during this work are the results of a search, and no pages of the site. */
   readonly asResults: (work: () => Promise<unknown>) => Promise<void>;
+  readonly mayFollow: (url: string) => boolean;
   readonly hasTime: () => boolean;
   /** The factor for the number of presses. */
   readonly budget: number;
@@ -256,11 +257,18 @@ async function submit(word: string, place: TrialPlace, signs: SearchSigns): Prom
   const loaded = await enter(word, place);
   if (loaded === undefined) return;
   const url = URL.parse((await place.call<string>("destination")) ?? "");
-  // A static page of results searches an index by itself.
-  const isFormOfServer = url !== null && (signs.asksWhileTyping || !(/\.html?$/.test(url.pathname) || signs.hasLoaded));
+  const isFormOfServer = url !== null && !(await isStaticResults(url, place, signs));
   signs.hasFormOfServer = isFormOfServer;
   signs.asksOnEnter = loaded.some((name) => isQuery(name, word));
   signs.opensResults = isFormOfServer && isQuery(url.href.replace(/#.*/, ""), word);
+}
+
+/** Such a page searches an index by itself. Some content management systems have paths like those of files. */
+async function isStaticResults(url: URL, { call, mayFollow }: TrialPlace, signs: SearchSigns): Promise<boolean> {
+  if (signs.asksWhileTyping || !(/\.html?$/.test(url.pathname) || signs.hasLoaded)) return false;
+  if (url.search === "") return true;
+  const urls = [url.search, ""].map((query) => `${url.origin}${url.pathname}${query}`);
+  return urls.every((one) => URL.canParse(one) && mayFollow(one)) && (await call("haveSameContent", urls)) === true;
 }
 
 /** Many indexes have one file for each initial. */

@@ -26,6 +26,7 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
   const PICKERS = "[readonly], [aria-haspopup]:not([aria-haspopup=false]), [aria-expanded]";
   const PERSONAL_FIELDS = "textarea, input:is([type=password], [type=email], [type=tel], [type=file])";
   const ICONS = "[aria-label], [title], [alt], i, svg, use";
+  const FETCH_MS = 4_000;
   const HOVER_MS = 20;
   const MIN_MAP_PX = 200;
   const SEARCH_AREAS = "search, [role=search], form[action*=search i], form[id*=search i], form[class*=search i]";
@@ -384,6 +385,12 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
         }),
       ),
     destination: () => destination,
+    /** @param {string[]} urls */
+    haveSameContent: async (urls) => {
+      const read = async (/** @type {string} */ url) =>
+        (await fetch(url, { signal: AbortSignal.timeout(FETCH_MS) })).text();
+      return new Set(await Promise.all(urls.map(read)).catch(() => [])).size === 1;
+    },
     /** @param {string} key */
     hover: (key) => {
       const element = elementOf(key);

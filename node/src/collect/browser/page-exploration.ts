@@ -343,6 +343,7 @@ export class PageExploration {
         await work();
         this.results.push(...referencesIn(await this.#call<Reported>(frameId, "takeOpened")).opened.slice(-1));
       },
+      mayFollow: this.#parts.mayFollow,
       hasTime: () => performance.now() < endMs,
       budget: this.#budget,
       knownPresses: presses,
