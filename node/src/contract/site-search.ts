@@ -1,5 +1,8 @@
 /** Recognises the search of a website by the name of its field. Pure. */
 
+/** A field of a record: the crawler has made a site's search produce it. It quotes other pages, so it is not indexed. */
+export const RESULTS_FIELD = "WARC-Search-Results";
+
 /** Also as the last part of a name such as `tx_solr[q]`. */
 const FIELD =
   /(?:^|\[)(?:q|s|query|keys|keywords?|sword|suche|suchbegriff|recherche|_?search[-_]?(?:q|query|terms?|text|words?|string|for|abletext|api_fulltext)?)\]?$/i;

@@ -129,6 +129,25 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
     await picture.body?.cancel();
   });
 
+  test("the results of a site's search for a heading are replayed, but not found by the archive's search", async () => {
+    const twin = "<p>Sorrel";
+    await using site = await startWebsite({
+      "/": `<h1>Elm</h1><form action="/find"><input name="q"></form><a href="/later">1</a>`,
+      "/find?q=Elm": `<a href="/?mark=Elm">Sorrel</a><script>fetch("/hits?q=Elm")</script>`,
+      "/hits?q=Elm": json({ excerpt: "Sorrel" }),
+      "/?mark=Elm": twin,
+      "/later": `<a href="/last">2</a>`,
+      // It must not become a revisit of a record without text.
+      "/last": twin,
+    });
+    await crawled(`${site.url}/`, "--scope", "host", "--delay", "0");
+    for (const path of ["/find?q=Elm", "/hits?q=Elm", "/?mark=Elm"])
+      expect(await (await fetch(`${node.webUrl}/default/2030id_/${site.url}${path}`)).text()).toContain("Sorrel");
+    const found = async () => (await fetch(`${node.webUrl}/api/v1/search?q=sorrel`)).text();
+    await expect.poll(found).toContain("/last");
+    expect(await found()).not.toMatch(/=elm/i);
+  });
+
   test("a site's search shows each page, and other words lead to the search of the archive", {
     timeout: 240_000,
     tags: ["full"],

@@ -178,6 +178,8 @@ const searching = (title: string) => `<h1>${title}</h1><h2>Alder birch cedar</h2
 const suggesting = (title: string) => `<title>${title} | Wood</title>
   <nav><input type="search" oninput="fetch('/got/suggest?q=' + this.value)"></nav>`;
 
+const SHELL = `<script>fetch("/got/hits" + location.search)</script>`;
+
 const SLOW_WORKER = `<p>Starting<script>
   const work = "for (const end = Date.now() + 26000; Date.now() < end; ); postMessage(0)";
   new Worker(URL.createObjectURL(new Blob([work]))).onmessage = () => fetch("/got/package");
@@ -220,6 +222,12 @@ const PAGES: Readonly<Record<string, string | SiteHandler>> = {
   "/to-file": `<h1>Oak</h1><form action="/file.html"><input name="q"></form>`,
   "/to-program": `<h1>Oak</h1><form action="/program.html"><input name="q"></form>`,
   "/program.html?q=oak": "Found",
+  "/to-post": `<h1>Oak</h1><form action="/file.html" method="post"><input name="q"></form>`,
+  "/to-fragment": `<h1>Oak</h1><input name="q" onchange="location = '/file.html#q=' + this.value">`,
+  "/to-question": `<h1>Oak</h1><form action="/faq"><input name="q"><button>Send question</button></form>`,
+  "/to-shell": `<h1>Oak</h1><form action="/shell.html"><input name="q"></form>`,
+  "/shell.html": SHELL,
+  "/shell.html?q=oak": SHELL,
   "/own-names": OWN_NAMES,
   "/forging": FORGING,
   "/polled": `<div style="height: 3000px"></div><script>const timer = setInterval(() => pageYOffset > 1000 && (clearInterval(timer), fetch("/got/polled")), 50)</script>`,
@@ -361,6 +369,8 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
 
   test.for([
     ["/to-file", [], []],
+    ["/to-post", [], [{ kind: "search" }]],
+    ["/to-fragment", [], [{ kind: "search" }]],
     ["/to-program", ["/program.html?q=Oak"], [{ kind: "search" }]],
   ] as const)(
     "results at the path of a file are told apart by their content: %s",
@@ -370,6 +380,18 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
       expect([paths(results), gaps.omissions()]).toMatchObject(expected);
     },
   );
+
+  test("static results that ask a server are reported", { timeout: TEST_MS, tags: ["full"] }, async () => {
+    const own = browserWith({});
+    const { links } = await open("/to-shell", own);
+    const { gaps } = await openOnce("/shell.html?q=oak", own);
+    expect([paths(links), gaps.omissions()]).toMatchObject([["/shell.html?q=oak"], [{ kind: "search" }]]);
+  });
+
+  test("a form that only resembles a search is not sent", { timeout: TEST_MS, tags: ["full"] }, async () => {
+    const { links, results } = await openOnce("/to-question", browserWith({}));
+    expect([links, results]).toEqual([[], []]);
+  });
 
   test("a control whose time a pause has used up is tried again, despite the cache", { timeout: TEST_MS }, async () => {
     let pauseMs = 4_500;

@@ -41,8 +41,14 @@ function bodyBytes(http: HttpHead, body: Uint8Array): Buffer {
   return Buffer.from(body.subarray(0, Number.isNaN(length) ? 0 : Math.max(0, length)));
 }
 
-/** The fields of a body as a query string. */
-export function canonicalBody(mime: string, body: Buffer): string {
+/** @returns `undefined` if the body is binary, or has more fields than its key holds */
+export function bodyFields(mime: string, body: Buffer): readonly (readonly [string, string])[] | undefined {
+  const query = canonicalBody(mime, body);
+  const isUnread = query.length === MAX_QUERY_CHARS || (body.length > 0 && query.startsWith("__wb_post_data="));
+  return isUnread ? undefined : [...new URLSearchParams(query)];
+}
+
+function canonicalBody(mime: string, body: Buffer): string {
   return queryOf(mime, body).slice(0, MAX_QUERY_CHARS);
 }
 

@@ -143,9 +143,12 @@ test.each([
   [FORM, ["list=all", "list=all&region=south", "list=all&year=2021"], true],
   ["application/json", [dashboard(["n", 1], []), dashboard(["s", 1], ["region"]), dashboard(["n", 2], ["year"])], true],
   ["multipart/form-data; boundary=b", [multipart("n", "1"), multipart("s", "1"), multipart("n", "2")], true],
+  ["application/x-protobuf", ["n1", "s1", "n2"], true],
+  ["application/x-protobuf", ["n1", "s1"], false],
+  [FORM, ["r=n&y=1", "r=s&y=1", "r=n&y=2"].map((end) => `state=${"x".repeat(5_000)}&${end}`), true],
   [FORM, ["tab=first&id=1", "tab=second&id=2", "tab=third&id=3"], false],
   ["application/json", ['{"query":"a"}', '{"query":"b","book":1}', '{"query":"c","year":1}'], false],
-])("plain buttons that post %s: %j are reported: %s", (type, bodies, isReported) => {
+])("plain buttons that post %s are reported if they may be combined: case %#", (type, bodies, isReported) => {
   const combinations = new ControlCombinations();
   for (const [at, body] of bodies.entries()) {
     const control = at === 0 ? undefined : ({ ...CONTROL, role: "button", label: String(at) } as const);

@@ -59,7 +59,9 @@ export class ControlCombinations<T extends Pager> {
     const choices = [...this.#choices.values()];
     const filter = choices.find(({ role, label, names }) => role === "option" || FILTER.test(`${label} ${names}`));
     const other = choices.find((one) => one !== filter);
-    return (filter && other ? [filter, other] : varyingOneRequest(this.#requests))?.map(nameOf).join(" with ");
+    const pair =
+      filter && other ? [filter, other] : (varyingOneRequest(this.#requests) ?? postingToOnePath(this.#requests));
+    return pair?.map(nameOf).join(" with ");
   }
 
   addView(view: View): void {
@@ -92,6 +94,18 @@ function varyingOneRequest(requests: readonly DataRequest[]): readonly Control[]
       ({ control, parts }) => control !== first.control && areIndependent(first.parts, parts, base),
     );
     if (other !== undefined) return [first.control, other.control];
+  }
+  return undefined;
+}
+
+/** Two controls whose bodies cannot be compared, so that they may be independent. */
+function postingToOnePath(requests: readonly DataRequest[]): readonly Control[] | undefined {
+  const senders = new Map<string, Control>();
+  for (const { path, isOpaque, control } of requests) {
+    if (!isOpaque || control === undefined) continue;
+    const first = senders.get(path.join("/")) ?? control;
+    if (first !== control) return [first, control];
+    senders.set(path.join("/"), control);
   }
   return undefined;
 }

@@ -2,10 +2,12 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { Page } from "playwright-core";
 import { isListedIndexPart } from "../crawl/links/search-indexes.ts";
+import { type FieldForm, onlySearches } from "../safety/reading-forms.ts";
 import { isActionLabel } from "../safety/site-actions.ts";
 import { type Control, identityOf, type Purpose } from "./control-choice.ts";
 import type { Queued } from "./control-queue.ts";
-import type { Trial } from "./tried-controls.ts";
+import type { LoadedResource } from "./page-recorder.ts";
+import type { Trial, TriedControls } from "./tried-controls.ts";
 
 /** The frame that has the control. */
 export interface TrialPlace {
@@ -246,29 +248,57 @@ async function typeHeading(heading: string, place: TrialPlace, has: (mark: Mark)
   if (has("asksWhileTyping") && !has("opensResults")) await type(heading, place);
 }
 
-/** @returns what the key has loaded; `undefined` without a search field */
-async function enter(text: string, place: TrialPlace): Promise<readonly string[] | undefined> {
+/** @returns what the key has loaded; `undefined` without a search field; `held`: its form may store the text */
+async function enter(text: string, place: TrialPlace): Promise<readonly string[] | "held" | undefined> {
   if ((await type(text, place)) === undefined) return undefined;
+  const form = await place.call<FieldForm>("formOfField");
+  if (form && !onlySearches(form)) return "held";
   await place.page.keyboard.press("Enter");
   return place.loadedAfter(SLOW_REACTION_MS);
 }
 
 async function submit(word: string, place: TrialPlace, signs: SearchSigns): Promise<void> {
   const loaded = await enter(word, place);
-  if (loaded === undefined) return;
+  signs.hasFormOfServer = loaded === "held";
+  if (loaded === undefined || loaded === "held") return;
   const url = URL.parse((await place.call<string>("destination")) ?? "");
-  const isFormOfServer = url !== null && !(await isStaticResults(url, place, signs));
+  const isFormOfServer = url !== null && !(await isStaticResults(url, word, place, signs));
+  if (url !== null && !isFormOfServer) place.isNewWord(staticMark(word));
   signs.hasFormOfServer = isFormOfServer;
   signs.asksOnEnter = loaded.some((name) => isQuery(name, word));
   signs.opensResults = isFormOfServer && isQuery(url.href.replace(/#.*/, ""), word);
 }
 
 /** Such a page searches an index by itself. Some content management systems have paths like those of files. */
-async function isStaticResults(url: URL, { call, mayFollow }: TrialPlace, signs: SearchSigns): Promise<boolean> {
+async function isStaticResults(
+  url: URL,
+  word: string,
+  { call, mayFollow }: TrialPlace,
+  signs: SearchSigns,
+): Promise<boolean> {
   if (signs.asksWhileTyping || !(/\.html?$/.test(url.pathname) || signs.hasLoaded)) return false;
+  // The crawl cannot open such results, so it does not learn where they come from.
+  if (url.hash.includes(`=${encodeURIComponent(word)}`) || (await call("wasPosted")) === true) return false;
   if (url.search === "") return true;
   const urls = [url.search, ""].map((query) => `${url.origin}${url.pathname}${query}`);
   return urls.every((one) => URL.canParse(one) && mayFollow(one)) && (await call("haveSameContent", urls)) === true;
+}
+
+const staticMark = (word: string): string => `static ${word}`;
+
+/** The request with which a page that was taken for static results has asked a server for them. */
+export function queryOfStaticResults(
+  page: string,
+  loaded: readonly LoadedResource[],
+  tried: Pick<TriedControls, "hasSeen">,
+): LoadedResource | undefined {
+  const { origin, searchParams } = new URL(page);
+  const word = [...searchParams.values()].find((value) => tried.hasSeen(`${origin} ${staticMark(value)}`));
+  if (word === undefined) return undefined;
+  return loaded.find(
+    ({ url, method, mime }) =>
+      url !== page && /json|html|xml|script/.test(mime) && (method === "POST" || isQuery(url, word)),
+  );
 }
 
 /** Many indexes have one file for each initial. */

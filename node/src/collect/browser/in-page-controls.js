@@ -54,6 +54,7 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
   const kinds = new Map();
   /** @type {string | undefined} The other document that the last click or key would have loaded. */
   let destination;
+  let wasPosted = false;
 
   /** @param {Element} element @param {string[]} names */
   const attributes = (element, names) => names.flatMap((name) => element.getAttribute(name)?.slice(0, MAX_CHARS) ?? []);
@@ -332,6 +333,7 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
     navigation?.addEventListener("navigate", (/** @type {Patched} */ event) => {
       if (event.destination.sameDocument || intercepted.has(event)) return;
       destination = event.destination.url;
+      wasPosted = Boolean(event.formData);
       event.preventDefault();
     });
     for (const name of ["print", "close", "fetchLater"]) wrap(window, name, () => undefined);
@@ -385,6 +387,20 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
         }),
       ),
     destination: () => destination,
+    wasPosted: () => wasPosted,
+    /** What Enter would send like a link. */
+    formOfField: () => {
+      const field = /** @type {HTMLInputElement | undefined} */ (focusedField());
+      const form = field?.form;
+      if (!field || !form || form.matches("[method=post i]")) return undefined;
+      const button = /** @type {HTMLElement | null} */ (form.querySelector(`:is(${SUBMITTERS}):not([type=reset])`));
+      return {
+        label: button ? labelOf(button) : "",
+        names: attributes(form, ["id", "class", "name", "action"]).join(" "),
+        isDeclared: field.matches(`[type=search], :is(${SEARCH_AREAS}) *`),
+        isPersonal: form.querySelector(PERSONAL_FIELDS) !== null,
+      };
+    },
     /** @param {string[]} urls */
     haveSameContent: async (urls) => {
       const read = async (/** @type {string} */ url) =>

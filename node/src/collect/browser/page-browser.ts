@@ -12,6 +12,7 @@ import { CrawlError } from "../crawl/errors.ts";
 import type { FetchedPage } from "../crawl/fetch/fetched-page.ts";
 import type { SessionState } from "../sessions/session-state.ts";
 import { type OpenContext, openContext } from "./browser-context.ts";
+import { queryOfStaticResults } from "./control-trials.ts";
 import { OBSERVER } from "./in-page-calls.ts";
 import { MAX_EXTENSION_MS } from "./page-activity.ts";
 import { MAX_EXPLORATION_MS } from "./page-exploration.ts";
@@ -35,8 +36,6 @@ export interface OpenOptions {
   readonly mayFollow?: (url: string) => boolean;
   /** The factor for the times and numbers that may be spent on the page. Default: 1. */
   readonly budget?: number;
-  /** Its controls are not tried. */
-  readonly isOnlyRead?: boolean;
 }
 
 interface Attempt extends OpenOptions {
@@ -168,10 +167,13 @@ export class PageBrowser {
     recorder.offer(fetched, gaps, attempt.budget ?? 1);
     recorder.takeLoaded();
     try {
-      const { used, ...shown } = await this.#visit(running, fetched.url, { ...attempt, gaps }, signal);
+      const { used, ...shown } = await this.#visit(running, fetched, { ...attempt, gaps }, signal);
       recorder.check();
       this.#lingering = setTimeout(() => this.#endPage(running), TIMES_MS.lingering).unref();
-      return { ...shown, gaps, loaded: recorder.takeLoaded(used) };
+      const loaded = recorder.takeLoaded(used);
+      const query = queryOfStaticResults(fetched.url, loaded, attempt.memory.tried);
+      if (query !== undefined) gaps.addRequest("search", { ...query, headers: {}, body: undefined });
+      return { ...shown, gaps, loaded };
     } catch (error) {
       // Closing the browser also clears any hang or crash. The next page gets a new one.
       await this.close();
@@ -206,7 +208,7 @@ export class PageBrowser {
 
   async #visit(
     running: Running,
-    url: string,
+    { url, isResults = false }: FetchedPage,
     attempt: Attempt & Pick<VisitParts, "gaps">,
     signal: AbortSignal,
   ): Promise<ShownPage> {
@@ -222,11 +224,12 @@ export class PageBrowser {
       const page = await within(this.#tab(context, url), TIMES_MS.reading);
       // A control whose responses are cached would seem to load nothing.
       if (isRepeated) await within(clearCache(page), TIMES_MS.reading);
+      gate.isSearching = isResults;
       const hung = this.#watchForHang(page, during);
       const visit = new PageVisit(page, { recorder, gate, ...memory, gaps, budget, isLoggedIn, nowMs, signal: during });
       const shown = await within(Promise.race([visit.show(`${url}${route}`, steps), hung]), TIMES_MS.reading * budget);
       const finish = async () => {
-        if (interact && attempt.isOnlyRead !== true) await visit.explore({ isLoggedIn, mayFollow });
+        if (interact && !isResults) await visit.explore({ isLoggedIn, mayFollow });
         await visit.finish();
         await within(visit.leave(), TIMES_MS.leaving);
       };

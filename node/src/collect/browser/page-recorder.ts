@@ -13,12 +13,18 @@ import { fieldOf } from "../../contract/header-field.ts";
 import type { SiteClient, SiteResponse } from "../../platform/outgoing/sites/site-client.ts";
 import type { WebRequest } from "../../platform/outgoing/web-client.ts";
 import type { CookieJar } from "../crawl/fetch/cookies.ts";
-import { type FetchedPage, headOf, receive, requestBytes, storedHeaders } from "../crawl/fetch/fetched-page.ts";
+import {
+  type FetchedPage,
+  headOf,
+  payloadKey,
+  receive,
+  requestBytes,
+  storedHeaders,
+} from "../crawl/fetch/fetched-page.ts";
 import type { Budget, PageFetcher } from "../crawl/fetch/page-fetcher.ts";
 import { type HeadersFor, variantHeadersOf, withVariantHeaders } from "../crawl/fetch/request-headers.ts";
 import type { KnownPayload } from "../crawl/frontier/targets.ts";
 import { discardBody, streamOf } from "../crawl/warc/held-body.ts";
-import { sha1Field } from "../crawl/warc/warc-writer.ts";
 import { isNavigation } from "../safety/request-rule.ts";
 import { renewalsIn } from "./control-cookies.ts";
 import { HostWaits, LONGEST_HOLD_MS, MAX_TRIES } from "./host-waits.ts";
@@ -304,6 +310,8 @@ export class PageRecorder {
         response.end();
       }
       if (UNRECORDED.has(method)) return;
+      const mime = mimeOf(fieldOf(responseHeaders, "content-type"));
+      const isResults = answersSearch(running.request, mime);
       await record({
         url,
         cookies: stored["cookie"] ?? "",
@@ -323,12 +331,13 @@ export class PageRecorder {
         earlyEnd,
         payloadSha1: received.payloadSha1,
         blockSha1: received.blockSha1,
+        isResults,
         [Symbol.asyncDispose]: async () => {},
       });
-      const mime = mimeOf(fieldOf(responseHeaders, "content-type"));
       if (running.body === "stream" && isCut) running.gaps.addRequest("endless-response", running.request);
       const isWhole = method === "GET" && upstream.status !== PARTIAL_CONTENT && !isCut && received.body.size > 0;
-      const payload = isWhole ? { digest: sha1Field(received.payloadSha1), date: date.toISOString() } : undefined;
+      const digest = payloadKey({ ...received, isResults });
+      const payload = isWhole ? { digest, date: date.toISOString() } : undefined;
       const isVariant = variantHeadersOf(headers, responseHeaders).length > 0;
       const gap = gapOf(running, upstream, received);
       this.#addLoaded({ url, method, status: upstream.status, mime, payload, isVariant, gap });
@@ -465,3 +474,6 @@ function writeHead(response: ServerResponse, status: number, headers: readonly H
     .flatMap(([name, value]) => [name, value.replace(/[^\t -~\x80-\xff]/g, " ")]);
   response.writeHead(status === PROXY_LOGIN_REQUIRED ? FORBIDDEN : status, forwarded);
 }
+
+const answersSearch = ({ isOfSearch }: ProxiedRequest, mime: string): boolean =>
+  isOfSearch === true && /json|html|xml|plain/.test(mime);

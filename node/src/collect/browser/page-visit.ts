@@ -147,6 +147,7 @@ export class PageVisit {
     const { gate, tried, gaps, budget, signal } = this.#parts;
     const beforeTrial = async (purpose: Purpose) => {
       gate.cause = causeOfTrial(purpose);
+      gate.isSearching = purpose === "search";
       this.#cookies ??= await this.#page.context().cookies();
     };
     const reloading = { load: () => this.#loadAgain(), read: () => this.#readAgain() };
@@ -163,6 +164,7 @@ export class PageVisit {
     };
     this.#exploration = new PageExploration(this.#page.mainFrame(), parts);
     await this.#exploration.run();
+    gate.isSearching = false;
   }
 
   async #loadAgain(): Promise<void> {

@@ -23,6 +23,8 @@ export class ReadOnlyGate {
   cause: Cause = "page";
   /** The page is being loaded again, to return to its first state. */
   isReloading = false;
+  /** The site's search is being tried, or the page shows its results. */
+  isSearching = false;
   /** Counts the requests that have passed. */
   passed = 0;
   readonly #recorder: Pick<PageRecorder, "handler" | "repeat">;
@@ -77,7 +79,8 @@ export class ReadOnlyGate {
       return;
     }
     this.#note(request);
-    await this.#recorder.handler({ ...admitted, isOfControl }, response);
+    const isOfSearch = this.isSearching && !this.isReloading && (request.method !== "GET" || request.url.includes("?"));
+    await this.#recorder.handler({ ...admitted, isOfControl, isOfSearch }, response);
   }
 
   #note({ url, body, headers }: ProxiedRequest): void {

@@ -20,6 +20,8 @@ const USER = "browser";
 export interface ProxiedRequest extends SiteRequest {
   /** It was sent while the crawl tried the page's controls. */
   readonly isOfControl?: boolean;
+  /** It was sent while the crawl used the site's search, and may contain the typed words. */
+  readonly isOfSearch?: boolean;
 }
 
 /** Handles a browser request. If it throws, the connection is closed. */

@@ -1,10 +1,12 @@
 /** Names the requests of a page, so that a new one can be told from a repeated one. Pure. */
 import { hash } from "node:crypto";
-import { canonicalBody } from "../../archive/captures/post-append.ts";
+import { bodyFields } from "../../archive/captures/post-append.ts";
 
 /** The clock of a browser pod may differ. */
 const NOW_MS = 60_000;
 const MAX = { fields: 200, bodyBytes: 1024 ** 2, nameChars: 4_096 };
+/** Stands for the fields of a body that cannot be told apart. */
+const OPAQUE = "&*";
 const CODE = /\.(?:m?js|css|wasm|woff2?|ttf|otf|ico)$/;
 
 /** The URL, with the digest of a body as its fragment. */
@@ -23,8 +25,9 @@ const withoutCounter = (query: string): string =>
 export function unnumberedName(url: string, body: Buffer | undefined, type = ""): string {
   if (body === undefined) return url;
   const unnumbered = Buffer.from(withoutCounter(body.toString("latin1")), "latin1");
-  const fields = body.length > MAX.bodyBytes ? [] : [...new URLSearchParams(canonicalBody(type, unnumbered))];
-  const digests = fields.slice(0, MAX.fields).map((field) => field.map(shortDigest).join("="));
+  const fields = body.length > MAX.bodyBytes ? undefined : bodyFields(type, unnumbered);
+  if (fields === undefined || fields.length > MAX.fields) return `${requestName(url, unnumbered)}${OPAQUE}`;
+  const digests = fields.map((field) => field.map(shortDigest).join("="));
   return [requestName(url, unnumbered), ...digests].join("&");
 }
 
@@ -35,6 +38,8 @@ export interface RequestParts {
   readonly path: readonly string[];
   /** Of the query and the body. */
   readonly fields: ReadonlyMap<string, string>;
+  /** Its body may differ from that of another request in any part. */
+  readonly isOpaque: boolean;
 }
 
 export function partsOf(name: string): RequestParts {
@@ -47,7 +52,7 @@ export function partsOf(name: string): RequestParts {
     const key = field.includes("=") ? field.slice(0, field.indexOf("=")) : String(at);
     if (field !== "") fields.set(fields.has(key) ? `${key} ${at}` : key, field);
   }
-  return { path: address.split(/(?<![:/])\//, MAX.fields), fields };
+  return { path: address.split(/(?<![:/])\//, MAX.fields), fields, isOpaque: name.endsWith(OPAQUE) };
 }
 
 /** Removes counters, random numbers and the current time. */

@@ -48,3 +48,30 @@ export function onlyReads({ address, label, names, choices, fields }: Form): boo
     choices.length > 0 && [...choices, ...fields, ...hidden].every((name) => LIST_FIELD.test(wordsOf(name)));
   return isList || READING_LABEL.test(command) || FILTER_LABEL.test(command) || READING_NAME.test(wordsOf(names));
 }
+
+/** The form of a field that resembles that of a search. */
+export interface FieldForm extends Pick<Form, "label" | "names"> {
+  /** Its markup says that it is a search. */
+  readonly isDeclared: boolean;
+  readonly isPersonal: boolean;
+}
+
+/** On the button of a search, these verbs refer to the typed words. */
+const SENDING_VERB = new RegExp(
+  `^${oneOf("apply, submit, ok, update, clear, reset, send, (?:ab)?senden, envoyer, enviar, invia")}$`,
+);
+
+/** A field `q` may also take a question, and a search may be saved as an alert. */
+export function onlySearches({ label, names, isDeclared, isPersonal }: FieldForm): boolean {
+  const command = wordsOf(String(label));
+  if (isPersonal) return false;
+  if (isDeclared)
+    return !isActionLabel(
+      command
+        .split(" ")
+        .filter((word) => !SENDING_VERB.test(word))
+        .join(" "),
+    );
+  const isNeutral = NEUTRAL_LABEL.test(command.replace(/ (?:search|query)$/, ""));
+  return !COLLECTING.test(wordsOf(String(names))) && (isNeutral || !isActionLabel(command));
+}

@@ -26,6 +26,7 @@ import { decodeContent, openPayload } from "../../archive/warc/payload.ts";
 import type { ArchiveRecord, RecordPlace } from "../../archive/warc/record.ts";
 import { readArchive, readRecordAt } from "../../archive/warc/record-reader.ts";
 import { fieldOf } from "../../contract/header-field.ts";
+import { RESULTS_FIELD } from "../../contract/site-search.ts";
 import { isMedia, isSearchable, PAGE_URL, RENDERED_TEXT_URL } from "./capture-body.ts";
 import { OriginalFiles } from "./original-files.ts";
 import type {
@@ -149,12 +150,13 @@ function isAt({ place }: StoredCapture, { offset, skip }: RecordPlace): boolean 
   return place.offset === offset && place.skip === skip;
 }
 
-/** `undefined` if its address is not searchable. */
+/** `undefined` if it is not searchable. */
 export function searchedCapture(
   row: StoredCapture,
   record: ArchiveRecord,
   spoolFolder: string,
 ): SourceCapture | undefined {
+  if (fieldOf(record.headers, RESULTS_FIELD.toLowerCase()) !== undefined) return undefined;
   const renderedUrl = RENDERED_TEXT_URL.exec(row.url)?.[1];
   if (renderedUrl !== undefined) return { ...sourceCapture(row, record, spoolFolder), ...renderedText(renderedUrl) };
   return PAGE_URL.test(row.url) ? sourceCapture(row, record, spoolFolder) : undefined;

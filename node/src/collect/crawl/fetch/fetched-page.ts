@@ -5,7 +5,7 @@ import type { HeaderField } from "../../../archive/warc/record.ts";
 import type { EarlyEnd, ResponseHead } from "../../../platform/outgoing/sites/exchange.ts";
 import type { SiteClient, Transport } from "../../../platform/outgoing/sites/site-client.ts";
 import { discardBody, type HeldBody, holdBody } from "../warc/held-body.ts";
-import { BODY } from "../warc/warc-writer.ts";
+import { BODY, sha1Field } from "../warc/warc-writer.ts";
 import type { RequestHeaders } from "./request-headers.ts";
 
 /** Time limit for one response, even if the server keeps sending. */
@@ -50,7 +50,13 @@ export interface FetchedPage extends AsyncDisposable {
   readonly payloadSha1: Buffer;
   /** SHA-1 of head and body together. */
   readonly blockSha1: Buffer;
+  /** It answers words that the crawl has typed into the site's search. */
+  readonly isResults?: boolean;
 }
+
+/** Responses with the same key are stored once. Results are not indexed, so a revisit of them would have no text. */
+export const payloadKey = ({ payloadSha1, isResults }: Pick<FetchedPage, "payloadSha1" | "isResults">): string =>
+  `${sha1Field(payloadSha1)}${isResults === true ? " results" : ""}`;
 
 export interface FetchParts {
   readonly client: SiteClient;

@@ -5,7 +5,7 @@ import { PageBrowser, type RenderedPage } from "../../browser/page-browser.ts";
 import { type ControlCounts, TriedControls } from "../../browser/tried-controls.ts";
 import { SessionWatch } from "../../sessions/session-watch.ts";
 import { CrawlError } from "../errors.ts";
-import type { FetchedPage } from "../fetch/fetched-page.ts";
+import { type FetchedPage, payloadKey } from "../fetch/fetched-page.ts";
 import type { HostThrottle } from "../fetch/host-throttle.ts";
 import type { FetcherParts, PageFetcher } from "../fetch/page-fetcher.ts";
 import { refererFor } from "../fetch/referrer.ts";
@@ -38,7 +38,6 @@ import { isLogin, isLoginUrl } from "../report/page-problems.ts";
 import { seedsAfter } from "../scope/moved-site.ts";
 import { crawlableUrl, type Scope } from "../scope/scope.ts";
 import { renderedRecords } from "../warc/records.ts";
-import { sha1Field } from "../warc/warc-writer.ts";
 import { gapsIn } from "./browser-gaps.ts";
 import type { CrawlTask } from "./crawl-calls.ts";
 import { LoadedReferences } from "./loaded-references.ts";
@@ -133,11 +132,12 @@ export class PageCaptures {
   async capture(target: QueuedTarget, signal: AbortSignal): Promise<void> {
     // Its site may be taken away during the request.
     this.#scopes.set(target, this.#parts.scopeOf(target));
-    const isPage = target.origin === "search" || (target.level === 0 && target.origin !== "sitemap");
+    const isResults = target.origin === "search";
+    const isPage = isResults || (target.level === 0 && target.origin !== "sitemap");
     const cause = { referer: refererFor(target.url, target.source), isPage };
     const get = () => this.#parts.fetcher.get(withoutRoute(target.url), this.#config.limits.bytes, signal, cause);
     const pauseMs = Math.max(this.#config.delayMs, this.#parts.rules.known(target.url)?.delayMs ?? 0);
-    await using page = await withSecondTry(get, pauseMs, signal);
+    await using page = { ...(await withSecondTry(get, pauseMs, signal)), isResults };
     if (isBusy(page) && !isLastAttempt(target)) throw busy(page);
     const found = await this.#parts.reader.read(page, target, this.#following(target));
     if (found.isMissing) {
@@ -197,7 +197,7 @@ export class PageCaptures {
     const seeds = this.#seedsAfter(page.url, found.seed);
     const sitemaps = this.#sitemaps(target, found);
     const links = [...found.links, ...sitemaps];
-    const payload = { digest: sha1Field(page.payloadSha1), date: page.date.toISOString() };
+    const payload = { digest: payloadKey(page), date: page.date.toISOString() };
     const detail = `status ${page.status}`;
     const reported = typeof problem === "string" ? { kind: problem, detail } : problem;
     this.#parts.records.settle(target, result, {
@@ -277,8 +277,7 @@ export class PageCaptures {
     using _open = this.#references.during({ target, source: found.source });
     const route = routeOf(target.url);
     const budget = this.#parts.frontier.budgetOf(target);
-    const isOnlyRead = target.origin === "search";
-    const options = { route, budget, isOnlyRead, mayFollow: (url: string) => this.#mayFollow(target, url) };
+    const options = { route, budget, mayFollow: (url: string) => this.#mayFollow(target, url) };
     const rendered = await this.#browser.open(page, signal, options).catch((error: unknown) => {
       if (!(error instanceof CrawlError)) throw error;
       this.browserError = `${page.url}: ${error.message}`;
@@ -298,7 +297,7 @@ export class PageCaptures {
     }
     const hide = (shown: string) => records.secrets?.hideInText(shown) ?? shown;
     const text = hide(rendered.text);
-    if (!isOnlyRead)
+    if (page.isResults !== true)
       records.addSiteFiles(target, await records.write(renderedRecords(`${page.url}${route}`, { ...rendered, text })));
     const { problem } = found;
     const linked = { ...plain, ...withRenderedLinks(all, rendered, target, this.#following(target)) };

@@ -1,11 +1,11 @@
 import type { BrowserSettings } from "../../../contract/browser-settings.ts";
 import { redactPage } from "../../sessions/redact-page.ts";
 import { type SecretMasker, secretsOf } from "../../sessions/secret-masker.ts";
-import type { FetchedPage } from "../fetch/fetched-page.ts";
+import { type FetchedPage, payloadKey } from "../fetch/fetched-page.ts";
 import type { Frontier } from "../frontier/frontier.ts";
 import type { FetchResult, QueuedTarget, Settled } from "../frontier/targets.ts";
 import { crawlInfo, recordsOf } from "../warc/records.ts";
-import { type NewRecord, sha1Field, WarcWriter } from "../warc/warc-writer.ts";
+import { type NewRecord, WarcWriter } from "../warc/warc-writer.ts";
 import type { CrawlTask } from "./crawl-calls.ts";
 
 /** The usual size of WARC files. */
@@ -53,7 +53,7 @@ export class RunRecords {
   }
 
   async #record(page: FetchedPage, browser: BrowserSettings | undefined): Promise<readonly string[]> {
-    const original = this.#parts.frontier.original(sha1Field(page.payloadSha1));
+    const original = this.#parts.frontier.original(payloadKey(page));
     const records = recordsOf(page, original, browser);
     const referred = records[0]?.type === "revisit" ? original?.file : undefined;
     return [...(await this.write(records)), ...(referred === undefined ? [] : [referred])];

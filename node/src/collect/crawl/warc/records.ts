@@ -4,6 +4,7 @@ import { renderedTextPage } from "../../../archive/ingest/page-texts.ts";
 import { BROWSER_FIELD, type BrowserSettings, browserFieldOf } from "../../../contract/browser-settings.ts";
 import { fieldOf } from "../../../contract/header-field.ts";
 import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
+import { RESULTS_FIELD } from "../../../contract/site-search.ts";
 import type { RenderedPage } from "../../browser/page-browser.ts";
 import type { FetchedPage } from "../fetch/fetched-page.ts";
 import type { Original } from "../frontier/targets.ts";
@@ -36,6 +37,7 @@ export function recordsOf(
   const payload = {
     ...fields,
     "WARC-Payload-Digest": sha1Field(page.payloadSha1),
+    [RESULTS_FIELD]: page.isResults === true ? "true" : undefined,
     [BROWSER_FIELD]: browser && isPage(page) ? browserFieldOf(browser) : undefined,
   };
   const isSame = original !== undefined && !page.isCut && page.body.size > 0;
