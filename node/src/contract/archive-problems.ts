@@ -52,6 +52,11 @@ export const PROBLEM_KINDS = {
   "collection-name-refused": error("collections", "a declared name cannot be used", "Choose another one."),
   "description-overridden": warning("collections", "a description differs from the declared one", "Review both."),
   "trash-overdue": warning("collections", "the trash is not emptied", "Check the clock, and review the trash."),
+  "trash-unreviewed": warning(
+    "collections",
+    "a takedown has moved another version of a file into the trash",
+    "Withdraw the pages that must stay hidden and restore the file, or erase it.",
+  ),
   "withdrawal-misdated": error("collections", "a withdrawal has an invalid date", "Withdraw the page again."),
   "withdrawal-requested": warning("collections", "a peer asks for a withdrawal", "Accept or reject the request."),
 

@@ -27,6 +27,8 @@ const NoteSchema = Type.Object({
   code: Type.Enum([
     "withdrawn-from",
     "still-in",
+    "other-file",
+    "other-files-cut",
     "future-captures",
     "files-restricted",
     "other-copies",

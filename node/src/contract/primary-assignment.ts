@@ -45,3 +45,6 @@ export const RETURNED_EDITS_PATH = "/api/v1/members/edits";
  * collection never held it.
  */
 export const RETURNED_WITHDRAWALS_PATH = "/api/v1/members/withdrawals";
+
+/** Takes the files of a former primary that have grown from one which was taken down, into the trash of a collection. */
+export const RETURNED_TRASH_PATH = "/api/v1/members/trash";

@@ -20,7 +20,7 @@ import {
 } from "./status/node-items.ts";
 import type { ProblemSource } from "./status/problems.ts";
 import { readDamage, readState } from "./status/read-state.ts";
-import { settingProblems, withdrawalProblems } from "./status/restriction-items.ts";
+import { settingProblems, trashProblems, withdrawalProblems } from "./status/restriction-items.ts";
 
 const SOURCES: Readonly<Record<string, ProblemSource<FeatureOptions>>> = {
   volume: (_needs, { state, language }) => volumeItems(state(), language),
@@ -36,6 +36,7 @@ const SOURCES: Readonly<Record<string, ProblemSource<FeatureOptions>>> = {
   identity: ({ identityExports }, { language }) => identityItems(identityExports.state(), language),
   crawls: crawlProblems,
   settings: settingProblems,
+  trash: trashProblems,
   withdrawals: withdrawalProblems,
   "other-archives": otherArchiveProblems,
   ...Object.fromEntries(OUTER.flatMap(({ problems = {} }) => Object.entries(problems))),

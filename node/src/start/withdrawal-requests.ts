@@ -8,7 +8,7 @@ import type { NodeIdentity } from "../federation/identity/node-identity.ts";
 import type { PeerDirectory } from "../federation/peers/peer-calls.ts";
 import { serviceKeyOf } from "../federation/peers/signed-calls.ts";
 import { ReceivedRequests } from "../federation/withdrawals/received-requests.ts";
-import { collectionsReached, collectionsWith, pageOf } from "../federation/withdrawals/requested-content.ts";
+import { collectionsReached, isHeld, pageOf } from "../federation/withdrawals/requested-content.ts";
 import { SentRequests } from "../federation/withdrawals/sent-requests.ts";
 import type { Logger } from "../platform/observability/logging.ts";
 
@@ -38,10 +38,7 @@ export function createWithdrawalRequests(parts: WithdrawalRequestParts): Withdra
       edits: services.edits,
       self: () => identity.keys().nodeId,
       serviceKeyOf: (peer) => serviceKeyOf(peers.table, peer, Date.now()),
-      isHeld: async (peer, request, signal) => {
-        const matching = await collectionsWith(request, shownTo(peer), services, signal);
-        return matching.length > 0;
-      },
+      isHeld: (peer, request, signal) => isHeld(request, shownTo(peer), services, signal),
       execute: async (request, author, signal) => {
         const { file, reason } = request;
         for (const collection of await collectionsReached(request, parts.collections(), services, signal)) {

@@ -147,7 +147,8 @@ test("a handover keeps withdrawals of files that the new primary never had or th
   await one.place.kill();
   await atZero.withdraw(erased.sha256);
   await zero.place.ask("withdraw", { collection: "default", hash: trashed.sha256, trash: true });
-  await imported(zero, atZero, grown(outgrown, "stray"));
+  const stray = grown(outgrown, "stray");
+  await imported(zero, atZero, stray);
   for (const { bytes } of [unseen, repeated]) expect((await atZero.upload(bytes)).status).toBe(201);
   expect((await atZero.withdraw(unseen.sha256)).status).toBe(204);
   expect((await atZero.upload(second.bytes, "default", "?again=true")).status).toBe(201);
@@ -180,16 +181,35 @@ test("a handover keeps withdrawals of files that the new primary never had or th
     for (const { urls } of growing) expect(await at.cdx(urls[0] ?? "")).toEqual([]);
   }
   const inTrash = (await one.place.ask("trash-list", {})).map(({ hash }) => hash);
-  expect(new Set(inTrash)).toEqual(new Set(longer.map(({ sha256 }) => sha256)));
+  expect(new Set(inTrash)).toEqual(new Set([...longer, stray].map(({ sha256 }) => sha256)));
+  const unreviewed = async () =>
+    (await one.place.ask("status", {})).problems.filter(({ code }) => code === "trash-unreviewed");
+  expect(await unreviewed()).toHaveLength(4);
+  expect(await atOne.cdx(stray.urls.at(-1) ?? "")).toEqual([]);
+  await one.place.ask("trash-restore-file", { collection: "default", hash: stray.sha256 });
+  expect(await atOne.cdx(stray.urls.at(-1) ?? "")).toHaveLength(1);
+  await one.place.ask("withdraw", { collection: "default", hash: stray.sha256, trash: true });
+  expect(await unreviewed()).toHaveLength(3);
   expect(await journalOf(one)).toContain(`it has captures of the withdrawn file ${erased.sha256}`);
   expect((await atOne.upload(unseen.bytes)).status).toBe(409);
   expect((await atOne.upload(unseen.bytes, "default", "?again=true")).status).toBe(201);
   await atOne.searchable(unseen.sha256);
 });
 
+test("a takedown that is handed over spares a file that is only said to have grown from it", async () => {
+  const [named, other] = [file("named"), sampleFile({ name: "other", pages: 3 })];
+  for (const { bytes } of [named, other]) await atOne.upload(bytes);
+  const claim = { kind: "longer-version", key: `default/${named.sha256}`, value: other.sha256, collection: "default" };
+  const edits = [{ ...claim, author: "", editedAt: new Date().toISOString() }];
+  expect((await atOne.send("POST", "/api/v1/members/edits", edits)).status).toBe(204);
+  expect((await atOne.send("PUT", `/api/v1/members/withdrawals/default/${named.sha256}`, {})).status).toBe(204);
+  expect(await atOne.hashes()).toContain(other.sha256);
+});
+
 test("only members may hand over withdrawals", async () => {
   const path = `/api/v1/members/withdrawals/default/${shared.sha256}`;
   expect((await atOne.withToken("wrong").send("PUT", path, {})).status).toBe(401);
+  expect((await atOne.send("POST", path.replace("withdrawals", "trash"), {})).status).toBe(401);
 });
 
 test("only members may hand over settings", async () => {

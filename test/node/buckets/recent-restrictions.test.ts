@@ -291,6 +291,30 @@ test("a backup has the longer file if a source replaces one before it is copied"
   expect(await (await member.start()).hashes()).toEqual([longer.sha256]);
 });
 
+test("a restore into a running archive puts the longer version of a withdrawn file into the trash", async () => {
+  const longer = grown(later, "longer");
+  await using folder = await sourceFolder(later);
+  const backup = { destination: s3.secrets.all, schedule: "0 0 29 2 *" };
+  await using first = await operatedArchive(1, { backup, sources: [{ ...folder.source, inPlace: false }] });
+  await using second = await operatedArchive(1, { restoreFrom: s3.secrets.all, restoreIfPresent: true });
+  const [from, to] = [...first.members, ...second.members] as [OperatedMember, OperatedMember];
+  const [target, source] = [await to.start(), await from.start()];
+  for (const version of [later, longer]) {
+    await folder.put(version);
+    await from.place.ask("source-check", { name: "old" });
+    await waitUntil("the import", async () => String(await source.hashes()) === version.sha256, SOON);
+  }
+  await from.place.command("backup");
+  await target.upload(later.bytes);
+  await target.withdraw(later.sha256);
+  await to.place.ask("restore-start", { archive: from.place.node.nodeId });
+  const isReported = async () =>
+    (await to.place.ask("status", {})).problems.some(({ code }) => code === "trash-unreviewed");
+  await waitUntil("the problem", isReported, SOON);
+  expect(await to.place.ask("trash-list", {})).toMatchObject([{ hash: longer.sha256 }]);
+  expect(await target.hashes()).toEqual([]);
+});
+
 test("a backup that is cancelled after the bucket has stored it gets the later restrictions", async () => {
   await using proxy = await proxied();
   await using archive = await newArchive(1);

@@ -1,4 +1,5 @@
 /** The interfaces of the catalog's threads. They use only plain data, which can be sent between threads. */
+
 import { dataFiles } from "../../platform/config/data-files.ts";
 import type { CaptureRow, Compression, DamagedRange } from "../warc/record.ts";
 import type { CatalogBlob, DigestCounts } from "./blob-row.ts";
@@ -10,6 +11,7 @@ import type { CatalogInventory, InventoryInput } from "./inventory.ts";
 import type { Edit, JournalEntry, JournalLine, Withdrawal } from "./journal.ts";
 import type { FileLines, JournalPage, JournalPosition } from "./journal-page.ts";
 import type { OriginalFilesInput } from "./original-files.ts";
+import type { SameCaptureReads } from "./same-captures.ts";
 import type { CaptureRange, StoredCapture } from "./stored-capture.ts";
 
 export interface CatalogFiles {
@@ -303,6 +305,8 @@ export type CatalogReads = JournalReads & {
   readonly filesOfTime: (input: FilesInput) => FilesByTime;
   /** Those of these files that have captures in any of these ranges. */
   readonly filesWithCaptures: (input: FilesWithCapturesInput) => readonly string[];
+  readonly formerCaptures: SameCaptureReads["formerCaptures"];
+  readonly sameCaptures: SameCaptureReads["sameCaptures"];
   /** The revisits of a collection in the order of their ids. A page may be empty although more follow. */
   readonly revisits: (input: { readonly collection: string; readonly after: number; readonly limit: number }) => {
     readonly captures: readonly StoredCapture[];

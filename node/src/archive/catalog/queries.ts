@@ -1,4 +1,5 @@
 /** The catalog's read queries, used by the reader threads and the full-text indexer. */
+
 import type { DatabaseSync, SQLInputValue, SQLOutputValue } from "node:sqlite";
 import { fileName, type StoredForm } from "../../contract/file-name.ts";
 import { timestampText } from "../../contract/timestamp.ts";
@@ -21,6 +22,7 @@ import { filesOnVolume } from "./files-on-volume.ts";
 import { filesWithCaptures } from "./files-with-captures.ts";
 import { inventoryOf } from "./inventory.ts";
 import { originalFiles } from "./original-files.ts";
+import { sameCaptureReads } from "./same-captures.ts";
 import type { StoredCapture } from "./stored-capture.ts";
 import { fileCountsOf, sizeQueries, totalsOf } from "./totals.ts";
 
@@ -385,6 +387,7 @@ export function catalogQueries(
     filesOnVolume: (input) => filesOnVolume(database, input),
     filesOfTime: (input) => filesByTime(database, input),
     originalFiles: (input) => originalFiles(database, input),
+    ...sameCaptureReads(database),
     filesWithCaptures: (input) => filesWithCaptures(database, input),
     sample: ({ collection, from }) =>
       blobs(LISTED_COLUMNS, `${IN_COLLECTION} AND b.hash >= :from ORDER BY b.hash LIMIT 1`, { collection, from })[0],

@@ -92,6 +92,12 @@ export const EDIT_STATES: readonly EditState[] = [
     contents: "which files begin with others, so that a withdrawal covers both",
   }),
   defineState({
+    kind: "trash-review",
+    merge: latestWins,
+    liveRestore: "content",
+    contents: "files in the trash that no user has put there",
+  }),
+  defineState({
     kind: "trash-clock",
     merge: latestWins,
     liveRestore: "skipped",

@@ -138,7 +138,7 @@ export interface IngestService {
   link(file: PlacedFile, request: IngestRequest): Promise<IngestReceipt>;
   /** See `ingestSmallFiles`. @throws {StorageError} as `ingest` */
   ingestSmallFiles(files: readonly SmallFile[], request: SmallFilesRequest): Promise<ReadonlyMap<string, SmallOutcome>>;
-  readonly withdrawnFiles: Pick<WithdrawnFiles, "in" | "replacementsIn" | "everReplacedIn">;
+  readonly withdrawnFiles: Pick<WithdrawnFiles, "in" | "sizeOf" | "replacementsIn" | "everReplacedIn">;
   readonly lockVersion: OutgrownDeps["lockVersion"];
   /** See `IntakeService`. */
   addStored(file: {

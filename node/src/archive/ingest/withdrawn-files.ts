@@ -37,6 +37,12 @@ export class WithdrawnFiles {
     return [...this.#of(collection).files.values()];
   }
 
+  /** In bytes, of a file that was withdrawn from any collection. */
+  async sizeOf(hash: string): Promise<number | undefined> {
+    await this.#read();
+    return [...this.#collections.values()].find(({ files }) => files.has(hash))?.files.get(hash)?.size;
+  }
+
   /** Of the files whose last withdrawal was no takedown. Includes those that the collection has again. */
   async replacementsIn(collection: string): Promise<Replacements> {
     await this.#read();

@@ -5,7 +5,11 @@ import { open } from "node:fs/promises";
 import { Readable } from "node:stream";
 import { json } from "node:stream/consumers";
 import { type MemberCredentials, ORIGIN_HEADER } from "../../contract/member-api.ts";
-import { RETURNED_EDITS_PATH, RETURNED_WITHDRAWALS_PATH } from "../../contract/primary-assignment.ts";
+import {
+  RETURNED_EDITS_PATH,
+  RETURNED_TRASH_PATH,
+  RETURNED_WITHDRAWALS_PATH,
+} from "../../contract/primary-assignment.ts";
 import { PeerError } from "../../platform/outgoing/errors.ts";
 import type { MemberConnection, MemberRequest } from "../../platform/outgoing/member-connection.ts";
 import type { StoredFiles } from "../archive.ts";
@@ -15,6 +19,7 @@ import { finalState, journalPart, parsedLines } from "../catalog/journal-state.t
 import { ONLY_FILES } from "../catalog/selected-lines.ts";
 import { keyOf } from "../catalog/superseded-lines.ts";
 import { quarantineOf } from "../collections/mirror-states.ts";
+import { changeEdit } from "../edits/audit-log.ts";
 import { identitiesFirst } from "../edits/identity-edits.ts";
 import type { Primary } from "../replica/primary.ts";
 import { isTrash } from "../trash/trashed-files.ts";
@@ -83,11 +88,7 @@ export async function handOver(parts: HandOverParts, start: number, signal: Abor
   // The primary keeps its copy of a file that this member only freed.
   const { files, withdrawals, edits } = withoutFreeing(tail);
   // First: they create collections for the files, and hide pages in them.
-  for (const batch of editBatches(identitiesFirst([...edits.values()]))) {
-    const headers = { "content-type": "application/json" };
-    const body = Readable.from([Buffer.from(JSON.stringify(batch))], { objectMode: false });
-    await send(parts, { method: "POST", path: RETURNED_EDITS_PATH, headers, body }, [204], signal);
-  }
+  await sendEdits(parts, identitiesFirst([...edits.values()]), signal);
   // Sending these would delete what a mirror keeps until its holder consents. The primary applies the record itself.
   const held = new Set(Array.from(files.values(), ({ collection, hash }) => `${collection}/${hash}`));
   const isKept = ({ collection, hash }: Withdrawal) => held.has(`${quarantineOf(collection)}/${hash}`);
@@ -96,6 +97,7 @@ export async function handOver(parts: HandOverParts, start: number, signal: Abor
   for (const [withdrawal, trashedAt] of takedowns) await sendWithdrawal(parts, withdrawal, trashedAt, signal);
   const grown = await grownFromTakedowns({ files, withdrawals, edits }, (file) => isTakenDown(parts, file, signal));
   const keptOut = [...files.values()].filter((entry) => grown.has(keyOf(entry)));
+  for (const entry of keptOut) await sendToTrash(parts, entry, signal);
   const refused: JournalEntry[] = [];
   for (const entry of [...files.values()].filter((one) => isInCollection(one) && !grown.has(keyOf(one))))
     if (!(await sendFile(parts, entry, signal))) refused.push(entry);
@@ -110,6 +112,30 @@ export async function handOver(parts: HandOverParts, start: number, signal: Abor
     await send(parts, { method: "PUT", path, headers: {} }, [204, 400, 404], signal);
   }
   return { files: files.size - skipped.length, skipped, withdrawals: withdrawals.size, edits: edits.size };
+}
+
+async function sendEdits(parts: HandOverParts, edits: Iterable<Edit>, signal: AbortSignal): Promise<void> {
+  for (const batch of editBatches(edits)) {
+    const headers = { "content-type": "application/json" };
+    const body = Readable.from([Buffer.from(JSON.stringify(batch))], { objectMode: false });
+    await send(parts, { method: "POST", path: RETURNED_EDITS_PATH, headers, body }, [204], signal);
+  }
+}
+
+/** Nobody has asked to remove the further captures of a longer file, and this member may have the last copy. */
+async function sendToTrash(parts: HandOverParts, entry: JournalEntry, signal: AbortSignal): Promise<void> {
+  const { collection, hash, filename = hash } = entry;
+  const path = `${RETURNED_TRASH_PATH}/${encodeURIComponent(collection)}/${hash}`;
+  // 404: a primary of an earlier release has no such route.
+  const status = await postFile(parts, entry, { path, accepted: [204, 404, 409] }, signal);
+  if (status !== undefined && status !== 404) return;
+  const at = new Date().toISOString();
+  const subject = `${filename} of the former primary: it begins with a withdrawn file. To keep its later captures, withdraw the pages that must stay hidden, and upload it from its source`;
+  await sendEdits(
+    parts,
+    [{ ...changeEdit({ at, author: "", action: "withdraw", collection, subject }), editedAt: at }],
+    signal,
+  );
 }
 
 /** @param trashedAt - set if the file went into the trash */
@@ -198,8 +224,29 @@ async function sendFile(
   signal: AbortSignal,
   options: { readonly again?: "true" } = {},
 ): Promise<boolean> {
+  // 403: the collection is a mirror, which copies the file from its other holders.
+  const status = await postFile(
+    parts,
+    entry,
+    { path: filesPath(entry), accepted: [200, 201, 403, 409], ...options },
+    signal,
+  );
+  return status !== undefined && status < 400;
+}
+
+/** @returns the status; `undefined` if this member has lost the file */
+async function postFile(
+  parts: HandOverParts,
+  entry: JournalEntry,
+  {
+    path,
+    accepted,
+    ...options
+  }: { readonly path: string; readonly accepted: readonly number[]; readonly again?: "true" },
+  signal: AbortSignal,
+): Promise<number | undefined> {
   const { hash, size, filename, origin = { kind: "unknown" } } = entry;
-  if ((await parts.stored.sizeOf(hash, signal)) === undefined) return false;
+  if ((await parts.stored.sizeOf(hash, signal)) === undefined) return undefined;
   const parameters = new URLSearchParams({ ...(filename === undefined ? {} : { filename }), ...options });
   const query = parameters.size === 0 ? "" : `?${parameters.toString()}`;
   const headers = {
@@ -210,9 +257,7 @@ async function sendFile(
   };
   const body = Readable.from(await parts.stored.read(hash), { objectMode: false });
   try {
-    const request = { method: "POST", path: `${filesPath(entry)}${query}`, headers, body };
-    // 403: the collection is a mirror, which copies the file from its other holders.
-    return (await send(parts, request, [200, 201, 403, 409], signal)) < 400;
+    return await send(parts, { method: "POST", path: `${path}${query}`, headers, body }, accepted, signal);
   } finally {
     body.destroy();
   }

@@ -3,8 +3,11 @@
 import type { AddressInTime } from "../../contract/address-in-time.ts";
 import type { CollectionRules } from "../../contract/collection-rules.ts";
 import type { HiddenPreview } from "../../contract/page-withdrawal.ts";
+import type { Version } from "../withdrawals/file-versions.ts";
 import type { Loss } from "../withdrawals/hidden-preview.ts";
-import type { OtherCollections } from "../withdrawals/other-collections.ts";
+import type { FileName } from "../withdrawals/known-versions.ts";
+import type { Candidate, OtherCollections } from "../withdrawals/other-collections.ts";
+import type { OtherFiles } from "../withdrawals/other-files.ts";
 import type { Replacements } from "../withdrawals/replacements.ts";
 import type { WithdrawalCounts } from "../withdrawals/withdrawal-counts.ts";
 import type { WithdrawnPage, WithdrawnPages } from "../withdrawals/withdrawn-pages.ts";
@@ -82,8 +85,24 @@ export interface WithdrawalService {
   ): Promise<WithdrawnBlob | undefined>;
   /** @throws {IngestError} `REPLACED`, as a `requested` withdrawal would */
   readonly checkLongest: (collection: string, hash: string, isForGood: boolean) => Promise<void>;
-  /** The longer and shorter versions of these files that the collection has, also in its trash. */
+  /** The files of the collection, also in its trash, that are said to be longer or shorter versions of these. */
   readonly heldVersions: (collection: string, hashes: readonly string[]) => Promise<readonly string[]>;
+  /** The same for one file, without those whose bytes disprove it. */
+  readonly versionsOf: (collection: string, hash: string) => Promise<readonly Version[]>;
+  /**
+   * Takes in a file of another history that has grown from one which was taken down here. Does nothing in a mirror, or if the
+   * collection has the file or has withdrawn it.
+   *
+   * @param store - uploads the file under this name
+   */
+  readonly keepInTrash: (file: FileName, store: (collection: string) => Promise<unknown>) => Promise<void>;
+  /** The files that show captures of this one, also after an embargo. Those of mirrors are left to their owners. */
+  readonly otherFiles: (
+    hash: string,
+    among: readonly Candidate[],
+    signal: AbortSignal,
+    limitMs?: number,
+  ) => Promise<OtherFiles>;
   /** Whether the file, or the longer one that has replaced it, is withdrawn and was not only freed. */
   readonly isTakenDown: (file: { readonly collection: string; readonly hash: string }) => Promise<boolean>;
   /** The names that the withdrawn files of a collection had, by hash. */

@@ -2,6 +2,7 @@
  * Finds what was withdrawn from the archive's other collections while one was in the trash or erased, so that nobody could
  * withdraw it there too. Mirrors do not count: their owners do not decide about other collections.
  */
+
 import type { AddressInTime } from "../../contract/address-in-time.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
 import type { CaptureReader } from "../catalog/stored-capture.ts";
@@ -13,12 +14,14 @@ import { hiddenCaptures } from "../withdrawals/hidden-captures.ts";
 import { showsAny } from "../withdrawals/hidden-preview.ts";
 import { knownVersions } from "../withdrawals/known-versions.ts";
 import { latestVersions, shorterVersionsIn } from "../withdrawals/replacements.ts";
+import type { BeginsWith } from "../withdrawals/start-checks.ts";
 import type { WithdrawnPage, WithdrawnPages } from "../withdrawals/withdrawn-pages.ts";
 
 export interface MissedParts {
   readonly index: Pick<CaptureIndex, "read"> & CaptureReader;
   readonly ingest: Pick<IngestService, "withdrawnFiles">;
   readonly edits: Pick<EditService, "get" | "list" | "write">;
+  readonly beginsWith: BeginsWith;
   readonly collectionList: Pick<CollectionList, "withTrashed">;
   readonly withdrawnPages: Pick<WithdrawnPages, "of" | "hiddenIn">;
 }
@@ -86,5 +89,15 @@ export async function missedFiles<F extends { readonly hash: string }>(
     if (withdrawn === undefined || !isMissed(withdrawn.withdrawnAt, deleted)) continue;
     if ((await isFreed(edits, file)) !== true) missed.add(hash);
   }
-  return files.filter((file) => contentsOf(file).some((hash) => missed.has(hash)));
+  const found: F[] = [];
+  for (const file of files) {
+    const starts = contentsOf(file).filter((hash) => missed.has(hash));
+    if (await mayBeginWithAny(parts, file.hash, starts)) found.push(file);
+  }
+  return found;
+}
+
+async function mayBeginWithAny({ beginsWith }: MissedParts, hash: string, starts: readonly string[]): Promise<boolean> {
+  for (const start of starts) if (start === hash || (await beginsWith(hash, start)) !== false) return true;
+  return false;
 }

@@ -11,7 +11,7 @@ import type { WithdrawOptions } from "../services/withdrawal-service.ts";
 import { revokeFreed } from "../withdrawals/freed-copies.ts";
 import type { WithdrawnPages } from "../withdrawals/withdrawn-pages.ts";
 import { type DeletedCollection, type MissedParts, missedFiles, missedPages } from "./missed-withdrawals.ts";
-import { isTrash, trashOf, withoutTrash } from "./trashed-files.ts";
+import { isTrash, reviewEdit, TRASH_REVIEW, trashOf, withoutTrash } from "./trashed-files.ts";
 
 export const TRASH_DAYS = 30;
 
@@ -73,6 +73,16 @@ export class Trash {
       if (!isBack) items.push({ collection, hash, filename, files: 1, bytes: size, deletedAt: receivedAt });
     }
     return items;
+  }
+
+  /** The first files with a `reviewEdit`. */
+  async toReview(signal: AbortSignal): Promise<readonly CatalogBlob[]> {
+    const files: CatalogBlob[] = [];
+    for (const { key, collection = "" } of await this.#parts.edits.list({ kind: TRASH_REVIEW, limit: PAGE }, signal)) {
+      const file = await this.file({ collection, hash: key.slice(collection.length + 1) });
+      if (file !== undefined) files.push({ ...file, collection });
+    }
+    return files;
   }
 
   /** The entry of a file in the trash of a collection. */
@@ -193,7 +203,10 @@ export class Trash {
 
   async #remove(file: FileName): Promise<void> {
     if ((await this.file(file)) === undefined) return;
-    await this.#parts.ingest.withdraw({ ...file, collection: trashOf(file.collection) });
+    const { ingest, edits } = this.#parts;
+    await ingest.withdraw({ ...file, collection: trashOf(file.collection) });
+    const mark = reviewEdit(file);
+    if ((await edits.get(mark.kind, mark.key)) !== undefined) await edits.write({ ...mark, value: null });
   }
 
   async *#files(signal: AbortSignal): AsyncGenerator<CatalogBlob & { readonly isBack: boolean }, void> {

@@ -6,6 +6,7 @@ const CHAIN = { short: "middle", middle: "long", other: "another" };
 const versions = (states: Record<string, VersionState>, chain: Record<string, string> = CHAIN): FileVersions => ({
   collection: "web",
   replacements: async () => new Map(Object.entries(chain)),
+  beginsWith: async () => true,
   stateOf: async (hash) => states[hash],
 });
 

@@ -2,7 +2,10 @@
  * A file that has grown has all captures of its shorter versions. A request to withdraw one version therefore covers the
  * shorter ones, and is refused while there is a longer one, whose further captures nobody has asked to remove. A takedown
  * from another history of the archive cannot be refused, so it moves all other versions into the trash.
+ *
+ * Files whose bytes disprove it are no versions. Where the bytes cannot be compared, the restriction applies.
  */
+
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
@@ -14,10 +17,11 @@ import type { IngestService } from "../ingest/ingest-service.ts";
 import { isWithdrawnToTheEnd } from "../ingest/outgrown.ts";
 import type { WithdrawOptions } from "../services/withdrawal-service.ts";
 import type { Trash } from "../trash/trash.ts";
-import { trashOf } from "../trash/trashed-files.ts";
+import { reviewEdit, trashOf } from "../trash/trashed-files.ts";
 import { isFreed, revokeFreed } from "./freed-copies.ts";
 import { type FileName, knownVersions } from "./known-versions.ts";
 import { longerVersions, type Replacements, shorterVersionsIn } from "./replacements.ts";
+import type { BeginsWith } from "./start-checks.ts";
 
 export interface VersionParts {
   readonly index: Pick<CaptureIndex, "read">;
@@ -25,16 +29,24 @@ export interface VersionParts {
   readonly edits: Pick<EditService, "get" | "list" | "write">;
   readonly mirrorStates: Pick<MirrorStates, "all">;
   readonly trash: Pick<Trash, "withdraw">;
+  readonly beginsWith: BeginsWith;
   readonly logger: Pick<Logger, "warn">;
 }
 
 /** A freed copy is shown. `undefined` if the file is gone for good, or unknown. */
 export type VersionState = "shown" | "trashed" | undefined;
 
+export interface Version {
+  readonly hash: string;
+  /** False if the bytes could not be compared. */
+  readonly isProven: boolean;
+}
+
 export interface FileVersions {
   readonly collection: string;
   /** Also those that have ended. */
   readonly replacements: () => Promise<Replacements>;
+  readonly beginsWith: BeginsWith;
   readonly stateOf: (hash: string) => Promise<VersionState>;
 }
 
@@ -45,6 +57,7 @@ export function versionsIn(parts: VersionParts, collection: string): FileVersion
     (await index.read("blob", { collection: name, hash })) !== undefined;
   return {
     collection,
+    beginsWith: parts.beginsWith,
     replacements: async () =>
       isMirror(mirrorStates.all.get(collection)) ? new Map() : knownVersions(parts, collection),
     stateOf: async (hash) => {
@@ -64,6 +77,17 @@ export async function heldVersions(versions: FileVersions, hashes: readonly stri
 }
 
 /** See `WithdrawalService`. */
+export async function versionsOf(versions: FileVersions, file: string): Promise<readonly Version[]> {
+  const longer = new Set(longerVersions(await versions.replacements(), file));
+  const found: Version[] = [];
+  for (const hash of await heldVersions(versions, [file])) {
+    const begins = await (longer.has(hash) ? versions.beginsWith(hash, file) : versions.beginsWith(file, hash));
+    if (begins !== false) found.push({ hash, isProven: begins === true });
+  }
+  return found;
+}
+
+/** See `WithdrawalService`. */
 export async function isTakenDown({ index, ingest, edits }: VersionParts, file: FileName): Promise<boolean> {
   const { withdrawnFiles } = ingest;
   if (!(await isWithdrawnToTheEnd({ index, withdrawnFiles }, file))) return false;
@@ -78,7 +102,8 @@ export async function checkLongest(versions: FileVersions, hash: string, isForGo
   let longer: string | undefined;
   for (const one of chain) {
     const state = one === hash ? undefined : await versions.stateOf(one);
-    if (state === "shown" || (state === "trashed" && isForGood)) longer = one;
+    const stays = state === "shown" || (state === "trashed" && isForGood);
+    if (stays && (await versions.beginsWith(one, hash)) !== false) longer = one;
     // Read after the state, because a source may replace the last version meanwhile.
     if (replacements?.get(one) === undefined) replacements = await versions.replacements();
     chain.add(replacements.get(one) ?? one);
@@ -96,14 +121,14 @@ export async function shorterVersions(versions: FileVersions, hash: string, stat
   const shorter: string[] = [];
   for (const one of shorterVersionsIn(await versions.replacements())(hash)) {
     const own = await versions.stateOf(one);
-    if (own === "trashed" || own === state) shorter.push(one);
+    if ((own === "trashed" || own === state) && (await versions.beginsWith(hash, one)) !== false) shorter.push(one);
   }
   return shorter;
 }
 
 /**
- * The other versions go first, so that a retry completes an interrupted call. Only those that this archive has replaced are
- * erased. Any other goes into the trash: it may be an upload, have more captures, or be named by a forged record.
+ * The other versions go first, so that a retry completes an interrupted call. Only proven ones that this archive has
+ * replaced are erased. Any other goes into the trash: it may be an upload, have more captures, or be named by a forged record.
  *
  * @throws {IngestError} `REPLACED`; for a returned takedown only if a source has replaced a version just now
  */
@@ -122,37 +147,69 @@ export async function withdrawVersions(
   // The caller has ended the freeing of the file already.
   const isShown = options.evenIfUnknown === true || (await isFreed(parts.edits, file)) !== undefined;
   const state = isShown ? "shown" : await versions.stateOf(hash);
+  await withdrawShorter(parts, file, state, trashedAt);
+  if (state !== undefined) await keepOutShorter(parts, file, await versions.replacements());
+  return await parts.trash.withdraw(file, options);
+}
+
+async function withdrawShorter(
+  parts: VersionParts,
+  file: FileName,
+  state: VersionState,
+  trashedAt: string | undefined,
+): Promise<void> {
+  const { collection, hash } = file;
+  const versions = versionsIn(parts, collection);
   const replaced = new Set(shorterVersionsIn(await parts.ingest.withdrawnFiles.everReplacedIn(collection))(hash));
   for (const shorter of await shorterVersions(versions, hash, state)) {
-    const keptAt = trashedAt ?? (replaced.has(shorter) ? undefined : wholeSeconds(new Date()));
+    const isErasable = replaced.has(shorter) && (await parts.beginsWith(hash, shorter));
+    const keptAt = trashedAt ?? (isErasable ? undefined : wholeSeconds(new Date()));
     const isInTrash = keptAt !== undefined && (await versions.stateOf(shorter)) === "trashed";
     if (!isInTrash) await withdrawWith(parts, file, shorter, keptAt);
   }
-  if (state !== undefined) await keepOutShorter(parts, file, await versions.replacements());
-  return await parts.trash.withdraw(file, options);
 }
 
 async function trashLonger(parts: VersionParts, versions: FileVersions, file: FileName): Promise<void> {
   for (const hash of longerVersions(await versions.replacements(), file.hash)) {
     using _turn = await parts.ingest.lockVersion({ ...file, hash });
-    if ((await versions.stateOf(hash)) === "shown") await withdrawWith(parts, file, hash, wholeSeconds(new Date()));
+    if ((await versions.stateOf(hash)) === "shown" && (await parts.beginsWith(hash, file.hash)) !== false)
+      await withdrawWith(parts, file, hash, wholeSeconds(new Date()));
   }
 }
 
 /** Nobody has named this version, so the audit log says why it is gone. */
 async function withdrawWith(
-  { index, edits, trash, logger }: VersionParts,
+  { index, edits, trash, logger, beginsWith }: VersionParts,
   { collection, hash: withdrawn }: FileName,
   hash: string,
   trashedAt: string | undefined,
 ): Promise<void> {
   const { filename = hash } = (await index.read("blob", { collection, hash })) ?? {};
   await revokeFreed(edits, { collection, hash });
+  if ((await beginsWith(withdrawn, hash)) !== true) await edits.write(reviewEdit({ collection, hash }));
   await trash.withdraw({ collection, hash }, { trashedAt });
   const action = trashedAt === undefined ? "withdraw" : "trash";
   logger.warn({ collection, hash, withdrawn, action }, "removed a file that has captures of a withdrawn one");
   const subject = `${filename}: it has captures of the withdrawn file ${withdrawn}`;
   await edits.write(changeEdit({ at: new Date().toISOString(), author: "", action, collection, subject }));
+}
+
+/** See `WithdrawalService`. The withdrawal comes last, so that a retry completes an interrupted call. */
+export async function keepInTrash(
+  { index, edits, trash, mirrorStates }: VersionParts,
+  file: FileName,
+  store: (collection: string) => Promise<unknown>,
+): Promise<void> {
+  const { collection, hash } = file;
+  const known = (await index.read("blob", file)) ?? (await index.read("withdrawn", file));
+  if (known !== undefined || isMirror(mirrorStates.all.get(collection))) return;
+  await store(trashOf(collection));
+  const subject = `${hash}: it has captures of a withdrawn file`;
+  await edits.write(
+    reviewEdit(file),
+    changeEdit({ at: new Date().toISOString(), author: "", action: "trash", collection, subject }),
+  );
+  await trash.withdraw(file, { evenIfUnknown: true, unlessHeld: true });
 }
 
 /** A mirror or a backup could still bring a shorter version that a rebuilt collection has never had. */

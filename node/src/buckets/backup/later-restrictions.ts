@@ -8,7 +8,7 @@ import { editKey, type ParsedLine, parsedLines } from "../../archive/catalog/jou
 import { keyOf } from "../../archive/catalog/superseded-lines.ts";
 import { mirrorsAmong } from "../../archive/collections/mirror-states.ts";
 import { RESTRICTING_KINDS, restrictedEdits } from "../../archive/edits/merge-edits.ts";
-import { isRestoration, isTrash, trashOf, withoutTrash } from "../../archive/trash/trashed-files.ts";
+import { isRestoration, isTrash, reviewEdit, trashOf, withoutTrash } from "../../archive/trash/trashed-files.ts";
 import { freedKey, isFreeing } from "../../archive/withdrawals/freed-copies.ts";
 import { grownFromTakedowns, LONGER_VERSION } from "../../archive/withdrawals/known-versions.ts";
 import { applicable, isReplacement, takedownsAmong } from "../../archive/withdrawals/replacements.ts";
@@ -99,7 +99,7 @@ async function applicableTo(
 async function grownIntoTrash(
   later: readonly Withdrawal[],
   { held, current, versions }: Restrictions,
-): Promise<readonly (JournalEntry | Withdrawal)[]> {
+): Promise<readonly (JournalEntry | Withdrawal | Edit)[]> {
   const byKey = (withdrawals: Iterable<Withdrawal>) => new Map(Array.from(withdrawals, (one) => [keyOf(one), one]));
   const takedowns = byKey(takedownsAmong(later, held).keys());
   const state = { files: held, withdrawals: byKey(withdrawalsOf(current)), edits: versions };
@@ -113,6 +113,7 @@ async function grownIntoTrash(
     return [
       { ...entry, collection: trashOf(collection), receivedAt: now },
       { collection, hash, withdrawnAt: now },
+      { ...reviewEdit(entry), editedAt: now },
     ];
   });
 }

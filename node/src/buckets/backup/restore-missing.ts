@@ -17,7 +17,7 @@ import { kindsWhere } from "../../archive/edits/edit-states.ts";
 import { IngestError } from "../../archive/ingest/errors.ts";
 import { lockedSecretsMessage } from "../../archive/secrets/locked-secrets.ts";
 import type { SecretStore } from "../../archive/secrets/secret-store.ts";
-import { isTrash, withoutTrash } from "../../archive/trash/trashed-files.ts";
+import { isTrash, TRASH_REVIEW, withoutTrash } from "../../archive/trash/trashed-files.ts";
 import { withoutFreeing } from "../../archive/withdrawals/freed-copies.ts";
 import { grownFromTakedowns } from "../../archive/withdrawals/known-versions.ts";
 import type { RestoreReport, RestoreRequest } from "../../contract/backup-requests.ts";
@@ -55,6 +55,8 @@ export interface RestoreMissingParts extends Omit<RestoreRequest, "request">, Re
 interface RestorePlan {
   readonly missing: readonly JournalEntry[];
   readonly withdrawn: number;
+  /** By `keyOf`: the files that have grown from one which was taken down here. They go into the trash. */
+  readonly grown: ReadonlySet<string>;
   /** Files that the archive has although its own backup records them as withdrawn. */
   readonly kept: readonly Withdrawal[];
   readonly secretsProblem: string | undefined;
@@ -75,6 +77,7 @@ export async function restoreMissing(parts: RestoreMissingParts, signal: AbortSi
   const { backup } = selected;
   const {
     missing: lacking,
+    grown,
     withdrawn,
     refusals,
     kept,
@@ -97,7 +100,10 @@ export async function restoreMissing(parts: RestoreMissingParts, signal: AbortSi
     const object = objects.get(entry.hash);
     const problem = refusals.get(entry.collection);
     const open = object && (() => bucket.read(object, signal));
-    const outcome = problem === undefined ? await restoreFile(parts, entry, open, signal) : { problem };
+    const outcome =
+      problem === undefined
+        ? await restoreFile(parts, { ...entry, isGrown: grown.has(keyOf(entry)) }, open, signal)
+        : { problem };
     progress =
       typeof outcome === "string"
         ? { ...progress, [outcome]: progress[outcome] + 1 }
@@ -135,8 +141,9 @@ async function prepare(
   const isOwn = isSameObject || parts.ownIds.includes(backup.archive);
   const found = isOwn ? await restoredSecrets(reader, selected) : undefined;
   if (found !== undefined) await parts.secrets.merge(found.secrets);
+  const marks = [...later.edits.values()].filter(({ kind }) => kind === TRASH_REVIEW);
   const made = await restoreSettings(parts, {
-    restored: edits.filter(isRestored),
+    restored: [...edits, ...marks].filter(isRestored),
     later: laterEdits.filter(isRestored),
     isOwn,
   });
@@ -148,10 +155,7 @@ async function prepare(
   const { missing, withdrawn } = await missingFiles(
     parts,
     new Map([...state.files, ...later.files]),
-    new Set([
-      ...later.withdrawals.keys(),
-      ...(await grownFromTakedowns(state, parts.services.withdrawals.isTakenDown)),
-    ]),
+    new Set(later.withdrawals.keys()),
     signal,
   );
   const required = await requiredRules(reader, selected, made);
@@ -163,6 +167,7 @@ async function prepare(
   }
   return {
     missing,
+    grown: await grownFromTakedowns(state, parts.services.withdrawals.isTakenDown),
     withdrawn,
     refusals,
     kept: isOwn || isNamesake ? kept : [],
@@ -218,7 +223,7 @@ async function objectsOf(
 /** @param open - `undefined` when the bucket lacks the file */
 async function restoreFile(
   { services }: RestoreMissingParts,
-  { collection, hash, filename, size, origin, receivedAt }: JournalEntry,
+  { collection, hash, filename, size, origin, receivedAt, isGrown }: JournalEntry & { readonly isGrown: boolean },
   open: (() => Readable) | undefined,
   signal: AbortSignal,
 ): Promise<"added" | "withdrawn" | { readonly problem: string }> {
@@ -227,6 +232,12 @@ async function restoreFile(
   const body = open();
   try {
     const options = { collection, filename, sizeBytes: size, sha256: hash, again: false, origin, isExempt: true };
+    if (isGrown) {
+      await services.withdrawals.keepInTrash({ collection, hash }, (trash) =>
+        services.uploads.upload(body, { ...options, collection: trash }, signal),
+      );
+      return "withdrawn";
+    }
     await services.uploads.upload(body, isTrash(collection) ? { ...options, receivedAt } : options, signal);
     return "added";
   } catch (error) {

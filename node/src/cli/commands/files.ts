@@ -27,11 +27,21 @@ export const COMMANDS: Commands = {
     run: async (file, { call, show }) => {
       const { hash, collection } = fileOf(file.hash, file.collection);
       const result = await call("withdraw", { collection, hash, ...(file.trash && { trash: true }) });
-      const { isTextOut, stillIn, remainsAt } = result;
+      const { isTextOut, stillIn, remainsAt, otherFiles = [], areOtherFilesCut = false } = result;
       const note =
         remainsAt && `its bytes remain at source ${remainsAt}: if they must be erased, delete the file there`;
       const done = `${hash} withdrawn from collection ${collection}${file.trash ? " into the trash" : ""}\n${note ?? ""}`;
-      await show({ ...result, collection, hash }, done, ...othersNotes("still holds this file", stillIn));
+      await show(
+        { ...result, collection, hash },
+        done,
+        ...othersNotes("still holds this file", stillIn),
+        ...otherFiles.map(
+          (one) =>
+            `archive-node: another file still shows some of its captures: withdraw those pages, or run archive-node withdraw ${one.hash} --collection ${one.collection}`,
+        ),
+        areOtherFilesCut &&
+          "archive-node: not all files were compared, so others may show its captures: withdraw those pages to be sure",
+      );
       if (isTextOut) return EXIT_CODES.ok;
       warn(
         "archive-node: searches may find its text until the indexer has removed it: repeat the command to wait for that",

@@ -28,6 +28,7 @@ export async function openStoppedWithdrawals(
     collectionList: { all: () => withFiles, trashed: () => [], checkOwn: (name) => collectionList.checkOwn(name) },
     withdrawals: {
       stillHeldIn: withdrawals.stillHeldIn,
+      otherFiles: withdrawals.otherFiles,
       checkLongest: withdrawals.checkLongest,
       withdraw: async (collection, hash, signal, options) => {
         await archive.startIndexing(NEVER);

@@ -185,7 +185,8 @@ const withdrawRoute: Routes = async (app, options) => {
       "deleted. The archive remembers the withdrawal: sync from peers does not restore the file, and an " +
       "upload does only with `again`. The request is idempotent. The header `Archive-Still-In` lists the " +
       "other collections that the caller may read and that hold the file. The bytes of a file that stays in " +
-      "place are not deleted: the header `Archive-Remains-At` names its source.",
+      "place are not deleted: the header `Archive-Remains-At` names its source. `Archive-Other-Files` lists " +
+      "other files that still show some of its captures, as `COLLECTION/HASH`, and ends with `*` if there may be more.",
     params: BlobParams,
     querystring: Type.Object({ trash: Type.Optional(INTO_TRASH) }),
     response: { 202: Withdrawn, 204: { description: "The file is withdrawn", type: "null" } },
@@ -194,7 +195,12 @@ const withdrawRoute: Routes = async (app, options) => {
     const hash = request.params.hash.toLowerCase();
     const { name } = request.params;
     if (options.isDraining()) throw new HttpProblem("draining", "the node is shutting down; try again later");
-    const { stillIn, ...withdrawn } = await call(options, request, "withdraw", {
+    const {
+      stillIn,
+      otherFiles = [],
+      areOtherFilesCut,
+      ...withdrawn
+    } = await call(options, request, "withdraw", {
       collection: name,
       hash,
       trash: request.query.trash,
@@ -204,6 +210,8 @@ const withdrawRoute: Routes = async (app, options) => {
       throw isReturned ? new HttpProblem("blob-unknown", "a longer file has replaced it", { cause: error }) : error;
     });
     if (stillIn.length > 0) reply.header("archive-still-in", stillIn.join(", "));
+    const others = [...otherFiles.map((one) => `${one.collection}/${one.hash}`), ...(areOtherFilesCut ? ["*"] : [])];
+    if (others.length > 0) reply.header("archive-other-files", others.join(", "));
     if (withdrawn.remainsAt !== undefined) reply.header("archive-remains-at", withdrawn.remainsAt);
     if (withdrawn.isTextOut) return reply.code(204).send(null);
     const detail = "searches may find its text until the indexer has removed it: repeat the request to wait for that";

@@ -7,6 +7,7 @@ import { type Caller, hasRole } from "../../archive/caller.ts";
 import type { CollectionList } from "../../archive/collections/collection-list.ts";
 import type { WithdrawalService } from "../../archive/services/withdrawal-service.ts";
 import type { Trash } from "../../archive/trash/trash.ts";
+import type { OtherFiles } from "../../archive/withdrawals/other-files.ts";
 import { hidesCaptures } from "../../contract/collection-rules.ts";
 import { PageWithdrawalSchema } from "../../contract/page-withdrawal.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
@@ -31,7 +32,7 @@ export interface FileWithdrawalNeeds extends ReachNeeds {
   readonly blobs: Pick<BlobQueries, "blob">;
   readonly trash: Pick<Trash, "file">;
   readonly collectionList: ReachNeeds["collectionList"] & { readonly trashed: CollectionList["trashed"] };
-  readonly withdrawals: Pick<WithdrawalService, "withdraw" | "stillHeldIn" | "checkLongest">;
+  readonly withdrawals: Pick<WithdrawalService, "withdraw" | "stillHeldIn" | "checkLongest" | "otherFiles">;
 }
 
 /** @throws {OperationError} if the archive lacks the bytes, so that the file could not be restored */
@@ -93,6 +94,14 @@ export const FILE_OPERATIONS = {
       stillIn: Type.Array(Type.String(), {
         description: "Other collections that the caller may read and that hold it, or another version of it",
       }),
+      otherFiles: Type.Optional(
+        Type.Array(Type.Object({ collection: CollectionName, hash: Hash }), {
+          description: "Other files that still show some of its captures. Withdraw them, or those pages, too",
+        }),
+      ),
+      areOtherFilesCut: Type.Optional(
+        Type.Boolean({ description: "The search for them was cut short, so there may be more" }),
+      ),
     }),
     ...adminOf("collection"),
     // The files of a collection that is no longer declared are still stored.
@@ -108,6 +117,8 @@ export const FILE_OPERATIONS = {
       await withdrawals.checkLongest(collection, hash, !trash);
       const trashedAt = trash ? await trashTime(needs, { collection, hash }, file) : undefined;
       const stillIn = await stillHeldIn(needs, collection, hash, call);
+      // The catalog forgets the digests with the file.
+      const others = await withdrawals.otherFiles(hash, collectionsFor(needs, call), signal);
       const withdrawn = await withdrawals.withdraw(collection, hash, signal, { trashedAt, withVersions: "requested" });
       if (withdrawn === undefined) throw new OperationError("FILE_UNKNOWN", { collection, hash });
       const what = reason === undefined ? hash : `${file?.filename ?? hash}: ${reason}`;
@@ -117,7 +128,7 @@ export const FILE_OPERATIONS = {
       await needs.changes.record(author, { action: trash ? "trash" : "withdraw", collection, subject });
       if (reason !== undefined) await peers?.send({ file: hash, reason }, author);
       const { inPlaceAt: remainsAt } = placeFor(call.caller, { inPlaceAt: withdrawn.remainsAt, origin: file?.origin });
-      return { ...withdrawn, ...(remainsAt && { remainsAt }), stillIn };
+      return { ...withdrawn, ...(remainsAt && { remainsAt }), stillIn, ...(await remaining(needs, others, signal)) };
     },
     preview: async (needs, { collection, hash, reason, askPeers, trash }, call) => {
       const { withdrawals } = needs;
@@ -129,25 +140,38 @@ export const FILE_OPERATIONS = {
       if (effects === undefined && (await withdrawals.withdrawnAt(collection, hash, signal)) === undefined)
         throw new OperationError("FILE_UNKNOWN", { collection, hash });
       const stillIn = await stillHeldIn(needs, collection, hash, call);
+      const versions = (await withdrawals.versionsOf(collection, hash)).map((one) => one.hash);
+      const { files, isCut } = await withdrawals.otherFiles(hash, collectionsFor(needs, call), signal);
+      const staying = files.filter((one) => one.collection !== collection || !versions.includes(one.hash));
       const loss =
-        (effects && (await withShorter(needs, collection, hash, effects, signal))) ??
+        (effects && (await withShorter(needs, collection, [hash, ...versions], effects, signal))) ??
         (await erasureEffects(needs, collection, hash, call));
-      return withReach(needs, loss ? withTrash(loss, trash) : { canUndo: false }, { askPeers, stillIn });
+      return withReach(needs, loss ? withTrash(loss, trash) : { canUndo: false }, {
+        askPeers,
+        stillIn,
+        others: { files: staying, isCut },
+      });
     },
     audit: "by-service",
   }),
 };
 
+/** Leaves out the versions that went with the file. */
+async function remaining({ blobs }: FileWithdrawalNeeds, { files, isCut }: OtherFiles, signal: AbortSignal) {
+  const held = await Promise.all(files.map(({ collection, hash }) => blobs.blob(collection, hash, signal)));
+  const otherFiles = files.filter((_file, at) => held[at] !== undefined);
+  return { ...(otherFiles.length > 0 && { otherFiles }), ...(isCut && { areOtherFilesCut: true }) };
+}
+
 /** Adds the shorter versions that go with the file. It has all their captures. */
 async function withShorter(
-  { withdrawals, blobs }: FeatureOptions,
+  { blobs }: FeatureOptions,
   collection: string,
-  hash: string,
+  versions: readonly string[],
   effects: Previewed,
   signal: AbortSignal,
 ): Promise<Previewed> {
-  const versions = await withdrawals.heldVersions(collection, [hash]);
-  const held = await Promise.all([hash, ...versions].map((one) => blobs.blob(collection, one, signal)));
+  const held = await Promise.all(versions.map((one) => blobs.blob(collection, one, signal)));
   const sizes = held.flatMap((file) => file?.size ?? []);
   return { ...effects, files: sizes.length, bytes: sizes.reduce((sum, size) => sum + size, 0) };
 }

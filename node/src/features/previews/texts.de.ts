@@ -16,6 +16,10 @@ export const de: typeof en = {
   notes: {
     "withdrawn-from": (name) => `Es wird aus der Sammlung ${name} zurückgezogen.`,
     "still-in": (name) => `Die Sammlung ${name} enthält es weiterhin, bis Sie es auch dort zurückziehen.`,
+    "other-file": (file) =>
+      `Die Datei ${file} zeigt einige derselben Aufnahmen weiterhin, bis Sie auch diese Datei oder die Seiten zurückziehen.`,
+    "other-files-cut": () =>
+      "Nicht alle Dateien wurden verglichen. Weitere können dieselben Aufnahmen zeigen, solange Sie die Seiten nicht zurückziehen.",
     "future-captures": () => "Auch später hinzukommende passende Aufnahmen werden ausgeblendet.",
     "files-restricted": () =>
       "Die gespeicherten Dateien enthalten ausgeblendete Aufnahmen weiterhin. Nur angemeldete Personen können diese Dateien herunterladen, und nur Verwahrer können sie kopieren.",

@@ -7,6 +7,10 @@ const atLeast = (isCut: boolean) => (isCut ? "at least " : "");
 const notes: Readonly<Record<EffectNote["code"], (subject: string) => string>> = {
   "withdrawn-from": (name) => `It is withdrawn from the collection ${name}.`,
   "still-in": (name) => `The collection ${name} still has it, until you withdraw it there too.`,
+  "other-file": (file) =>
+    `The file ${file} still shows some of the same captures, until you withdraw it or those pages too.`,
+  "other-files-cut": () =>
+    "Not all files were compared. Others may show the same captures, unless you withdraw those pages.",
   "future-captures": () => "Matching captures that arrive later are hidden too.",
   "files-restricted": () =>
     "The stored files keep hidden captures. Only logged-in users can download these files, and only custodians can copy them.",

@@ -8,6 +8,7 @@ import { shownOwner } from "../../web/ui/entries.ts";
 import { html } from "../../web/ui/html.ts";
 import { inEnglish } from "../../web/ui/language.ts";
 import type { FeatureOptions } from "../options.ts";
+import { TRASH_PATH } from "../trash/pages.ts";
 import { WITHDRAWAL_REQUESTS_PATH } from "../withdrawal-requests/pages.ts";
 import { withdrawnPagesPath } from "../withdrawn-pages/pages.ts";
 import { STATE_TEXTS, type StateItem, stepAt } from "./archive-state.ts";
@@ -70,4 +71,11 @@ export const withdrawalProblems: ProblemSource<
   if (length === 0) return items;
   const nextStep = stepAt(WITHDRAWAL_REQUESTS_PATH, tasks.requestsStep);
   return [...items, { name: tasks.requests, state: tasks.undecided(length), level: "withdrawal-requested", nextStep }];
+};
+
+export const trashProblems: ProblemSource<Pick<ArchiveServices, "trash">> = async ({ trash }, { language, signal }) => {
+  const { state, reason, step } = STATE_TEXTS[language].unreviewed;
+  return (await trash.toReview(signal)).map(({ collection, hash, filename: name = hash }): StateItem => {
+    return { collection, name, state, level: "trash-unreviewed", reason, nextStep: stepAt(TRASH_PATH, step) };
+  });
 };

@@ -271,6 +271,12 @@ export const de: typeof en = {
       user: "Vielleicht hat ihn eine neuere Version gespeichert. Aktualisieren Sie diesen Knoten, oder legen Sie den Eintrag neu an.",
     },
   },
+  unreviewed: {
+    state: "Im Papierkorb",
+    reason:
+      "Die Datei gilt als Version einer zurückgezogenen Datei. Ihre übrigen Aufnahmen sind ebenfalls ausgeblendet und werden mit ihr gelöscht.",
+    step: "Betroffene Seiten zurückziehen und die Datei wiederherstellen, oder sie endgültig löschen",
+  },
   misdated: {
     name: (url) => `Rücknahme von ${url}`,
     state: "Ungültiges Datum",

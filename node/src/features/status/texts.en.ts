@@ -250,6 +250,11 @@ export const en = {
       user: "A newer version may have saved it. Upgrade this node, or create the entry again.",
     },
   },
+  unreviewed: {
+    state: "In the trash",
+    reason: "It counts as a version of a withdrawn file. Its other captures are hidden too, and are erased with it.",
+    step: "Withdraw the pages that must stay hidden and restore the file, or erase it",
+  },
   misdated: {
     name: (url: string) => `Withdrawal of ${url}`,
     state: "Invalid date",

@@ -102,7 +102,10 @@ async function versionEffects(
   file: string,
   call: Call,
 ): Promise<Previewed | undefined> {
-  const versions = [file, ...(await needs.withdrawals.heldVersions(collection, [file])).toReversed()];
+  const versions = [
+    file,
+    ...(await needs.withdrawals.versionsOf(collection, file)).map(({ hash }) => hash).toReversed(),
+  ];
   for (const effectsOf of [fileEffects, erasureEffects]) {
     for (const hash of versions) {
       const effects = await effectsOf(needs, collection, hash, call);

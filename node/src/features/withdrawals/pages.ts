@@ -1,4 +1,4 @@
-/** The confirmation page for withdrawing a file. Pure. */
+/** The pages before and after the withdrawal of a file. Pure. */
 
 import type { BlobInfo } from "../../archive/archive.ts";
 import type { FileOrigin } from "../../contract/file-origin.ts";
@@ -6,9 +6,9 @@ import { formTokenField, joined, urlText } from "../../web/ui/elements.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Catalog, Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
-import { viewLink } from "../../web/ui/paths.ts";
+import { filesPath, viewLink } from "../../web/ui/paths.ts";
 import { originText } from "../collections/origin-items.ts";
-import { effectsSection, type ShownEffects } from "../previews/effect-items.ts";
+import { effectsSection, PREVIEW_TEXTS, type ShownEffects } from "../previews/effect-items.ts";
 import { trashChoice } from "../trash/pages.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
@@ -41,6 +41,31 @@ ${trashChoice(language)}
 ${mayAskPeers ? askPeersField(language) : undefined}
 <button class="danger">${t.submit}</button></form>`;
   return pageOf({ language, title: t.file.title, main, query: "" });
+}
+
+interface OtherFilesPage {
+  readonly collection: string;
+  readonly files: readonly {
+    readonly collection: string;
+    readonly hash: string;
+    /** Absent if the user may not withdraw it. */
+    readonly name: string | undefined;
+  }[];
+  readonly isCut: boolean;
+}
+
+export function otherFilesPage({ collection, files, isCut }: OtherFilesPage, language: Language): string {
+  const t = WITHDRAW_TEXTS[language].file;
+  const items = files.map(({ collection, hash, name }) => {
+    const link =
+      name && html`<a href="/withdraw?collection=${collection}&amp;hash=${hash}">${t.heading(urlText(name))}</a>`;
+    return html`<li>${link ?? urlText(hash)} (${viewLink(collection, language)})</li>`;
+  });
+  const main = html`<h1>${t.done}</h1>
+${items.length === 0 ? undefined : html`<p class="notice">${t.stillShown}</p><ul>${items}</ul>`}
+${isCut ? html`<p class="notice">${PREVIEW_TEXTS[language].notes["other-files-cut"]("")}</p>` : undefined}
+<p><a href="${filesPath(collection)}">${t.back}</a></p>`;
+  return pageOf({ language, title: t.done, main, query: "" });
 }
 
 /** Names the collections to which the withdrawal does not apply. */

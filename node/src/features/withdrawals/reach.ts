@@ -3,6 +3,8 @@
 import { type AccessPolicy, requireRole } from "../../archive/access.ts";
 import type { AuditLogService } from "../../archive/edits/audit-log.ts";
 import type { Candidate } from "../../archive/withdrawals/other-collections.ts";
+import type { OtherFiles } from "../../archive/withdrawals/other-files.ts";
+import type { EffectNote } from "../../contract/effects.ts";
 import type { SentRequests } from "../../federation/withdrawals/sent-requests.ts";
 import { OperationError } from "../../operations/errors.ts";
 import type { Call, Previewed } from "../../operations/operation.ts";
@@ -31,15 +33,24 @@ export function requestSender({ withdrawalRequests }: ReachNeeds, { caller }: Ca
   return withdrawalRequests.sent;
 }
 
-/** Adds the peers that would be asked, and the collections that the withdrawal does not reach, to its effects. */
+interface Reach {
+  readonly askPeers: boolean | undefined;
+  readonly stillIn: readonly string[];
+  readonly others?: OtherFiles;
+}
+
+/** Adds the peers that would be asked, and the collections and files that the withdrawal does not reach, to its effects. */
 export function withReach(
   { withdrawalRequests, federation }: FeatureOptions,
   effects: Previewed,
-  { askPeers, stillIn }: { readonly askPeers: boolean | undefined; readonly stillIn: readonly string[] },
+  { askPeers, stillIn, others }: Reach,
 ): Previewed {
   const asked = askPeers === true ? withdrawalRequests.sent.recipients() : [];
   const partners = asked.map((nodeId) => ({ nodeId, name: federation.names.of(nodeId), effect: "asked" }) as const);
-  const notes = stillIn.map((subject) => ({ code: "still-in", subject }) as const);
+  const notes = stillIn.map((subject): EffectNote => ({ code: "still-in", subject }));
+  for (const { collection, hash } of others?.files ?? [])
+    notes.push({ code: "other-file", subject: `${collection}/${hash}` });
+  if (others?.isCut) notes.push({ code: "other-files-cut" });
   return combined([{ notes, canUndo: true }, effects, { partners, canUndo: true }]);
 }
 

@@ -12,7 +12,7 @@ import { sendPage } from "../../web/responses/send-page.ts";
 import { filesPath } from "../../web/ui/paths.ts";
 import { call, previewCall } from "../calls.ts";
 import type { Routes } from "../feature.ts";
-import { withdrawPage } from "./pages.ts";
+import { otherFilesPage, withdrawPage } from "./pages.ts";
 
 const OfFile = Type.Object({ collection: CollectionName, hash: Hash });
 const Form = Type.Object({
@@ -42,13 +42,21 @@ export const withdrawPageRoutes: Routes = async (app, options) => {
 
   app.post("/withdraw", formRoute(adminIn("body.collection"), { body: Form }), async (request, reply) => {
     const { collection, hash, reason, ask } = request.body;
-    await call(options, request, "withdraw", {
+    const { otherFiles = [], areOtherFilesCut: isCut = false } = await call(options, request, "withdraw", {
       collection,
       hash,
       reason,
       trash: request.body.trash === "true",
       askPeers: ask !== undefined,
     });
-    return reply.redirect(filesPath(collection), 303);
+    if (otherFiles.length === 0 && !isCut) return reply.redirect(filesPath(collection), 303);
+    const files = await Promise.all(
+      otherFiles.map(async (one) => {
+        const { filename = one.hash } =
+          (await services.blobs.blob(one.collection, one.hash, requestSignal(request))) ?? {};
+        return { ...one, name: hasRole(callerOf(request), "administrator", one.collection) ? filename : undefined };
+      }),
+    );
+    return sendPage(reply, (language) => otherFilesPage({ collection, files, isCut }, language));
   });
 };

@@ -15,6 +15,10 @@ export const de: typeof en = {
     title: "Datei zurückziehen",
     heading: (file) => html`${file} zurückziehen`,
     reasonHint: "Wird im Änderungsprotokoll festgehalten.",
+    done: "Die Datei ist zurückgezogen",
+    stillShown:
+      "Diese Dateien zeigen weiterhin einige ihrer Aufnahmen. Ziehen Sie auch diese Dateien oder nur die betroffenen Seiten zurück.",
+    back: "Zurück zu den Dateien",
   },
   pages: {
     title: "Seiten zurückziehen",

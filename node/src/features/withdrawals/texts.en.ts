@@ -14,6 +14,9 @@ export const en = {
     title: "Withdraw a file",
     heading: (file: Html) => html`Withdraw ${file}`,
     reasonHint: "Recorded in the audit log.",
+    done: "The file is withdrawn",
+    stillShown: "These files still show some of its captures. Withdraw them too, or withdraw only those pages.",
+    back: "Back to the files",
   },
   pages: {
     title: "Withdraw pages",

@@ -1,6 +1,8 @@
 /** Finds what a peer's withdrawal request concerns in this archive. */
+
 import { isDeepStrictEqual } from "node:util";
 import type { ArchiveServices } from "../../archive/archive.ts";
+import { IngestError } from "../../archive/ingest/errors.ts";
 import { withoutTrash } from "../../archive/trash/trashed-files.ts";
 import { hiddenCaptures } from "../../archive/withdrawals/hidden-captures.ts";
 import { addressProblem } from "../../contract/address-in-time.ts";
@@ -10,11 +12,14 @@ import type { WithdrawalRequest } from "../../protocol/withdrawal-request.ts";
 
 type Services = Pick<ArchiveServices, "holdings" | "withdrawnPages" | "trash" | "withdrawals">;
 
+/** The peer waits for the response. */
+const RESPONSE_MS = 2_000;
+
 /**
  * Returns the collections that contain the page that a request names, or any version of its file. A mirror follows its
  * owner instead. Files in the trash are not indexed, so they may contain any page.
  */
-export async function collectionsWith(
+async function collectionsWith(
   request: WithdrawalRequest,
   collections: readonly CollectionConfig[],
   { holdings, withdrawnPages, trash, withdrawals }: Services,
@@ -25,7 +30,7 @@ export async function collectionsWith(
     const holders = new Set(
       (await holdings.holders(request.file, signal)).map(({ collection }) => withoutTrash(collection)),
     );
-    for (const name of names) if ((await withdrawals.heldVersions(name, [request.file])).length > 0) holders.add(name);
+    for (const name of names) if ((await withdrawals.versionsOf(name, request.file)).length > 0) holders.add(name);
     return names.filter((name) => holders.has(name));
   }
   const page = pageOf(request);
@@ -38,11 +43,47 @@ export async function collectionsWith(
   return matching;
 }
 
+/** Whether there is anything to decide. That includes the captures of an erased file that other files show. */
+export async function isHeld(
+  request: WithdrawalRequest,
+  collections: readonly CollectionConfig[],
+  services: Services,
+  signal: AbortSignal,
+): Promise<boolean> {
+  if ((await collectionsWith(request, collections, services, signal)).length > 0) return true;
+  if (request.file === undefined) return false;
+  const { files, isCut } = await services.withdrawals.otherFiles(request.file, collections, signal, RESPONSE_MS);
+  return files.length > 0 || isCut;
+}
+
+/** The peer is told only "accepted", so no capture may stay. Nor may a file go on the word of a record alone. */
+async function checkWholeFile(
+  hash: string,
+  matching: readonly string[],
+  collections: readonly CollectionConfig[],
+  { withdrawals, holdings }: Services,
+  signal: AbortSignal,
+): Promise<void> {
+  const covered = new Set<string>();
+  for (const collection of matching) {
+    await withdrawals.checkLongest(collection, hash, true);
+    for (const { hash: other, isProven } of await withdrawals.versionsOf(collection, hash)) {
+      if (!isProven && (await holdings.heldOf(collection, [other], signal)).size > 0)
+        throw new IngestError("STILL_SHOWN", { hash, collection, other });
+      covered.add(`${collection}/${other}`);
+    }
+  }
+  const { files, isCut } = await withdrawals.otherFiles(hash, collections, signal, Number.POSITIVE_INFINITY);
+  const staying = files.find((one) => !covered.has(`${one.collection}/${one.hash}`));
+  if (staying !== undefined) throw new IngestError("STILL_SHOWN", { ...staying, hash, other: staying.hash });
+  if (isCut) throw new IngestError("NOT_COMPARED", { hash });
+}
+
 /**
  * The collections to which an accepted request applies. These include the ones whose erased files had the page, because
  * mirrors can give such a file back. The peer is not told of those.
  *
- * @throws {IngestError} `REPLACED` if one of them has a longer version of the file
+ * @throws {IngestError} `REPLACED` if one of them has a longer version of the file; `STILL_SHOWN` or `NOT_COMPARED`
  */
 export async function collectionsReached(
   request: WithdrawalRequest,
@@ -51,8 +92,7 @@ export async function collectionsReached(
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   const matching = await collectionsWith(request, collections, services, signal);
-  if (request.file !== undefined)
-    for (const name of matching) await services.withdrawals.checkLongest(name, request.file, true);
+  if (request.file !== undefined) await checkWholeFile(request.file, matching, collections, services, signal);
   const page = pageOf(request);
   if (request.file !== undefined || addressProblem(page) !== undefined) return matching;
   const ranges = hiddenCaptures(page);

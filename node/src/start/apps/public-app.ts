@@ -39,6 +39,7 @@ import { type CheckpointRoutesOptions, checkpointRoutes } from "../../features/r
 import { type MemberCheck, requireProofWithMirrors } from "../../features/replicas/member-check.ts";
 import { type ReplicaReads, readRoutes } from "../../features/replicas/reads-api.ts";
 import { returnedEditRoutes } from "../../features/replicas/returned-edits-api.ts";
+import { returnedTrashRoutes } from "../../features/replicas/returned-trash-api.ts";
 import { returnedWithdrawalRoutes } from "../../features/replicas/returned-withdrawals-api.ts";
 import { secretRoutes } from "../../features/replicas/secrets-api.ts";
 import { type SnapshotRoutesOptions, snapshotRoutes } from "../../features/replicas/snapshots-api.ts";
@@ -235,6 +236,7 @@ async function replicaRoutes(app: FastifyInstance, options: PublicAppOptions): P
   await app.register(checkpointRoutes, { checkpoints: primaryOnly?.checkpoints, isMemberProof });
   await app.register(commandRoutes, { handleCommand: primaryOnly?.handleCommand, isMemberProof });
   if (options.secrets !== undefined) await app.register(secretRoutes, { secrets: options.secrets, isMemberProof });
+  await app.register(returnedTrashRoutes, { services, body: options.body, isMemberProof });
   await app.register(returnedEditRoutes, { edits: services.edits });
   await app.register(returnedWithdrawalRoutes, { withdrawals: services.withdrawals });
 }

@@ -9,7 +9,7 @@ import type { FilesWithCapturesInput } from "../../archive/catalog/files-with-ca
 import type { ChecksumThread } from "../../archive/checksums/checksums.ts";
 import type { CollectionList } from "../../archive/collections/collection-list.ts";
 import { createTotals } from "../../archive/collections/collection-totals.ts";
-import type { MirrorStates } from "../../archive/collections/mirror-states.ts";
+import { isMirror, type MirrorStates } from "../../archive/collections/mirror-states.ts";
 import { nameCheck } from "../../archive/collections/new-collection.ts";
 import { createLacksFiles } from "../../archive/collections/partial-mirrors.ts";
 import { siteNoteService } from "../../archive/collections/site-notes.ts";
@@ -34,13 +34,17 @@ import {
   checkLongest,
   heldVersions,
   isTakenDown,
+  keepInTrash,
   type VersionParts,
   versionsIn,
+  versionsOf,
   withdrawVersions,
 } from "../../archive/withdrawals/file-versions.ts";
 import { type Hiding, hiddenCaptures, hidingOf } from "../../archive/withdrawals/hidden-captures.ts";
 import { previewHidden } from "../../archive/withdrawals/hidden-preview.ts";
 import { type OtherCollections, otherCollections } from "../../archive/withdrawals/other-collections.ts";
+import { otherFiles } from "../../archive/withdrawals/other-files.ts";
+import { createStartCheck } from "../../archive/withdrawals/start-checks.ts";
 import type { WithdrawalCounts } from "../../archive/withdrawals/withdrawal-counts.ts";
 import type { WithdrawnPages } from "../../archive/withdrawals/withdrawn-pages.ts";
 import { DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
@@ -98,14 +102,15 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
   const blobs = blobQueries(engines);
   const ofCaptures = captureServices(engines, scopeOf);
   const lacksFiles = createLacksFiles(engines);
-  const trash = new Trash({ ...engines, write: (change) => guardWrite(engines, change) });
-  const withTrash = { ...engines, trash };
+  const beginsWith = createStartCheck(engines);
+  const trash = new Trash({ ...engines, beginsWith, write: (change) => guardWrite(engines, change) });
+  const withTrash = { ...engines, trash, beginsWith };
   const others = otherCollections({
     captures: index,
     withdrawnIn: (collection) => withdrawnIn(engines.withdrawnPages, collection),
     holds: async (collection, hash, signal) =>
       ((await index.read("blob", { collection, hash }, signal)) ?? (await trash.file({ collection, hash }))) !==
-        undefined || (await heldVersions(versionsIn(withTrash, collection), [hash])).length > 0,
+        undefined || (await versionsOf(versionsIn(withTrash, collection), hash)).length > 0,
   });
   return {
     ...createUploads(engines),
@@ -192,7 +197,7 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
 const TEXT_REMOVAL_MS = 20_000;
 
 function withdrawalService(
-  engines: Engines & Pick<VersionParts, "trash">,
+  engines: Engines & Pick<VersionParts, "trash" | "beginsWith">,
   others: OtherCollections,
 ): WithdrawalService {
   const { index, fullText, trash } = engines;
@@ -219,6 +224,20 @@ function withdrawalService(
       }),
     checkLongest: (collection, hash, isForGood) => checkLongest(versionsIn(engines, collection), hash, isForGood),
     heldVersions: (collection, hashes) => heldVersions(versionsIn(engines, collection), hashes),
+    versionsOf: (collection, hash) => versionsOf(versionsIn(engines, collection), hash),
+    keepInTrash: (file, store) => guardWrite(engines, () => keepInTrash(engines, file, store)),
+    otherFiles: (hash, among, signal, limitMs) => {
+      const scopes = among
+        .filter(({ name }) => !isMirror(engines.mirrorStates.all.get(name)))
+        .map((one) =>
+          scopeOf(
+            { ...one, access: "Public", embargoSeconds: 0 },
+            new Date(),
+            engines.withdrawnPages.hiddenIn(one.name),
+          ),
+        );
+      return otherFiles(index, { hash, scopes, limitMs }, signal);
+    },
     isTakenDown: (file) => isTakenDown(engines, file),
     namesIn: async (collection) => {
       const files = await engines.ingest.withdrawnFiles.in(collection);

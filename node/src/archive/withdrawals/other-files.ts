@@ -1,0 +1,80 @@
+/** A withdrawal applies to one file. Finds the others that show its captures, such as a longer upload or an export. */
+import { type AccessScope, isVisible } from "../catalog/access.ts";
+import type { CaptureIndex } from "../catalog/capture-index.ts";
+import type { CaptureName, FormerCursor, SameCaptureReads } from "../catalog/same-captures.ts";
+import type { FileName } from "./known-versions.ts";
+
+export interface OtherFiles {
+  readonly files: readonly FileName[];
+  /** Whether a limit has ended the search, so that there may be more. */
+  readonly isCut: boolean;
+}
+
+interface Search {
+  /** Of a file that any collection has or had. */
+  readonly hash: string;
+  readonly scopes: readonly AccessScope[];
+  readonly limitMs?: number | undefined;
+}
+
+type Index = Pick<CaptureIndex, "read">;
+
+/** Their names fit into the 4 KiB that proxies commonly allow for the headers of a response. */
+const MAX_FILES = 20;
+const LIMIT_MS = 10_000;
+const BATCH = 1_000;
+
+export async function otherFiles(
+  index: Index,
+  { hash, scopes, limitMs = LIMIT_MS }: Search,
+  signal: AbortSignal,
+): Promise<OtherFiles> {
+  const endMs = performance.now() + limitMs;
+  const files = new Map<string, FileName>();
+  const result = (isCut: boolean) => ({ files: [...files.values()].slice(0, MAX_FILES), isCut });
+  for await (const captures of capturesOf(index, hash, signal)) {
+    for (const scope of scopes) {
+      const { shown, isCut } = await shownIn(index, scope, { except: hash, captures }, signal);
+      for (const one of shown) files.set(`${scope.name}/${one}`, { collection: scope.name, hash: one });
+      if (isCut || files.size > MAX_FILES || performance.now() > endMs) return result(true);
+    }
+  }
+  return result(false);
+}
+
+async function shownIn(
+  index: Index,
+  scope: AccessScope,
+  query: { readonly except: string; readonly captures: readonly CaptureName[] },
+  signal: AbortSignal,
+): Promise<{ readonly shown: readonly string[]; readonly isCut: boolean }> {
+  if (query.captures.length === 0) return { shown: [], isCut: false };
+  const { found, isCut } = await index.read("sameCaptures", { ...query, collection: scope.name }, signal);
+  return { shown: found.flatMap((capture) => (isVisible(scope, capture) ? capture.hash : [])), isCut };
+}
+
+async function* capturesOf(
+  index: Index,
+  hash: string,
+  signal: AbortSignal,
+): AsyncGenerator<readonly CaptureName[], void> {
+  const held = (await index.read("holders", hash, signal)).find(({ captures }) => captures > 0);
+  if (held !== undefined) {
+    for (let skip = 0; skip < held.captures; skip += BATCH) {
+      const page = await index.read("blobCaptures", { sequence: held.sequence, skip, limit: BATCH }, signal);
+      yield page.map(({ urlkey, timestamp, digest }) => ({ urlkey, timestamp, digest }));
+    }
+    // Another request may have withdrawn it meanwhile.
+    if ((await index.read("blob", held, signal))?.sequence === held.sequence) return;
+  }
+  let after: FormerCursor | undefined;
+  do {
+    const page: ReturnType<SameCaptureReads["formerCaptures"]> = await index.read(
+      "formerCaptures",
+      { hash, after },
+      signal,
+    );
+    yield page.captures;
+    after = page.next;
+  } while (after !== undefined);
+}

@@ -1,0 +1,124 @@
+/** A withdrawal names the files that still show its captures, and spares those that are only said to be its versions. */
+
+import { appendFile } from "node:fs/promises";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
+import { MirrorArchive } from "../../testkit/mirror-archives.ts";
+import { runCommandInProcess } from "../../testkit/node-command.ts";
+import { grown } from "../../testkit/source-folder.ts";
+import { type SampleFile, sampleFile } from "../../testkit/uploads.ts";
+
+const file = (name: string, pages = 1) => sampleFile({ name, pages });
+const cleanUp = new AsyncDisposableStack();
+let library: MirrorArchive;
+let partner: MirrorArchive;
+
+beforeAll(async () => {
+  ({ library, partner } = await MirrorArchive.startAll(cleanUp, "library", "partner"));
+  await library.place.ask("collection-add", { name: "papers", access: "Public" });
+});
+afterAll(() => cleanUp.disposeAsync());
+
+async function othersAfter({ sha256 }: SampleFile) {
+  const { status, headers } = await library.api.withdraw(sha256);
+  expect(status).toBeLessThan(300);
+  return headers["archive-other-files"];
+}
+
+/** Stores what a record from a mirror leaves behind. */
+async function claim(shorter: SampleFile, longer: SampleFile, collection = "default"): Promise<void> {
+  const edit = { kind: "longer-version", key: `${collection}/${shorter.sha256}`, value: longer.sha256, collection };
+  const line = JSON.stringify({ ...edit, author: "", editedAt: new Date().toISOString() });
+  await library.restart(() => appendFile(dataFiles(library.place.dataDir).journal, `${line}\n`));
+}
+
+/** @returns a function that accepts the partner's request */
+async function requested(asked: SampleFile) {
+  await partner.upload("default", asked);
+  await partner.place.ask("withdraw", { collection: "default", hash: asked.sha256, reason: "privacy", askPeers: true });
+  const { request } = await library.until("the request", async () => {
+    await partner.place.ask("withdrawal-request-refresh", {});
+    return (await library.place.ask("withdrawal-request-list", {})).find((one) => one.request.file === asked.sha256);
+  });
+  return () =>
+    library.place.ask("withdrawal-request-decide", { peer: request.from, id: request.id, decision: "accept" });
+}
+
+test("the API and the command name the other files, also in a repeated call, until the page is withdrawn", async () => {
+  const short = file("short");
+  const [long, merged] = [grown(short, "long"), grown(file("first"), "short")];
+  await library.upload("default", short, long);
+  await library.upload("papers", merged);
+  expect(await othersAfter(short)).toBe(`default/${long.sha256}, papers/${merged.sha256}`);
+  const { stderr } = await runCommandInProcess("withdraw", short.sha256, "--data", library.place.dataDir);
+  expect(stderr).toContain(`archive-node withdraw ${merged.sha256} --collection papers`);
+  await library.place.ask("withdraw-page", { collection: "papers", address: short.urls[0] ?? "", reason: "privacy" });
+  expect(await othersAfter(short)).toBe(`default/${long.sha256}`);
+});
+
+test("all captures of a file are compared, and other content at the same URL and time does not count", async () => {
+  const [large, last] = [grown(file("large", 2_100), "tail"), file("tail")];
+  await library.upload("default", large, last);
+  for (const _call of ["first", "repeated"]) expect(await othersAfter(large)).toBe(`default/${last.sha256}`);
+  await library.upload("default", sampleFile({ name: "tail", pages: 1, padding: Buffer.from("other") }));
+  expect(await othersAfter(last)).toBeUndefined();
+});
+
+test("a list that is cut short says so", async () => {
+  const common = file("common");
+  await library.upload("default", common, ...Array.from({ length: 21 }, (_, at) => grown(common, `end${at}`)));
+  expect(
+    String(await othersAfter(common))
+      .split(", ")
+      .slice(20),
+  ).toEqual(["*"]);
+});
+
+test("the page names the other file beforehand, and does not return to the list as if all were done", async () => {
+  const [short, long] = [file("paged"), file("paged", 2)];
+  await library.upload("default", short, long);
+  const [user, path] = [await library.user(), `/withdraw?collection=default&hash=${long.sha256}`];
+  expect((await user.get(path)).text).toContain(`default/${short.sha256} still shows`);
+  expect(await user.send(path, "/withdraw", { collection: "default", hash: long.sha256, reason: "privacy" })).toBe(200);
+});
+
+test.each(["held", "erased"])(
+  "a peer's request for a file that is %s stays open while another shows its captures",
+  async (state) => {
+    const [short, long] = [file(state), file(state, 2)];
+    await library.upload("default", short, long);
+    if (state === "erased") await library.api.withdraw(short.sha256);
+    const accept = await requested(short);
+    await expect(accept()).rejects.toThrow(`review ${long.sha256}`);
+    await library.api.withdraw(long.sha256);
+    expect(await accept()).toMatchObject({ isNew: true });
+  },
+);
+
+test("false versions neither go with a withdrawn file nor prevent its withdrawal", async () => {
+  const [before, named, after] = [file("before"), file("named", 2), file("after", 3)];
+  await library.upload("default", before, named, after);
+  await claim(before, named);
+  await claim(named, after);
+  await othersAfter(named);
+  const held = await library.api.hashes();
+  expect([before, named, after].map(({ sha256 }) => held.includes(sha256))).toEqual([true, false, true]);
+});
+
+test("a peer's request removes no file on a claim that cannot be checked", async () => {
+  const [victim, unknown] = [file("victim"), file("unknown", 2)];
+  await library.upload("default", victim);
+  await claim(victim, unknown);
+  await expect((await requested(unknown))()).rejects.toThrow(`review ${victim.sha256}`);
+});
+
+test("a false version stays when its collection leaves the trash", async () => {
+  const [gone, kept] = [file("gone"), file("kept", 2)];
+  await library.upload("default", gone);
+  await library.upload("papers", kept);
+  await claim(gone, kept, "papers");
+  await library.place.ask("collection-remove", { name: "papers", trash: true });
+  await othersAfter(gone);
+  await library.place.ask("trash-restore-collection", { collection: "papers" });
+  expect(await library.api.hashes("papers")).toContain(kept.sha256);
+});
