@@ -78,7 +78,7 @@ async function changesFor(lines: readonly object[], size: number | undefined, of
     request: async ({ method, path }) => {
       if (method !== "GET") sent.push(`${method} ${path}`);
       const body = Object.assign(Readable.from([JSON.stringify(ofShorter)]), { dump: async () => {} });
-      return { status: { GET: 200, POST: 201 }[method] ?? 204, headers: {}, body };
+      return { status: { GET: 200, POST: path.endsWith("/warcs") ? 201 : 204 }[method] ?? 204, headers: {}, body };
     },
   };
   const stored = { sizeOf: async () => size, read: async () => Readable.from([Buffer.alloc(1)]) };
@@ -91,12 +91,15 @@ test.each([1, undefined])("a replaced file is withdrawn after the longer one was
 });
 
 test.each([
-  [{ withdrawnAt: AT, isTakenDown: true }, []],
-  [{ withdrawnAt: AT }, []],
+  [{ withdrawnAt: AT, isTakenDown: true }, [`POST /api/v1/members/trash/web/${LONG}`]],
+  [{ withdrawnAt: AT }, ["POST /api/v1/members/edits"]],
   [{ withdrawnAt: AT, isTakenDown: false }, BOTH],
-])("a longer file is not sent if the primary has taken down the shorter one: %j", async (ofShorter, expected) => {
-  expect(await changesFor(GROWN, 1, ofShorter)).toEqual(expected);
-});
+])(
+  "a longer file is only trashed or logged if the primary took down the shorter one: %j",
+  async (ofShorter, expected) => {
+    expect(await changesFor(GROWN, 1, ofShorter)).toEqual(expected);
+  },
+);
 
 test("the primary's shorter file goes into the trash, and is not erased, if the longer one is in the trash", async () => {
   const trashed = [

@@ -126,9 +126,9 @@ async function sendEdits(parts: HandOverParts, edits: Iterable<Edit>, signal: Ab
 async function sendToTrash(parts: HandOverParts, entry: JournalEntry, signal: AbortSignal): Promise<void> {
   const { collection, hash, filename = hash } = entry;
   const path = `${RETURNED_TRASH_PATH}/${encodeURIComponent(collection)}/${hash}`;
-  // 404: a primary of an earlier release has no such route.
-  const status = await postFile(parts, entry, { path, accepted: [204, 404, 409] }, signal);
-  if (status !== undefined && status !== 404) return;
+  const isEarlierRelease = (await withdrawalAtPrimary(parts, entry, signal)).isTakenDown === undefined;
+  // 409: a user has erased it since an earlier attempt.
+  if (!isEarlierRelease && (await postFile(parts, entry, { path, accepted: [204, 409] }, signal)) !== undefined) return;
   const at = new Date().toISOString();
   const subject = `${filename} of the former primary: it begins with a withdrawn file. To keep its later captures, withdraw the pages that must stay hidden, and upload it from its source`;
   await sendEdits(
