@@ -3,6 +3,7 @@
  *
  * @module-tag system
  */
+import { execFileSync } from "node:child_process";
 import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -110,4 +111,36 @@ test("a released mirror keeps both files, and hides both after a takedown", { ti
   expect(await holder.stores(short)).toBe(true);
   await owner.api.withdraw(long.sha256, "city");
   await holder.untilShown("city", short.urls[0], false);
+});
+
+test("a rollback to the last release keeps what is known about versions", {
+  tags: ["full"],
+  timeout: 600_000,
+}, async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { owner } = await MirrorArchive.startAll(cleanUp, killable("owner"));
+  const [uploaded, uploadedLong] = [marker, grown(marker, "more")];
+  const folder = cleanUp.use(await sourceFolder(short, uploaded));
+  await owner.upload("default", uploaded);
+  await owner.configure({ sources: [{ ...folder.source, inPlace: false }] });
+  await owner.untilShown("default", short.urls[0]);
+  for (const one of [long, uploadedLong]) await folder.put(one);
+  const all = [long, uploaded, uploadedLong].map(({ sha256 }) => sha256).sort();
+  const held = async () => (await owner.api.hashes()).toSorted();
+  await owner.until("the longer files", async () => {
+    await owner.place.ask("source-check", { name: "old" });
+    return String(await held()) === String(all);
+  });
+
+  const program = await releasedProgram("9619e632");
+  owner.place.program = program;
+  await owner.restart();
+  expect(await held()).toEqual(all);
+  await owner.restart(async () => void execFileSync(program, ["rebuild", "--data", owner.place.dataDir]));
+  expect(await held()).toEqual(all);
+  expect((await owner.api.withdraw(uploaded.sha256)).status).toBe(204);
+
+  owner.place.program = undefined;
+  await owner.restart();
+  for (const { sha256 } of [short, uploaded]) expect((await owner.api.withdraw(sha256)).status).toBe(409);
 });
