@@ -87,7 +87,9 @@ export const quarantineOf = (mirror: string): string => `withdrawn.${mirror}`;
 export const withoutQuarantine = (name: string): string => name.replace(/^withdrawn\./, "");
 
 /** The state of an adopted mirror stays, but its collection belongs to this archive. */
-export function isMirror(state: Pick<MirrorState, "isAdopted"> | null | undefined): boolean {
+export function isMirror<S extends Pick<MirrorState, "isAdopted">>(
+  state: S | null | undefined,
+): state is S & { readonly isAdopted?: false } {
   return state !== undefined && state !== null && state.isAdopted !== true;
 }
 
@@ -110,7 +112,7 @@ export class MirrorStates {
     this.#stored = edits.cached(MIRROR_STATE);
     const derive = (): void => {
       const collections = [...this.#states]
-        .filter(([, { isAdopted }]) => isAdopted !== true)
+        .filter(([, state]) => isMirror(state))
         .map(([name, state]) => mirroredCollection(name, state, settings.get("mirrors", name)?.value));
       settings.declare("peer", { collections });
     };

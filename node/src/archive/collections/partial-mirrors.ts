@@ -5,7 +5,7 @@
 import type { CaptureIndex } from "../catalog/capture-index.ts";
 import type { FileEvents } from "../storage/file-events.ts";
 import { sumWith } from "./file-sum.ts";
-import type { MirrorStates } from "./mirror-states.ts";
+import { isMirror, type MirrorStates } from "./mirror-states.ts";
 
 interface Parts {
   readonly index: Pick<CaptureIndex, "read">;
@@ -22,7 +22,7 @@ export function createLacksFiles({ index, mirrorStates, fileEvents }: Parts): La
   let known = { until: fileEvents.next, sums: new Map<string, number>() };
   return async (collection) => {
     const state = mirrorStates.all.get(collection);
-    if (state === undefined || state.isAdopted === true) return false;
+    if (!isMirror(state)) return false;
     if (known.until !== fileEvents.next) known = { until: fileEvents.next, sums: new Map() };
     const { sums } = known;
     const sum = sums.get(collection) ?? (await sumOfFiles(index, collection));

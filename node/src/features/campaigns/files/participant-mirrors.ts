@@ -1,5 +1,5 @@
 /** Gives each participation a mirror of the owner's collection: the one that exists, or else a derived one. */
-import type { MirrorState } from "../../../archive/collections/mirror-states.ts";
+import { isMirror, type MirrorState } from "../../../archive/collections/mirror-states.ts";
 import type { MirrorSetting } from "../../../contract/settings/mirrors.ts";
 import { follows, freeName, keptRules } from "../../../federation/mirrors/follow/binding.ts";
 import { admittedBy, needsCustody, recordRules } from "../../../protocol/collection-record.ts";
@@ -113,7 +113,7 @@ export class ParticipantMirrors {
 
   #storedName(followed: Followed): string | undefined {
     const { services, presentId } = this.#parts;
-    const isSame = (state: MirrorState) => state.isAdopted !== true && follows(followed, state, presentId);
+    const isSame = (state: MirrorState) => isMirror(state) && follows(followed, state, presentId);
     return [...services.mirrorStates.all].find(([, state]) => isSame(state))?.[0];
   }
 }

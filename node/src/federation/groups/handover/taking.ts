@@ -2,7 +2,7 @@
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { handoverEdit } from "../../../archive/collections/collection-handovers.ts";
 import { placementEdit } from "../../../archive/collections/collection-overrides.ts";
-import type { MirrorState } from "../../../archive/collections/mirror-states.ts";
+import { isMirror, type MirrorState } from "../../../archive/collections/mirror-states.ts";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import { editOf } from "../../../archive/settings/user-entries.ts";
 import { CLOSED_RULES } from "../../../contract/collection-rules.ts";
@@ -123,7 +123,7 @@ export class Taking {
     const copies = [...placed.all].filter(([, { group }]) => group === setting.name);
     return copies.flatMap(([local]) => {
       const state = services.mirrorStates.all.get(local);
-      if (state === undefined || state.isAdopted === true) return [];
+      if (!isMirror(state)) return [];
       const stored = records.get(refOf(state));
       if (stored?.record.offer === undefined || stored.isRevoked) return [];
       const { record } = stored;

@@ -1,5 +1,5 @@
 /** Decides whether the entry of a mirror may use its name, and finds free names. Pure. */
-import type { MirrorState } from "../../../archive/collections/mirror-states.ts";
+import { isMirror, type MirrorState } from "../../../archive/collections/mirror-states.ts";
 import { newNameProblem } from "../../../contract/collection-settings.ts";
 import { otherArchiveIn } from "../../../contract/replay-path.ts";
 import { NAME } from "../../../contract/settings/fields.ts";
@@ -45,7 +45,7 @@ export function follows(
 
 /** A second mirror of a collection would accept as its first record what the holder has not consented to. */
 function twinOf(setting: MirrorSetting, { states, entries, presentId }: Surroundings): string | undefined {
-  const stored = [...states].find(([, state]) => state.isAdopted !== true && follows(setting, state, presentId));
+  const stored = [...states].find(([, state]) => isMirror(state) && follows(setting, state, presentId));
   const first = entries.find(({ peer: owner, collection }) => follows(setting, { owner, collection }, presentId));
   return stored?.[0] ?? (first?.name === setting.name ? undefined : first?.name);
 }

@@ -1,7 +1,7 @@
 /** Adds, changes, removes and adopts mirrors for commands, pages and the admin API. See `Mirrors`. */
 import { isDeepStrictEqual } from "node:util";
 import { handoverEdit } from "../../../archive/collections/collection-handovers.ts";
-import { type MirrorState, quarantineOf, rulesInForce } from "../../../archive/collections/mirror-states.ts";
+import { isMirror, type MirrorState, quarantineOf, rulesInForce } from "../../../archive/collections/mirror-states.ts";
 import type { AuditLogService, ChangeAction } from "../../../archive/edits/audit-log.ts";
 import { SettingsError } from "../../../archive/errors.ts";
 import { editOf } from "../../../archive/settings/user-entries.ts";
@@ -242,7 +242,7 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
     const entry = services.settings.get("mirrors", name);
     // The files under the name of an entry without effect are not its own.
     const state = entry === undefined ? services.mirrorStates.all.get(name) : keeper.stateOf(entry.value);
-    if (entry === undefined && (state === undefined || state.isAdopted === true)) {
+    if (entry === undefined && !isMirror(state)) {
       throw new MirrorError("MIRROR_UNKNOWN", { name });
     }
     if (entry?.owner !== "group") checkUserEntry({ allowsUserEntries: true }, "mirrors", entry);

@@ -4,7 +4,7 @@
  */
 
 import type { ArchiveServices } from "../../../archive/archive.ts";
-import type { MirrorState } from "../../../archive/collections/mirror-states.ts";
+import { isMirror, type MirrorState } from "../../../archive/collections/mirror-states.ts";
 import type { PendingConsent } from "../../../contract/mirror-status.ts";
 import {
   CONSENT_KINDS,
@@ -55,7 +55,7 @@ export class MirrorKeeper {
   stateOf(setting: MirrorSetting): MirrorState | undefined {
     const { services, presentId } = this.#parts;
     const state = services.mirrorStates.all.get(setting.name);
-    return state !== undefined && state.isAdopted !== true && follows(setting, state, presentId) ? state : undefined;
+    return isMirror(state) && follows(setting, state, presentId) ? state : undefined;
   }
 
   /** Where the record of the mirror's new owner is expected. */
@@ -66,7 +66,7 @@ export class MirrorKeeper {
   /** Whether the owner has joined or left the members and peers since the state was stored. */
   hasNewTies(name: string): boolean {
     const state = this.#parts.services.mirrorStates.all.get(name);
-    if (state === undefined || state.isAdopted === true) return false;
+    if (!isMirror(state)) return false;
     const { isOfMember, isParted } = this.#tiesOf(name, state);
     return isOfMember !== state.isOfMember || isParted !== state.isParted;
   }
@@ -92,7 +92,7 @@ export class MirrorKeeper {
 
   #changesOf(name: string, areDeclined: boolean): PendingConsent[] {
     const state = this.#parts.services.mirrorStates.all.get(name);
-    if (state === undefined || state.isAdopted === true) return [];
+    if (!isMirror(state)) return [];
     const { declined = [] } = state;
     return this.#applied.get(name)?.pending.filter(({ id }) => declined.includes(id) === areDeclined) ?? [];
   }
@@ -195,7 +195,7 @@ export class MirrorKeeper {
   async #update(name: string, signal: AbortSignal): Promise<void> {
     const { services, records, entries, presentId } = this.#parts;
     const state = services.mirrorStates.all.get(name);
-    if (state === undefined || state.isAdopted === true) return void this.#applied.delete(name);
+    if (!isMirror(state)) return void this.#applied.delete(name);
     const setting = entries().find((one) => one.name === name && this.stateOf(one) !== undefined);
     const stored = records.get(refOf(state));
     if (setting === undefined && state.rules === undefined && state.takingOver === undefined) {

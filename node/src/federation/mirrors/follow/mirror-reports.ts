@@ -1,5 +1,5 @@
 /** Lists the mirrors of this archive with their status, and the collections that a peer offers. */
-import { type MirrorState, rulesInForce } from "../../../archive/collections/mirror-states.ts";
+import { isMirror, type MirrorState, rulesInForce } from "../../../archive/collections/mirror-states.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
 import type { MirrorOffer, MirrorStatus } from "../../../contract/mirror-status.ts";
 import type { MirrorSetting } from "../../../contract/settings/mirrors.ts";
@@ -35,7 +35,7 @@ export async function listMirrors(parts: ReportParts, isCounted = true): Promise
     .entries("mirrors")
     .map(({ key, value, owner }) => ({ status: describe(key, value, keeper.stateOf(value)), entry: { value, owner } }));
   const removed = [...mirrorStates.all]
-    .filter(([name, { isAdopted }]) => isAdopted !== true && settings.get("mirrors", name) === undefined)
+    .filter(([name, state]) => isMirror(state) && settings.get("mirrors", name) === undefined)
     .map(([name, state]) => ({ status: describe(name, undefined, state), entry: undefined }));
   return [...entered, ...removed];
 }
@@ -105,7 +105,7 @@ export async function offersOf(parts: ReportParts, peer: string, signal: AbortSi
       const mirror = services.settings.list("mirrors").find((one) => follows(one, { owner, collection }, presentId));
       // The files of a removed mirror can only be followed again under its name.
       const kept = [...services.mirrorStates.all].find(
-        ([, state]) => state.isAdopted !== true && follows({ peer: owner, collection }, state, presentId),
+        ([, state]) => isMirror(state) && follows({ peer: owner, collection }, state, presentId),
       );
       const suggestedName = kept?.[0] ?? freeName(collection, (name) => isNameUsed(services, name));
       return {

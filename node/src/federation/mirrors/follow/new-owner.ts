@@ -1,5 +1,5 @@
 /** A mirror whose collection was handed over: which archive owns it now, and how the mirror changes to that one. */
-import type { MirrorState } from "../../../archive/collections/mirror-states.ts";
+import { isMirror, type MirrorState } from "../../../archive/collections/mirror-states.ts";
 import type { NewEdit } from "../../../archive/edits/edits.ts";
 import { editOf } from "../../../archive/settings/user-entries.ts";
 import { areAsStrict } from "../../../contract/collection-rules.ts";
@@ -28,7 +28,7 @@ export function newOwnerRefOf({ services, records, placed, presentId, nodeId }: 
   const named = copy?.newOwner ?? records.get(refOf(state))?.record.offer?.signed?.handover.to;
   if (named === undefined || presentId(named.owner) === nodeId()) return undefined;
   const wanted = { peer: named.owner, collection: named.collection };
-  const isFollowed = [...states.values()].some((one) => one.isAdopted !== true && follows(wanted, one, presentId));
+  const isFollowed = [...states.values()].some((one) => isMirror(one) && follows(wanted, one, presentId));
   return isFollowed ? undefined : refOf(named);
 }
 
