@@ -296,7 +296,7 @@ test("a restore into a running archive puts the longer version of a withdrawn fi
   await using folder = await sourceFolder(later);
   const backup = { destination: s3.secrets.all, schedule: "0 0 29 2 *" };
   await using first = await operatedArchive(1, { backup, sources: [{ ...folder.source, inPlace: false }] });
-  await using second = await operatedArchive(1, { restoreFrom: s3.secrets.all, restoreIfPresent: true });
+  await using second = await operatedArchive(1, { backup });
   const [from, to] = [...first.members, ...second.members] as [OperatedMember, OperatedMember];
   const [target, source] = [await to.start(), await from.start()];
   for (const version of [later, longer]) {
@@ -308,9 +308,10 @@ test("a restore into a running archive puts the longer version of a withdrawn fi
   await target.upload(later.bytes);
   await target.withdraw(later.sha256);
   await to.place.ask("restore-start", { archive: from.place.node.nodeId });
-  const isReported = async () =>
-    (await to.place.ask("status", {})).problems.some(({ code }) => code === "trash-unreviewed");
-  await waitUntil("the problem", isReported, SOON);
+  const report = () => to.place.ask("restore-status", {});
+  await waitUntil("the restore", async () => (await report())?.state !== "Running", SOON);
+  const codes = (await to.place.ask("status", {})).problems.map(({ code }) => code);
+  expect(codes, JSON.stringify(await report())).toContain("trash-unreviewed");
   expect(await to.place.ask("trash-list", {})).toMatchObject([{ hash: longer.sha256 }]);
   expect(await target.hashes()).toEqual([]);
 });

@@ -3,7 +3,6 @@
 import type { AddressInTime } from "../../contract/address-in-time.ts";
 import type { CollectionRules } from "../../contract/collection-rules.ts";
 import type { HiddenPreview } from "../../contract/page-withdrawal.ts";
-import type { Version } from "../withdrawals/file-versions.ts";
 import type { Loss } from "../withdrawals/hidden-preview.ts";
 import type { FileName } from "../withdrawals/known-versions.ts";
 import type { Candidate, OtherCollections } from "../withdrawals/other-collections.ts";
@@ -58,6 +57,12 @@ export interface WithdrawOptions {
    * `file-versions.ts`. The call can then throw the `IngestError` `REPLACED`.
    */
   readonly withVersions?: "requested" | "returned" | undefined;
+}
+
+export interface Version {
+  readonly hash: string;
+  /** False if the bytes could not be compared. */
+  readonly isProven: boolean;
 }
 
 export interface WithdrawalService {

@@ -15,7 +15,7 @@ import type { EditService } from "../edits/edits.ts";
 import { IngestError } from "../ingest/errors.ts";
 import type { IngestService } from "../ingest/ingest-service.ts";
 import { isWithdrawnToTheEnd } from "../ingest/outgrown.ts";
-import type { WithdrawOptions } from "../services/withdrawal-service.ts";
+import type { Version, WithdrawOptions } from "../services/withdrawal-service.ts";
 import type { Trash } from "../trash/trash.ts";
 import { reviewEdit, trashOf } from "../trash/trashed-files.ts";
 import { isFreed, revokeFreed } from "./freed-copies.ts";
@@ -35,12 +35,6 @@ export interface VersionParts {
 
 /** A freed copy is shown. `undefined` if the file is gone for good, or unknown. */
 export type VersionState = "shown" | "trashed" | undefined;
-
-export interface Version {
-  readonly hash: string;
-  /** False if the bytes could not be compared. */
-  readonly isProven: boolean;
-}
 
 export interface FileVersions {
   readonly collection: string;
