@@ -381,7 +381,7 @@ export type Operations = {
   /** Erase a file that is in the trash, or in a collection that is. */
   "trash-erase-file": { input: { collection: string; hash: string }; result: boolean };
   /** The deleted files and collections that can be restored. */
-  "trash-list": { input: Record<string, never>; result: ReadonlyArray<{ collection: string; hash?: string; filename?: string; files: number; bytes: number; deletedAt: string; eraseAt: string }> };
+  "trash-list": { input: Record<string, never>; result: ReadonlyArray<{ collection: string; hash?: string; filename?: string; files: number; bytes: number; deletedAt: string; eraseAt?: string; isUnreviewed?: boolean }> };
   /** Restore a collection from the trash, with its rules, tags and settings. */
   "trash-restore-collection": { input: { collection: string }; result: boolean };
   /** Return a file from the trash to its collection. */
@@ -403,7 +403,7 @@ export type Operations = {
   /** Withdraw a page. */
   "withdraw-page": { input: { collection: string; address: string; from?: string; to?: string; reason: string; tellReaders?: boolean; askPeers?: boolean }; result: { id: string; address: string; from?: string; to?: string; reason: string; tellReaders: boolean; author: string; withdrawnAt: string; problem?: string; captures: number; isCut: boolean; stillIn: ReadonlyArray<string> } };
   /** Accept or reject the withdrawal request of a peer. */
-  "withdrawal-request-decide": { input: { peer: string; id: string; decision: "accept" | "reject"; note?: string }; result: { request: { id: string; from: string; to: string; at: number; reason: string; file?: string; address?: string; since?: string; until?: string }; isNew: boolean } };
+  "withdrawal-request-decide": { input: { peer: string; id: string; decision: "accept" | "reject"; note?: string }; result: { request: { id: string; from: string; to: string; at: number; reason: string; file?: string; address?: string; since?: string; until?: string }; isNew: boolean; otherFiles?: ReadonlyArray<{ collection: string; hash: string }>; areOtherFilesCut?: boolean } };
   /** The withdrawal requests that peers have sent. */
   "withdrawal-request-list": { input: Record<string, never>; result: ReadonlyArray<{ request: { id: string; from: string; to: string; at: number; reason: string; file?: string; address?: string; since?: string; until?: string }; state: "received" | "accepted" | "rejected" | "not-held"; note?: string; author: string }> };
   /** The withdrawal requests that this archive has sent, with the responses of the peers. */

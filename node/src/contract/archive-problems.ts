@@ -54,7 +54,7 @@ export const PROBLEM_KINDS = {
   "trash-overdue": warning("collections", "the trash is not emptied", "Check the clock, and review the trash."),
   "trash-unreviewed": warning(
     "collections",
-    "a takedown has moved another version of a file into the trash",
+    "a takedown has moved another version or copy of a file into the trash",
     "Withdraw the pages that must stay hidden and restore the file, or erase it.",
   ),
   "withdrawal-misdated": error("collections", "a withdrawal has an invalid date", "Withdraw the page again."),

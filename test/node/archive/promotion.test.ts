@@ -206,6 +206,14 @@ test("a takedown that is handed over spares a file that is only said to have gro
   expect(await atOne.hashes()).toContain(other.sha256);
 });
 
+test("the audit log names an upload that shows the captures of a takedown that is handed over", async () => {
+  const named = file("overlapped");
+  const other = grown(named, "overlap");
+  for (const { bytes } of [named, other]) await atOne.upload(bytes);
+  expect((await atOne.send("PUT", `/api/v1/members/withdrawals/default/${named.sha256}`, {})).status).toBe(204);
+  expect(await journalOf(one)).toContain(`still shown by default/${other.sha256}`);
+});
+
 test("only members may hand over withdrawals", async () => {
   const path = `/api/v1/members/withdrawals/default/${shared.sha256}`;
   expect((await atOne.withToken("wrong").send("PUT", path, {})).status).toBe(401);

@@ -44,6 +44,9 @@ async function requested(asked: SampleFile) {
     library.place.ask("withdrawal-request-decide", { peer: request.from, id: request.id, decision: "accept" });
 }
 
+const noteOn = async ({ sha256 }: SampleFile) =>
+  (await library.place.ask("withdrawal-request-list", {})).find(({ request }) => request.file === sha256)?.note;
+
 test("the API and the command name the other files, also in a repeated call, until the page is withdrawn", async () => {
   const short = file("short");
   const [long, merged] = [grown(short, "long"), grown(file("first"), "short")];
@@ -83,17 +86,26 @@ test("the page names the other file beforehand, and does not return to the list 
 });
 
 test.each(["held", "erased"])(
-  "a peer's request for a file that is %s stays open while another shows its captures",
+  "a peer's request for a file that is %s is carried out, and both sides learn that another shows its captures",
   async (state) => {
     const [short, long] = [file(state), file(state, 2)];
     await library.upload("default", short, long);
     if (state === "erased") await library.api.withdraw(short.sha256);
     const accept = await requested(short);
-    await expect(accept()).rejects.toThrow(`review ${long.sha256}`);
-    await library.api.withdraw(long.sha256);
-    expect(await accept()).toMatchObject({ isNew: true });
+    expect(await accept()).toMatchObject({ isNew: true, otherFiles: [{ hash: long.sha256 }] });
+    expect(await library.api.hashes()).not.toContain(short.sha256);
+    expect(await noteOn(short)).toContain("Other files may still show");
   },
 );
+
+test("a peer learns nothing of other files in a private collection", async () => {
+  const [short, long] = [file("secret"), file("secret", 2)];
+  await library.place.ask("collection-add", { name: "closed", access: "Private" });
+  await library.upload("default", short);
+  await library.upload("closed", long);
+  expect(await (await requested(short))()).toMatchObject({ otherFiles: [{ collection: "closed" }] });
+  expect(await noteOn(short)).toBeUndefined();
+});
 
 test("false versions neither go with a withdrawn file nor prevent its withdrawal", async () => {
   const [before, named, after] = [file("before"), file("named", 2), file("after", 3)];
@@ -105,11 +117,12 @@ test("false versions neither go with a withdrawn file nor prevent its withdrawal
   expect([before, named, after].map(({ sha256 }) => held.includes(sha256))).toEqual([true, false, true]);
 });
 
-test("a peer's request removes no file on a claim that cannot be checked", async () => {
+test("a peer's request erases no file on a claim that cannot be checked", async () => {
   const [victim, unknown] = [file("victim"), file("unknown", 2)];
   await library.upload("default", victim);
   await claim(victim, unknown);
-  await expect((await requested(unknown))()).rejects.toThrow(`review ${victim.sha256}`);
+  await (await requested(unknown))();
+  expect(await library.place.ask("trash-list", {})).toMatchObject([{ hash: victim.sha256, isUnreviewed: true }]);
 });
 
 test("a false version stays when its collection leaves the trash", async () => {

@@ -301,6 +301,25 @@ test("a collection that a rollback puts into the trash again is kept while its h
   expect([await owner.stores(first), await holder.stores(first)]).toEqual([true, true]);
 });
 
+test("a file that no user has put into the trash is kept and reported until one decides", async () => {
+  await using network = await testNetwork(0);
+  await using cleanUp = new AsyncDisposableStack();
+  const { library } = await MirrorArchive.startAll(cleanUp, "library");
+  await library.place.ask("collection-add", { name: "news", access: "Public" });
+  for (const name of ["default", "news"]) await library.upload(name, first, second);
+  await library.place.ask("collection-remove", { name: "news", trash: true });
+  for (const { sha256 } of [first, second]) await library.api.withdraw(sha256);
+  await library.place.ask("trash-restore-collection", { collection: "news" });
+  await library.upload("news", second);
+  await trash(library.api, second, "news");
+  for (let days = 0; days < 32; days += 2) await network.skipDays(2);
+  await network.until("the erasure", async () => !(await library.stores(second)), SOON);
+  await network.idle();
+  expect(await listed(library.api)).toEqual([first.sha256]);
+  expect((await library.place.ask("status", {})).problems.map(({ code }) => code)).toContain("trash-unreviewed");
+  expect((await (await library.user()).get("/_trash")).text).toContain("kept until you decide");
+});
+
 test("an entry that a rollback brings back is kept for a week, which restarts do not prolong", async () => {
   await using network = await testNetwork(0);
   await using cleanUp = new AsyncDisposableStack();

@@ -18,12 +18,6 @@ export const IngestError = errorKind("IngestError", {
   /** The file cannot be withdrawn by itself. */
   REPLACED: ({ hash, collection, longer }: { hash: string; collection: string; longer: string }) =>
     `nothing was withdrawn: ${hash} has grown, and collection "${collection}" has its captures in a longer file: withdraw single pages, or withdraw ${longer}. That also removes the captures that were added later: with --trash, the trash keeps them, and you can restore the file`,
-  /** A peer's request for a file cannot be reported as carried out. */
-  STILL_SHOWN: ({ hash, collection, other }: { hash: string; collection: string; other: string }) =>
-    `nothing was withdrawn: collection "${collection}" may show captures of ${hash} through another file: review ${other}, and withdraw it or those pages before you accept the request`,
-  /** The same, because a limit has ended the search for other files. */
-  NOT_COMPARED: ({ hash }: { hash: string }) =>
-    `nothing was withdrawn: too many captures have the URLs and times of those in ${hash} to compare them: withdraw the file and its pages yourself, and reject the request with a note that says so`,
   /** The collection is a mirror. */
   READ_ONLY: ({ collection }: { collection: string }) =>
     `"${collection}" is a mirror, which takes files only from its owner: choose another collection`,

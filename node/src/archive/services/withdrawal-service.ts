@@ -108,6 +108,8 @@ export interface WithdrawalService {
     signal: AbortSignal,
     limitMs?: number,
   ) => Promise<OtherFiles>;
+  /** Names those that a takedown has left in the log and the audit log. */
+  readonly reportOtherFiles: (hash: string, others: OtherFiles) => Promise<void>;
   /** Whether the file, or the longer one that has replaced it, is withdrawn and was not only freed. */
   readonly isTakenDown: (file: { readonly collection: string; readonly hash: string }) => Promise<boolean>;
   /** The names that the withdrawn files of a collection had, by hash. */

@@ -24,6 +24,8 @@ export interface TrashItem {
   readonly bytes: number;
   /** RFC 3339. */
   readonly deletedAt: string;
+  /** It has a `reviewEdit`, and does not expire. */
+  readonly isUnreviewed?: boolean | undefined;
 }
 
 interface FileName {
@@ -48,8 +50,9 @@ interface Restoring {
 const PAGE = 1_000;
 const MISSED = "withdrawn from another collection while this one was deleted";
 
-/** In epoch milliseconds. `NaN`, which is never reached, if the time of the deletion cannot be read. */
-export const expiryOf = ({ deletedAt }: TrashItem): number => Date.parse(deletedAt) + TRASH_DAYS * DAY_MS;
+/** In epoch milliseconds. `NaN`, which is never reached, if it is unreviewed or its time cannot be read. */
+export const expiryOf = ({ deletedAt, isUnreviewed }: TrashItem): number =>
+  isUnreviewed ? Number.NaN : Date.parse(deletedAt) + TRASH_DAYS * DAY_MS;
 
 /** Each move adds before it removes, so an interruption loses nothing. All changes can throw a `StorageError`. */
 export class Trash {
@@ -62,15 +65,18 @@ export class Trash {
   }
 
   async list(signal: AbortSignal): Promise<readonly TrashItem[]> {
-    const { index, collectionList } = this.#parts;
+    const { index, collectionList, edits } = this.#parts;
     const trashed = collectionList.trashed();
     const totals = trashed.length === 0 ? [] : await index.read("totals", undefined as never, signal);
     const items: TrashItem[] = trashed.map(({ name, deletedAt }) => {
       const { files = 0, bytes = 0 } = totals.find(({ collection }) => collection === name) ?? {};
       return { collection: name, files, bytes, deletedAt };
     });
+    const hasMarks = (await edits.list({ kind: TRASH_REVIEW, limit: 1 }, signal)).length > 0;
     for await (const { collection, hash, filename, size, receivedAt, isBack } of this.#files(signal)) {
-      if (!isBack) items.push({ collection, hash, filename, files: 1, bytes: size, deletedAt: receivedAt });
+      if (isBack) continue;
+      const item = { collection, hash, filename, files: 1, bytes: size, deletedAt: receivedAt };
+      items.push(hasMarks && (await this.#isUnreviewed(item)) ? { ...item, isUnreviewed: true } : item);
     }
     return items;
   }
@@ -105,8 +111,10 @@ export class Trash {
     if (unlessRestored === true && (await this.#isHeld(file)) && !collectionList.isTrashed(collection))
       return undefined;
     if (trashedAt !== undefined && (await this.#isHeld(file))) {
+      // A mark can be left from a backup, or from an upload of a file that was in the trash.
+      if (options.withVersions === "requested") await this.#endReview(file);
       // An earlier entry would expire too soon.
-      await this.#remove(file);
+      await this.#removeEntry(file);
       await ingest.addStored({ hash, from: collection, to: trashOf(collection), receivedAt: trashedAt });
     }
     const isForGood = trashedAt === undefined && unlessHeld !== true && replacedBy === undefined;
@@ -142,6 +150,7 @@ export class Trash {
       for (const { hash, filename } of await missedFiles(this.#parts, deleted, files, signal)) {
         // A file that was once freed or recovered would otherwise be shown from peers, and copied back.
         await revokeFreed(edits, { collection, hash });
+        await edits.write(reviewEdit({ collection, hash }));
         await write(() => this.withdraw({ collection, hash }, { trashedAt: wholeSeconds(new Date()) }));
         await record({ action: "trash", collection, subject: `${filename ?? hash}: ${MISSED}` });
       }
@@ -201,12 +210,22 @@ export class Trash {
     return (await this.#parts.index.read("blob", file)) !== undefined;
   }
 
+  async #isUnreviewed(file: FileName): Promise<boolean> {
+    return (await this.#parts.edits.get(TRASH_REVIEW, reviewEdit(file).key)) !== undefined;
+  }
+
+  async #endReview(file: FileName): Promise<void> {
+    if (await this.#isUnreviewed(file)) await this.#parts.edits.write({ ...reviewEdit(file), value: null });
+  }
+
   async #remove(file: FileName): Promise<void> {
+    await this.#removeEntry(file);
+    await this.#endReview(file);
+  }
+
+  async #removeEntry(file: FileName): Promise<void> {
     if ((await this.file(file)) === undefined) return;
-    const { ingest, edits } = this.#parts;
-    await ingest.withdraw({ ...file, collection: trashOf(file.collection) });
-    const mark = reviewEdit(file);
-    if ((await edits.get(mark.kind, mark.key)) !== undefined) await edits.write({ ...mark, value: null });
+    await this.#parts.ingest.withdraw({ ...file, collection: trashOf(file.collection) });
   }
 
   async *#files(signal: AbortSignal): AsyncGenerator<CatalogBlob & { readonly isBack: boolean }, void> {

@@ -1,12 +1,15 @@
 /** A withdrawal applies to one file. Finds the others that show its captures, such as a longer upload or an export. */
+import type { Logger } from "../../platform/observability/logging.ts";
 import { type AccessScope, isVisible } from "../catalog/access.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
 import type { CaptureName, FormerCursor, SameCaptureReads } from "../catalog/same-captures.ts";
+import { changeEdit } from "../edits/audit-log.ts";
+import type { EditService } from "../edits/edits.ts";
 import type { FileName } from "./known-versions.ts";
 
 export interface OtherFiles {
   readonly files: readonly FileName[];
-  /** Whether a limit has ended the search, so that there may be more. */
+  /** Whether a limit or a failure has ended the search, so that there may be more. */
   readonly isCut: boolean;
 }
 
@@ -24,22 +27,54 @@ const MAX_FILES = 20;
 const LIMIT_MS = 10_000;
 const BATCH = 1_000;
 
-export async function otherFiles(
+/** It never fails, because a takedown must not depend on it. */
+export async function otherFiles(index: Index, search: Search, signal: AbortSignal): Promise<OtherFiles> {
+  const files = new Map<string, FileName>();
+  const isCut = search.scopes.length > 0 && (await collect(index, search, files, signal).catch(() => true));
+  return { files: [...files.values()].slice(0, MAX_FILES), isCut };
+}
+
+/** @returns whether a limit has ended the search */
+async function collect(
   index: Index,
   { hash, scopes, limitMs = LIMIT_MS }: Search,
+  files: Map<string, FileName>,
   signal: AbortSignal,
-): Promise<OtherFiles> {
+): Promise<boolean> {
   const endMs = performance.now() + limitMs;
-  const files = new Map<string, FileName>();
-  const result = (isCut: boolean) => ({ files: [...files.values()].slice(0, MAX_FILES), isCut });
   for await (const captures of capturesOf(index, hash, signal)) {
     for (const scope of scopes) {
       const { shown, isCut } = await shownIn(index, scope, { except: hash, captures }, signal);
       for (const one of shown) files.set(`${scope.name}/${one}`, { collection: scope.name, hash: one });
-      if (isCut || files.size > MAX_FILES || performance.now() > endMs) return result(true);
+      if (isCut || files.size > MAX_FILES || performance.now() > endMs) return true;
     }
   }
-  return result(false);
+  return false;
+}
+
+interface ReportParts {
+  readonly index: Index;
+  readonly edits: Pick<EditService, "write">;
+  readonly logger: Pick<Logger, "warn">;
+}
+
+/** See `WithdrawalService`. The entry belongs to no collection, because it can name any. */
+export async function reportOtherFiles(
+  { index, edits, logger }: ReportParts,
+  hash: string,
+  { files, isCut }: OtherFiles,
+): Promise<void> {
+  const notes: string[] = [];
+  for (const file of files)
+    if ((await index.read("blob", file)) !== undefined)
+      notes.push(`some captures are still shown by ${file.collection}/${file.hash}`);
+  if (isCut) notes.push("not all files were compared");
+  if (notes.length === 0) return;
+  logger.warn({ hash, notes }, "other files may still show captures of a withdrawn file");
+  const at = new Date().toISOString();
+  await edits.write(
+    ...notes.map((note) => changeEdit({ at, author: "", action: "withdraw", subject: `${hash}: ${note}` })),
+  );
 }
 
 async function shownIn(

@@ -15,7 +15,8 @@ interface Parts {
   readonly integrity: Pick<FileIntegrity, "read">;
 }
 
-const READ_MS = 10 * 60_000;
+/** A takedown waits for the result. */
+const READ_MS = 15_000;
 const CACHE_BYTES = 256 * 1024;
 
 /** Results are remembered, so that a preview, the withdrawal and its retry read a file only once. */

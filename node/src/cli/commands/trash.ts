@@ -36,7 +36,7 @@ export const COMMANDS: Commands = {
       NAME: ({ filename = "-" }) => printable(filename),
       BYTES: "bytes",
       DELETED: "deletedAt",
-      "KEPT UNTIL": "eraseAt",
+      "KEPT UNTIL": ({ eraseAt = "you decide" }) => eraseAt,
     }),
   }),
   "trash restore": change("restore", "Restores a collection or a file from the trash."),

@@ -7,6 +7,7 @@ import type { BlobInfo } from "../../archive/archive.ts";
 import type { Caller } from "../../archive/caller.ts";
 import { IngestError } from "../../archive/ingest/errors.ts";
 import { originalSources } from "../../archive/original-sources.ts";
+import type { OtherFiles } from "../../archive/withdrawals/other-files.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import { takeSlot } from "../../web/limits/caller-slots.ts";
 import { COSTLY } from "../../web/limits/limit-untrusted.ts";
@@ -198,7 +199,7 @@ const withdrawRoute: Routes = async (app, options) => {
     const {
       stillIn,
       otherFiles = [],
-      areOtherFilesCut,
+      areOtherFilesCut = false,
       ...withdrawn
     } = await call(options, request, "withdraw", {
       collection: name,
@@ -209,8 +210,10 @@ const withdrawRoute: Routes = async (app, options) => {
       const isReturned = error instanceof IngestError && error.code === "REPLACED" && isHandOver(request, options);
       throw isReturned ? new HttpProblem("blob-unknown", "a longer file has replaced it", { cause: error }) : error;
     });
+    const found = { files: otherFiles, isCut: areOtherFilesCut };
+    if (isHandOver(request, options)) await options.withdrawals.reportOtherFiles(hash, found);
     if (stillIn.length > 0) reply.header("archive-still-in", stillIn.join(", "));
-    const others = [...otherFiles.map((one) => `${one.collection}/${one.hash}`), ...(areOtherFilesCut ? ["*"] : [])];
+    const others = namesOf(found);
     if (others.length > 0) reply.header("archive-other-files", others.join(", "));
     if (withdrawn.remainsAt !== undefined) reply.header("archive-remains-at", withdrawn.remainsAt);
     if (withdrawn.isTextOut) return reply.code(204).send(null);
@@ -218,6 +221,10 @@ const withdrawRoute: Routes = async (app, options) => {
     return reply.code(202).send({ hash, withdrawnAt: withdrawn.withdrawnAt, detail });
   });
 };
+
+function namesOf({ files, isCut }: OtherFiles): readonly string[] {
+  return [...files.map(({ collection, hash }) => `${collection}/${hash}`), ...(isCut ? ["*"] : [])];
+}
 
 async function findBlob(
   request: FastifyRequest,

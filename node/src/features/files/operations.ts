@@ -22,6 +22,8 @@ import { erasureEffects, INTO_TRASH, withTrash } from "../trash/deletions.ts";
 import {
   ASK_PEERS,
   collectionsFor,
+  OTHER_FILES,
+  otherFileFields,
   PEERS_ASKED,
   type ReachNeeds,
   requestSender,
@@ -94,14 +96,7 @@ export const FILE_OPERATIONS = {
       stillIn: Type.Array(Type.String(), {
         description: "Other collections that the caller may read and that hold it, or another version of it",
       }),
-      otherFiles: Type.Optional(
-        Type.Array(Type.Object({ collection: CollectionName, hash: Hash }), {
-          description: "Other files that still show some of its captures. Withdraw them, or those pages, too",
-        }),
-      ),
-      areOtherFilesCut: Type.Optional(
-        Type.Boolean({ description: "The search for them was cut short, so there may be more" }),
-      ),
+      ...OTHER_FILES,
     }),
     ...adminOf("collection"),
     // The files of a collection that is no longer declared are still stored.
@@ -159,8 +154,7 @@ export const FILE_OPERATIONS = {
 /** Leaves out the versions that went with the file. */
 async function remaining({ blobs }: FileWithdrawalNeeds, { files, isCut }: OtherFiles, signal: AbortSignal) {
   const held = await Promise.all(files.map(({ collection, hash }) => blobs.blob(collection, hash, signal)));
-  const otherFiles = files.filter((_file, at) => held[at] !== undefined);
-  return { ...(otherFiles.length > 0 && { otherFiles }), ...(isCut && { areOtherFilesCut: true }) };
+  return otherFileFields({ files: files.filter((_file, at) => held[at] !== undefined), isCut });
 }
 
 /** Adds the shorter versions that go with the file. It has all their captures. */

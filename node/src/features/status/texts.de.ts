@@ -274,7 +274,7 @@ export const de: typeof en = {
   unreviewed: {
     state: "Im Papierkorb",
     reason:
-      "Die Datei gilt als Version einer zurückgezogenen Datei. Ihre übrigen Aufnahmen sind ebenfalls ausgeblendet und werden mit ihr gelöscht.",
+      "Die Datei wurde in einer anderen Version oder Sammlung zurückgezogen. Alle ihre Aufnahmen sind ausgeblendet. Sie wird aufbewahrt, bis Sie entscheiden.",
     step: "Betroffene Seiten zurückziehen und die Datei wiederherstellen, oder sie endgültig löschen",
   },
   misdated: {

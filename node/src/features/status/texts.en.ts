@@ -252,7 +252,8 @@ export const en = {
   },
   unreviewed: {
     state: "In the trash",
-    reason: "It counts as a version of a withdrawn file. Its other captures are hidden too, and are erased with it.",
+    reason:
+      "A takedown of another version, or in another collection, has moved it there. All its captures are hidden. It is kept until you decide.",
     step: "Withdraw the pages that must stay hidden and restore the file, or erase it",
   },
   misdated: {

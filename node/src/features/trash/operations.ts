@@ -33,7 +33,12 @@ const TrashItemSchema = Type.Object({
   files: Type.Integer(),
   bytes: Type.Integer(),
   deletedAt: Type.String({ description: "RFC 3339" }),
-  eraseAt: Type.String({ description: "It can be restored until then, and is erased within the next hour" }),
+  eraseAt: Type.Optional(
+    Type.String({ description: "It can be restored until then, and is erased within the next hour" }),
+  ),
+  isUnreviewed: Type.Optional(
+    Type.Boolean({ description: "No user has put it there, so it is kept and has no `eraseAt`" }),
+  ),
 });
 
 const notInTrash = (what: "file" | "collection", name: string): OperationError =>
@@ -72,7 +77,10 @@ export const TRASH_OPERATIONS = {
       const clock = await trashClock(edits);
       return (await trash.list(signal))
         .filter(({ collection }) => hasRole(caller, "administrator", collection))
-        .map((item) => ({ ...item, eraseAt: wholeSeconds(new Date(erasureOf(item, clock) || Date.now())) }));
+        .map((item) => ({
+          ...item,
+          ...(!item.isUnreviewed && { eraseAt: wholeSeconds(new Date(erasureOf(item, clock) || Date.now())) }),
+        }));
     },
     audit: "read-only",
     http: {

@@ -15,7 +15,7 @@ export const TRASH_PATH = "/_trash";
 const MAX_LISTED = 500;
 
 interface ListedItem extends TrashItem {
-  readonly eraseAt: string;
+  readonly eraseAt?: string | undefined;
   readonly mayRestore: boolean;
   readonly mayErase: boolean;
 }
@@ -41,12 +41,13 @@ function entryOf(item: ListedItem, formToken: string, language: Language): Liste
   const { date } = FORMATS[language];
   const { collection, hash } = item;
   const name = nameOf(item);
+  const kept = item.eraseAt === undefined ? t.unreviewed : t.keptUntil(date(item.eraseAt));
   const erasePath = `${TRASH_PATH}/erase?collection=${collection}${hash === undefined ? "" : `&hash=${hash}`}`;
   const restore = html`<button class="minor" name="action" value="restore" aria-label="${t.restore}: ${name}">${t.restore}</button>`;
   const erase = html`<a class="button minor danger" href="${erasePath}" aria-label="${t.erase}: ${name}">${t.erase}</a>`;
   return {
     title: name,
-    facts: [[factsOf(item, language), t.deleted(date(item.deletedAt)), t.keptUntil(date(item.eraseAt))]],
+    facts: [[factsOf(item, language), t.deleted(date(item.deletedAt)), kept]],
     actions: html`<form class="entry-actions" method="post" action="${TRASH_PATH}">${itemFields(item, formToken)}${item.mayRestore ? restore : undefined}${item.mayErase ? erase : undefined}</form>`,
   };
 }

@@ -12,6 +12,7 @@ export const de: typeof en = {
   file: (collection) => `Datei aus ${collection}`,
   collection: (files) => `Sammlung mit ${FORMATS.de.count(files, "Datei", "Dateien")}`,
   deleted: (day) => html`gelöscht am ${day}`,
+  unreviewed: "aufbewahrt, bis Sie entscheiden",
   keptUntil: (day) => html`aufbewahrt bis ${day}`,
   restore: "Wiederherstellen",
   erase: "Endgültig löschen",

@@ -10,6 +10,7 @@ export const en = {
   file: (collection: string) => `File of ${collection}`,
   collection: (files: number) => `Collection with ${FORMATS.en.count(files, "file", "files")}`,
   deleted: (day: Html) => html`deleted on ${day}`,
+  unreviewed: "kept until you decide",
   keptUntil: (day: Html) => html`kept until ${day}`,
   restore: "Restore",
   erase: "Erase now",

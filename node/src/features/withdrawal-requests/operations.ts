@@ -2,14 +2,20 @@
 
 import Type from "typebox";
 import type { ArchiveServices } from "../../archive/archive.ts";
+import type { OtherFiles } from "../../archive/withdrawals/other-files.ts";
 import type { ReceivedRequest, ReceivedRequests } from "../../federation/withdrawals/received-requests.ts";
 import { collectionsReached, pageOf } from "../../federation/withdrawals/requested-content.ts";
 import { OperationError } from "../../operations/errors.ts";
 import type { Call, Previewed } from "../../operations/operation.ts";
 import { SignedWithdrawalRequestSchema, WithdrawalResponseSchema } from "../../protocol/withdrawal-request.ts";
 import { operation } from "../declare.ts";
+import type { FeatureOptions } from "../options.ts";
 import { type ContentNeeds, combined, fileEffects, pageEffects } from "../previews/content-effects.ts";
 import { erasureEffects } from "../trash/deletions.ts";
+import { OTHER_FILES, otherFileFields, withReach } from "../withdrawals/reach.ts";
+
+const NOTE_CHARS = 500;
+const STILL_SHOWN = "Other files may still show some of its captures.";
 
 const { request } = SignedWithdrawalRequestSchema.properties;
 
@@ -37,16 +43,27 @@ export const WITHDRAWAL_REQUEST_OPERATIONS = {
       peer: Type.String({ maxLength: 128, description: "`from` of the request" }),
       id: Type.String({ maxLength: 64, description: "`id` of the request" }),
       decision: Type.Enum(["accept", "reject"]),
-      note: Type.Optional(Type.String({ maxLength: 500, description: "A comment for the peer" })),
+      note: Type.Optional(Type.String({ maxLength: NOTE_CHARS, description: "A comment for the peer" })),
     }),
-    output: Type.Object({ request, isNew: Type.Boolean({ description: "False if it was already decided this way" }) }),
+    output: Type.Object({
+      request,
+      isNew: Type.Boolean({ description: "False if it was already decided this way" }),
+      ...OTHER_FILES,
+    }),
     // Text is removed from the search index of each collection.
     timeoutMs: 10 * 60_000,
-    run: async ({ withdrawalRequests: { received } }, { peer, id, decision, note = "" }, { author, signal }) => {
+    run: async (needs, input, { author, signal }) => {
+      const { received } = needs.withdrawalRequests;
+      const { peer, id, decision, note: typed = "" } = input;
+      const { request, state } = requestFor(received, input);
       const isAccepted = decision === "accept";
-      const decided = await received.decide({ peer, id }, { isAccepted, note: note.trim(), author }, signal);
-      if (decided !== undefined) return { request: decided, isNew: true };
-      return { request: requestFor(received, { peer, id, decision }).request, isNew: false };
+      const file = isAccepted && state === "received" ? request.file : undefined;
+      const others = await stayingFiles(needs, file, signal);
+      const note = noteFor(needs, peer, typed.trim(), others);
+      const decided = await received.decide({ peer, id }, { isAccepted, note, author }, signal);
+      if (decided === undefined) return { request: requestFor(received, input).request, isNew: false };
+      if (file !== undefined) await needs.withdrawals.reportOtherFiles(file, others);
+      return { request, isNew: true, ...otherFileFields(others) };
     },
     preview: async (needs, input, call) => {
       const { signal } = call;
@@ -61,7 +78,8 @@ export const WITHDRAWAL_REQUEST_OPERATIONS = {
         if (effects === undefined) continue;
         all.push({ ...effects, notes: [{ code: "withdrawn-from", subject: name }, ...(effects.notes ?? [])] });
       }
-      return combined(all);
+      const others = await stayingFiles(needs, request.file, signal);
+      return withReach(needs, combined(all), { askPeers: false, stillIn: [], others });
     },
     audit: ({ peer, decision }, { request: { file, address }, isNew }, { federation }) => {
       const subject = `${file ?? address ?? ""}, asked for by ${federation.names.inText(peer)}`;
@@ -94,6 +112,27 @@ export const WITHDRAWAL_REQUEST_OPERATIONS = {
     http: "POST /api/v1/withdrawal-requests/sent/refresh",
   }),
 };
+
+/** The files that show captures of a requested one, and do not go with it. */
+async function stayingFiles(
+  { withdrawals, collectionList }: FeatureOptions,
+  file: string | undefined,
+  signal: AbortSignal,
+): Promise<OtherFiles> {
+  if (file === undefined) return { files: [], isCut: false };
+  const found = await withdrawals.otherFiles(file, collectionList.asIfRestored(), signal);
+  const files = [];
+  for (const one of found.files)
+    if (!(await withdrawals.versionsOf(one.collection, file)).some(({ hash }) => hash === one.hash)) files.push(one);
+  return { ...found, files };
+}
+
+/** "Accepted" alone would tell the peer that the captures are gone. It learns only of collections that it may read. */
+function noteFor({ access }: FeatureOptions, nodeId: string, typed: string, { files, isCut }: OtherFiles): string {
+  const readable = access.allReadable({ kind: "peer", nodeId, isTrusted: true }).map(({ name }) => name);
+  if (!(isCut || files.some(({ collection }) => readable.includes(collection)))) return typed;
+  return `${STILL_SHOWN} ${typed}`.slice(0, NOTE_CHARS).trim().toWellFormed();
+}
 
 /** Of the longest version that the collection shows, which has the captures of all. Otherwise one is in the trash. */
 async function versionEffects(

@@ -1,5 +1,6 @@
 /** How far a withdrawal of a file or a page reaches: to peers that are asked, and to other collections that are checked. */
 
+import Type from "typebox";
 import { type AccessPolicy, requireRole } from "../../archive/access.ts";
 import type { AuditLogService } from "../../archive/edits/audit-log.ts";
 import type { Candidate } from "../../archive/withdrawals/other-collections.ts";
@@ -8,6 +9,7 @@ import type { EffectNote } from "../../contract/effects.ts";
 import type { SentRequests } from "../../federation/withdrawals/sent-requests.ts";
 import { OperationError } from "../../operations/errors.ts";
 import type { Call, Previewed } from "../../operations/operation.ts";
+import { CollectionName, Hash } from "../../web/responses/schemas.ts";
 import type { FeatureOptions } from "../options.ts";
 import { combined } from "../previews/content-effects.ts";
 
@@ -31,6 +33,21 @@ export function requestSender({ withdrawalRequests }: ReachNeeds, { caller }: Ca
   requireRole(caller, "administrator");
   if (withdrawalRequests === undefined) throw new OperationError("NEEDS_NODE", {});
   return withdrawalRequests.sent;
+}
+
+export const OTHER_FILES = {
+  otherFiles: Type.Optional(
+    Type.Array(Type.Object({ collection: CollectionName, hash: Hash }), {
+      description: "Other files that still show some of its captures. Withdraw them, or those pages, too",
+    }),
+  ),
+  areOtherFilesCut: Type.Optional(
+    Type.Boolean({ description: "The search for them was cut short, so there may be more" }),
+  ),
+};
+
+export function otherFileFields({ files, isCut }: OtherFiles) {
+  return { ...(files.length > 0 && { otherFiles: [...files] }), ...(isCut && { areOtherFilesCut: true }) };
 }
 
 interface Reach {

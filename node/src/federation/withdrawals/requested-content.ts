@@ -2,7 +2,6 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { ArchiveServices } from "../../archive/archive.ts";
-import { IngestError } from "../../archive/ingest/errors.ts";
 import { withoutTrash } from "../../archive/trash/trashed-files.ts";
 import { hiddenCaptures } from "../../archive/withdrawals/hidden-captures.ts";
 import { addressProblem } from "../../contract/address-in-time.ts";
@@ -53,37 +52,15 @@ export async function isHeld(
   if ((await collectionsWith(request, collections, services, signal)).length > 0) return true;
   if (request.file === undefined) return false;
   const { files, isCut } = await services.withdrawals.otherFiles(request.file, collections, signal, RESPONSE_MS);
+  signal.throwIfAborted();
   return files.length > 0 || isCut;
-}
-
-/** The peer is told only "accepted", so no capture may stay. Nor may a file go on the word of a record alone. */
-async function checkWholeFile(
-  hash: string,
-  matching: readonly string[],
-  collections: readonly CollectionConfig[],
-  { withdrawals, holdings }: Services,
-  signal: AbortSignal,
-): Promise<void> {
-  const covered = new Set<string>();
-  for (const collection of matching) {
-    await withdrawals.checkLongest(collection, hash, true);
-    for (const { hash: other, isProven } of await withdrawals.versionsOf(collection, hash)) {
-      if (!isProven && (await holdings.heldOf(collection, [other], signal)).size > 0)
-        throw new IngestError("STILL_SHOWN", { hash, collection, other });
-      covered.add(`${collection}/${other}`);
-    }
-  }
-  const { files, isCut } = await withdrawals.otherFiles(hash, collections, signal, Number.POSITIVE_INFINITY);
-  const staying = files.find((one) => !covered.has(`${one.collection}/${one.hash}`));
-  if (staying !== undefined) throw new IngestError("STILL_SHOWN", { ...staying, hash, other: staying.hash });
-  if (isCut) throw new IngestError("NOT_COMPARED", { hash });
 }
 
 /**
  * The collections to which an accepted request applies. These include the ones whose erased files had the page, because
  * mirrors can give such a file back. The peer is not told of those.
  *
- * @throws {IngestError} `REPLACED` if one of them has a longer version of the file; `STILL_SHOWN` or `NOT_COMPARED`
+ * @throws {IngestError} `REPLACED` if one of them has a longer version of the file
  */
 export async function collectionsReached(
   request: WithdrawalRequest,
@@ -92,7 +69,8 @@ export async function collectionsReached(
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   const matching = await collectionsWith(request, collections, services, signal);
-  if (request.file !== undefined) await checkWholeFile(request.file, matching, collections, services, signal);
+  if (request.file !== undefined)
+    for (const name of matching) await services.withdrawals.checkLongest(name, request.file, true);
   const page = pageOf(request);
   if (request.file !== undefined || addressProblem(page) !== undefined) return matching;
   const ranges = hiddenCaptures(page);

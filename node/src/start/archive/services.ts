@@ -43,7 +43,7 @@ import {
 import { type Hiding, hiddenCaptures, hidingOf } from "../../archive/withdrawals/hidden-captures.ts";
 import { previewHidden } from "../../archive/withdrawals/hidden-preview.ts";
 import { type OtherCollections, otherCollections } from "../../archive/withdrawals/other-collections.ts";
-import { otherFiles } from "../../archive/withdrawals/other-files.ts";
+import { otherFiles, reportOtherFiles } from "../../archive/withdrawals/other-files.ts";
 import { createStartCheck } from "../../archive/withdrawals/start-checks.ts";
 import type { WithdrawalCounts } from "../../archive/withdrawals/withdrawal-counts.ts";
 import type { WithdrawnPages } from "../../archive/withdrawals/withdrawn-pages.ts";
@@ -196,11 +196,34 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
  */
 const TEXT_REMOVAL_MS = 20_000;
 
+/** Further takedowns of the other history wait meanwhile. */
+const RETURNED_SEARCH_MS = 10_000;
+
+function otherFileSearch(engines: Engines): WithdrawalService["otherFiles"] {
+  return (hash, among, signal, limitMs) => {
+    const scopes = among
+      .filter(({ name }) => !isMirror(engines.mirrorStates.all.get(name)))
+      .map((one) =>
+        scopeOf({ ...one, access: "Public", embargoSeconds: 0 }, new Date(), engines.withdrawnPages.hiddenIn(one.name)),
+      );
+    return otherFiles(engines.index, { hash, scopes, limitMs }, signal);
+  };
+}
+
 function withdrawalService(
   engines: Engines & Pick<VersionParts, "trash" | "beginsWith">,
   others: OtherCollections,
 ): WithdrawalService {
   const { index, fullText, trash } = engines;
+  const search = otherFileSearch(engines);
+  const withVersions: Trash["withdraw"] = async (file, options = {}) => {
+    if (options.withVersions !== "returned" || (await index.read("blob", file)) === undefined)
+      return withdrawVersions(engines, file, options);
+    const found = await search(file.hash, engines.collectionList.all(), AbortSignal.timeout(RETURNED_SEARCH_MS));
+    const withdrawn = await withdrawVersions(engines, file, options);
+    await reportOtherFiles(engines, file.hash, found);
+    return withdrawn;
+  };
   return {
     withdrawnAt: async (collection, hash, signal) =>
       (await index.read("withdrawn", { collection, hash }, signal))?.withdrawnAt,
@@ -215,9 +238,7 @@ function withdrawalService(
       guardWrite(engines, async () => {
         const remainsAt = await sourceOf(engines, hash);
         const file = { collection, hash };
-        const withdrawn = await (options?.withVersions
-          ? withdrawVersions(engines, file, options)
-          : trash.withdraw(file, options));
+        const withdrawn = await (options?.withVersions ? withVersions(file, options) : trash.withdraw(file, options));
         if (withdrawn === undefined) return undefined;
         const { sequence, withdrawnAt } = withdrawn;
         return { withdrawnAt, isTextOut: await isTextOut(fullText, sequence, signal), ...(remainsAt && { remainsAt }) };
@@ -226,18 +247,8 @@ function withdrawalService(
     heldVersions: (collection, hashes) => heldVersions(versionsIn(engines, collection), hashes),
     versionsOf: (collection, hash) => versionsOf(versionsIn(engines, collection), hash),
     keepInTrash: (file, store) => guardWrite(engines, () => keepInTrash(engines, file, store)),
-    otherFiles: (hash, among, signal, limitMs) => {
-      const scopes = among
-        .filter(({ name }) => !isMirror(engines.mirrorStates.all.get(name)))
-        .map((one) =>
-          scopeOf(
-            { ...one, access: "Public", embargoSeconds: 0 },
-            new Date(),
-            engines.withdrawnPages.hiddenIn(one.name),
-          ),
-        );
-      return otherFiles(index, { hash, scopes, limitMs }, signal);
-    },
+    otherFiles: search,
+    reportOtherFiles: (hash, found) => reportOtherFiles(engines, hash, found),
     isTakenDown: (file) => isTakenDown(engines, file),
     namesIn: async (collection) => {
       const files = await engines.ingest.withdrawnFiles.in(collection);

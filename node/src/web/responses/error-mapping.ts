@@ -147,8 +147,6 @@ const PROBLEM_CODES: { readonly [Kind in keyof Codes]: Readonly<Record<Codes[Kin
     OFFSET_MISMATCH: "upload-offset",
     WITHDRAWN: "withdrawn-before",
     REPLACED: "operation-refused",
-    NOT_COMPARED: "operation-refused",
-    STILL_SHOWN: "operation-refused",
   },
   KeyExportError: { WEAK_PASSPHRASE: "bad-request", BAD_EXPORT: "bad-request" },
   MementoError: { OVERLOADED: "overloaded", HOLDER_FAILED: "overloaded", TOO_LARGE: "peer-answer-too-large" },
