@@ -312,12 +312,12 @@ test("a file that no user has put into the trash is kept and reported until one 
   await library.place.ask("trash-restore-collection", { collection: "news" });
   await library.upload("news", second);
   await trash(library.api, second, "news");
+  expect((await (await library.user()).get("/_trash")).text).toContain("kept until you decide");
   for (let days = 0; days < 32; days += 2) await network.skipDays(2);
   await network.until("the erasure", async () => !(await library.stores(second)), SOON);
   await network.idle();
   expect(await listed(library.api)).toEqual([first.sha256]);
   expect((await library.place.ask("status", {})).problems.map(({ code }) => code)).toContain("trash-unreviewed");
-  expect((await (await library.user()).get("/_trash")).text).toContain("kept until you decide");
 });
 
 test("an entry that a rollback brings back is kept for a week, which restarts do not prolong", async () => {

@@ -21,7 +21,11 @@ import { forgetReleased, releasedHashes } from "../../archive/locations/in-place
 import { trackMemberState } from "../../archive/replica/member-state.ts";
 import type { OffloadService } from "../../archive/services/offload-service.ts";
 import type { PageService } from "../../archive/services/page-service.ts";
-import type { PageWithdrawalService, WithdrawalService } from "../../archive/services/withdrawal-service.ts";
+import type {
+  PageWithdrawalService,
+  WithdrawalService,
+  WithdrawOptions,
+} from "../../archive/services/withdrawal-service.ts";
 import { createAppearance } from "../../archive/settings/appearance-fields.ts";
 import type { InvitationStore } from "../../archive/settings/invitation-store.ts";
 import type { PeerMarks } from "../../archive/settings/peer-marks.ts";
@@ -42,6 +46,7 @@ import {
 } from "../../archive/withdrawals/file-versions.ts";
 import { type Hiding, hiddenCaptures, hidingOf } from "../../archive/withdrawals/hidden-captures.ts";
 import { previewHidden } from "../../archive/withdrawals/hidden-preview.ts";
+import type { FileName } from "../../archive/withdrawals/known-versions.ts";
 import { type OtherCollections, otherCollections } from "../../archive/withdrawals/other-collections.ts";
 import { otherFiles, reportOtherFiles } from "../../archive/withdrawals/other-files.ts";
 import { createStartCheck } from "../../archive/withdrawals/start-checks.ts";
@@ -216,7 +221,7 @@ function withdrawalService(
 ): WithdrawalService {
   const { index, fullText, trash } = engines;
   const search = otherFileSearch(engines);
-  const withVersions: Trash["withdraw"] = async (file, options = {}) => {
+  const withVersions = async (file: FileName, options: WithdrawOptions) => {
     if (options.withVersions !== "returned" || (await index.read("blob", file)) === undefined)
       return withdrawVersions(engines, file, options);
     const found = await search(file.hash, engines.collectionList.all(), AbortSignal.timeout(RETURNED_SEARCH_MS));
