@@ -93,7 +93,7 @@ export const EDIT_STATES: readonly EditState[] = [
   }),
   defineState({
     kind: "trash-review",
-    merge: latestWins,
+    merge: presenceWins,
     liveRestore: "content",
     contents: "files in the trash that no user has put there",
   }),
