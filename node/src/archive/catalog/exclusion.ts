@@ -54,7 +54,9 @@ function hostsBeginning(beginning: string): readonly string[] {
 export function allowedKeys(text: string, prefix: string): readonly KeyRange[] {
   const www = /^(?:https?:\/\/)?\*\.(www\d*)\./i.exec(text)?.[1];
   if (www !== undefined && prefix.endsWith(",")) return [keysBeginning(`${prefix}${www.toLowerCase()},`)];
-  const isFolder = /\/\*?$/.test(text) && /\)\/.*[^/]$/.test(prefix);
+  // Keys leave out an empty query and session ids, but the path still ends there.
+  if (text.includes("?") && !prefix.includes("?")) return [...keysOfPage(prefix), keysBeginning(`${prefix}?`)];
+  const isFolder = /\/\.{0,2}\*?$/.test(text) && /\)\/.*[^/]$/.test(prefix);
   if (!isFolder) return [keysBeginning(prefix)];
   return [...keysOfPage(prefix), keysBeginning(`${prefix}/`), keysBeginning(`${prefix}?`)];
 }

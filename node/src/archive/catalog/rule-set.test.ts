@@ -34,6 +34,12 @@ test.each<[name: string, rules: Partial<CollectionRules>, shown: string[], hidde
     ["example.com", "example.com/publication", "example.organic", "dns:example.org"],
   ],
   [
+    "addresses that end with an empty query or a dot",
+    { visibilityRules: ["exclude *", "allow example.org/?*", "allow example.com/m?", "allow example.net/m/."] },
+    ["example.org/?p=1", "example.com/m?p=1", "example.net/m"],
+    ["example.org/staff", "example.com/mill", "example.net/mill"],
+  ],
+  [
     "exceptions within exclusions",
     { exclude: ["example.org/a"], visibilityRules: ["allow example.org/a/b", "exclude example.org/a/b/c"] },
     ["example.org", "example.org/a/b", "urn:text:https://example.org/a/b"],
