@@ -65,6 +65,7 @@ function needsOf(archive: DescribedArchive): FeatureOptions {
     otherArchives: { all: () => [] },
     archiveCopies: { all: () => [] },
     identityExports: { state: () => ({ isDue: false }) },
+    trash: { toReview: async () => [] },
     withdrawalRequests: { received: { all: () => requests } },
     crawls: {
       all: async () => failedCrawls.map((id) => ({ ...failed, id })),
