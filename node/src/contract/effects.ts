@@ -30,6 +30,7 @@ const NoteSchema = Type.Object({
     "other-file",
     "other-files-cut",
     "future-captures",
+    "quotations",
     "files-restricted",
     "other-copies",
     "kept-in-trash",

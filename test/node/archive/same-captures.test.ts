@@ -54,7 +54,7 @@ test("the API and the command name the other files, also in a repeated call, unt
   await library.upload("papers", merged);
   expect(await othersAfter(short)).toBe(`default/${long.sha256}, papers/${merged.sha256}`);
   const { stderr } = await runCommandInProcess("withdraw", short.sha256, "--data", library.place.dataDir);
-  expect(stderr).toContain(`archive-node withdraw ${merged.sha256} --collection papers`);
+  expect(stderr).toContain(`archive-node withdraw ${merged.sha256} --collection papers --trash`);
   await library.place.ask("withdraw-page", { collection: "papers", address: short.urls[0] ?? "", reason: "privacy" });
   expect(await othersAfter(short)).toBe(`default/${long.sha256}`);
 });

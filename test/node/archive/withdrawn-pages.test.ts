@@ -76,6 +76,7 @@ test(
     );
     expect(byCommand).toMatchObject({ exitCode: 0 });
     expect(byCommand.stdout).toContain("1 capture hidden, from 2014-01-01 (UTC)");
+    expect(byCommand.stderr).toContain("pages that quote it stay readable");
     await using archive = await openFolder(dir.path);
     await archive.searchable(sha256Of(FILE));
     expect(await found(archive)).toEqual({ captures: 1, early: 0, late: 1 });

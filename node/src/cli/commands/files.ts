@@ -37,7 +37,7 @@ export const COMMANDS: Commands = {
         ...othersNotes("still holds this file", stillIn),
         ...otherFiles.map(
           (one) =>
-            `archive-node: another file still shows some of its captures: withdraw those pages, or run archive-node withdraw ${one.hash} --collection ${one.collection}`,
+            `archive-node: another file still shows some of its captures: withdraw those pages, or that whole file with archive-node withdraw ${one.hash} --collection ${one.collection} --trash`,
         ),
         areOtherFilesCut &&
           "archive-node: not all files were compared, so others may show its captures: withdraw those pages to be sure",
@@ -77,6 +77,8 @@ export const COMMANDS: Commands = {
         `${done}\n${captures} hidden${periodText(period)}`,
         hidden.captures === 0 &&
           "archive-node: the collection has no such capture now: check the address and the period. The withdrawal also applies to files that are restored from the trash or added later",
+        hidden.captures > 0 &&
+          "archive-node: pages that quote it stay readable, such as lists and results of the site's own search: check them too",
         ...othersNotes("still shows captures of this address", hidden.stillIn),
       );
     },

@@ -40,7 +40,12 @@ export async function pageEffects(
   return {
     ...(await needs.withdrawnPages.previewLoss(collection, { page }, signal)),
     partners: atHolders(needs, collection, () => "hides"),
-    notes: [{ code: "future-captures" }, { code: "files-restricted" }, { code: "other-copies" }],
+    notes: [
+      { code: "future-captures" },
+      { code: "quotations" },
+      { code: "files-restricted" },
+      { code: "other-copies" },
+    ],
     canUndo: true,
   };
 }

@@ -21,6 +21,7 @@ export const de: typeof en = {
     "other-files-cut": () =>
       "Nicht alle Dateien wurden verglichen. Weitere können dieselben Aufnahmen zeigen, solange Sie die Seiten nicht zurückziehen.",
     "future-captures": () => "Auch später hinzukommende passende Aufnahmen werden ausgeblendet.",
+    quotations: () => "Seiten, die den Inhalt zitieren, bleiben lesbar, etwa Listen und Suchergebnisse der Website.",
     "files-restricted": () =>
       "Die gespeicherten Dateien enthalten ausgeblendete Aufnahmen weiterhin. Nur angemeldete Personen können diese Dateien herunterladen, und nur Verwahrer können sie kopieren.",
     "other-copies": () =>

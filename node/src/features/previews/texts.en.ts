@@ -12,6 +12,7 @@ const notes: Readonly<Record<EffectNote["code"], (subject: string) => string>> =
   "other-files-cut": () =>
     "Not all files were compared. Others may show the same captures, unless you withdraw those pages.",
   "future-captures": () => "Matching captures that arrive later are hidden too.",
+  quotations: () => "Pages that quote the content stay readable, such as lists and results of the site's own search.",
   "files-restricted": () =>
     "The stored files keep hidden captures. Only logged-in users can download these files, and only custodians can copy them.",
   "other-copies": () => "Mirrors at archives that you do not trust may close. Copies outside of mirrors stay.",
