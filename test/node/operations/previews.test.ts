@@ -131,6 +131,7 @@ test("so do overlapping exclusions, rules and embargoes, and lifting them takes 
     revisits: 0,
   });
   const change = { name: "rules", exclude: [b], visibilityRules: [`exclude ${a} to=2010`] };
+  expect((await preview("collection-save", change)).notes).toContainEqual({ code: "quotations" });
   const effects = await preview("collection-save", change);
   await owner.place.ask("collection-save", change);
   expect(effects).toMatchObject({ captures: 3, revisits: 2 });

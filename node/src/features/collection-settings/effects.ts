@@ -29,6 +29,7 @@ export async function changeEffects(
   const notes: readonly (EffectNote | false)[] = [
     hasFewerReaders && { code: "fewer-readers", subject: name },
     hidesMore && { code: "future-captures" },
+    isStricterWith({ ...FOR_EVERYONE, embargoSeconds: 0 }) && { code: "quotations" },
     hidesMore && hidesCaptures(after) && { code: "files-restricted" },
     released > 0 && { code: "holders-released", subject: String(released) },
     ofAdmitted !== undefined && { code: "other-copies" },
