@@ -113,7 +113,7 @@ function listingOf(hits: readonly MergedHit[], merged: Merged, archives: Archive
 function peerMatchesOf({ peers, skipped }: Archives): PageListing["peerMatches"] {
   const leaves = [...peers.values()].flatMap(({ leaf }) => leaf ?? []);
   if (leaves.some((leaf) => leaf.hits.length > 0 || hasMoreMatches(leaf, 2))) return "some";
-  const isUnknown = leaves.some((leaf) => leaf.isPrefixCut) || skipped.some(({ status }) => status !== "covered");
+  const isUnknown = leaves.some((leaf) => leaf.isPrefixCut) || skipped.length > 0;
   return isUnknown ? "unknown" : "none";
 }
 

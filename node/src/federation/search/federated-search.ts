@@ -141,7 +141,8 @@ async function search(
   const notice = hasPeers ? whyLocalOnly(deps, request) : undefined;
   if (notice !== undefined) return searchLocalOnly(deps, request, { query, notice, signal });
 
-  const holders = mirrors === undefined ? HolderSearch.of(deps, request, asked) : undefined;
+  // Inventories lag behind, so they cannot prove that a list is complete.
+  const holders = mirrors === undefined && !request.needsListing ? HolderSearch.of(deps, request, asked) : undefined;
   const plan = { request, query, analyzed, asked, tried, skipped, mirrors, holders, budgetMs, signal };
   const response = await fanOut(deps, plan);
   return !hasPeers && response.total === 0 ? withSuggestion(deps, plan, response) : response;

@@ -345,3 +345,10 @@ test("an archive whose equal collections have shrunk is asked again while anothe
   const found = await search("plant", { timeoutMs: 2_000 });
   expect([statuses(found), found.total]).toEqual([{ owner: "ok", silent: "timeout" }, 5]);
 });
+
+test("a download has the pages that have reached a peer since its last inventory", async () => {
+  const { search, peers } = await federation({ owner: FILES }, { own: FILES });
+  peers["owner"] = handlerOf(archiveOf({ files: [0, 1, 2] }));
+  const found = await search("plant", { limit: 100, needsListing: true });
+  expect([statuses(found), found.listing?.all?.length]).toEqual([{ owner: "ok" }, 18]);
+});
