@@ -140,21 +140,28 @@ function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === "object" && value !== null;
 }
 
-/** The inputs to an ArchiveNode's status other than cluster objects. */
+/**
+ * The inputs to an ArchiveNode's status other than cluster objects, as of one moment. Pods are polled while a reconcile
+ * waits, and a status made of facts from two moments may never have been true.
+ */
 export interface NodeFacts {
   readonly identity?: IdentityFact;
   /** Controllers that are throttling the object because it keeps triggering them. */
   readonly heldBack?: readonly string[];
   /** By pod name. */
   readonly pods: ReadonlyMap<string, PodReport>;
+  /** As {@link federationReports}; absent: none. */
+  readonly reports?: readonly FederationReports[];
 }
 
 export function nodeFacts(board: FactBoard, node: string): NodeFacts {
   const [identity] = board.of("identity", node).values();
   const heldBack = [...board.of("heldBack", node).keys()];
+  const reports = federationReports(board, node);
   return {
     ...(identity === undefined ? {} : { identity }),
     ...(heldBack.length === 0 ? {} : { heldBack }),
+    ...(reports.length === 0 ? {} : { reports }),
     pods: board.of("pod", node),
   };
 }

@@ -11,7 +11,7 @@ import { Topic } from "@archivestream/kube-runtime/runtime/topic.ts";
 import type { SettingsDocument } from "@archivestream/node/contract";
 import { expect, test } from "vitest";
 import { type ArchiveNodeParts, archiveNode } from "../../../../test/testkit/archive-node-builder.ts";
-import { SETTINGS, statusOf } from "../../../../test/testkit/archive-node-status.ts";
+import { nodeFacts, SETTINGS, statusOf } from "../../../../test/testkit/archive-node-status.ts";
 import { createFakeClock } from "../../../../test/testkit/fake-clock.ts";
 import { createCaches } from "../../cluster/caches.ts";
 import type { KnownKind } from "../../cluster/resource-types.ts";
@@ -174,6 +174,18 @@ function setUp({ refusal, finalizerFailure, cached = [], awaitsFirstPoll = false
     replaced,
     blockers,
     rollout: rollouts.fleet,
+    /** The pod's first response and its report arrive while a reconcile waits for the API server. */
+    respondMeanwhile: () => {
+      const { ofPods } = references;
+      const respond: typeof ofPods = (...all) => {
+        const collections = { copies: [], copiesOmitted: 0, mirrors: [], transfers: [] };
+        const response = nodeFacts({ keepsCopies: false }).pods.get("alpha-0");
+        context.facts.put("pod", "archives/alpha", "alpha-0", response && { ...response, podUid: "alpha-0" });
+        context.facts.put("federation", "archives/alpha", "alpha-0", { collections });
+        return ofPods(...all);
+      };
+      Object.assign(references, { ofPods: respond });
+    },
   };
 }
 
@@ -235,6 +247,14 @@ test.each([
   await see({ spec });
   expect(stalled()).toBeUndefined();
   expect([...entries().crawls, ...entries().sources]).toMatchObject([{ collection: "books" }]);
+});
+
+test("a report that arrives during a reconcile is not shown without the response that came before it", async () => {
+  const { see, statuses, respondMeanwhile } = setUp({ cached: RUNNING });
+  respondMeanwhile();
+  await see({});
+  await see({});
+  expect(statuses.map(({ collections }) => collections)).toEqual([undefined, undefined]);
 });
 
 test("a transient failure is rethrown", async () => {

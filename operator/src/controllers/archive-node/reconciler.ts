@@ -138,7 +138,7 @@ async function reconcile(deps: Deps, stored: ArchiveNode, signal: AbortSignal): 
     deps,
     object,
     { ...wanted, entriesIn: entriesIn(wanted, observed) },
-    observeObjects(deps, object, peerIds),
+    observeObjects(deps, object, observed, peerIds),
     signal,
   );
   const archive = {
@@ -152,7 +152,7 @@ async function reconcile(deps: Deps, stored: ArchiveNode, signal: AbortSignal): 
   };
   let peering: PeeringInput | undefined;
   try {
-    peering = await deps.references.peering(stored, entries.node.entriesIn, signal);
+    peering = await deps.references.peering(stored, entries.node.entriesIn, observed.facts, signal);
     if (failure !== undefined) throw failure.error;
     return await converge(deps, { ...archive, peering }, signal);
   } catch (error) {

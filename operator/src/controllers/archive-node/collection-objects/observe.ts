@@ -6,7 +6,6 @@ import { childNames } from "../../../cluster/names.ts";
 import { parseIssued } from "../../../documents/sequences.ts";
 import type { CollectionDelivery } from "../../../model/collection-delivery.ts";
 import { collectionNameOf } from "../../../model/collections.ts";
-import { federationReports } from "../../../model/facts.ts";
 import { predatesGroups } from "../../../model/group-reports.ts";
 import { primaryPod } from "../../../model/primary-record.ts";
 import { policiesOf } from "../../../model/resolved-policies.ts";
@@ -20,20 +19,25 @@ import type { ObjectsInput } from "./with-objects.ts";
 
 type Context = Pick<ControllerContext, "caches" | "collections" | "facts" | "neighbourhoods">;
 
-export function observeObjects(context: Context, node: ArchiveNode, peerIds: PeerIds): ObjectsInput {
+export function observeObjects(
+  context: Context,
+  node: ArchiveNode,
+  observed: ObservedState,
+  peerIds: PeerIds,
+): ObjectsInput {
   const { namespace } = node.metadata;
   const objects = context.collections.isComplete(namespace) ? context.collections.of(node.metadata) : undefined;
   if (objects?.length === 0) return { objects, peerIds, mirrors: new Set(), wantedMirrors: new Set() };
   const wanted = policiesOf(node, context.neighbourhoods.of(namespace).policies)
     .flatMap(({ object }) => object.spec.mirror ?? [])
     .filter(({ takeOver }) => takeOver !== true);
-  const reported = reportsOf(context, node)?.filter(({ owner }) => owner === "peer");
+  const reported = reportsOf(observed)?.filter(({ owner }) => owner === "peer");
   const mirrors = reported?.map(({ name }) => name) ?? storedMirrors(node, objects ?? []);
   return { objects, peerIds, mirrors: new Set(mirrors), wantedMirrors: new Set(wanted.map(({ name }) => name)) };
 }
 
-function reportsOf({ facts }: Context, { metadata }: ArchiveNode) {
-  return federationReports(facts, keyText(metadata)).find(({ collections }) => collections)?.collections?.collections;
+function reportsOf({ facts }: ObservedState) {
+  return facts.reports?.find(({ collections }) => collections)?.collections?.collections;
 }
 
 /** Until the primary has reported. */
@@ -61,13 +65,13 @@ interface Progress extends Wanted {
 }
 
 export function publishDeliveries(context: Context, archive: Archive, digests: Wanted): void {
-  const { object, node } = archive;
+  const { node } = archive;
   if (!context.collections.isComplete(node.namespace)) return;
   const objects = context.collections.of(node);
   const secret = context.caches.secrets.get({ namespace: node.namespace, name: childNames(node.name).settings });
   const stored = parseIssued(secret?.metadata.annotations?.[DOCUMENT_ANNOTATION]);
   const wanted = { ...digests, isStored: stored !== undefined && stored.digest === digests.settings };
-  const deliveries = objects.length === 0 ? [] : deliveriesOf(objects, archive, wanted, reportsOf(context, object));
+  const deliveries = objects.length === 0 ? [] : deliveriesOf(objects, archive, wanted);
   const fact = deliveries.length === 0 ? undefined : Object.fromEntries(deliveries);
   context.facts.put("collections", keyText(node), "archive-node", fact);
 }
@@ -76,9 +80,9 @@ function deliveriesOf(
   objects: readonly ArchiveCollection[],
   archive: Archive,
   wanted: Progress,
-  reports: ReturnType<typeof reportsOf>,
 ): (readonly [uid: string, CollectionDelivery])[] {
   const { node, observed } = combinedArchive(archive);
+  const reports = reportsOf(observed);
   const statuses = podResponses(observed).map(({ report }) => report.status);
   const hasPrimary = observed.pods.some(({ name, ready }) => ready && name === primaryPod(node));
   const primary = hasPrimary ? primaryResponse(node, observed)?.status : undefined;

@@ -3,7 +3,7 @@
  * namespace, its allow lists and trusted CAs, and the Secrets and ConfigMaps that its pods use.
  */
 import { type ArchiveNode, INVITATION_KEY } from "@archivestream/crds";
-import { type KubeObject, keyOf, keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
+import { type KubeObject, keyOf, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import type { SecretObject } from "@archivestream/kube-runtime/client/secret-object.ts";
 import type { Background } from "@archivestream/kube-runtime/runtime/manager.ts";
 import { type BoundSource, topicSource } from "@archivestream/kube-runtime/runtime/sources.ts";
@@ -13,7 +13,7 @@ import { AllowLists } from "../../../documents/trust/allow-lists.ts";
 import { CaBundles, type CaBundlesDeps } from "../../../documents/trust/ca-bundles.ts";
 import { PinGrace } from "../../../documents/trust/pin-grace.ts";
 import { peerAuthorityRefs } from "../../../documents/trust/trust-content.ts";
-import { federationReports } from "../../../model/facts.ts";
+import type { NodeFacts } from "../../../model/facts.ts";
 import { watchNamed } from "../../../wiring/named-objects.ts";
 import type { ControllerContext } from "../../../wiring/wiring.ts";
 import type { DefaultedNode } from "../defaults.ts";
@@ -38,7 +38,7 @@ type EntriesIn = EffectiveNode["entriesIn"];
 
 export interface References {
   /** The node's peers, and what its pods report about them. It reads nothing that trust does not depend on. */
-  peering(node: ArchiveNode, entriesIn: EntriesIn, signal: AbortSignal): Promise<PeeringInput>;
+  peering(node: ArchiveNode, entriesIn: EntriesIn, facts: NodeFacts, signal: AbortSignal): Promise<PeeringInput>;
   secrets(node: DefaultedNode, signal: AbortSignal): Promise<ReferencedSecrets>;
   /** The other Secrets and ConfigMaps that the pods use. @param ofGroups - the Secrets with invitations to groups */
   readonly ofPods: (
@@ -67,7 +67,7 @@ export interface ReferencesDeps {
 
 export function watchReferences(context: ControllerContext, deps: ReferencesDeps): References {
   const { readSecret, isOverBudget, outgoing } = deps;
-  const { facts, neighbourhoods, now } = context;
+  const { neighbourhoods, now } = context;
   const lists = watchNamed(context, "allow-list-watch", "Secret");
   const secrets = watchNamed(context, "ca-secret-watch", "Secret");
   const configMaps = watchNamed(context, "ca-config-map-watch", "ConfigMap");
@@ -97,11 +97,10 @@ export function watchReferences(context: ControllerContext, deps: ReferencesDeps
   const invitationsOf = (node: ArchiveNode, entriesIn: EntriesIn) =>
     entriesIn === "document" ? [...neighbourhoods.invitationsOf(node)] : [];
   return {
-    peering: async (node, entriesIn, signal) => {
+    peering: async (node, entriesIn, { reports = [] }, signal) => {
       const allowed = await allowLists.of(node, signal);
       const neighbourhood = neighbourhoods.of(node.metadata.namespace);
       const authorities = await caBundles.of(node, peerAuthorityRefs(node, neighbourhood.peers), signal);
-      const reports = federationReports(facts, keyText(node.metadata));
       const invitationFiles = new Map(
         invitationsOf(node, entriesIn).map(([peer, secret]) => [
           peer,
