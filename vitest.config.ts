@@ -34,6 +34,7 @@ const project = (name: string, include: string[], timeoutMs: number, options = {
     expect: POLL,
     setupFiles: [
       "test/run/record-processor-time.ts",
+      "test/run/random-stalls.ts",
       "test/testkit/buffer-equality.ts",
       "test/testkit/bundled-threads.ts",
     ],
