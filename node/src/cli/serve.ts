@@ -13,6 +13,7 @@ import { certificateFile } from "../federation/identity/local-identity.ts";
 import { type LoadedConfig, loadConfig, type ServeOptions } from "../platform/config/config.ts";
 import { memberName } from "../platform/config/env.ts";
 import { missingFilesProblem } from "../platform/config/missing-files.ts";
+import { untilWritten } from "../platform/files/durable-file.ts";
 import { keepReserve } from "../platform/files/space-reserve.ts";
 import { tuneEngineForFiles } from "../platform/lifecycle/engine-flags.ts";
 import { releaseMemoryWhenIdle } from "../platform/lifecycle/idle-memory.ts";
@@ -79,7 +80,9 @@ async function run(loaded: Role, live: LiveConfig, logger: Logger, { stop, ready
   useOutgoingConfig(outgoing);
   const proxies = proxiesInUse();
   if (proxies !== undefined) logger.info(proxies, "outgoing connections use a proxy");
-  using _lock = lockDataFolder(loaded.config.dataDir);
+  await using folder = new AsyncDisposableStack();
+  folder.use(lockDataFolder(loaded.config.dataDir));
+  folder.defer(() => untilWritten(loaded.config.dataDir));
   const isReplica = loaded.member === "replica" && primary !== undefined;
   const node = await (isReplica
     ? (await import("../start/replica.ts")).createReplica(loaded, primary.url, logger)

@@ -103,7 +103,7 @@ export function createGossip({
       table.restore((await readSavedPeers(dataDir, Date.now())).filter(({ nodeId }) => nodeId !== ownNodeId()));
       successions.reconsider();
     },
-    stop: () => file.flush(),
+    stop: () => file.close(),
   };
   const reports = new GossipReports({
     gossip,

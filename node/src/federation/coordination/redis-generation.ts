@@ -61,7 +61,7 @@ export class RedisGeneration implements Component {
     const seen = { prefix, generation, completeSinceMs: isSameNode ? nowMs() : 0 };
     this.#seen = seen;
     if (isSameNode) lost();
-    this.#saving = this.#saving.then(() => writeDurably(file, JSON.stringify(seen))).catch(notSaved);
+    this.#saving = writeDurably(file, JSON.stringify(seen)).catch(notSaved);
     await this.#saving;
   }
 }

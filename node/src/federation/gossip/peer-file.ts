@@ -67,6 +67,7 @@ export class PeerFile {
   readonly #failed: (error: unknown) => void;
   #timer: Timer | undefined;
   #writing: Promise<void> = Promise.resolve();
+  #isClosed = false;
 
   constructor(dataDir: string, table: PeerTable, failed: (error: unknown) => void) {
     this.#file = dataFiles(dataDir).peers;
@@ -81,15 +82,21 @@ export class PeerFile {
     await this.#writing;
   }
 
+  /** Requests that are aborted later still change the table, but the file may belong to the next node by then. */
+  close(): Promise<void> {
+    this.#isClosed = true;
+    return this.flush();
+  }
+
   #scheduleWrite(): void {
-    if (this.#timer !== undefined) return;
+    if (this.#isClosed || this.#timer !== undefined) return;
     this.#timer = background.after(WRITE_AFTER_MS, () => this.#write(), { ref: false });
   }
 
   #write(): void {
     this.#timer?.cancel();
     this.#timer = undefined;
-    this.#writing = this.#writing.then(() => writeDurably(this.#file, fileText(this.#kept()))).catch(this.#failed);
+    this.#writing = writeDurably(this.#file, fileText(this.#kept())).catch(this.#failed);
   }
 }
 

@@ -4,11 +4,14 @@
  */
 
 import { open, readFile, rename, rm } from "node:fs/promises";
-import { dirname } from "node:path";
+import { dirname, resolve, sep } from "node:path";
 import { syncFolder } from "./folder-sync.ts";
 import { withReserve } from "./space-reserve.ts";
 
 const PRIVATE_MODE = 0o600;
+
+/** The end of this thread's last unfinished write to each file, by absolute path. None of them rejects. */
+const unfinished = new Map<string, Promise<void>>();
 
 /** @returns `undefined` when there is no such file */
 export async function readIfExists(file: string): Promise<string | undefined> {
@@ -20,9 +23,23 @@ export async function readIfExists(file: string): Promise<string | undefined> {
   }
 }
 
-/** In the data folder, it also works on a full volume. */
+/** Writes to one file happen in the order of the calls. In the data folder, they also work on a full volume. */
 export function writeDurably(file: string, content: string | Uint8Array): Promise<void> {
-  return withReserve(file, () => replace(file, content));
+  const path = resolve(file);
+  const write = (): Promise<void> => withReserve(file, () => replace(file, content));
+  const written = unfinished.get(path)?.then(write) ?? write();
+  const forget = (): void => {
+    if (unfinished.get(path) === ended) unfinished.delete(path);
+  };
+  const ended = written.then(forget, forget);
+  unfinished.set(path, ended);
+  return written;
+}
+
+/** Waits until the writes that this thread has begun below the folder have succeeded or failed. */
+export async function untilWritten(folder: string): Promise<void> {
+  const prefix = resolve(folder) + sep;
+  for (const [path, ended] of [...unfinished]) if (path.startsWith(prefix)) await ended;
 }
 
 async function replace(file: string, content: string | Uint8Array): Promise<void> {

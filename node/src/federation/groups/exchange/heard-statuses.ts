@@ -155,7 +155,7 @@ export class HeardStatuses implements MemberStatuses {
       away,
     }));
     const { file, failed } = this.#parts;
-    this.#saving = this.#saving.then(() => writeDurably(file, JSON.stringify(saved))).catch(failed);
+    this.#saving = writeDurably(file, JSON.stringify(saved)).catch(failed);
   }
 
   #get(group: string, member: string): Heard | undefined {

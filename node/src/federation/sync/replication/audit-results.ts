@@ -40,7 +40,6 @@ export class AuditResults {
   readonly #file: string;
   readonly #nowMs: () => number;
   #known = new Map<string, AuditFindings>();
-  #written: Promise<void> = Promise.resolve();
 
   /** @param nowMs - epoch milliseconds */
   constructor(file: string, nowMs: () => number) {
@@ -76,9 +75,6 @@ export class AuditResults {
   async note(nodeId: string, verdict: Verdict, hash: string, peers: readonly string[]): Promise<void> {
     this.#known.set(nodeId, withVerdict(this.of(nodeId), { verdict, hash, nowMs: this.#nowMs() }));
     for (const known of this.#known.keys()) if (!peers.includes(known)) this.#known.delete(known);
-    // Serialised, because a command can audit peers concurrently and all writes use the same temporary file.
-    const write = () => writeDurably(this.#file, `${JSON.stringify(Object.fromEntries(this.#known))}\n`);
-    this.#written = this.#written.then(write, write);
-    await this.#written;
+    await writeDurably(this.#file, `${JSON.stringify(Object.fromEntries(this.#known))}\n`);
   }
 }

@@ -112,9 +112,9 @@ export class StoppedPeers {
   #save(): void {
     const { file, logger } = this.#parts;
     for (const [key, reader] of this.#readers) if (!this.#hasRead(reader)) this.#readers.delete(key);
-    this.#saved = this.#saved
-      .then(() => writeDurably(file, JSON.stringify([...this.#readers.values()])))
-      .catch((error: unknown) => logger.warn({ err: error }, "could not save which peers copy from this archive"));
+    this.#saved = writeDurably(file, JSON.stringify([...this.#readers.values()])).catch((error: unknown) =>
+      logger.warn({ err: error }, "could not save which peers copy from this archive"),
+    );
   }
 }
 
