@@ -281,8 +281,10 @@ export const ARCHIVE_NODE_CONDITIONS = {
     reasons: {
       Succeeded: "Nothing to do.",
       Pending: READY_PENDING,
-      NeverRan: "No backup has run yet. Wait for `spec.backup.schedule`.",
-      Checking: "A volume without a backup of its own is compared with the bucket. Wait.",
+      NeverRan:
+        "No backup has run yet, or none since the restore. Wait for `spec.backup.schedule`, or set `spec.backup.request`.",
+      Checking:
+        "A volume without a backup of its own is compared with the bucket, or a corrected Secret has not been tried yet. Wait.",
       BucketUnusable:
         "The service rejects the settings, for example a wrong access key, or this volume has never reached it. Fix the cause that the message names; the bucket is checked again.",
       BucketUnavailable: "The service worked before and does not respond now. The bucket is checked again.",

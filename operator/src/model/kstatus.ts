@@ -14,6 +14,15 @@ export interface Verdict<T extends string = string> {
   readonly message: string;
 }
 
+/** Leaves the stored condition as it is, because its facts are not known yet. */
+export interface Kept<T extends string> {
+  readonly type: T;
+  /** Applies if no condition is stored, or if its reason is ruled out. */
+  readonly keep: Verdict<T>;
+  /** Reasons whose cause is known to be absent, such as a missing Secret. */
+  readonly ruledOut?: readonly string[];
+}
+
 export interface MergeContext {
   readonly generation: number;
   readonly now: Date;
@@ -30,13 +39,14 @@ const MESSAGE_LIMIT = 1_024;
  */
 export function mergeConditions<T extends string>(
   stored: readonly Condition[],
-  decided: readonly (Verdict<T> | { readonly type: T; readonly keep: Verdict<T> })[],
+  decided: readonly (Verdict<T> | Kept<T>)[],
   context: MergeContext,
 ): Condition<T>[] {
   return decided.map((one) => {
     const before = stored.find((condition) => condition.type === one.type) as Condition<T> | undefined;
     if (!("keep" in one)) return toCondition(one, before, context);
-    return before ?? toCondition(one.keep, undefined, context);
+    const isKept = before !== undefined && one.ruledOut?.includes(before.reason) !== true;
+    return isKept ? before : toCondition(one.keep, before, context);
   });
 }
 

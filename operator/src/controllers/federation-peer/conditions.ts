@@ -5,7 +5,7 @@ import type {
   FederationPeerConditionType,
   FederationPeerReason,
 } from "@archivestream/crds";
-import type { Verdict } from "../../model/kstatus.ts";
+import type { Kept, Verdict } from "../../model/kstatus.ts";
 import type { Finding } from "../../model/peer-finding.ts";
 import { blocks, type Refusal, type ResolvedPeer } from "../../model/resolved-peers.ts";
 import { INVITATION_PENDING, type Invitee, invitationVerdict, isRefusal, type ReadInvitation } from "./invitation.ts";
@@ -48,9 +48,7 @@ export interface PeerView {
   readonly now: Date;
 }
 
-export type PeerDecision =
-  | Verdict<FederationPeerConditionType>
-  | { readonly type: FederationPeerConditionType; readonly keep: Verdict<FederationPeerConditionType> };
+export type PeerDecision = Verdict<FederationPeerConditionType> | Kept<FederationPeerConditionType>;
 
 type PeerVerdict = Verdict<FederationPeerConditionType>;
 
@@ -132,7 +130,10 @@ function acceptedCondition({ peer, invitation, claims, claimFailure, notImplemen
         ? `${why}; set spec.nodeID to trust it`
         : `the peer at this address claims node id ${claims.join(", ")}; set spec.nodeID to trust it`;
     const decided = verdict("Accepted", "False", "NodeIDRequired", message);
-    return claims.length === 0 && claimFailure === undefined ? { type: "Accepted", keep: decided } : decided;
+    const isStored = peer.object.status?.conditions?.some(({ reason }) => reason === decided.reason) === true;
+    return isStored && claims.length === 0 && claimFailure === undefined
+      ? { type: "Accepted", keep: decided }
+      : decided;
   }
   if (notImplemented.length === 0)
     return verdict("Accepted", "True", "Accepted", "the spec is valid, and all fields take effect");
@@ -309,6 +310,13 @@ function verdict<T extends FederationPeerConditionType>(
   return { type, status, reason, message };
 }
 
-function pending(type: "Trusted" | "Reachable" | "Compatible", message: string): PeerDecision {
-  return { type, keep: { type, status: "Unknown", reason: "Pending", message } };
+/** The reasons that are decided without a report of a node, and before any is awaited. */
+const RULED_OUT: { readonly [T in "Trusted" | "Reachable" | "Compatible"]: readonly FederationPeerReason<T>[] } = {
+  Trusted: ["Blocked", "BlockPending", "NotAccepted", "AdmissionPending", "Expired", "NoMatchingNode"],
+  Reachable: ["NoMatchingNode", "Suspended"],
+  Compatible: [],
+};
+
+function pending(type: keyof typeof RULED_OUT, message: string): PeerDecision {
+  return { type, keep: { type, status: "Unknown", reason: "Pending", message }, ruledOut: RULED_OUT[type] };
 }

@@ -111,3 +111,8 @@ test("a peer that no node has reached yet is not ready", () => {
   const ready = statusOf([SILENT]).conditions?.find(({ type }) => type === "Ready");
   expect(ready).toMatchObject({ status: "Unknown", reason: "Pending" });
 });
+
+test("NoMatchingNode ends when a node matches, before it reports", () => {
+  const reasons = statusOf([SILENT], statusOf([])).conditions?.map(({ reason }) => reason);
+  expect(reasons).not.toContain("NoMatchingNode");
+});

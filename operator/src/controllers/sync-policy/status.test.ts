@@ -19,7 +19,7 @@ const run = (state: SyncTarget["state"], rest: Partial<SyncTarget> = {}): SyncTa
 function statusAfter(
   runsOfNodes: readonly PolicyAtNode["runs"][],
   stored: SyncPolicyStatus = {},
-  { hasSuspendedPeer = false, winners = [] as string[], interval = "1h" } = {},
+  { hasSuspendedPeer = false, winners = [] as string[], interval = "1h", isIssued = true } = {},
 ) {
   const object = {
     metadata: { namespace: "archives", name: "nightly", uid: "u", generation: 1 },
@@ -35,7 +35,7 @@ function statusAfter(
       hasSuspendedPeer,
       sequence: 1,
       observed: 1,
-      isIssued: true,
+      isIssued,
       runs,
       dryRun: undefined,
     }),
@@ -95,4 +95,10 @@ test("a policy that copies at some node, or has not run yet, is ready", () => {
 
 test("a policy that selects no archive is not ready", () => {
   expect(readyAfter()).toMatchObject({ status: "False", reason: "NotResolved" });
+});
+
+test("NoPairs ends when a node has a peer, before it reports", () => {
+  const reasonOf = ({ conditions }: SyncPolicyStatus) => conditions?.find(({ type }) => type === "Programmed")?.reason;
+  const stored = statusAfter([]);
+  expect([stored, statusAfter([undefined], stored, { isIssued: false })].map(reasonOf)).toEqual(["NoPairs", "Pending"]);
 });

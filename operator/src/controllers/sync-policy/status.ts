@@ -7,7 +7,7 @@ import type {
   SyncPolicyStatus,
 } from "@archivestream/crds";
 import { outsideOfRange, partsOfBytes } from "../../model/adjusted-values.ts";
-import { mergeConditions, type Verdict, wholeSeconds } from "../../model/kstatus.ts";
+import { type Kept, mergeConditions, type Verdict, wholeSeconds } from "../../model/kstatus.ts";
 import { isDryRun, isProgrammable, pulls } from "../../model/resolved-policies.ts";
 import { transferStatus } from "../../model/transfer-status.ts";
 import type { Conflicts } from "./conflicts.ts";
@@ -32,7 +32,7 @@ export interface PolicyStatusInput extends PolicyView {
 }
 
 type PolicyVerdict = Verdict<SyncPolicyConditionType>;
-type Decision = PolicyVerdict | { readonly type: SyncPolicyConditionType; readonly keep: PolicyVerdict };
+type Decision = PolicyVerdict | Kept<SyncPolicyConditionType>;
 
 const TARGETS_SHOWN = 32;
 
@@ -183,10 +183,7 @@ function programmedCondition(input: PolicyStatusInput, targets: readonly Target[
   const unsupported = unsupportedMirror(input, targets);
   if (unsupported !== undefined) return unsupported;
   if (nodesWithPolicy(input).some(({ isIssued, observed }) => !isIssued || observed === undefined))
-    return {
-      type: "Programmed",
-      keep: verdict("Programmed", "Unknown", "Pending", "waiting for the nodes to report their federation documents"),
-    };
+    return untilReported("waiting for the nodes to report their federation documents");
   const lagging = targets.find((target) => !isProgrammed(target));
   if (lagging !== undefined)
     return no(
@@ -222,8 +219,12 @@ function unsupportedMirror(input: PolicyView, targets: readonly Target[]): Decis
     );
   // A released pod accepts the document too, so its sequence proves nothing until the pod has responded.
   const isUnknown = nodesWithPolicy(input).some(({ hasResponded }) => !hasResponded);
-  const pending = verdict("Programmed", "Unknown", "Pending", "waiting for the pods to report their release");
-  return isUnknown ? { type: "Programmed", keep: pending } : undefined;
+  return isUnknown ? untilReported("waiting for the pods to report their release") : undefined;
+}
+
+function untilReported(message: string): Decision {
+  const ruledOut: readonly SyncPolicyReason<"Programmed">[] = ["NotAccepted", "Suspended", "DryRun", "NoPairs"];
+  return { type: "Programmed", keep: verdict("Programmed", "Unknown", "Pending", message), ruledOut };
 }
 
 function readyOf(

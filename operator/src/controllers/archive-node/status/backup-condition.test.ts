@@ -39,6 +39,37 @@ test("a backup that the archive does not continue is reported until the pod has 
   expect(continued.backup).toEqual({ backups: [lost], lastResult: "Succeeded", lastSuccessTime: lastSuccess });
 });
 
+test("a restored archive without a backup of its own says which backup it has, and how to make one", () => {
+  const facts = nodeFacts({ backup: { backups: [] }, restoredFrom: { backup: lost.backup, archive: lost.archive } });
+  expect(condition(statusOf({ spec, observed: { facts } }), "BackupHealthy")).toMatchObject({
+    reason: "NeverRan",
+    message: expect.stringMatching(/since the restore of backup 2026-11-22.*spec.backup.request/) as string,
+  });
+});
+
+test.each(["SecretNotFound", "SecretInvalid"] as const)("%s ends before the pod has read the bucket", (reason) => {
+  const backup = { servers: [], problem: undefined, restoreProblem: undefined };
+  const status = statusOf({ spec, input: { backup: { ...backup, problem: { reason, message: "create it" } } } });
+  for (const facts of [{ pods: new Map() }, nodeFacts({ backup: { lastSuccess, check: "Pending" } })]) {
+    const corrected = { spec, input: { backup }, observed: { facts } };
+    const next = statusOf({ ...corrected, status });
+    expect([condition(next, "BackupHealthy")?.reason, condition(next, "Ready")?.status]).toEqual([
+      "Checking",
+      "Unknown",
+    ]);
+    expect(statusOf({ ...corrected, status: next })).toEqual(next);
+    const hibernated = statusOf({ ...corrected, spec: { ...spec, replicas: 0 }, status: next });
+    expect(condition(hibernated, "BackupHealthy")?.reason).toBe("Pending");
+  }
+});
+
+test("a Secret that still lacks its keys stays invalid while no pod reports", () => {
+  const problem = { reason: "SecretInvalid", message: "no access-key-id" } as const;
+  const input = { backup: { servers: [], problem, lacksOnlyKeys: true, restoreProblem: undefined } };
+  const status = statusOf({ spec, input, observed: { facts: nodeFacts({ backup: rejected }) } });
+  expect(statusOf({ spec, input, status, observed: { facts: { pods: new Map() } } })).toEqual(status);
+});
+
 const worked = { begun: lastSuccess, result: "Succeeded", lastSuccess } as const;
 const failed = { ...worked, result: "Failed", message: "timeout" } as const;
 const [rejected, outage] = [

@@ -19,7 +19,7 @@ interface BackupInput {
 }
 
 /** @returns undefined when backups are not configured */
-export function backupCondition(input: BackupInput): Decision | undefined {
+export function backupCondition(input: BackupInput, before: readonly Condition[]): Decision | undefined {
   const { node, backup } = input;
   if (node.spec.backup?.destinationRef === undefined) return undefined;
   const last = reported(input);
@@ -30,8 +30,19 @@ export function backupCondition(input: BackupInput): Decision | undefined {
   if (backup?.problem !== undefined && !hasRole) {
     return verdict("BackupHealthy", "False", backup.problem.reason, backup.problem.message);
   }
-  if (last === undefined) return storedOrPending("BackupHealthy", "waiting for the pod to report");
-  return fromReport(last, input);
+  return (last && fromReport(last, input)) ?? untilChecked(input, before);
+}
+
+/** The stored condition stays, unless it is about a Secret that has been corrected. */
+function untilChecked({ node, backup }: BackupInput, before: readonly Condition[]): Decision {
+  const message = "waiting for the pod to read the bucket";
+  const corrected = (["SecretNotFound", "SecretInvalid"] as const).filter((one) => one !== backup?.problem?.reason);
+  if (node.replicas === 0) return storedOrPending("BackupHealthy", message, [...corrected, "Checking"]);
+  const stored = before.find(({ type }) => type === "BackupHealthy");
+  // `Pending` would make the archive ready before the new settings have been tried.
+  return corrected.some((one) => one === stored?.reason)
+    ? verdict("BackupHealthy", "Unknown", "Checking", message)
+    : storedOrPending("BackupHealthy", message);
 }
 
 /**
@@ -57,8 +68,12 @@ export function backupGate(healthy: Condition | undefined): Verdict<"Ready"> | u
   }
 }
 
-/** The reasons that gate `Ready` come first, so that a failed backup does not hide them. */
-function fromReport(last: BackupReport, { node, storedBackup }: BackupInput): Decision {
+/**
+ * The reasons that gate `Ready` come first, so that a failed backup does not hide them.
+ *
+ * @returns undefined until the pod has read the bucket
+ */
+function fromReport(last: BackupReport, { node, observed, storedBackup }: BackupInput): Decision | undefined {
   const { check, problem, lastSuccess, lastUnchecked = "", uncontinued = [] } = last;
   // Only the bucket can tell whether a volume without a backup of its own is empty by accident.
   const isUnproven = lastSuccess === undefined && last.backups === undefined;
@@ -74,9 +89,9 @@ function fromReport(last: BackupReport, { node, storedBackup }: BackupInput): De
   }
   // After a restart.
   if (check === "Pending" || (check === "Failed" && last.backups === undefined && storedBackup?.uncontinued)) {
-    return storedOrPending("BackupHealthy", "waiting for the pod to read the bucket");
+    return undefined;
   }
-  return fromLastRun(last);
+  return fromLastRun(last, primaryResponse(node, observed)?.status.restoredFrom);
 }
 
 function lossMessage({ backup, archive, files }: NonNullable<BackupReport["uncontinued"]>[number]): string {
@@ -84,7 +99,10 @@ function lossMessage({ backup, archive, files }: NonNullable<BackupReport["uncon
   return `the archive lacks files or restrictions of its backup ${backup} (${files} files), which new backups do not supersede: ${remedy}`;
 }
 
-function fromLastRun({ result, message, problem, leftAtSources, uncontinued: [lost] = [] }: BackupReport): Decision {
+function fromLastRun(
+  { result, message, problem, leftAtSources, uncontinued: [lost] = [] }: BackupReport,
+  restoredFrom: AdminStatus["restoredFrom"],
+): Decision {
   if (problem !== undefined && result !== "Failed") {
     return verdict("BackupHealthy", "False", "BucketUnavailable", `backups will fail: ${problem}`);
   }
@@ -92,11 +110,12 @@ function fromLastRun({ result, message, problem, leftAtSources, uncontinued: [lo
     return verdict("BackupHealthy", "False", "EarlierLoss", lossMessage(lost));
   }
   if (result === undefined) {
+    const since = restoredFrom === undefined ? "yet" : `since the restore of backup ${restoredFrom.backup}`;
     return verdict(
       "BackupHealthy",
       "Unknown",
       "NeverRan",
-      "no backup has run yet; the first one starts according to spec.backup.schedule",
+      `no backup has run ${since}; wait for spec.backup.schedule, or set spec.backup.request to start one now`,
     );
   }
   if (result === "Failed") {

@@ -73,7 +73,7 @@ export function decideConditions(input: ConditionInput, before: readonly Conditi
     objectStoreCondition(input),
     ...redisConditions(input),
     ...openSearchConditions(input),
-    backupCondition(input),
+    backupCondition(input, before),
     damageCondition(input, before),
     ...sourceConditions(input, before),
     crawlsCondition(input, before),

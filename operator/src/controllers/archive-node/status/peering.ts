@@ -85,7 +85,7 @@ function reachableCondition(
       "no approved peer to connect to; create a FederationPeer to join a federation",
     );
   if (findings.some(({ finding }) => finding.state === "unknown"))
-    return storedOrPending("PeersReachable", "waiting for the pods to report which peers they reach");
+    return storedOrPending("PeersReachable", "waiting for the pods to report which peers they reach", ["NoPeers"]);
   const lost = findings.filter(({ finding }) => finding.state === "unreachable");
   if (lost.length === 0)
     return verdict("PeersReachable", "True", "AllReachable", `${findings.length} of ${findings.length} peers respond`);

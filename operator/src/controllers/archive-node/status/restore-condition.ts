@@ -40,7 +40,8 @@ export function restoreCondition({
     return verdict("Restored", "False", "PeerNotUsable", message);
   }
   const targets = fillingTargets(node, reports);
-  if (targets === undefined) return storedOrPending("Restored", "waiting for the pod to start the restore");
+  if (targets === undefined)
+    return storedOrPending("Restored", "waiting for the pod to start the restore", ["PeerNotFound", "PeerNotUsable"]);
   const primary = primaryPod({ name: node.metadata.name, primary: primaryRecord(node.metadata.annotations) });
   return fromTargets(peer, targets, `kubectl exec ${primary} -- ${LIST_MISSING}`);
 }

@@ -311,3 +311,18 @@ test("crawls that no capability allows are named", () => {
   expect(accepted({ crawl, capabilities: ["store", "search"] })).toMatchObject({ status: "True", reason: "CrawlsOff" });
   expect(accepted({ crawl })?.reason).toBe("Accepted");
 });
+
+test.each([
+  ["ConfigSynced", "SecretNotFound", "Pending"],
+  ["ConfigSynced", "ClaimNotFound", "Pending"],
+  ["ConfigSynced", "Suspended", "Pending"],
+  ["ConfigSynced", "DocumentRefused", "DocumentRefused"],
+  ["TrustSynced", "SecretInvalid", "Pending"],
+  ["TrustSynced", "NoAuthority", "Pending"],
+  ["TrustSynced", "Propagating", "Propagating"],
+] as const)("while no pod reports and the spec is in order, %s with %s becomes %s", (type, reason, expected) => {
+  const ready = statusOf();
+  const conditions = (ready.conditions ?? []).map((one) => (one.type === type ? { ...one, reason } : one));
+  const status = statusOf({ status: { ...ready, conditions }, observed: { facts: { pods: new Map() } } });
+  expect(condition(status, type)?.reason).toBe(expected);
+});

@@ -50,6 +50,9 @@ export interface SyncInput {
 
 type DocumentName = "trust" | "federation";
 
+/** Found without a report of a pod, and before the documents are compared. */
+const SPEC_PROBLEMS = ["SecretNotFound", "SecretInvalid", "ClaimNotFound", "TooManyEntries", "NoAuthority"] as const;
+
 const RESUME = "set spec.suspend to false to deliver them";
 
 export const TRUST_UNREADABLE = verdict(
@@ -207,7 +210,8 @@ function documentCondition(type: "TrustSynced" | "ConfigSynced", input: SyncInpu
   const { node, observed } = input;
   if (observed.pods.length === 0 && node.replicas === 0) return verdict(type, "True", "NoPods", "no pod runs");
   const document = input.documents?.[name];
-  if (document === undefined) return storedOrPending(type, "no document has been issued");
+  const ruledOut = node.spec.suspend === true ? SPEC_PROBLEMS : [...SPEC_PROBLEMS, "Suspended" as const];
+  if (document === undefined) return storedOrPending(type, "no document has been issued", ruledOut);
   const lagging = podResponses(observed).filter(({ report }) => report.status[name].sequence < document.sequence);
   const refusing = lagging.find(({ report }) => report.refused?.includes(name));
   if (refusing !== undefined) return verdict(type, "False", "DocumentRefused", refusedMessage(refusing.pod, name));
@@ -223,7 +227,7 @@ function documentCondition(type: "TrustSynced" | "ConfigSynced", input: SyncInpu
   });
   if (unreachable !== undefined) return verdict(type, "Unknown", "PodsUnreachable", unreachable);
   const known = observed.pods.every((pod) => reportOf(observed, pod)?.state === "answered");
-  if (observed.pods.length === 0 || !known) return storedOrPending(type, "waiting for the pods to report");
+  if (observed.pods.length === 0 || !known) return storedOrPending(type, "waiting for the pods to report", ruledOut);
   return allSynced(type, document.sequence);
 }
 

@@ -1,11 +1,9 @@
 /** The decision about one condition of an ArchiveNode: its status, reason and message. Pure. */
 import type { ArchiveNodeConditionType, ArchiveNodeReason, ConditionStatus } from "@archivestream/crds";
-import type { Verdict } from "../../../model/kstatus.ts";
+import type { Kept, Verdict } from "../../../model/kstatus.ts";
 
 /** A verdict, or the verdict to give only if none is stored: the facts behind it are not known yet. */
-export type Decision<T extends ArchiveNodeConditionType = ArchiveNodeConditionType> =
-  | Verdict<T>
-  | { readonly type: T; readonly keep: Verdict<T> };
+export type Decision<T extends ArchiveNodeConditionType = ArchiveNodeConditionType> = Verdict<T> | Kept<T>;
 
 export function verdict<T extends ArchiveNodeConditionType>(
   type: T,
@@ -16,6 +14,10 @@ export function verdict<T extends ArchiveNodeConditionType>(
   return { type, status, reason, message };
 }
 
-export function storedOrPending<T extends ArchiveNodeConditionType>(type: T, message: string): Decision<T> {
-  return { type, keep: { type, status: "Unknown", reason: "Pending", message } };
+export function storedOrPending<T extends ArchiveNodeConditionType>(
+  type: T,
+  message: string,
+  ruledOut: readonly (ArchiveNodeReason<T> & string)[] = [],
+): Decision<T> {
+  return { type, keep: { type, status: "Unknown", reason: "Pending", message }, ruledOut };
 }
