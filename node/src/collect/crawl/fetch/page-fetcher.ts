@@ -45,13 +45,21 @@ export class PageFetcher {
   readonly #parts: FetcherParts;
   /** Bytes of all pages that are being fetched. */
   #inFlightBytes = 0;
+  #mayHaveCut: boolean;
 
   constructor(parts: FetcherParts) {
     this.cookies = new CookieJar(parts.nowMs);
     this.#parts = parts;
+    // It is unknown how the bytes were used up before a restart.
+    this.#mayHaveCut = parts.leftBytes() <= 0;
     const { isNamed, networks, proxy } = parts;
     this.#client = new SiteClient({ isNamed, networks, proxy, checksCertificates: false });
     this.#checkingClient = new SiteClient({ isNamed, networks, proxy, checksCertificates: true });
+  }
+
+  /** Whether the crawl's bytes are used up, and may not have been enough for a response. */
+  get isShortOfBytes(): boolean {
+    return this.#mayHaveCut && this.#parts.leftBytes() <= 0;
   }
 
   /** The client to use for a request with these headers. */
@@ -68,6 +76,7 @@ export class PageFetcher {
       if (nowMs() > endMs || (isCheckDue && !(await this.#parts.room.isEnough()))) return 0;
       const left = Math.min(maxBytes - received, this.#parts.leftBytes() - this.#inFlightBytes);
       const wanted = Math.max(0, Math.min(chunkBytes, left));
+      this.#mayHaveCut ||= wanted < chunkBytes;
       received += wanted;
       this.#count(wanted);
       return wanted;

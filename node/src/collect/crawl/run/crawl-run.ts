@@ -3,6 +3,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { type StorageError, storageErrorOf } from "../../../archive/storage/errors.ts";
+import { isLimit } from "../../../contract/crawl-requests.ts";
 import { hostMatcher } from "../../../contract/host-matcher.ts";
 import { urlMatcher } from "../../../platform/config/url-patterns.ts";
 import { PeerError } from "../../../platform/outgoing/errors.ts";
@@ -31,8 +32,11 @@ import { busy, failureOf, isLastAttempt, missingList } from "./site-failures.ts"
 /** Concurrent requests of one crawl, across all hosts. In a campaign, there is one for each site up to `most`. */
 const MAX_RUNNING = { usual: 8, most: 64 };
 const TICK_MS = 100;
+/** How many queued URLs are examined at a limit to find one that it leaves out. */
+const MAX_EXAMINED = 1_000;
 /** RFC 9309, 2.3.1.2. */
 const MAX_ROBOTS_REDIRECTS = 5;
+const BY_ROBOTS: Problem = { kind: "robots" };
 
 export interface RunParts {
   readonly folder: string;
@@ -119,7 +123,7 @@ export class CrawlRun {
       for (;;) {
         signal.throwIfAborted();
         const end = this.#end();
-        if (end !== undefined && running.size === 0) return end;
+        if (end !== undefined && running.size === 0) return this.#resultOf(end);
         const target = end === undefined && running.size < this.#maxRunning ? await this.#next() : undefined;
         if (target === undefined) await Promise.race([...running, delay(TICK_MS, undefined, { signal })]);
         else this.#begin(target, running);
@@ -183,7 +187,38 @@ export class CrawlRun {
     const limit = run === undefined ? "page-limit" : reachedLimit(run, this.#config.limits, this.#parts.nowMs());
     // A campaign waits for its next sites, which then share the open file.
     if (limit !== undefined || this.#hosts.size > 0 || this.#config.campaign !== undefined) return limit;
+    return this.#stateWithEmptyQueue;
+  }
+
+  get #stateWithEmptyQueue(): CrawlState {
     return this.#parts.frontier.hasPage ? "finished" : "unreachable";
+  }
+
+  /** A limit is the result only if it leaves something out, or if it tells peers that this node takes no more sites. */
+  #resultOf(end: CrawlState): CrawlState {
+    if (!isLimit(end)) return end;
+    const { campaign, share } = this.#config;
+    if (campaign !== undefined || share !== undefined || this.#fetcher.isShortOfBytes) return end;
+    return this.#settleExcluded() ? this.#stateWithEmptyQueue : end;
+  }
+
+  /** Settles queued URLs up to the first that needs a request. @returns whether the queue is empty */
+  #settleExcluded(): boolean {
+    const { frontier } = this.#parts;
+    let examined = 0;
+    for (const host of frontier.hosts) {
+      for (let target = frontier.take(host); target !== undefined; target = frontier.take(host)) {
+        examined += 1;
+        const isDisallowed = this.#rules.known(target.url)?.allows(target.url) === false;
+        const problem = this.#exclusionOf(target) ?? (isDisallowed ? BY_ROBOTS : undefined);
+        if (problem === undefined || examined > MAX_EXAMINED) {
+          frontier.requeue(target, 0);
+          return false;
+        }
+        this.#records.settle(target, "excluded", { problem });
+      }
+    }
+    return true;
   }
 
   #readyHost(): string | undefined {
@@ -233,7 +268,7 @@ export class CrawlRun {
         await this.#pages.capture(target, this.#signal);
         turns.succeeded(host, pauseMs);
       } else {
-        this.#records.settle(target, "excluded", { problem: { kind: "robots" } });
+        this.#records.settle(target, "excluded", { problem: BY_ROBOTS });
         turns.unused(host);
       }
     } catch (error) {
@@ -258,12 +293,16 @@ export class CrawlRun {
       this.#records.settle(target, "excluded", { problem });
       return true;
     }
+    const problem = this.#exclusionOf(target);
+    if (problem !== undefined) this.#records.settle(target, "excluded", { problem });
+    return problem !== undefined;
+  }
+
+  #exclusionOf(target: QueuedTarget): Problem | undefined {
     const isSafe = mayRequest(target.url, causeOf(target), this.#isLoggedIn(target.url));
-    if (isSafe && !this.#isExcluded(target.url)) return false;
+    if (isSafe && !this.#isExcluded(target.url)) return undefined;
     // Not a kind of its own: after a rollback, the earlier version would discard the crawl's record.
-    const problem: Problem = { kind: "pattern", ...(!isSafe && { detail: UNSAFE_REQUEST }) };
-    this.#records.settle(target, "excluded", { problem });
-    return true;
+    return { kind: "pattern", ...(!isSafe && { detail: UNSAFE_REQUEST }) };
   }
 
   #isLoggedIn(url: string): boolean {

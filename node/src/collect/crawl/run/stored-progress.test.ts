@@ -52,6 +52,9 @@ async function setUp() {
     folder: join(folder.path, "site"),
     archived: "",
     failures: [] as Error[],
+    skip(durationMs: number) {
+      aheadMs += durationMs;
+    },
     async until(task: CrawlTask, isReached = ({ state }: CrawlProgress) => state !== "running") {
       let last: CrawlProgress | undefined;
       await waitUntil(
@@ -112,6 +115,38 @@ test("a site that does not answer is offered to peers", async () => {
   await using place = await setUp();
   const task = taskOf([`${site.url}/`], { share: "Federation", orders: ordersOf([`${site.url}/`]) });
   expect(await place.until(task)).toMatchObject({ state: "unreachable", sites: { failed: ["127.0.0.1"] } });
+});
+
+const LINKS = `${PAGE}<a href="/last">1</a><a href="/private">2</a><a href="/skipped">3</a>`;
+
+test.each<[string, string, Partial<CrawlTask["limits"]>, Partial<CrawlTask>, string]>([
+  ["nothing", "/last", { pages: 1 }, {}, "finished"],
+  ["nothing", "/last", { bytes: PAGE.length }, {}, "finished"],
+  ["only excluded URLs", "/", { pages: 2 }, { scope: "Host", exclude: ["skipped"] }, "finished"],
+  ["a page", "/", { pages: 2 }, { scope: "Host" }, "page-limit"],
+  ["a sitemap", "/last", { pages: 1 }, { scope: "Host" }, "page-limit"],
+  ["an image", "/image", { pages: 1 }, {}, "page-limit"],
+  ["one byte", "/last", { bytes: PAGE.length - 1 }, {}, "byte-limit"],
+  ["one byte", "/last", { pages: 1, bytes: PAGE.length - 1 }, {}, "page-limit"],
+])("the state of a run that leaves %s of %s at the limit %j", async (_left, seed, limits, more, state) => {
+  const robots = "User-agent: *\nDisallow: /private";
+  const pages = { "/robots.txt": robots, "/": LINKS, "/last": PAGE, "/image": `${PAGE}<img src="/leaf.png">` };
+  await using site = await startWebsite(pages);
+  await using place = await setUp();
+  const task = taskOf([`${site.url}${seed}`], { ...more, limits: { ...DEFAULT_CRAWL_LIMITS, ...limits } });
+  expect(await place.until(task)).toMatchObject({ state });
+});
+
+test("a run whose time ends during its last request is finished", async () => {
+  await using place = await setUp();
+  await using site = await startWebsite({
+    "/": (_request, response) => {
+      place.skip(DEFAULT_CRAWL_LIMITS.seconds * 1_000);
+      // Without a body, to which another time limit applies.
+      response.writeHead(200, { "content-type": "text/plain", "content-length": 0 }).end();
+    },
+  });
+  expect(await place.until(taskOf([`${site.url}/`]))).toMatchObject({ state: "finished" });
 });
 
 test("a retry fetches what failed, and not what a limit left in the queue", async () => {
