@@ -23,8 +23,12 @@ const PROGRAMS = {
       // `warc check` stays within its memory limit only without the code of other commands.
       arguments: /src\/cli\/command-line\.ts$/,
       warc: /src\/cli\/commands\/warc\.ts$/,
-      commands: /src\/cli\/commands\/(?:files|serve|session|token)\.ts$/,
-      archive: /src\/cli\/commands\/(?:backup|crawl|identity)\.ts$/,
+      // These need no schemas, which take longer to load than such a command takes to run.
+      commands: {
+        importedBy:
+          /src\/cli\/commands\/(?:call|check|cite|files|peer|relay|serve|session|site|source|status|token|trash|watch|withdrawals)\.ts$/,
+      },
+      schemas: { importedBy: /src\/cli\/commands\/(?:appearance|backup|crawl|export|search|upload)\.ts$/ },
       // A command that shares one module with a later part would load that part, and the server's parts before it.
       "command-imports": { importedBy: /src\/cli\/commands\/(?!import-pywb)/ },
       // Without a compile cache, parsing takes seven times the size of a file, and glibc keeps that of the largest one.

@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { cp, mkdir, readdir, writeFile } from "node:fs/promises";
+import { cp, mkdir, readdir, stat, writeFile } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
@@ -67,4 +67,27 @@ test.each([
   ["cannot run", "#!/no/such/loader"],
 ])("a Node that is new enough runs the program if the installed one %s", async (_case, installed) => {
   expect(await launch("24.9.0", { installed })).toBe("own");
+});
+
+/** The schema library alone is larger. See `parts` in `build/programs.mjs`. */
+const MAX_COMMAND_BYTES = 250_000;
+
+test.each(["peer", "status"])("the command %s loads no schemas from the bundle", async (command) => {
+  await using folder = await tempDir("modules");
+  const hook = join(folder.path, "hook.cjs");
+  await writeFile(
+    hook,
+    'require("node:module").registerHooks({ load: (url, context, next) => (console.error(url), next(url, context)) });',
+  );
+  const { stderr } = await runProgram(process.execPath, [
+    "--require",
+    hook,
+    join(ROOT, "node/dist/main.js"),
+    command,
+    "--help",
+  ]);
+  let loadedBytes = 0;
+  for (const url of stderr.match(/^file:.*$/gm) ?? []) loadedBytes += (await stat(new URL(url))).size;
+  expect(loadedBytes).toBeGreaterThan(0);
+  expect(loadedBytes).toBeLessThan(MAX_COMMAND_BYTES);
 });

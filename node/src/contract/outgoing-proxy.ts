@@ -1,15 +1,10 @@
 /** The settings for outgoing proxies: the member `outgoing` of the configuration, and the `proxy` of a crawl. */
 import Type, { type Static } from "typebox";
 import { PATH } from "./settings/fields.ts";
+import { OUTGOING_VARIABLES } from "./variables.ts";
 
 /** A proxy's URL without credentials. The scheme may be omitted. */
 const PROXY_URL_PATTERN = "^(https?://)?([A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.]+\\])(:[0-9]{1,5})?/?$";
-
-/** The variables for what the conventional ones (`HTTP_PROXY`, `HTTPS_PROXY`, `NO_PROXY`) cannot express. */
-export const OUTGOING_VARIABLES = {
-  proxyCredentials: "ARCHIVE_PROXY_CREDENTIALS",
-  caFile: "ARCHIVE_CA_FILE",
-} as const;
 
 const proxyUrl = (description: string, variable: string) =>
   Type.Optional(

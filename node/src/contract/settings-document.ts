@@ -10,13 +10,6 @@ import { NodeConfigSchema } from "./config-schema.ts";
 import { membersOf } from "./settings/accept-entries.ts";
 import { Sha256Digest, Sha256Hex } from "./sha256.ts";
 
-export const SETTINGS_VARIABLES = {
-  /** Folder in which the document is mounted. */
-  document: "ARCHIVE_SETTINGS",
-  /** Writable folder in memory, in which the node creates a folder for each member of `credentials`. */
-  credentials: "ARCHIVE_CREDENTIALS",
-} as const;
-
 /** The node validates each entry by itself. */
 const Entries = Type.Array(Type.Unknown());
 const ByFileName = <T extends Type.TSchema>(value: T) =>

@@ -3,15 +3,17 @@
 import { createInterface } from "node:readline/promises";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { isLoopbackUrl } from "../../contract/federation-url.ts";
-import { formatInvitation, type Invitation, invitationId, parseInvitation } from "../../contract/invitation.ts";
+import type { Invitation } from "../../contract/invitation.ts";
 import { shortId } from "../../contract/peer-name.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
-import { readPeerInvitation } from "../../federation/invitations/errors.ts";
 import { type ArchiveIo, archiveCommand, listing } from "../archive-command.ts";
 import { print, warn } from "../command-io.ts";
 import type { Commands } from "../declaration.ts";
 import { readInputText } from "../input-file.ts";
 import { columnsOf } from "../table.ts";
+
+/** Loaded on demand, because its schemas take longer to load than most `peer` commands take to run. */
+const invitationFormat = () => import("../../contract/invitation.ts");
 
 const REACH = {
   none: "This archive has no address, so the invitation works only through a peer that relays for both archives.\n",
@@ -58,6 +60,8 @@ export const INVITATION_COMMANDS: Commands = {
       const { name = "", yes, dryRun } = input;
       // A shell splits an invitation that a mail program has wrapped.
       const operand = input.invitation.join(" ") || "-";
+      const { formatInvitation } = await invitationFormat();
+      const { readPeerInvitation } = await import("../../federation/invitations/errors.ts");
       const invitation = readPeerInvitation(operand === "-" ? await readPasted() : operand);
       const { secret: _secret, ...shown } = invitation;
       if (dryRun) return io.show(shown, summaryOf(invitation));
@@ -97,6 +101,7 @@ export const INVITATION_COMMANDS: Commands = {
       "Revokes an invitation that has not been used. `ID` is from `peer invitations`, or the invitation itself.",
     operands: ["ID"],
     run: async ({ id }, { call, say }) => {
+      const { invitationId, parseInvitation } = await invitationFormat();
       const parsed = parseInvitation(id);
       const params = { id: "invitation" in parsed ? invitationId(parsed.invitation.secret) : id };
       const revoked = await call("peer-revoke", params);
@@ -139,6 +144,7 @@ function summaryOf(invitation: Invitation): string {
 
 /** In a terminal, it reads until the invitation is complete or a line is empty. */
 export async function readPasted(): Promise<string> {
+  const { parseInvitation } = await invitationFormat();
   if (!process.stdin.isTTY) return readInputText("-");
   warn("Paste the invitation:");
   let text = "";

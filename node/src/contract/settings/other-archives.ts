@@ -1,11 +1,8 @@
 /** Entries of the kind `otherArchives`: archives that do not speak ASFP, but Memento or CDX. They are never trusted as nodes. */
 import Type, { type Static } from "typebox";
-import { cleanName } from "../peer-name.ts";
+import { otherArchiveName } from "../other-archive-names.ts";
 import type { EntryKind, FieldProblem } from "./entry-kind.ts";
 import { urlProblem } from "./fields.ts";
-
-export const OTHER_PROTOCOLS = ["memento", "cdx"] as const;
-export type OtherProtocol = (typeof OTHER_PROTOCOLS)[number];
 
 /** Each lookup of a reader is sent to all of them. */
 export const MAX_OTHER_ARCHIVES = 32;
@@ -62,10 +59,6 @@ export const OTHER_ARCHIVES: EntryKind<OtherArchiveSetting> = {
 function baseProblem(path: string, url: string): FieldProblem | undefined {
   const hasQuery = /[?#]/.test(url);
   return urlProblem(path, url) ?? (hasQuery ? { path, problem: "remove the part from ? or # on" } : undefined);
-}
-
-export function otherArchiveName({ name, url }: Pick<OtherArchiveSetting, "name" | "url">): string {
-  return cleanName(name) ?? URL.parse(url)?.host ?? url;
 }
 
 /** The entries that are switched on, each with the name that readers see. */

@@ -2,7 +2,7 @@
 
 import Type from "typebox";
 import { ArchiveCopySchema, CopyRequestSchema } from "../../contract/archive-copies.ts";
-import { OTHER_PROTOCOLS } from "../../contract/settings/other-archives.ts";
+import { OTHER_PROTOCOLS } from "../../contract/other-archive-names.ts";
 import { linkTo } from "../../web/links.ts";
 import { call, describedAs, tokenRoute } from "../calls.ts";
 import type { Routes } from "../feature.ts";

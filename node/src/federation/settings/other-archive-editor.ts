@@ -1,14 +1,13 @@
 /** Lists, adds, changes and removes archives that speak Memento or CDX, for commands and their page. */
 import type { Entry, Settings } from "../../archive/settings/settings.ts";
+import { OTHER_PROTOCOLS, otherArchiveName } from "../../contract/other-archive-names.ts";
 import { KNOWN_ARCHIVES } from "../../contract/public-archives.ts";
 import { entryProblem } from "../../contract/settings/accept-entries.ts";
 import type { SettingOwner } from "../../contract/settings/kinds.ts";
 import {
   MAX_OTHER_ARCHIVES,
   OTHER_ARCHIVE_ID,
-  OTHER_PROTOCOLS,
   type OtherArchiveSetting,
-  otherArchiveName,
 } from "../../contract/settings/other-archives.ts";
 import type { OtherArchiveClients } from "../other-archives/clients.ts";
 import type { ArchiveHealth } from "../other-archives/other-archive.ts";
