@@ -40,7 +40,7 @@ test("a backup that the archive does not continue is reported until the pod has 
 });
 
 test("a restored archive without a backup of its own says which backup it has, and how to make one", () => {
-  const facts = nodeFacts({ backup: { backups: [] }, restoredFrom: { backup: lost.backup, archive: lost.archive } });
+  const facts = nodeFacts({ backup: { backups: [] }, restoredFrom: { ...lost, time: lastSuccess } });
   expect(condition(statusOf({ spec, observed: { facts } }), "BackupHealthy")).toMatchObject({
     reason: "NeverRan",
     message: expect.stringMatching(/since the restore of backup 2026-11-22.*spec.backup.request/) as string,

@@ -17,7 +17,7 @@ export function verdict<T extends ArchiveNodeConditionType>(
 export function storedOrPending<T extends ArchiveNodeConditionType>(
   type: T,
   message: string,
-  ruledOut: readonly (ArchiveNodeReason<T> & string)[] = [],
+  ruledOut: readonly { [One in T]: ArchiveNodeReason<One> & string }[T][] = [],
 ): Decision<T> {
   return { type, keep: { type, status: "Unknown", reason: "Pending", message }, ruledOut };
 }
