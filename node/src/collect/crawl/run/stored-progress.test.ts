@@ -7,6 +7,7 @@ import { cp, readdir, readFile, rm, truncate } from "node:fs/promises";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { expect, test } from "vitest";
+import { hasBrowser } from "../../../../../test/testkit/browser.ts";
 import { tempDir } from "../../../../../test/testkit/temp-dir.ts";
 import { waitUntil } from "../../../../../test/testkit/wait-until.ts";
 import { type SiteHandler, startWebsite } from "../../../../../test/testkit/website.ts";
@@ -135,6 +136,42 @@ test.each<[string, string, Partial<CrawlTask["limits"]>, Partial<CrawlTask>, str
   await using place = await setUp();
   const task = taskOf([`${site.url}${seed}`], { ...more, limits: { ...DEFAULT_CRAWL_LIMITS, ...limits } });
   expect(await place.until(task)).toMatchObject({ state });
+});
+
+test.skipIf(!hasBrowser()).for<[string, string, Partial<CrawlTask["limits"]>, string]>([
+  ["nothing", 'fetch("/da" + "ta")', { pages: 1 }, "finished"],
+  ["a part of a script's response", 'fetch("/da" + "ta")', { bytes: 5_000 }, "byte-limit"],
+  ["a link that a script adds", 'document.links[0].href = "/da" + "ta"', { pages: 1 }, "page-limit"],
+])("the state of a browser crawl that leaves %s", { tags: ["full"] }, async ([, script, limits, state]) => {
+  const pages = { "/": `${PAGE}<a href="/">more</a><script>${script}</script>`, "/data": PAGE.repeat(200) };
+  await using site = await startWebsite(pages);
+  await using place = await setUp();
+  const more = { browser: true, exclude: ["sitemap"], limits: { ...DEFAULT_CRAWL_LIMITS, ...limits } };
+  expect(await place.until(taskOf([`${site.url}/`], { scope: "Host", ...more }))).toMatchObject({ state });
+});
+
+test("a request that fails after the limit was reached is left out by the limit", async () => {
+  await using place = await setUp();
+  await using site = await startWebsite({
+    "/": (_request, response) => {
+      place.skip(DEFAULT_CRAWL_LIMITS.seconds * 1_000);
+      response.writeHead(503).end();
+    },
+  });
+  expect(await place.until(taskOf([`${site.url}/`]))).toMatchObject({ state: "time-limit" });
+});
+
+test("a retry that ends exactly at its limit is finished only if it takes the queue", async () => {
+  const pages: Record<string, string> = { "/left": PAGE };
+  await using site = await startWebsite(pages);
+  await using place = await setUp();
+  const task = taskOf([`${site.url}/late`, `${site.url}/left`], { limits: { ...DEFAULT_CRAWL_LIMITS, pages: 1 } });
+  expect(await place.until(task)).toMatchObject({ state: "page-limit", pages: 0 });
+  pages["/late"] = `${PAGE}<p>late`;
+  const retried = await place.until({ ...task, retry: { number: 1, kind: "failures" } });
+  expect(retried).toMatchObject({ state: "page-limit", pages: 1 });
+  const continued = await place.until({ ...task, retry: { number: 2, kind: "cut-short" } });
+  expect(continued).toMatchObject({ state: "finished", pages: 2 });
 });
 
 test("a run whose time ends during its last request is finished", async () => {
