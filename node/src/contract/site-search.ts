@@ -1,7 +1,12 @@
 /** Recognises the search of a website by the name of its field. Pure. */
+import { fieldOf } from "./header-field.ts";
 
 /** A field of a record: the crawler has made a site's search produce it. It quotes other pages, so it is not indexed. */
 export const RESULTS_FIELD = "WARC-Search-Results";
+
+export function holdsResults({ headers }: { readonly headers: readonly (readonly [string, string])[] }): boolean {
+  return fieldOf(headers, "warc-search-results") !== undefined;
+}
 
 /** Also as the last part of a name such as `tx_solr[q]`. */
 const FIELD =

@@ -98,13 +98,16 @@ async function readFile(
   signal: AbortSignal,
 ): Promise<void> {
   const isFull = () => payloads.size + referred.size >= MAX_PAYLOADS;
+  // Results are not indexed, so a page that became a revisit of them would have no text.
+  const results = await fileSelection.searchResultsIn(collection, hash, signal);
+  const isUsable = ({ digest }: RevisitTarget) => digest && !results.has(digestKey(digest));
   for await (const capture of fileCaptures.of(collection, hash, signal)) {
     if (isFull()) return;
-    if (hasPayload(capture)) payloads.set(digestKey(capture.digest), payloadOf(capture));
+    if (hasPayload(capture) && isUsable(capture)) payloads.set(digestKey(capture.digest), payloadOf(capture));
   }
   for await (const targets of fileSelection.revisitsIn(collection, hash, signal)) {
     if (isFull()) return;
-    for (const target of targets.filter(({ digest }) => digest)) referred.set(payloadOf(target).digest, target);
+    for (const target of targets.filter(isUsable)) referred.set(payloadOf(target).digest, target);
   }
 }
 
