@@ -7,7 +7,22 @@ const meta = (name: string, content: string, attribute = "name") =>
 const linked = (value: unknown) => `<script type="application/ld+json">${JSON.stringify(value)}</script>`;
 const article = (headline: string) => ({ "@type": "NewsArticle", headline, author: "Ann", datePublished: "2011" });
 
+const POST = `<div itemscope itemtype="https://schema.org/BlogPosting"><div><img itemprop=image></div>
+<div itemprop=comment itemscope><b itemprop=author>Bo</b></div>`;
+
 test.each([
+  [
+    `${POST}<p itemprop=author itemscope>By <a itemprop=name>Ann</a></p><time itemprop=datePublished datetime=2011>`,
+    ["Ann"],
+    "2011",
+  ],
+  [
+    `${POST}<b itemprop="__proto__ author"><b>Ann</b> Ash</b> wrote</div><i itemprop=datePublished>2011`,
+    ["Ann Ash"],
+    undefined,
+  ],
+  [`${POST}<b itemprop=author>Ann</b></div>${POST}<b itemprop=author>Cy</b></div>`, [], undefined],
+  [meta("bepress_citation_author", "Ash, Ann") + meta("bepress_citation_date", "2011"), ["Ash, Ann"], "2011"],
   [meta("Author", "By Ann &amp; Bo") + meta("date", "2011-02-03"), ["Ann & Bo"], "2011-02-03"],
   [meta("DC.Creator", "Ash, Ann; Birch, Bo") + meta("dcterms.issued", "2011-02"), ["Ash, Ann", "Birch, Bo"], "2011-02"],
   [

@@ -1,11 +1,12 @@
 /**
  * Finds the authors and the date of publication that an HTML page declares. Vocabularies that are meant for citations
- * come first: `citation_*` tags, Dublin Core, JSON-LD, and then Open Graph and plain meta tags. Pure.
+ * come first: `citation_*` tags, Dublin Core, JSON-LD, microdata, and then Open Graph and plain meta tags. Pure.
  */
 import { decodeHTML } from "entities";
 import type { Author, Byline } from "../archive/services/page-service.ts";
 import { visitMarkup } from "../search/text/html-tokenizer.ts";
 import { declaredDate } from "./declared-date.ts";
+import { microdataOf } from "./microdata.ts";
 
 const SCHOLARLY_DATES = ["citation_publication_date", "citation_date", "citation_online_date", "citation_year"];
 const DUBLIN_CORE_DATES = ["dc.date.issued", "dc.issued", "dc.date", "dc.date.created", "dc.created"];
@@ -16,7 +17,7 @@ export function bylineOf(html: string): Byline {
   const values = (...names: readonly string[]) => names.flatMap((name) => tags.get(name) ?? []);
   const named = (kind: Author["kind"], ...names: readonly string[]): readonly Author[] =>
     values(...names).flatMap((list) => list.split(";").map((name) => ({ name, kind })));
-  const linked = linkedDataOf(scripts);
+  const linked = [scripts.map(parsed), microdataOf(html)].flatMap(linkedDataOf);
   const authors = [
     named("person", "citation_author", "citation_authors"),
     named(undefined, "dc.creator", "dc.creator.personalname", "dc.creator.corporatename"),
@@ -75,7 +76,7 @@ function tagNameOf(written: string): string {
     .trim()
     .toLowerCase()
     .replace(/^dc(?:terms)?[.:]/, "dc.")
-    .replace(/^og:/, "");
+    .replace(/^(?:og:|bepress_)/, "");
 }
 
 type Item = Readonly<Record<string, unknown>>;
@@ -97,15 +98,15 @@ const PAGE = /Page$/;
 const MAX_LINKED_AUTHORS = 30;
 
 /** What the work on the page declares, and then what the page does. */
-function linkedDataOf(scripts: readonly string[]): readonly { authors: readonly Author[]; date: string }[] {
+function linkedDataOf(data: readonly unknown[]): readonly { authors: readonly Author[]; date: string }[] {
   const below = (items: readonly Item[], key: string) => items.flatMap((item) => listOf(item[key])).filter(isItem);
-  const roots = scripts.flatMap((script) => listOf(parsed(script))).filter(isItem);
+  const roots = data.flatMap(listOf).filter(isItem);
   const graph = [...roots, ...below(roots, "@graph")];
   const items = [...graph, ...below(graph, "mainEntity")];
   const byId = new Map(items.filter((item) => "@id" in item && "@type" in item).map((item) => [item["@id"], item]));
   const works = items.filter((item) => hasType(item, WORK));
   // A list of articles has no single author.
-  const isOneWork = new Set(works.map((work) => textOf(work["headline"] ?? work["name"]))).size === 1;
+  const isOneWork = new Set(works.map((work) => textOf(work["headline"] ?? work["name"]) || work)).size === 1;
   return [isOneWork ? works[0] : undefined, items.find((item) => hasType(item, PAGE))].filter(isItem).map((item) => ({
     authors: listOf(item["author"] ?? item["creator"])
       .slice(0, MAX_LINKED_AUTHORS)
@@ -117,7 +118,7 @@ function linkedDataOf(scripts: readonly string[]): readonly { authors: readonly 
 function authorOf(item: Item): Author {
   const [family, given] = [textOf(item["familyName"]), textOf(item["givenName"])];
   if (family !== "" && given !== "") return { name: `${family}, ${given}`, kind: "person" };
-  const name = textOf(item["name"]) || family;
+  const name = textOf(item["name"] ?? item) || family;
   if (hasType(item, /Person$/)) return { name, kind: "person" };
   return { name, kind: "@type" in item ? "organisation" : undefined };
 }
