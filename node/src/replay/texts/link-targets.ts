@@ -29,5 +29,11 @@ function placeOf({ origin, pathname, search }: URL): string {
   const url = new URL(withoutSession(origin + pathname + search));
   const query = new URLSearchParams([...url.searchParams].filter(([name]) => !PASSING.test(name)));
   query.sort();
-  return `${url.host.replace(/^www\d*\./, "")}${url.pathname.replace(/\/$/, "")}?${String(query)}`;
+  return `${url.host.replace(/^www\d*\./, "")}${url.pathname.replace(/%[\da-f]{2}/gi, normalEscape).replace(/\/$/, "")}?${String(query)}`;
+}
+
+/** RFC 3986, 6.2.2. */
+function normalEscape(escaped: string): string {
+  const character = String.fromCharCode(Number.parseInt(escaped.slice(1), 16));
+  return /[\w.~-]/.test(character) ? character : escaped.toUpperCase();
 }

@@ -29,6 +29,7 @@ const REFRESH = /^\s*[\d.]+\s*[;,\s]\s*(?:url\s*=\s*)?["']?([^"']+)/i;
 
 /** The text that an element shows in place of content, or before it. */
 export function labelOf(name: string, attributes: Attributes): string {
+  if (name === "input" && "checked" in attributes && /^(?:checkbox|radio)$/i.test(attributes["type"] ?? "")) return "✓";
   const names = name === "input" && WITHOUT_LABEL.test(attributes["type"] ?? "") ? undefined : LABELS.get(name);
   return names?.flatMap((one) => attributes[one] ?? []).join(" ") ?? "";
 }

@@ -39,6 +39,8 @@ const SKIPPED: Readonly<Record<Vocabulary, ReadonlySet<string>>> = {
 const UNBROKEN: ReadonlySet<string> = new Set(
   "script style template iframe datalist audio video noembed noframes noscript".split(" "),
 );
+/** Struck text no longer applies. It is marked as in Markdown. */
+const STRUCK: ReadonlySet<string> = new Set(["s", "del", "strike"]);
 const FOREIGN: ReadonlySet<string> = new Set(["svg", "math"]);
 /** They separate words, but do not begin a block. */
 const SPACED: ReadonlySet<string> = new Set(
@@ -204,6 +206,7 @@ class BlockCollector implements PageVisitor {
     });
     if (isHidden) return;
     this.#begin(name, outer.isForeign);
+    this.#markStruck();
     this.#readAttributes(name, attributes);
   }
 
@@ -216,7 +219,12 @@ class BlockCollector implements PageVisitor {
     if (framed !== undefined) this.#readFrame(framed, attributes["sandbox"]);
   }
 
+  #markStruck(): void {
+    if (STRUCK.has(this.#current.name) && this.#document.sight !== undefined) this.text("~~");
+  }
+
   close(): void {
+    this.#markStruck();
     const { name, sight, href, from } = this.#open.pop() ?? ROOT;
     const isSeen = sight === "seen" || name === "meta" || this.#length > from;
     const link = href !== undefined && isSeen ? targetOf(href, this.#url, this.#document.base) : undefined;

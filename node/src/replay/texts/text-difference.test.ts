@@ -259,6 +259,7 @@ test("marks the targets of links in unchanged text", () => {
 test.each([
   ["a", "https://www.town.example/news/a/"],
   ["a?x=1&y=2", "a?y=2&utm_source=feed&x=1&PHPSESSID=12&_wpnonce=3"],
+  ["/~ann/ä", "/%7Eann/%c3%a4"],
   ["#tab-12", "#tab-34"],
   ["/cdn-cgi/l/email-protection#12", "/cdn-cgi/l/email-protection#34"],
   ["javascript:go(1)", "javascript:go(2)"],
@@ -280,4 +281,12 @@ test("a page that is parsed in pieces has the same text wherever a piece ends", 
     const { blocks, isCut } = read(`<!--${"x".repeat(500_000 - 7 - before)}-->${ending}`);
     expect([blocks.map(({ text }) => text), isCut]).toEqual([["a&\u{1F600} b"], false]);
   }
+});
+
+test.each([
+  ["Concert today", "<s>Concert</s> today"],
+  ["<del>4</del> 5", "4 <del>5</del>"],
+  ["<input type=checkbox>Done", "<input type=checkbox checked>Done"],
+])("striking and ticking are changes: %s", (before, after) => {
+  expect(compare(before, after).amount.share).toBeGreaterThan(0);
 });
