@@ -94,6 +94,7 @@ async function readCapture(
     contentId: original === undefined ? id : `${id} ${original.id}`,
     fileVersion: original === undefined ? file.version : original.fileVersion,
     length: held.length,
+    lacksLastChunk: held.lacksLastChunk,
     body: closing(held.body, open),
     [Symbol.asyncDispose]: () => open.disposeAsync(),
   };

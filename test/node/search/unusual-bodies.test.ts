@@ -6,7 +6,7 @@
 import { hash, randomBytes } from "node:crypto";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { gunzipSync } from "node:zlib";
+import { brotliCompressSync, gunzipSync, gzipSync, zstdCompressSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { officeFile, pdfFile } from "../../testkit/document-builder.ts";
@@ -133,6 +133,54 @@ test("staff and readers learn which captures are not fully searchable, and why",
   expect((await user.get("/search?q=unread")).text).toContain("Some captures in default are not fully searchable");
   expect((await user.get("/_files?collection=default")).text).toContain(`${site}/long`);
   expect(await (await fetch(`${node.webUrl}/_files?collection=default`)).text()).not.toContain(`${site}/long`);
+});
+
+test("a response that broke off is reported, though its record does not say so", async () => {
+  const site = "https://broken.example.org";
+  const text = `<p>${Array.from({ length: 500 }, (_none, n) => n).join(" ")}`;
+  const chunked = Buffer.from(`${text.length.toString(16)}\r\n${text}\r\n0\r\n\r\n`);
+  const bodies = [
+    [{ "Content-Length": String(text.length) }, Buffer.from(text)],
+    [{ "Transfer-Encoding": "chunked" }, chunked],
+    [{ "Content-Encoding": "gzip" }, gzipSync(text)],
+    [{ "Content-Encoding": "br" }, brotliCompressSync(text)],
+    [{ "Content-Encoding": "zstd" }, zstdCompressSync(text)],
+  ] as const;
+  const ranged = (path: string, range: string) =>
+    warcRecord({
+      uri: site + path,
+      block: httpResponse({ status: 206, headers: { "Content-Range": range }, body: "part" }),
+    });
+  await store([
+    ...bodies.flatMap(([headers, body], n) => [
+      recorded(`${site}/whole/${n}`, headers, body),
+      recorded(`${site}/cut/${n}`, headers, body.subarray(0, -100)),
+    ]),
+    ranged("/whole/5", "bytes 0-3/4"),
+    ranged("/cut/5", "bytes 0-3/9"),
+  ]);
+  type Rows = readonly { readonly url: string; readonly kind?: string }[];
+  const urls = (rows: Rows) =>
+    rows
+      .map(({ url }) => url)
+      .filter((url) => url.startsWith(site))
+      .toSorted();
+  const cut = [0, 1, 2, 3, 4, 5].map((n) => `${site}/cut/${n}`);
+  const { json } = await archive.get("/api/v1/collections/default/omissions");
+  expect(urls((json as { captures: Rows }).captures)).toEqual(cut);
+  const exported = await (
+    await fetch(`${node.webUrl}/api/v1/search/export?q=site:broken.example.org&rows=texts`)
+  ).text();
+  const rows = JSON.parse(`[${exported.trim().replaceAll("\n", ",")}]`) as Rows;
+  expect(urls(rows.filter(({ kind }) => kind === "gap"))).toEqual(cut);
+});
+
+test("MHTML files are found by their text, also if they are sent as Word files", async () => {
+  const file = `Subject: Export\r\nMIME-Version: 1.0\r\nContent-Type: multipart/related; boundary=b\r\n\r\n--b\r
+Content-Type: text/html; charset=utf-8\r\nContent-Transfer-Encoding: quoted-printable\r\n\r\n<p>See=\r\nl=C3=B6wen\r\n--b--`;
+  const types = ["application/msword", "message/rfc822", "application/octet-stream"];
+  await store(types.map((type, n) => recorded(`https://wiki.example.org/export${n}`, { "Content-Type": type }, file)));
+  expect(await archive.search("Seelöwen")).toHaveLength(3);
 });
 
 test("after an upgrade, stored captures get their new text", { tags: "full" }, () => upgradeTexts(undefined));

@@ -18,6 +18,8 @@ export interface RawCapture extends Substitution, AsyncDisposable {
   /** Length of the body in bytes; `undefined` if it is only known after reading. */
   readonly length: number | undefined;
   readonly body: AsyncIterable<Uint8Array>;
+  /** Known when the body has been read, and only of a local capture. */
+  readonly lacksLastChunk?: (() => boolean) | undefined;
   /** Tells its content from that of other captures with the same URL and time; absent if nothing does. */
   readonly contentId?: string | undefined;
   /** Of the local file with its body. It changes when that file is damaged or repaired. */

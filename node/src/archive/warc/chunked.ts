@@ -90,8 +90,11 @@ export class ChunkedDecoder {
   }
 }
 
-/** Decodes a stream of chunks in the same way. */
-export async function* dechunk(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void> {
+/** Decodes a stream of chunks in the same way. @param onCut - called if the last chunk is missing */
+export async function* dechunk(
+  chunks: AsyncIterable<Uint8Array>,
+  onCut?: () => void,
+): AsyncGenerator<Uint8Array, void> {
   let out: Uint8Array[] = [];
   const decoder = new ChunkedDecoder((bytes) => out.push(bytes));
   for await (const chunk of chunks) {
@@ -101,6 +104,7 @@ export async function* dechunk(chunks: AsyncIterable<Uint8Array>): AsyncGenerato
     // Returning here avoids reading the rest of the stream, which may be gigabytes.
     if (decoder.stats.complete) return;
   }
+  if (decoder.stats.chunked) onCut?.();
   decoder.end();
   yield* out;
 }

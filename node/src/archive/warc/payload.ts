@@ -48,6 +48,8 @@ export interface OpenedPayload {
   readonly body: AsyncIterable<Uint8Array>;
   /** Length of the body in bytes; `undefined` for a chunked one, whose length is not known before it is read. */
   readonly length: number | undefined;
+  /** Known when the body has been read. */
+  readonly lacksLastChunk?: () => boolean;
 }
 
 /** Reads the block up to the end of its HTTP head. */
@@ -58,7 +60,13 @@ export async function openPayload(record: ArchiveRecord): Promise<OpenedPayload>
   const http = httpHeadOf(record, start);
   const first = start.subarray(http?.length ?? 0);
   const rest = chunks === undefined ? asOneChunk(first) : prepend(first, chunks);
-  if (http !== undefined && isChunked(http)) return withTrueCodings({ http, body: dechunk(rest), length: undefined });
+  if (http !== undefined && isChunked(http)) {
+    let isCut = false;
+    const body = dechunk(rest, () => {
+      isCut = true;
+    });
+    return withTrueCodings({ http, body, length: undefined, lacksLastChunk: () => isCut });
+  }
   return withTrueCodings({ http, body: rest, length: record.block.length - (http?.length ?? 0) });
 }
 
@@ -107,43 +115,69 @@ function codingsOf(http: EncodedBody["http"]): readonly string[] {
 }
 
 interface EncodedBody {
-  readonly http: Pick<HttpHead, "headers"> | undefined;
+  readonly http: (Pick<HttpHead, "headers"> & Partial<Pick<HttpHead, "status">>) | undefined;
   readonly body: AsyncIterable<Uint8Array>;
   readonly length?: number | undefined;
+  readonly lacksLastChunk?: (() => boolean) | undefined;
+}
+
+/** A decoded body that is recorded under its original head can be shorter by the framing of its coding. */
+const CODING_BYTES = 64;
+const PARTIAL_CONTENT = 206;
+
+function isShorterThanDeclared({ http, length = 0 }: EncodedBody): boolean {
+  if (http === undefined) return false;
+  const range =
+    http.status === PARTIAL_CONTENT &&
+    /(\d{1,16})-(\d{1,16})\/(\d+|\*)/.exec(fieldOf(http.headers, "content-range") ?? "");
+  if (range && Number(range[2]) - Number(range[1]) + 1 !== Number(range[3])) return true;
+  return length > 0 && Number(range ? range[3] : fieldOf(http.headers, "content-length")) > length + CODING_BYTES;
 }
 
 /**
  * Removes the content codings a head declares.
  *
  * @param maxBytes - limit of the decoded body; exceeding it fails with `TOO_LARGE`
+ * @param onCut - called if the head or the codings show that a part is missing. Not all crawlers mark such a record
  * @throws {WarcError} while reading: `UNSUPPORTED_CODING`, `CODING_DAMAGED`, `TOO_LARGE`
  */
-export async function* decodeContent(payload: EncodedBody, maxBytes: number): AsyncGenerator<Uint8Array, void> {
+export async function* decodeContent(
+  payload: EncodedBody,
+  maxBytes: number,
+  onCut?: () => void,
+): AsyncGenerator<Uint8Array, void> {
   const codings = codingsOf(payload.http);
   const removed = codings.filter((name) => name !== "identity").reverse();
   if (removed.length > MAX_CODINGS) throw new WarcError("UNSUPPORTED_CODING", { coding: codings.join(", ") });
+  if (onCut !== undefined && isShorterThanDeclared(payload)) onCut();
   let body = payload.body;
-  for (const coding of removed) body = removeCoding(body, coding);
+  for (const coding of removed) body = removeCoding(body, coding, onCut);
   let total = 0;
   for await (const chunk of body) {
     total += chunk.length;
     if (total > maxBytes) throw new WarcError("TOO_LARGE", { what: "decoded body", limitBytes: maxBytes });
     yield chunk;
   }
+  if (payload.lacksLastChunk?.() === true) onCut?.();
 }
 
-async function* removeCoding(body: AsyncIterable<Uint8Array>, coding: string): AsyncGenerator<Uint8Array, void> {
+async function* removeCoding(
+  body: AsyncIterable<Uint8Array>,
+  coding: string,
+  onCut?: () => void,
+): AsyncGenerator<Uint8Array, void> {
   const { first, whole } = await peek(body, PROBE_BYTES);
   if (first.length === 0) return;
   // Peers may also mislabel plain bodies.
   const decoder = lacksCoding(first, coding) ? "plain" : decoderOf(coding, first);
-  yield* decoder === "plain" ? whole : decodedBy(decoder, whole, coding);
+  yield* decoder === "plain" ? whole : decodedBy(decoder, whole, coding, onCut);
 }
 
 async function* decodedBy(
   decoder: Transform,
   body: AsyncIterable<Uint8Array>,
   coding: string,
+  onCut?: () => void,
 ): AsyncGenerator<Uint8Array, void> {
   let bytesWithoutOutput = 0;
   const fed = async function* (): AsyncGenerator<Uint8Array, void> {
@@ -162,7 +196,7 @@ async function* decodedBy(
     }
   } catch (error) {
     const code = error instanceof Error && "code" in error ? String(error.code) : "";
-    if (code === "Z_BUF_ERROR") return;
+    if (code === "Z_BUF_ERROR") return onCut?.();
     if (!/^(?:Z_|ZSTD_|ERR__?ERROR_|ERR_BROTLI|ERR_ZSTD)/.test(code)) throw error;
     throw new WarcError("CODING_DAMAGED", { coding }, { cause: error });
   } finally {

@@ -22,34 +22,27 @@ export async function textBodyOf(raw: RawCapture, url: string): Promise<TextBody
   const mime = contentType?.split(";", 1)[0]?.trim().toLowerCase() ?? "";
   if (!isSearchable({ mime, revisit: false })) return undefined;
   let isLong = false;
+  let isRecordedInPart = isTruncated(raw);
   const payload = async (capBytes: number) => {
-    const start = await startOf(raw, capBytes);
+    const start = await startOf(raw, capBytes, () => {
+      isRecordedInPart = true;
+    });
     isLong = start.length > capBytes;
     return { contentType, body: start.subarray(0, capBytes) };
   };
   const found = await readBody({ url, mime, payload });
   if (found === undefined) return undefined;
   const input = { url, mime: found.mime, contentType, body: found.body };
-  return { input, status: raw.status, isLong, isRecordedInPart: isTruncated(raw) || lacksEnd(raw) };
-}
-
-/** A decoded body that is recorded under its original head can be shorter by the framing of its coding. */
-const CODING_BYTES = 64;
-
-/** Not all crawlers mark a response whose connection broke. */
-function lacksEnd({ status, headers, length }: RawCapture): boolean {
-  const declared =
-    status === 206 ? fieldOf(headers, "content-range")?.split("/")[1] : fieldOf(headers, "content-length");
-  return length !== undefined && length > 0 && Number(declared) > length + CODING_BYTES;
+  return { input, status: raw.status, isLong, isRecordedInPart };
 }
 
 export const hasText = ({ input }: TextBody): boolean => hasReadableBody(input.mime) || isDocument(input.mime);
 
 /** Stops after the first chunk that exceeds the cap. */
-async function startOf({ headers, body }: RawCapture, capBytes: number): Promise<Buffer> {
+async function startOf(raw: RawCapture, capBytes: number, onCut: () => void): Promise<Buffer> {
   const chunks: Uint8Array[] = [];
   let bytes = 0;
-  for await (const chunk of decodeContent({ http: { headers }, body }, Number.POSITIVE_INFINITY)) {
+  for await (const chunk of decodeContent({ ...raw, http: raw }, Number.POSITIVE_INFINITY, onCut)) {
     chunks.push(chunk);
     bytes += chunk.length;
     if (bytes > capBytes) break;

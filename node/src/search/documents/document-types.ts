@@ -4,7 +4,7 @@ import { DOCUMENT_SUFFIXES } from "../../protocol/file-suffixes.ts";
 
 /** Servers also send the new formats with the legacy Microsoft media types. */
 const DOCUMENT =
-  /^application\/(?:(?:x-)?pdf|epub\+zip|(?:x-)?rtf|msword|vnd\.(?:openxmlformats-officedocument|oasis\.opendocument|sun\.xml|ms-(?:word|excel|powerpoint))\b.*)$/;
+  /^application\/(?:(?:x-)?pdf|epub\+zip|(?:x-)?rtf|msword|x-mimearchive|vnd\.(?:openxmlformats-officedocument|oasis\.opendocument|sun\.xml|ms-(?:word|excel|powerpoint))\b.*)$/;
 
 export function isDocument(mime: string): boolean {
   return DOCUMENT.test(mime) || mime === "text/rtf";
@@ -113,4 +113,12 @@ export function zippedDocumentType(body: Uint8Array): string | undefined {
   );
   const found = OPEN_XML_FOLDERS.find(([folder]) => names.some((name) => name.startsWith(folder)));
   return found && DOCUMENT_SUFFIXES.get(found[1]);
+}
+
+/** It begins like an e-mail. */
+export function isMhtml(bytes: Uint8Array): boolean {
+  const start = startOf(bytes, 4_096).toString("latin1");
+  if (!/^(?:\xef\xbb\xbf)?\s*[\w-]+:/.test(start)) return false;
+  const [head = ""] = start.trimStart().split(/\n\r?\n/, 1);
+  return /mime-version:/i.test(head) && /^content-type:\s*(?:multipart\/related|text\/html)/im.test(head);
 }

@@ -42,6 +42,47 @@ test.each([
   expect(text.words).not.toContain("Click");
 });
 
+/** "xy" above "2" in the versions 2, 3 and 5 of the format. */
+const FORMULAS = [
+  "0200010100 0a01 030e0000 01 128378 128379 00 01 028832 00 000000",
+  "030101030a 0a01 030e0000 01 12837800 12837900 00 01 02883200 00 000000",
+  "0501000609 4400 01 134100 11054100 1200 01212f 00 010100 0a0100 03000b0000 0100 0200837800 020483790079 00 0100 0200883200 00 000000",
+].map((hex) => Buffer.from(hex.replaceAll(" ", ""), "hex"));
+
+test.each(FORMULAS.map((formula) => [formula[0], formula] as const))(
+  "a formula of version %i is read",
+  async (_version, formula) => {
+    const stream = Buffer.concat([Buffer.of(28), Buffer.alloc(27), formula]);
+    for (const file of [
+      compoundFile({ ...WORD, "ObjectPool/_1/Equation Native": stream }),
+      compoundFile({ ...WORD, [`ObjectPool/_1/${NATIVE}`]: sized(formula) }),
+      rtfWithObject(sized(formula)),
+      await docx("outer", { "word/embeddings/a.bin": compoundFile({ "Equation Native": stream }) }),
+    ])
+      expect(await read(file)).toEqual(having("outer xy 2"));
+    expect(await read(rtfWithObject(sized(formula.subarray(0, -6))))).toEqual(having("outer", "damaged"));
+  },
+);
+
+test("a formula in an OpenDocument file is read without its source", async () => {
+  const formula = '<math><mi>speed</mi><mn>2</mn><annotation encoding="StarMath 5.0">over</annotation></math>';
+  const file = await officeFile({ "content.xml": "<text:p>outer</text:p>", "Object 1/content.xml": formula });
+  expect((await read(file)).words).toEqual(["outer", "speed", "2"]);
+});
+
+const MHTML = `MIME-Version: 1.0\nContent-Type: multipart/related;\n boundary="b"\n\n--b
+Content-Type: text/html; charset=utf-8\nContent-Transfer-Encoding: base64\n\n${btoa("<p>inner")}\n--b
+Content-Type: image/png\n\npixels\n--b`;
+
+test.each([
+  ["word/chunk.html", "<html><p>inner", undefined],
+  ["chunk.txt", "inner", undefined],
+  ["word/afchunk.mht", `${MHTML}--`, undefined],
+  ["word/cut.mht", MHTML, "damaged"],
+])("%s in a Word file is read", async (name, part, omission) => {
+  expect(await read(await docx("outer", { [name]: part }))).toEqual({ words: ["outer", "inner"], omission });
+});
+
 const HOLDERS: Readonly<Record<string, (file: Buffer) => Buffer | Promise<Buffer>>> = {
   doc: (file) => compoundFile({ ...WORD, [`ObjectPool/_1/${NATIVE}`]: packaged(file) }),
   xls: (file) => compoundFile({ Workbook: workbook(), "MBD00000001/Package": file }),

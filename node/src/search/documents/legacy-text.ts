@@ -1,6 +1,7 @@
 /**
  * Extracts the text of RTF files, and of Word, Excel and PowerPoint files from before 2007. The library anydoc parses
  * them, as WebAssembly that has no access to the system. The files `*-parts.ts` find what it leaves out.
+ * Those programs also saved MHTML files.
  */
 import { readFile, stat } from "node:fs/promises";
 import { type Block, type Document, type Format, type Inline, initSync, toDocument } from "@firecrawl/anydoc-wasm";
@@ -9,8 +10,9 @@ import { openCompoundFile, type Storage, writeCompoundFile } from "./compound-fi
 import { earlyWordText, isWordTextCut, joinWordStories } from "./doc-parts.ts";
 import type { DocumentDraft } from "./document-draft.ts";
 import type { DocumentProperties } from "./document-text.ts";
-import { isCompoundFile, isRtf } from "./document-types.ts";
+import { isCompoundFile, isMhtml, isRtf } from "./document-types.ts";
 import { DocumentError, encrypted, omissionOf } from "./errors.ts";
+import { addMhtml } from "./mhtml-text.ts";
 import { isOnlyPicture, objectsIn, rtfObjectFile, wrappedFile } from "./ole-objects.ts";
 import { objectUnpacker, presentationParts } from "./ppt-parts.ts";
 import { rtfObjectData, rtfParts, rtfWithNotes } from "./rtf-parts.ts";
@@ -31,6 +33,7 @@ let loaded: Promise<unknown> | undefined;
 export async function legacyText(document: Uint8Array | string, draft: DocumentDraft): Promise<DocumentProperties> {
   const bytes = await bytesOf(document);
   if (isRtf(bytes)) await addRtf(bytes, draft);
+  else if (isMhtml(bytes)) addMhtml(bytes.toString("latin1"), draft);
   else
     await addStorage(
       openCompoundFile(bytes, () => draft.omit("damaged")),

@@ -159,10 +159,10 @@ export function openXmlVisitor(draft: DocumentDraft, isLayout: boolean): PartVis
   };
 }
 
-/** Paragraphs, headings, descriptions of pictures, phonetic guides, and the headers and footers of slides. */
-const OPEN_DOCUMENT_LINES = namesOf("p h title desc ruby-text header-decl footer-decl");
+/** Paragraphs, headings, descriptions of pictures, phonetic guides, formulas, and the headers and footers of slides. */
+const OPEN_DOCUMENT_LINES = namesOf("p h title desc ruby-text math header-decl footer-decl");
 /** Here and below, some names are those of OpenOffice.org 1, from which the format derives. */
-const OPEN_DOCUMENT_GAPS = namesOf("tab tab-stop s line-break note footnote endnote");
+const OPEN_DOCUMENT_GAPS = namesOf("tab tab-stop s line-break note footnote endnote mi mn mo mtext");
 const PLACEHOLDERS = namesOf("sheet-name date time");
 /** Deleted text, data about notes and comments, pictures, and page numbers. */
 const OPEN_DOCUMENT_SKIPPED = namesOf(
@@ -186,6 +186,8 @@ export function openDocumentVisitor(draft: DocumentDraft, isLayout: boolean): Pa
   };
   const isSkipped = (name: string, attributes: Attributes): boolean => {
     if (OPEN_DOCUMENT_SKIPPED.has(name) || (name === "date" && comment === lines.depth - 1)) return true;
+    // The source of a formula.
+    if (name === "annotation" && "encoding" in attributes) return true;
     return isLayout && (/^(?:frame|text-box)$/.test(name) ? "class" in attributes : PLACEHOLDERS.has(name));
   };
   return {

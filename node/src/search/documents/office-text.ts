@@ -27,7 +27,9 @@ const TEXTS = [
 ] as const;
 /** Parts that give pages their layout. Their placeholders hold prompts such as "Click to add a title". */
 const LAYOUTS = /^(?:styles\.xml$|ppt\/slide(?:Masters|Layouts)\/)/;
-const EMBEDDED = /^(?:(?:word|ppt|xl)\/embeddings\/[^/]+|word\/[^/]+\.(?:docx|rtf)|Object \d+)$/;
+/** Report generators also insert whole files into the text (`altChunk`). */
+const EMBEDDED =
+  /^(?:(?:word|ppt|xl)\/embeddings\/[^/]+|(?:word\/)?[^/]+\.(?:docx|rtf|[mx]?html?|mht|txt|dat)|Object \d+)$/;
 const PROPERTIES = /^(?:docProps\/core|meta)\.xml$/;
 
 /**

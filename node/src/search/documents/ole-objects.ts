@@ -1,5 +1,6 @@
 /** Finds the objects embedded in office files, and the files that they wrap (Microsoft's specification MS-OLEDS). Pure. */
 import type { Storage } from "./compound-file.ts";
+import { isFormula } from "./formula-text.ts";
 
 /** The objects of a Word or Excel file. Other storages hold macros, signatures and caches. */
 export function objectsIn({ storages }: Storage): Storage[] {
@@ -22,6 +23,9 @@ export function isOnlyPicture({ streams, storages }: Storage): boolean {
  * @throws if the object is no wrapper, or is cut
  */
 export function wrappedFile({ streams }: Storage): Buffer | undefined {
+  const formula = streams.get("EQUATION NATIVE")?.();
+  // It begins with the length of its header.
+  if (formula !== undefined) return formula.subarray(formula.readUInt16LE(0));
   const native = streams.get("\u0001OLE10NATIVE");
   if (native !== undefined) return unpackaged(fieldAt(native(), 0));
   const read = streams.get("PACKAGE") ?? streams.get("PACKAGE_STREAM") ?? streams.get("CONTENTS");
@@ -41,7 +45,7 @@ export function rtfObjectFile(data: Buffer): Buffer | undefined {
 
 /** The Packager of Windows puts a label, a path, a kind and another path before a file. Other data stays as it is. */
 function unpackaged(data: Buffer): Buffer | undefined {
-  if (data.readUInt16LE(0) !== PACKAGE) return data;
+  if (data.readUInt16LE(0) !== PACKAGE || isFormula(data)) return data;
   const kind = data.indexOf(0, data.indexOf(0, 2) + 1) + 3;
   return data.readUInt16LE(kind) === LINK ? undefined : fieldAt(data, kind + 2, 1);
 }

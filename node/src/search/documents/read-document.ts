@@ -8,9 +8,10 @@ import { messageOf } from "../../contract/coded-error.ts";
 import { addAttachment } from "./attachment-text.ts";
 import { DocumentDraft } from "./document-draft.ts";
 import type { DocumentProperties, DocumentText, ReadingLimits } from "./document-text.ts";
-import { isCompoundFile, isPdf, isRtf, isZip } from "./document-types.ts";
+import { isCompoundFile, isMhtml, isPdf, isRtf, isZip } from "./document-types.ts";
 import { epubText } from "./epub-text.ts";
 import { DocumentError } from "./errors.ts";
+import { formulaText, isFormula } from "./formula-text.ts";
 import { officeText } from "./office-text.ts";
 import { pdfText } from "./pdf-text.ts";
 import { openZipParts } from "./zip-parts.ts";
@@ -34,7 +35,8 @@ export async function readDocument(document: Uint8Array | string, limits: Readin
 /** @returns `undefined` for a file that is no document */
 async function readInto(document: Uint8Array | string, draft: DocumentDraft): Promise<DocumentProperties | undefined> {
   const start = typeof document === "string" ? await startOf(document) : document;
-  if (isCompoundFile(start) || isRtf(start)) return (await import("./legacy-text.ts")).legacyText(document, draft);
+  if (isCompoundFile(start) || isRtf(start) || isMhtml(start))
+    return (await import("./legacy-text.ts")).legacyText(document, draft);
   if (!isZip(start)) return isPdf(start) ? pdfText(document, draft) : undefined;
   using zip = await openZipParts(document);
   const properties = (await officeText(zip, draft)) ?? (await epubText(zip, draft));
@@ -43,7 +45,8 @@ async function readInto(document: Uint8Array | string, draft: DocumentDraft): Pr
 }
 
 async function readEmbeddedInto(file: Uint8Array, draft: DocumentDraft): Promise<void> {
-  if ((await readInto(file, draft)) === undefined) addAttachment(file, draft);
+  if (isFormula(file)) draft.add(formulaText(file));
+  else if ((await readInto(file, draft)) === undefined) addAttachment(file, draft);
 }
 
 const START_BYTES = 4_096;

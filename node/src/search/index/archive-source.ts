@@ -26,7 +26,7 @@ import { decodeContent, openPayload } from "../../archive/warc/payload.ts";
 import type { ArchiveRecord, RecordPlace } from "../../archive/warc/record.ts";
 import { readArchive, readRecordAt } from "../../archive/warc/record-reader.ts";
 import { fieldOf } from "../../contract/header-field.ts";
-import { RESULTS_FIELD } from "../../contract/site-search.ts";
+import { holdsResults } from "../../contract/site-search.ts";
 import { isMedia, isSearchable, PAGE_URL, RENDERED_TEXT_URL } from "./capture-body.ts";
 import { OriginalFiles } from "./original-files.ts";
 import type {
@@ -156,7 +156,7 @@ export function searchedCapture(
   record: ArchiveRecord,
   spoolFolder: string,
 ): SourceCapture | undefined {
-  if (fieldOf(record.headers, RESULTS_FIELD.toLowerCase()) !== undefined) return undefined;
+  if (holdsResults(record)) return undefined;
   const renderedUrl = RENDERED_TEXT_URL.exec(row.url)?.[1];
   if (renderedUrl !== undefined) return { ...sourceCapture(row, record, spoolFolder), ...renderedText(renderedUrl) };
   return PAGE_URL.test(row.url) ? sourceCapture(row, record, spoolFolder) : undefined;
@@ -218,9 +218,10 @@ async function payloadOf(
   const opened = await openPayload(record);
   const contentType = opened.http === undefined ? record.contentType : fieldOf(opened.http.headers, "content-type");
   let isDamaged = fieldOf(record.headers, "warc-truncated") !== undefined;
-  const chunks = untilDamage(decodeContent(opened, Number.MAX_SAFE_INTEGER), () => {
+  const onDamage = (): void => {
     isDamaged = true;
-  });
+  };
+  const chunks = untilDamage(decodeContent(opened, Number.MAX_SAFE_INTEGER, onDamage), onDamage);
   const parts: Uint8Array[] = [];
   let length = 0;
   for (let next = await chunks.next(); next.done !== true; next = await chunks.next()) {
@@ -229,7 +230,8 @@ async function payloadOf(
     if (length <= capBytes) continue;
     const body = Buffer.concat(parts, Math.min(length, START_BYTES));
     if (!wantsAll(body)) break;
-    return { contentType, body, long: await spoolPayload(spoolFolder, parts, chunks) };
+    const long = await spoolPayload(spoolFolder, parts, chunks);
+    return { contentType, body, long, omission: isDamaged ? "damaged" : undefined };
   }
   await chunks.return();
   const body = joined(parts, Math.min(length, capBytes));

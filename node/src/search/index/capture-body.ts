@@ -1,5 +1,13 @@
 /** Decides which captures have text, and reads as much of their bodies as the text needs. */
-import { documentTypeOf, isCompoundFile, isDocument, isPdf, isRtf, isZip } from "../documents/document-types.ts";
+import {
+  documentTypeOf,
+  isCompoundFile,
+  isDocument,
+  isMhtml,
+  isPdf,
+  isRtf,
+  isZip,
+} from "../documents/document-types.ts";
 import { isUntyped, mediaTypeOf } from "../text/media-type.ts";
 import { hasReadableBody } from "../text/text-extractor.ts";
 import type { SourceCapture, SourcePayload } from "./source.ts";
@@ -62,4 +70,4 @@ export async function readBody(
 
 /** Most document formats cannot be read if truncated. */
 export const isDocumentFile = (start: Uint8Array): boolean =>
-  isPdf(start) || isZip(start) || isCompoundFile(start) || isRtf(start);
+  isPdf(start) || isZip(start) || isCompoundFile(start) || isRtf(start) || isMhtml(start);

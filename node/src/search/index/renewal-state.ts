@@ -3,7 +3,7 @@ import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../../archive/storage/database.ts";
 
 /** Changes when this version extracts other text than earlier ones, so that all files are read again. */
-const READER = 6;
+const READER = 7;
 
 export interface UnreadFiles {
   /** Files up to this sequence number are done. */

@@ -154,3 +154,19 @@ test("headings count wherever the page has them, except in its nav and footer", 
   const html = "<header><h1>Town</h1></header><div class=sidebar><h3>News</h3></div><nav><h2>Menu</h2></nav><main>Text";
   expect(extract(html)).toMatchObject({ headings: "Town\nNews", mainChars: 4 });
 });
+
+test.each([
+  "<div><template shadowrootmode=open><p>otters</template></div>",
+  '<iframe srcdoc="<html lang=de><title>otters</title>"></iframe><script>',
+  `<iframe srcdoc="<iframe srcdoc='&lt;main>otters'></iframe>"></iframe>`,
+  `<title>${"long ".repeat(300)}otters</title>`,
+])("shadow trees, frames and the end of a long title are searchable (%#)", (markup) => {
+  const page = extract(`<html lang=en><p>river</p>${markup}`);
+  expect(page).toMatchObject({ body: "river", declaredLanguage: "en", complete: true });
+  expect(page.concealed).toMatch(/\botters$/);
+});
+
+test("frames in frames end at a limit", () => {
+  const framed = (inner: string) => `<iframe srcdoc="${inner.replaceAll("&", "&amp;").replaceAll('"', "&quot;")}">`;
+  expect(extract([1, 2, 3, 4, 5].reduce(framed, "otters")).omission).toBe("too-deep");
+});

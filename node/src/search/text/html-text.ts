@@ -69,6 +69,8 @@ const KINDS: ReadonlyMap<string, number> = new Map([
 ]);
 /** Limit for attribute text that is shown in place of an image or in page listings. The rest counts as hidden. */
 const ATTRIBUTE_CHARS = 300;
+/** The text of a frame is parsed again for each one around it. */
+const MAX_FRAME_DEPTH = 4;
 const PARSE_CHUNK_CHARS = 32 * 1024;
 
 /** Repeated or unusual spaces. */
@@ -80,6 +82,11 @@ const tidy = (text: string): string => text.replace(UNTIDY_SPACES, " ").replace(
 
 /** Whether an element is part of a line of text. */
 export const isInline = (name: string): boolean => ((KINDS.get(name) ?? BLOCK) & BLOCK) === 0;
+
+function ownKinds(name: string, attributes: Readonly<Record<string, string>>): number {
+  const isShadow = name === "template" && attributes["shadowrootmode"] !== undefined;
+  return isShadow ? BLOCK | CONCEALED | BOILERPLATE : (KINDS.get(name) ?? BLOCK);
+}
 
 /** Keeps track of the open elements of a page. */
 export type ElementVisitor = Pick<TextCollector, "isForeign" | "closeInnermost" | "open" | "close" | "text"> & {
@@ -111,6 +118,8 @@ class TextCollector {
   #closed = 0;
   /** Whether a text has the marks of `raised-text.ts`. */
   #hasMarks = false;
+  /** The pages of frames (`srcdoc`) that have not been read. */
+  readonly frames: string[] = [];
 
   constructor(caps: ExtractionCaps) {
     this.#caps = caps;
@@ -129,8 +138,17 @@ class TextCollector {
     }
   }
 
+  /** Frames and shadow trees count as hidden text. Peers check each other's scores, and not all of them read these. */
+  beginFrame(): void {
+    while (this.#names.length > 0) this.#pop();
+    this.#current = CONCEALED | BOILERPLATE;
+    this.#names.push("");
+    this.#kinds.push(this.#current);
+    this.#breakLine();
+  }
+
   open(name: string, attributes: Readonly<Record<string, string>>): void {
-    const own = KINDS.get(name) ?? BLOCK;
+    const own = ownKinds(name, attributes);
     let kinds = (this.#current & ~OWN) | own;
     // Most elements are inline, and have no attribute that matters.
     const isPlain = (own & BLOCK) === 0 && attributes === NO_ATTRIBUTES;
@@ -161,7 +179,7 @@ class TextCollector {
 
   text(text: string): void {
     if ((this.#current & TITLE) === 0) this.#add(this.#opened === undefined ? text : this.#afterTag(text));
-    else if (this.#title.length < this.#caps.titleChars) this.#title += text;
+    else if (this.#title.length <= this.#caps.bodyChars) this.#title += text;
   }
 
   get full(): boolean {
@@ -171,6 +189,7 @@ class TextCollector {
   /** @param isStopped - whether the rest of the page was not read */
   result(isStopped: boolean): HtmlText {
     const { bodyChars, titleChars } = this.#caps;
+    if (this.#title.length > titleChars) this.#conceal(`\n${this.#title}`);
     const parts = this.#body.result();
     const level = this.#hasMarks ? levelText : (text: string) => ({ text, variants: "" });
     const first = level(this.#description === "" ? parts.main : `${this.#description}\n${parts.main}`);
@@ -204,6 +223,7 @@ class TextCollector {
   }
 
   #omission(isStopped: boolean, isLong: boolean): Omission | undefined {
+    if (!isStopped && this.frames.length > 0) return "too-deep";
     if (!isStopped) return isLong ? "too-long" : undefined;
     if (this.#isTooDeep) return "too-deep";
     return this.#body.isFull ? "too-long" : "too-slow";
@@ -233,14 +253,23 @@ class TextCollector {
       this.#hasMain = true;
       this.#openMains += 1;
     }
-    if (name === "html") this.#language = attributes["lang"]?.split(/[-_]/)[0]?.toLowerCase();
+    this.#readAttributes(name, attributes);
+    this.#breakLine();
+  }
+
+  #readAttributes(name: string, attributes: Readonly<Record<string, string>>): void {
+    if (name === "html" && this.#names[0] !== "") this.#language = attributes["lang"]?.split(/[-_]/)[0]?.toLowerCase();
+    else if (name === "iframe") this.#noteFrame(attributes["srcdoc"]);
     else if (name === "img") this.#add(this.#shortened(attributes["alt"]));
     else if (name === "meta" && attributes["name"]?.toLowerCase() === "description") {
       const description = this.#shortened(attributes["content"]);
       if (this.#description === "" && (this.#current & (SKIPPED | CONCEALED)) === 0) this.#description = description;
       else this.#add(description);
     }
-    this.#breakLine();
+  }
+
+  #noteFrame(page: string | undefined): void {
+    if (page !== undefined && ((this.#kinds.at(-2) ?? 0) & SKIPPED) === 0) this.frames.push(page);
   }
 
   /** Style sheets set links apart from each other, and raise the numbers of footnotes. */
@@ -319,6 +348,13 @@ export function extractHtml(
     return isCut;
   };
   visitElements(html, markup, collector, isDone);
+  for (let depth = 0; depth < MAX_FRAME_DEPTH; depth += 1) {
+    for (const frame of collector.frames.splice(0)) {
+      if (isDone()) break;
+      collector.beginFrame();
+      readHtml(frame, collector, isDone);
+    }
+  }
   return collector.result(isCut);
 }
 
@@ -371,7 +407,7 @@ const VOID = new Set(
 );
 
 /** Whether an element cannot have content. */
-const isVoid = (name: string): boolean => VOID.has(name);
+export const isVoid = (name: string): boolean => VOID.has(name);
 
 const ending = (names: string, ended: string) => {
   const set: ReadonlySet<string> = new Set(ended.split(" "));

@@ -7,6 +7,7 @@ import {
   documentTypeOf,
   isCompoundFile,
   isDocument,
+  isMhtml,
   isPdf,
   isRtf,
   isZip,
@@ -53,10 +54,12 @@ const SIGNATURES: readonly (readonly [start: string, mime: string])[] = [
 const EXAMINED_BYTES = 4_096;
 
 function documentTypeIn(bytes: Buffer, expected: string | undefined): string | undefined {
-  const stated = expected !== undefined && isDocument(expected) ? expected : undefined;
+  const type = expected ?? "";
+  const stated = isDocument(type) ? type : undefined;
   if (isZip(bytes)) return zippedDocumentType(bytes);
   if (isCompoundFile(bytes)) return stated ?? compoundDocumentType(bytes);
   if (isRtf(bytes)) return stated ?? "application/rtf";
+  if (!hasReadableBody(type) && isMhtml(bytes)) return stated ?? "application/x-mimearchive";
   return isPdf(bytes) && isWholePdf(bytes, expected) ? "application/pdf" : undefined;
 }
 
