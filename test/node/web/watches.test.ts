@@ -45,7 +45,11 @@ async function get(path: string, headers: Readonly<Record<string, string>> = {},
 }
 
 async function entries(query: string, headers: Readonly<Record<string, string>> = {}) {
-  const { status, text } = await get(`/_feed?${query}`, headers);
+  const whenCompared = async () => {
+    const response = await get(`/_feed?${query}`, headers);
+    return response.status !== 503 && response;
+  };
+  const { status, text } = await waitUntil("the feed", whenCompared, PATIENT);
   expect(status, text).toBe(200);
   return [...text.matchAll(/<entry>.*?<\/entry>/gs)].map(([entry]) => ({
     id: /<id>(.*?)</.exec(entry)?.[1],
