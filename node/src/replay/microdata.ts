@@ -1,21 +1,18 @@
 /** Reads the microdata of a page into objects like those of JSON-LD. Pure. */
-import { isVoid } from "../search/text/html-text.ts";
-import { visitMarkup } from "../search/text/html-tokenizer.ts";
+import { type ElementVisitor, visitElements } from "../search/text/html-text.ts";
 
 type Item = Record<string, unknown[]>;
 
-/** An open element that is an item or a property. */
-interface Marked {
+interface OpenElement {
   readonly name: string;
   /** The item that the properties inside of it belong to. */
-  readonly item: Item;
-  /** Absent unless its text is its value. */
-  readonly text: { "@value": string } | undefined;
-  /** Open elements of the same name inside of it. */
-  inner: number;
+  readonly item: Item | undefined;
+  /** The values that its text is a part of. */
+  readonly texts: readonly { "@value": string }[];
 }
 
-const MAX_DEPTH = 32;
+const WITHOUT_TEXT: ReadonlySet<string> = new Set(["script", "style", "svg", "template"]);
+const MAX_DEPTH = 256;
 const MAX_PROPERTIES = 8;
 const MAX_VALUE_CHARS = 300;
 
@@ -24,27 +21,33 @@ const newItem = (type = ""): Item => Object.assign(Object.create(null) as Item, 
 /** The items that are no property of another one. */
 export function microdataOf(html: string): readonly unknown[] {
   const roots: Item[] = [];
-  const open: Marked[] = [];
-  visitMarkup(html, {
+  const open: OpenElement[] = [];
+  const visitor: ElementVisitor = {
     wantsAllAttributes: true,
-    isDone: () => open.length > MAX_DEPTH,
+    get isForeign() {
+      return open.some(({ name }) => name === "svg");
+    },
     open: (name, attributes) => {
-      for (const outer of open) outer.inner += Number(outer.name === name);
-      const marked = addValue(attributes, open.at(-1)?.item, roots);
-      if (marked !== undefined && !isVoid(name)) open.push({ ...marked, name, inner: 0 });
-      return true;
+      if (open.length > MAX_DEPTH) return;
+      const outer = open.at(-1);
+      const { item = outer?.item, text = [] } = addValue(attributes, outer?.item, roots) ?? {};
+      const texts = WITHOUT_TEXT.has(name) ? [] : (outer?.texts ?? []).concat(text).slice(-MAX_PROPERTIES);
+      open.push({ name, item, texts });
+    },
+    closeInnermost: (names) => {
+      while (names.has(open.at(-1)?.name ?? "")) open.pop();
     },
     close: (name) => {
-      for (const outer of open) outer.inner -= Number(outer.name === name);
-      const ended = open.findIndex(({ inner }) => inner < 0);
+      const ended = open.findLastIndex((element) => element.name === name);
       if (ended >= 0) open.length = ended;
     },
     text: (part) => {
-      for (const { text } of open) {
-        if (text !== undefined && text["@value"].length < MAX_VALUE_CHARS) text["@value"] += part.replace(/\s+/g, " ");
-      }
+      const texts = open.at(-1)?.texts.filter((text) => text["@value"].length < MAX_VALUE_CHARS) ?? [];
+      const added = texts.length === 0 ? "" : part.replace(/\s+/g, " ").slice(0, MAX_VALUE_CHARS);
+      for (const text of texts) text["@value"] += added;
     },
-  });
+  };
+  if (/itemscope/i.test(html)) visitElements(html, "html", visitor, () => open.length > MAX_DEPTH);
   return roots;
 }
 
@@ -52,7 +55,7 @@ function addValue(
   { itemscope, itemtype, itemprop, content, datetime }: Readonly<Record<string, string>>,
   outer: Item | undefined,
   roots: Item[],
-): Pick<Marked, "item" | "text"> | undefined {
+): { readonly item: Item; readonly text: OpenElement["texts"][number] | undefined } | undefined {
   const item = itemscope === undefined ? undefined : newItem(itemtype);
   if (itemprop === undefined || outer === undefined) {
     if (item !== undefined) roots.push(item);

@@ -407,7 +407,7 @@ const VOID = new Set(
 );
 
 /** Whether an element cannot have content. */
-export const isVoid = (name: string): boolean => VOID.has(name);
+const isVoid = (name: string): boolean => VOID.has(name);
 
 const ending = (names: string, ended: string) => {
   const set: ReadonlySet<string> = new Set(ended.split(" "));
