@@ -20,7 +20,7 @@ const FIELD_BYTES = 150;
 
 type Head = Pick<RawCapture, "status" | "headers" | "length" | "contentId" | "fileVersion">;
 type Fields = RawCapture["headers"];
-type Body = Pick<RawCapture, "body"> & AsyncDisposable;
+type Body = Pick<RawCapture, "body" | "lacksLastChunk"> & AsyncDisposable;
 
 export class RecentRecords {
   readonly #heads = new BusyCache<Head>(CACHE_BYTES.heads);
@@ -60,15 +60,15 @@ export class RecentRecords {
   }
 
   #unreadBody(key: string, { length }: Head, source: FileSource, read: () => Promise<RawCapture>): Body {
-    let held: AsyncDisposable = source;
+    let opened: RawCapture | undefined;
     const open = async (): Promise<RawCapture> => {
-      const opened = await read();
-      held = opened;
+      opened = await read();
       return opened;
     };
     return {
       body: this.#body(key, length, source, open),
-      [Symbol.asyncDispose]: async () => held[Symbol.asyncDispose](),
+      lacksLastChunk: () => opened?.lacksLastChunk?.() === true,
+      [Symbol.asyncDispose]: async () => (opened ?? source)[Symbol.asyncDispose](),
     };
   }
 

@@ -238,6 +238,28 @@ test("another status, link target or redirect is a change, also with the same te
   ]);
 });
 
+test("another target in the Refresh header is a change, also with the same bytes", async () => {
+  const url = `${HOME}moving`;
+  const pages = ["60", "0; url=/a", "5;URL='/a?utm_source=x'", "0; url=/b", "30"].map((value, at) =>
+    capture(2010 + at, "<p>Moved", url, { headers: { "Content-Type": "text/html", Refresh: value } }),
+  );
+  await store(archives.library, "town", ...pages, revisit(2015, "<p>Moved", url));
+  expect(await compared(url, 2011, 2013)).toMatchObject({ changed: true, amount: { changed_links: 1 } });
+  const listed = await settled(`/api/v1/collections/town/text-changes?url=${url}`);
+  expect(listed.match(/(?<="changed":)\w+/g)).toEqual(["true", "false", "true", "true", "false"]);
+  expect((await settled(`/town/*/${url}`)).match(/1 link changed/g)).toHaveLength(3);
+  expect(await feedOf(url)).toHaveLength(4);
+});
+
+test("captures without their last chunk are incomplete each time they are compared", async () => {
+  const url = `${HOME}chunks`;
+  const headers = { "Content-Type": "text/html", "Transfer-Encoding": "chunked" };
+  const block = httpResponse({ headers, body: "7\r\n<p>Rule\r\n" });
+  const records = [2010, 2011].map((year) => warcRecord({ uri: url, date: `${year}-01-01T00:00:00Z`, block }));
+  await store(archives.library, "town", ...records);
+  for (let round = 0; round < 3; round += 1) expect(await compared(url, 2010, 2011)).toMatchObject({ complete: false });
+});
+
 test("a change that may lie beyond a limit, or in what cannot be read, is never taken for no change", async () => {
   const long = (end: string) => `${"<p>Rule".repeat(10_001)}<p>${end}`;
   const cut = (year: number, uri: string) =>

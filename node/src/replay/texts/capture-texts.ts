@@ -2,20 +2,22 @@
  * Reads and compares the texts of captures in a thread. A capture is opened as for replay, so the same restrictions apply.
  * Its text is cached by a digest that is computed here, because recorded digests can be forged.
  */
-import { createHash } from "node:crypto";
+import { createHash, hash } from "node:crypto";
 import type {
   CaptureText,
   CaptureTextService,
   ChangeAmount,
   ComparedText,
+  PageLink,
   TextDifference,
   TextGap,
   TextHistory,
   TextOrigin,
   WantedText,
 } from "../../archive/services/capture-text-service.ts";
-import type { ListedCapture } from "../../archive/services/raw-capture-service.ts";
+import type { ListedCapture, RawCapture } from "../../archive/services/raw-capture-service.ts";
 import { WarcError } from "../../archive/warc/errors.ts";
+import { fieldOf } from "../../contract/header-field.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { RecentValues } from "../../platform/limits/recent-values.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
@@ -24,6 +26,7 @@ import { ThreadPool } from "../../platform/threads/thread-pool.ts";
 import { isDocument } from "../../search/documents/document-types.ts";
 import { DocumentError } from "../../search/documents/errors.ts";
 import type { ExtractionInput } from "../../search/text/text-extractor.ts";
+import { refreshAddress, targetOf } from "./link-targets.ts";
 import type { TextBody } from "./text-body.ts";
 import { type FoldedText, HistoryCache, PageHistory } from "./text-history.ts";
 import { viewOfCapture } from "./versions.ts";
@@ -82,7 +85,7 @@ export class CaptureTexts implements CaptureTextService {
     using _admitted = await this.#bodies.acquire((audience ?? holders) === undefined ? "local" : "any", signal);
     try {
       const body = await bodyOf({ ...origin, view }, wanted, signal);
-      return typeof body === "string" ? body : await this.#textOf(body, signal);
+      return typeof body === "string" ? body : withRefresh(await this.#textOf(body, signal), body.refresh);
     } catch (error) {
       signal.throwIfAborted();
       if (error instanceof ThreadError && !isStall(error)) throw error;
@@ -104,6 +107,7 @@ export class CaptureTexts implements CaptureTextService {
       cache: this.#histories,
       monotonicMs: this.#monotonicMs,
       read: (capture) => this.read(origin, capture, own()),
+      refresh: (capture) => this.#refresh(origin, capture, own()),
       amount: (before, after) => this.#amount(twoTexts(before, after), own()),
     });
   }
@@ -111,6 +115,16 @@ export class CaptureTexts implements CaptureTextService {
   close(): Promise<void> {
     this.#closed.abort();
     return this.#thread.close();
+  }
+
+  /** Reads only the head of a local capture. */
+  async #refresh({ captures, view }: TextOrigin, wanted: WantedText, signal: AbortSignal): Promise<string | undefined> {
+    using _admitted = await this.#bodies.acquire("local", signal);
+    const { timestamp, url } = wanted;
+    await using raw = await captures
+      .nearest(viewOfCapture(view, wanted), timestamp, url, signal, "record")
+      .catch(() => undefined);
+    return raw?.timestamp === timestamp ? idOf(refreshOf(raw)) : undefined;
   }
 
   /** What exceeds the limits would do so in every request, and keep a watch from reporting any other change. */
@@ -152,11 +166,30 @@ export class CaptureTexts implements CaptureTextService {
   }
 }
 
-async function bodyOf(origin: TextOrigin, wanted: WantedText, signal: AbortSignal): Promise<TextBody | TextGap> {
+/** The target of a `Refresh` header counts as a link before all text. */
+function refreshOf({ headers, url }: RawCapture): PageLink | undefined {
+  const address = refreshAddress(fieldOf(headers, "refresh"));
+  const link = address === undefined ? undefined : targetOf(address, url);
+  return link && { ...link, at: 0 };
+}
+
+const idOf = (link: PageLink | undefined): string => (link === undefined ? "" : hash("sha256", link.key, "base64url"));
+
+function withRefresh(text: FoldedText | TextGap, link: PageLink | undefined): FoldedText | TextGap {
+  if (typeof text === "string" || link === undefined) return text;
+  const refreshId = idOf(link);
+  return { ...text, id: `${text.id} ${refreshId}`, refreshId, links: [link, ...text.links] };
+}
+
+interface Body extends TextBody {
+  readonly refresh: PageLink | undefined;
+}
+
+async function bodyOf(origin: TextOrigin, wanted: WantedText, signal: AbortSignal): Promise<Body | TextGap> {
   // Loaded on demand, with the parsers that it needs.
   const { hasText, textBodyOf } = await import("./text-body.ts");
   await using raw = await origin.captures.nearest(origin.view, wanted.timestamp, wanted.url, signal, "record");
   if (raw?.timestamp !== wanted.timestamp) return "unavailable";
   const body = await unlessAborted(textBodyOf(raw, raw.url), signal);
-  return body !== undefined && hasText(body) ? body : "no-text";
+  return body !== undefined && hasText(body) ? { ...body, refresh: refreshOf(raw) } : "no-text";
 }

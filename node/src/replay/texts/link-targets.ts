@@ -8,6 +8,10 @@ const PASSING =
 /** Cloudflare encrypts e-mail addresses with another key in each response. */
 const PROTECTED_MAIL = "/cdn-cgi/l/email-protection";
 const ROUTE = /^#[!/]/;
+const REFRESH = /^\s*[\d.]+\s*[;,\s]\s*(?:url\s*=\s*)?["']?([^"']+)/i;
+
+/** @param value - of a `Refresh` header, or of the `meta` element that stands for it */
+export const refreshAddress = (value = ""): string | undefined => REFRESH.exec(value)?.[1];
 
 /**
  * As in the index, HTTP and HTTPS, `www.`, a final slash and the order of parameters make no difference. Neither do

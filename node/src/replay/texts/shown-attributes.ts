@@ -1,5 +1,6 @@
 /** Decides what an element shows, or leads to, by its attributes alone. Pure. */
 import { decodeText } from "../../search/text/charset.ts";
+import { refreshAddress } from "./link-targets.ts";
 import type { Attributes } from "./page-tree.ts";
 
 const LABELS: ReadonlyMap<string, readonly string[]> = new Map([
@@ -25,7 +26,6 @@ const FRAMES: ReadonlyMap<string, string> = new Map([
   ["embed", "src"],
   ["object", "data"],
 ]);
-const REFRESH = /^\s*[\d.]+\s*[;,\s]\s*(?:url\s*=\s*)?["']?([^"']+)/i;
 
 /** The text that an element shows in place of content, or before it. */
 export function labelOf(name: string, attributes: Attributes): string {
@@ -37,7 +37,7 @@ export function labelOf(name: string, attributes: Attributes): string {
 /** The address to which an element leads, or whose page it frames. */
 export function addressOf(name: string, attributes: Attributes): string | undefined {
   if (name === "meta" && attributes["http-equiv"]?.toLowerCase() === "refresh")
-    return REFRESH.exec(attributes["content"] ?? "")?.[1];
+    return refreshAddress(attributes["content"]);
   // The addresses of counters change with each request.
   const isCounter = /^[01](?:px)?$/.test(attributes["width"] ?? "");
   return attributes[LINKS.get(name) ?? (isCounter ? undefined : FRAMES.get(name)) ?? ""];

@@ -41,6 +41,7 @@ const UNBROKEN: ReadonlySet<string> = new Set(
 );
 /** Struck text no longer applies. It is marked as in Markdown. */
 const STRUCK: ReadonlySet<string> = new Set(["s", "del", "strike"]);
+const STRUCK_MARK = "~~";
 const FOREIGN: ReadonlySet<string> = new Set(["svg", "math"]);
 /** They separate words, but do not begin a block. */
 const SPACED: ReadonlySet<string> = new Set(
@@ -104,6 +105,7 @@ interface OpenElement {
   readonly isSkipped: boolean;
   readonly isForeign: boolean;
   readonly isInShadow: boolean;
+  readonly isStruck: boolean;
   readonly sight: Sight;
   readonly href: string | undefined;
   /** The length of the text before it. */
@@ -116,6 +118,7 @@ const ROOT: OpenElement = {
   isSkipped: false,
   isForeign: false,
   isInShadow: false,
+  isStruck: false,
   sight: "seen",
   href: undefined,
   from: 0,
@@ -149,6 +152,8 @@ class BlockCollector implements PageVisitor {
   /** The kind of the block that is being read; absent until it has a visible character. */
   #kind: BlockKind | undefined;
   #separator = "";
+  /** Whether a mark is open. It begins with the first text, because empty `s` elements serve as icons. */
+  #isStruck = false;
 
   constructor(url: string) {
     this.#url = url;
@@ -200,13 +205,13 @@ class BlockCollector implements PageVisitor {
       isSkipped: isHidden || (SKIPPED[vocabulary].has(name) && !isShadow),
       isForeign: outer.isForeign || FOREIGN.has(name),
       isInShadow: outer.isInShadow || isShadow,
+      isStruck: this.#strikes(name),
       sight,
       href: !isHidden || isActiveMeta(name, outer) ? addressOf(name, attributes) : undefined,
       from: this.#length,
     });
     if (isHidden) return;
     this.#begin(name, outer.isForeign);
-    this.#markStruck();
     this.#readAttributes(name, attributes);
   }
 
@@ -219,13 +224,20 @@ class BlockCollector implements PageVisitor {
     if (framed !== undefined) this.#readFrame(framed, attributes["sandbox"]);
   }
 
-  #markStruck(): void {
-    if (STRUCK.has(this.#current.name) && this.#document.sight !== undefined) this.text("~~");
+  #strikes(name: string): boolean {
+    return this.#current.isStruck || (STRUCK.has(name) && this.#document.sight !== undefined);
+  }
+
+  #endStruck(): void {
+    if (!this.#isStruck) return;
+    this.#isStruck = false;
+    this.#length += lengthInFlow(STRUCK_MARK);
+    this.#text += STRUCK_MARK;
   }
 
   close(): void {
-    this.#markStruck();
     const { name, sight, href, from } = this.#open.pop() ?? ROOT;
+    if (!this.#current.isStruck) this.#endStruck();
     const isSeen = sight === "seen" || name === "meta" || this.#length > from;
     const link = href !== undefined && isSeen ? targetOf(href, this.#url, this.#document.base) : undefined;
     if (link !== undefined) this.#links.push({ ...link, at: this.#length });
@@ -287,6 +299,8 @@ class BlockCollector implements PageVisitor {
   #append(written: string): void {
     let text = visible(written);
     if (/\S/.test(text)) {
+      if (this.#current.isStruck && !this.#isStruck) text = text.replace(/\S/, `${STRUCK_MARK}$&`);
+      this.#isStruck = this.#current.isStruck;
       if (this.#kind !== undefined) text = this.#separator + text;
       this.#kind ??= this.#current.kind;
       this.#separator = "";
@@ -296,6 +310,7 @@ class BlockCollector implements PageVisitor {
   }
 
   #endBlock(): void {
+    this.#endStruck();
     if (this.#kind !== undefined) this.#list.add(this.#kind, this.#text);
     this.#text = "";
     this.#kind = undefined;

@@ -290,3 +290,11 @@ test.each([
 ])("striking and ticking are changes: %s", (before, after) => {
   expect(compare(before, after).amount.share).toBeGreaterThan(0);
 });
+
+test.each([
+  ["<s class=icon></s>Home", ["Home"]],
+  ["<s><del>4</del></s> 5", ["~~4~~ 5"]],
+  ["<del><p>One</p><p>Two</p></del>Three", ["~~One~~", "~~Two~~", "Three"]],
+])("only text is marked as struck, once in each block: %s", (page, lines) => {
+  expect(read(page).blocks.map(({ text }) => text)).toEqual(lines);
+});

@@ -26,9 +26,17 @@ import { comparedCaptures, isRevisit, sourcesOf, statusChangeOf } from "./versio
 export interface FoldedText extends CaptureText {
   /** Its words, for finding phrases. */
   readonly folded: string;
+  /** Equal for `Refresh` headers with the same target. Empty or absent without one. */
+  readonly refreshId?: string;
 }
 
-type Known = Pick<CaptureText, "id" | "isCut" | "isRecordedInPart"> | TextGap;
+type Known = Pick<FoldedText, "id" | "isCut" | "isRecordedInPart" | "refreshId"> | TextGap;
+
+interface Head {
+  /** `undefined` if the capture could not be opened. */
+  readonly refreshId: string | undefined;
+  readonly untilMs: number;
+}
 
 const CACHE_BYTES = 8 * 1024 * 1024;
 /** After this time, a capture that was unavailable is tried again. */
@@ -41,8 +49,10 @@ export class HistoryCache {
   readonly captures = new RecentValues<{ readonly known: Known; readonly untilMs: number }>(CACHE_BYTES);
   readonly amounts = new RecentValues<ChangeAmount | "unreadable">(CACHE_BYTES);
   readonly phrases = new RecentValues<boolean>(CACHE_BYTES);
+  readonly heads = new RecentValues<Head>(CACHE_BYTES);
   /** Requests for the same page share the work that is running. */
   readonly reading = new Map<string, Promise<FoldedText | TextGap>>();
+  readonly opening = new Map<string, Promise<Head>>();
   readonly comparing = new Map<string, Promise<ChangeAmount | "unreadable">>();
 }
 
@@ -53,6 +63,7 @@ interface HistoryParts {
   readonly cache: HistoryCache;
   readonly monotonicMs: () => number;
   readonly read: (capture: ListedCapture) => Promise<FoldedText | TextGap>;
+  readonly refresh: (capture: ListedCapture) => Promise<Head["refreshId"]>;
   readonly amount: (before: CaptureText, after: CaptureText) => Promise<ChangeAmount | "unreadable">;
 }
 
@@ -64,6 +75,8 @@ export class PageHistory implements TextHistory {
   readonly #sources: readonly ListedCapture[];
   readonly #timeUp: AbortSignal;
   readonly #known = new Map<ListedCapture, Known>();
+  /** Captures that are read in place of their source, by its key and their `Refresh` header. */
+  readonly #variants = new Map<string, ListedCapture>();
   /** The last texts that were read: neighbours are compared with each other. */
   #recent: readonly (readonly [ListedCapture, FoldedText])[] = [];
   #peerReads = 0;
@@ -77,8 +90,9 @@ export class PageHistory implements TextHistory {
   }
 
   async change(at: number, since = at - 1): Promise<ChangeAmount | UnknownText> {
-    const [old, now] = [this.#sources[since], this.#sources[at]];
-    if (old === undefined || now === undefined) return "unavailable";
+    const [old, now] = [await this.#comparedAt(since), await this.#comparedAt(at)];
+    if (typeof now === "string") return now;
+    if (typeof old === "string") return old;
     if (old === now) return this.#ofSameBytes(now);
     const [before, after] = [await this.#knownOf(old), await this.#knownOf(now)];
     if (typeof after === "string") return after;
@@ -86,6 +100,49 @@ export class PageHistory implements TextHistory {
     if (before.id === after.id) return after.isCut ? "truncated" : UNCHANGED;
     const amount = this.#parts.cache.amounts.get(before.id + after.id) ?? (await this.#measure(old, now));
     return typeof amount !== "string" && amount.share === 0 && amount.isCut ? "truncated" : amount;
+  }
+
+  /** A digest does not cover the `Refresh` header. Peers are not asked for it, which would take a request for each capture. */
+  async #comparedAt(at: number): Promise<ListedCapture | UnknownText> {
+    const [capture, source] = [this.captures[at], this.#sources[at]];
+    if (capture === undefined || source === undefined) return "unavailable";
+    if (capture === source || (capture.heldBy ?? capture.otherArchive) !== undefined) return source;
+    const known = await this.#knownOf(source);
+    if (typeof known === "string") return known === "pending" ? known : source;
+    return this.#variantOf(capture, source, known.refreshId);
+  }
+
+  async #variantOf(
+    capture: ListedCapture,
+    source: ListedCapture,
+    refreshId = "",
+  ): Promise<ListedCapture | UnknownText> {
+    const head = await this.#headOf(capture);
+    if (head === "pending") return head;
+    if (head.refreshId === undefined) return "unavailable";
+    if (head.refreshId === refreshId) return source;
+    const key = this.#keyOf(source) + head.refreshId;
+    const variant = this.#variants.get(key) ?? capture;
+    this.#variants.set(key, variant);
+    return variant;
+  }
+
+  async #headOf(capture: ListedCapture): Promise<Head | "pending"> {
+    const { cache, monotonicMs, refresh } = this.#parts;
+    const key = this.#keyOf(capture);
+    const cached = cache.heads.get(key);
+    if (cached !== undefined && cached.untilMs > monotonicMs()) return cached;
+    if (this.#timeUp.aborted) return "pending";
+    this.isAdvancing = true;
+    return this.#inTime(cache.opening, key, async () => {
+      const refreshId = await refresh(capture);
+      const head = {
+        refreshId,
+        untilMs: refreshId === undefined ? monotonicMs() + RETRY_MS : Number.POSITIVE_INFINITY,
+      };
+      cache.heads.set(key, head);
+      return head;
+    });
   }
 
   statusChange(at: number, since = at - 1): StatusChange | undefined {
@@ -194,8 +251,8 @@ export class PageHistory implements TextHistory {
 
 function withoutText(known: Known): Known {
   if (typeof known === "string") return known;
-  const { id, isCut, isRecordedInPart = false } = known;
-  return { id, isCut, isRecordedInPart };
+  const { id, isCut, isRecordedInPart = false, refreshId = "" } = known;
+  return { id, isCut, isRecordedInPart, refreshId };
 }
 
 const phraseKey = ({ id }: Pick<CaptureText, "id">, phrase: string): string => hash("sha256", id + phrase, "base64");
