@@ -135,6 +135,20 @@ test("the results of a site's search are no earlier payloads, because a revisit 
   expect(await contributions.earlierPayloads("vote", "town.example", signal())).toMatchObject([{ url: home }]);
 });
 
+test("search results are found in time in a file that is a single gzip member", { tags: "full" }, async () => {
+  const { contributions, state, keep } = await campaign();
+  const records = Array.from({ length: 3_000 }, (_none, at) =>
+    warcRecord({
+      uri: `https://town.example/${at}`,
+      fields: at % 2 === 0 ? {} : { "WARC-Search-Results": "true" },
+      block: httpResponse({ body: String(at).padEnd(10_000) }),
+    }),
+  );
+  state.reported = [await keep(gzipEach([Buffer.concat(records)]))];
+  state.earlier = state.reported;
+  expect(await contributions.earlierPayloads("vote", "town.example", signal())).toHaveLength(1_500);
+});
+
 test("the owner rejects a result whose files have no capture of its site, before it reports them as held", async () => {
   const { held, contributions, state, keep } = await campaign();
   const hosts = [

@@ -9,8 +9,9 @@ import type { FileIntegrity } from "../../archive/integrity/file-integrity.ts";
 import type { CaptureLimits, FileSelectionService, RevisitTarget } from "../../archive/services/file-selection.ts";
 import { endingWith, type FileSource } from "../../archive/warc/byte-source.ts";
 import { digestKey } from "../../archive/warc/digest.ts";
+import { WarcError } from "../../archive/warc/errors.ts";
 import type { ArchiveRecord } from "../../archive/warc/record.ts";
-import { readRecordAt } from "../../archive/warc/record-reader.ts";
+import { readArchive, readRecordAt } from "../../archive/warc/record-reader.ts";
 import type { HiddenCaptures } from "../../archive/withdrawals/hidden-captures.ts";
 import { firstMoment, lastMoment } from "../../contract/address-in-time.ts";
 import { fieldOf } from "../../contract/header-field.ts";
@@ -41,17 +42,15 @@ export function fileSelection(parts: Parts): FileSelectionService {
       }
       return found;
     },
-    revisitsIn: (collection, hash, signal) => readRecords(parts, REVISITS, { collection, hash }, signal),
+    revisitsIn: (...file) => revisitsIn(parts, ...file),
     searchResultsIn: async (collection, hash, signal) => {
       const known = results.get(hash);
       if (known !== undefined) return known;
-      const digests = new Set<string>();
-      let isHeld = false;
-      for await (const batch of readRecords(parts, RESULTS, { collection, hash }, signal)) {
-        isHeld = true;
-        for (const digest of batch.flat()) digests.add(digest);
-      }
-      if (isHeld) results.set(hash, digests, (digests.size + 1) * DIGEST_BYTES);
+      const sequence = await index.read("sequenceOf", { collection, hash }, signal);
+      if (sequence === undefined) return new Set();
+      await using source = await parts.integrity.openToCopy(hash);
+      const digests = await searchResultsOf(source, withoutMedia(capturesOf(parts, sequence, signal)), signal);
+      results.set(hash, digests, (digests.size + 1) * DIGEST_BYTES);
       return digests;
     },
     originalsOf: (collection, targets, signal) => {
@@ -66,38 +65,62 @@ function rangesOf({ sites, from = "", to = "" }: CaptureLimits): readonly Hidden
   return prefixes.map((prefix) => ({ ...keysBeginning(prefix), timeFrom: firstMoment(from), timeTo: lastMoment(to) }));
 }
 
-/** Takes from some records of a file what the index lacks. */
-interface RecordQuery<T> {
-  readonly isWanted: (capture: StoredCapture) => boolean;
-  readonly read: (capture: StoredCapture, record: ArchiveRecord) => T;
+/** In stored order. */
+async function* capturesOf(
+  { index }: Parts,
+  sequence: number,
+  signal: AbortSignal,
+): AsyncGenerator<readonly StoredCapture[], void> {
+  for (let skip = 0; ; skip += CAPTURES_PER_CALL) {
+    const captures = await index.read("blobCaptures", { sequence, skip, limit: CAPTURES_PER_CALL }, signal);
+    yield captures;
+    if (captures.length < CAPTURES_PER_CALL) return;
+  }
 }
 
-const REVISITS: RecordQuery<RevisitTarget> = { isWanted: ({ type }) => type === "revisit", read: targetOf };
-const RESULTS: RecordQuery<readonly string[]> = {
-  isWanted: ({ mime }) => !/^(?:image|audio|video|font)\//.test(mime),
-  read: ({ digest }, record) => (holdsResults(record) ? [digestKey(digest)] : []),
-};
+async function* withoutMedia(
+  batches: AsyncIterable<readonly StoredCapture[]>,
+): AsyncGenerator<StoredCapture, undefined> {
+  for await (const batch of batches) yield* batch.filter(({ mime }) => !/^(?:image|audio|video|font)\//.test(mime));
+}
 
-async function* readRecords<T>(
-  { index, integrity }: Parts,
-  { isWanted, read }: RecordQuery<T>,
-  file: { readonly collection: string; readonly hash: string },
+/** In one pass: opening each record would take a request to a bucket, or decode all before it in its gzip member. */
+async function searchResultsOf(
+  source: FileSource,
+  captures: AsyncIterator<StoredCapture, undefined>,
   signal: AbortSignal,
-): AsyncGenerator<readonly T[], void> {
-  const sequence = await index.read("sequenceOf", file, signal);
+): Promise<ReadonlySet<string>> {
+  const digests = new Set<string>();
+  let next = (await captures.next()).value;
+  if (next === undefined) return digests;
+  for await (const entry of readArchive(source, signal, () => (next?.place.skip === 0 ? next.place.offset : 0))) {
+    const { offset, skip } = next.place;
+    if (entry.kind === "damage" || entry.record.place.offset !== offset || entry.record.place.skip !== skip) continue;
+    if (holdsResults(entry.record)) digests.add(digestKey(next.digest));
+    next = (await captures.next()).value;
+    if (next === undefined) return digests;
+  }
+  throw new WarcError("NO_RECORD", { offset: next.place.offset, reason: "the file has changed" });
+}
+
+async function* revisitsIn(
+  parts: Parts,
+  collection: string,
+  hash: string,
+  signal: AbortSignal,
+): AsyncGenerator<readonly RevisitTarget[], void> {
+  const sequence = await parts.index.read("sequenceOf", { collection, hash }, signal);
   if (sequence === undefined) return;
   await using files = new AsyncDisposableStack();
   let source: FileSource | undefined;
-  for (let skip = 0; ; skip += CAPTURES_PER_CALL) {
-    const captures = await index.read("blobCaptures", { sequence, skip, limit: CAPTURES_PER_CALL }, signal);
-    const found: T[] = [];
-    for (const capture of captures.filter(isWanted)) {
-      source ??= files.use(await integrity.openToCopy(file.hash));
+  for await (const captures of capturesOf(parts, sequence, signal)) {
+    const targets: RevisitTarget[] = [];
+    for (const capture of captures.filter(({ type }) => type === "revisit")) {
+      source ??= files.use(await parts.integrity.openToCopy(hash));
       await using opened = await readRecordAt(endingWith(source, capture.place), capture.place, signal);
-      found.push(read(capture, opened.record));
+      targets.push(targetOf(capture, opened.record));
     }
-    if (found.length > 0) yield found;
-    if (captures.length < CAPTURES_PER_CALL) return;
+    if (targets.length > 0) yield targets;
   }
 }
 
