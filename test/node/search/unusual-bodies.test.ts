@@ -156,6 +156,8 @@ test("a response that broke off is reported, though its record does not say so",
       recorded(`${site}/whole/${n}`, headers, body),
       recorded(`${site}/cut/${n}`, headers, body.subarray(0, -100)),
     ]),
+    // Decoded by the crawler. Data that cannot be compressed grows by five bytes for each block.
+    recorded(`${site}/whole/6`, { "Content-Encoding": "gzip", "Content-Length": "300113" }, text.padEnd(300_000)),
     ranged("/whole/5", "bytes 0-3/4"),
     ranged("/cut/5", "bytes 0-3/9"),
   ]);

@@ -98,10 +98,17 @@ async function withTrueCodings(payload: OpenedPayload): Promise<OpenedPayload> {
   if (first.length === 0 || !lacksCoding(first, outermost)) return { ...payload, body };
   const left = codings.slice(0, -1).join(", ");
   const headers = http.headers.flatMap(([name, value]) => {
+    if (name.toLowerCase() === "content-length" && hasGrownByCoding(payload, Number(value))) return [];
     if (name.toLowerCase() !== CONTENT_ENCODING) return [[name, value] as const];
     return left === "" ? [] : [[name, left] as const];
   });
   return withTrueCodings({ ...payload, body, http: { ...http, headers } });
+}
+
+/** Data that cannot be compressed grows by up to a thousandth. With that length, the decoded body would seem cut. */
+function hasGrownByCoding({ length = 0 }: OpenedPayload, declared: number): boolean {
+  const excess = declared - length - CODING_BYTES;
+  return excess > 0 && excess <= length / 1_000;
 }
 
 /** In the order in which they were applied, lower case. */

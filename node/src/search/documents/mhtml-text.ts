@@ -35,8 +35,13 @@ function addParts(body: string, delimiter: string, draft: DocumentDraft, depth: 
 function decoded(body: string, head: string): Buffer {
   const coding = /^content-transfer-encoding:(.*)/im.exec(head)?.[1]?.trim().toLowerCase();
   if (coding !== "quoted-printable") return Buffer.from(body, coding === "base64" ? "base64" : "latin1");
-  const plain = body.replace(/=(?:([\da-f]{2})|\r?\n)/gi, (_escape, hex: string | undefined) =>
-    hex === undefined ? "" : String.fromCharCode(Number.parseInt(hex, 16)),
-  );
-  return Buffer.from(plain, "latin1");
+  // In place: a replacement with a function holds all matches in memory.
+  const bytes = Buffer.from(body, "latin1");
+  let [from, end] = [0, 0];
+  for (const { 0: escaped, 1: hex, index } of body.matchAll(/=(?:([\da-f]{2})|\r?\n)/gi)) {
+    if (index > from) end += bytes.copy(bytes, end, from, index);
+    if (hex !== undefined) end = bytes.writeUInt8(Number.parseInt(hex, 16), end);
+    from = index + escaped.length;
+  }
+  return bytes.subarray(0, end + bytes.copy(bytes, end, from));
 }
