@@ -14,7 +14,7 @@ import { hiddenCaptures } from "../withdrawals/hidden-captures.ts";
 import { showsAny } from "../withdrawals/hidden-preview.ts";
 import { knownVersions } from "../withdrawals/known-versions.ts";
 import { latestVersions, shorterVersionsIn } from "../withdrawals/replacements.ts";
-import type { BeginsWith } from "../withdrawals/start-checks.ts";
+import type { BeginsWith } from "../withdrawals/file-prefixes.ts";
 import type { WithdrawnPage, WithdrawnPages } from "../withdrawals/withdrawn-pages.ts";
 
 export interface MissedParts {

@@ -21,7 +21,7 @@ import { reviewEdit, trashOf } from "../trash/trashed-files.ts";
 import { isFreed, revokeFreed } from "./freed-copies.ts";
 import { type FileName, knownVersions } from "./known-versions.ts";
 import { longerVersions, type Replacements, shorterVersionsIn } from "./replacements.ts";
-import type { BeginsWith } from "./start-checks.ts";
+import type { BeginsWith } from "./file-prefixes.ts";
 
 export interface VersionParts {
   readonly index: Pick<CaptureIndex, "read">;

@@ -49,7 +49,7 @@ import { previewHidden } from "../../archive/withdrawals/hidden-preview.ts";
 import type { FileName } from "../../archive/withdrawals/known-versions.ts";
 import { type OtherCollections, otherCollections } from "../../archive/withdrawals/other-collections.ts";
 import { otherFiles, reportOtherFiles } from "../../archive/withdrawals/other-files.ts";
-import { createStartCheck } from "../../archive/withdrawals/start-checks.ts";
+import { createPrefixCheck } from "../../archive/withdrawals/file-prefixes.ts";
 import type { WithdrawalCounts } from "../../archive/withdrawals/withdrawal-counts.ts";
 import type { WithdrawnPages } from "../../archive/withdrawals/withdrawn-pages.ts";
 import { DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
@@ -107,7 +107,7 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
   const blobs = blobQueries(engines);
   const ofCaptures = captureServices(engines, scopeOf);
   const lacksFiles = createLacksFiles(engines);
-  const beginsWith = createStartCheck(engines);
+  const beginsWith = createPrefixCheck(engines);
   const trash = new Trash({ ...engines, beginsWith, write: (change) => guardWrite(engines, change) });
   const withTrash = { ...engines, trash, beginsWith };
   const others = otherCollections({

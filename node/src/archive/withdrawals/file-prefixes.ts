@@ -20,7 +20,7 @@ const READ_MS = 15_000;
 const CACHE_BYTES = 256 * 1024;
 
 /** Results are remembered, so that a preview, the withdrawal and its retry read a file only once. */
-export function createStartCheck({ index, ingest, integrity }: Parts): BeginsWith {
+export function createPrefixCheck({ index, ingest, integrity }: Parts): BeginsWith {
   const results = new RecentValues<boolean>(CACHE_BYTES);
   const storedSize = async (hash: string) => (await index.read("filesOf", [hash]))[0]?.size;
 
