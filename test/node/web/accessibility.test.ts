@@ -106,6 +106,19 @@ describe.skipIf(!hasBrowser())("in Chromium", { timeout: DEADLINE_MS }, () => {
     expect(await problemsOf(tab)).toEqual(NO_PROBLEMS);
   });
 
+  test("a table has a shadow only where it is wider than the window", async () => {
+    const path = "/withdraw-page?collection=default";
+    await tab.goto(`${path}&address=example.net/people`);
+    await tab.locator("[name=reason]").fill("privacy");
+    await tab.locator("button.danger").click();
+    await tab.waitForURL(/done=/);
+    const shadow = () => tab.evaluate("getComputedStyle(document.querySelector('.wide')).boxShadow");
+    await tab.setViewportSize(PHONE);
+    await expect.poll(shadow).toContain("inset");
+    await tab.setViewportSize(DESKTOP);
+    await expect.poll(shadow).toBe("none");
+  });
+
   test("a reader gets from the home page to a calendar by keyboard", async () => {
     await using context = await browser.newContext({ baseURL: node.webUrl ?? "" });
     const page = await context.newPage();
