@@ -29,6 +29,7 @@ const NoteSchema = Type.Object({
     "still-in",
     "other-file",
     "other-files-cut",
+    "partly-hidden",
     "future-captures",
     "quotations",
     "files-restricted",
@@ -64,6 +65,7 @@ const NoteSchema = Type.Object({
     "withdrawn-at-mirrors",
   ]),
   subject: Type.Optional(Type.String({ description: "The name or the number that it is about" })),
+  filename: Type.Optional(Type.String({ description: "Of the file that it is about" })),
 });
 export type EffectNote = Static<typeof NoteSchema>;
 

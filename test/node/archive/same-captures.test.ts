@@ -40,8 +40,8 @@ async function requested(asked: SampleFile) {
     await partner.place.ask("withdrawal-request-refresh", {});
     return (await library.place.ask("withdrawal-request-list", {})).find((one) => one.request.file === asked.sha256);
   });
-  return () =>
-    library.place.ask("withdrawal-request-decide", { peer: request.from, id: request.id, decision: "accept" });
+  return (note = "") =>
+    library.place.ask("withdrawal-request-decide", { peer: request.from, id: request.id, decision: "accept", note });
 }
 
 const noteOn = async ({ sha256 }: SampleFile) =>
@@ -81,7 +81,7 @@ test("the page names the other file beforehand, and does not return to the list 
   const [short, long] = [file("paged"), file("paged", 2)];
   await library.upload("default", short, long);
   const [user, path] = [await library.user(), `/withdraw?collection=default&hash=${long.sha256}`];
-  expect((await user.get(path)).text).toContain(`default/${short.sha256} still shows`);
+  expect((await user.get(path)).text).toContain(`“${short.word}.warc.gz” at default/${short.sha256} still shows`);
   expect(await user.send(path, "/withdraw", { collection: "default", hash: long.sha256, reason: "privacy" })).toBe(200);
 });
 
@@ -134,4 +134,49 @@ test("a false version stays when its collection leaves the trash", async () => {
   await othersAfter(gone);
   await library.place.ask("trash-restore-collection", { collection: "papers" });
   expect(await library.api.hashes("papers")).toContain(kept.sha256);
+});
+
+test("a note that does not fit beside the warning is refused before anything is withdrawn", async () => {
+  const short = file("noted");
+  await library.upload("default", short, file("noted", 2));
+  const accept = await requested(short);
+  await expect(accept("n".repeat(452))).rejects.toThrow("451 characters");
+  expect(await library.api.hashes()).toContain(short.sha256);
+  await accept("n".repeat(451));
+  expect(await noteOn(short)).toMatch(/^Other files.* n{451}$/);
+});
+
+test("the command that accepts a request names the other files", async () => {
+  const [short, long] = [file("typed"), file("typed", 2)];
+  await library.upload("default", short, long);
+  await requested(short);
+  const all = await library.place.ask("withdrawal-request-list", {});
+  const id = all.find(({ request }) => request.file === short.sha256)?.request.id ?? "";
+  const { stderr } = await runCommandInProcess("request", "accept", partner.id, id, "--data", library.place.dataDir);
+  expect(stderr).toContain(`archive-node withdraw ${long.sha256}`);
+});
+
+test("the preview names a shorter version that stays, because it came after the withdrawal", async () => {
+  const short = file("again");
+  const long = grown(short, "further");
+  await library.upload("default", long);
+  await othersAfter(long);
+  await library.upload("default", short);
+  await claim(short, long);
+  const { stdout } = await runCommandInProcess("withdraw", long.sha256, "--dry-run", "--data", library.place.dataDir);
+  expect(stdout).toContain(`default/${short.sha256} still shows`);
+  expect(await othersAfter(long)).toBe(`default/${short.sha256}`);
+});
+
+test("the preview of an overlapping page withdrawal also has the count of the result", async () => {
+  const pages = file("overlap", 3);
+  const [first = ""] = pages.urls;
+  await library.upload("default", pages);
+  const withdraw = async (...args: string[]) =>
+    (await runCommandInProcess("withdraw-page", ...args, "--reason", "privacy", "--data", library.place.dataDir))
+      .stdout;
+  await withdraw(first);
+  const all = first.replace(/[^/]*$/, "*");
+  expect(await withdraw(all, "--dry-run")).toMatch(/This hides 2 captures.*already hidden, it covers 3\./s);
+  expect(await withdraw(all)).toContain("3 captures hidden");
 });

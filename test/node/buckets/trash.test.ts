@@ -3,6 +3,7 @@
  *
  * @module-tag system
  */
+import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { expect, test } from "vitest";
@@ -14,6 +15,7 @@ import { archiveWithBucket, bucketSetup, expectServedIntact } from "../../testki
 import { killable, MirrorArchive } from "../../testkit/mirror-archives.ts";
 import { type OperatedMember, operatedArchive } from "../../testkit/operated-archive.ts";
 import { s3Bucket } from "../../testkit/s3-bucket.ts";
+import { grown } from "../../testkit/source-folder.ts";
 import type { SyncNode } from "../../testkit/sync-nodes.ts";
 import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
@@ -75,6 +77,41 @@ test.each([true, false])("a restore keeps the trash and its dates; into a new ar
   await place.ask("trash-restore-collection", { collection: "papers" });
   expect(await place.ask("collection-show", { name: "papers" })).toEqual(settings);
   expect(await api.cdx(paper.urls[0] ?? "", "papers")).toHaveLength(1);
+});
+
+test.each([true, false])("a restore names overlapping files; new archive: %s", { tags: ["full"] }, async (isNew) => {
+  await using s3 = await s3Bucket();
+  await using archive = await operatedArchive(1, {
+    backup: { destination: s3.secrets.all, schedule: "0 0 29 2 *", copies: 1 },
+    ...(isNew && { restoreFrom: s3.secrets.all, restoreIfPresent: true }),
+  });
+  const [member] = archive.members as [OperatedMember];
+  const { place } = member;
+  const before = await member.start();
+  const [ofErased, ofEarly] = [grown(erased, "more"), grown(early, "further")];
+  for (const { bytes } of [erased, early, paper, ofErased, ofEarly]) await before.upload(bytes);
+  await place.command("backup");
+  await before.upload(late.bytes);
+  for (const file of [erased, early, paper, late])
+    await place.ask("withdraw", { ...named(file), trash: file === early });
+  const [newest] = await place.ask("backup-list", {});
+  const key = restrictionsKey(place.node.nodeId, newest?.backup ?? "");
+  await waitUntil("the withdrawals in the bucket", async () => (await s3.get(key)).includes(late.sha256), SOON);
+  await place.kill();
+  await rm(place.dataDir, { recursive: true });
+
+  await member.start();
+  if (!isNew) await place.command("restore");
+  const { changes } = await place.ask("audit-list", {});
+  expect(changes.flatMap(({ action, subject }) => (action === "withdraw" ? subject : [])).sort()).toEqual(
+    [
+      `${erased.sha256}: some captures are still shown by default/${ofErased.sha256}`,
+      `${early.sha256}: some captures are still shown by default/${ofEarly.sha256}`,
+      `${late.sha256}: not all files were compared`,
+    ].sort(),
+  );
+  await expect(place.storedFile(erased.sha256)).rejects.toThrow();
+  expect(await place.ask("withdraw", named(erased))).toMatchObject({ areOtherFilesCut: true });
 });
 
 test("a file in a bucket stays there until it is erased, and goes into the trash while the bucket is away", async () => {
@@ -139,4 +176,37 @@ test("a mirror of the last release hides what is in the trash", async () => {
   await owner.place.ask("trash-restore-collection", { collection: "papers" });
   await owner.place.ask("trash-restore-file", named(back, "papers"));
   for (const { urls } of [back, paper]) await holder.untilShown("papers", urls[0]);
+});
+
+test("an unreviewed file stays in the trash through a rollback to the last release", { tags: ["full"] }, async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { library } = await MirrorArchive.startAll(cleanUp, killable("library"));
+  const { place } = library;
+  await place.ask("collection-add", { name: "papers", access: "Public" });
+  for (const name of ["default", "papers"]) await library.upload(name, paper);
+  await place.ask("collection-remove", { name: "papers", trash: true });
+  await place.ask("withdraw", named(paper));
+  await place.ask("trash-restore-collection", { collection: "papers" });
+  const entries = await place.ask("trash-list", {});
+  expect(entries).toMatchObject([{ hash: paper.sha256, isUnreviewed: true }]);
+
+  const released = await releasedProgram(LAST_RELEASE);
+  const rebuild = async () => void execFileSync(released, ["rebuild", "--data", place.dataDir]);
+  for (const [added, whileStopped] of [[early], [late, rebuild]] as const) {
+    place.program = released;
+    await library.restart(whileStopped);
+    for (const name of ["default", "papers", "trash.papers"]) {
+      expect(await library.shows(name, paper.urls[0])).toBe(false);
+      const { status } = await library.api.get(`/api/v1/collections/${name}/warcs/${paper.sha256}/content`);
+      expect([400, 404, 410]).toContain(status);
+    }
+    expect((await library.api.get(`/search?q=${paper.word}`)).text).not.toContain(paper.urls[0]);
+    await library.upload("papers", added);
+    place.program = undefined;
+    await library.restart();
+    expect(await place.ask("trash-list", {})).toEqual(entries);
+    expect(await library.shows("papers", paper.urls[0])).toBe(false);
+  }
+  await place.ask("trash-restore-file", named(paper, "papers"));
+  for (const { urls } of [paper, early, late]) expect(await library.shows("papers", urls[0])).toBe(true);
 });

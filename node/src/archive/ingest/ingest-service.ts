@@ -11,13 +11,14 @@ import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { CatalogBlob } from "../catalog/blob-row.ts";
 import type { Commit, ParseResult, SameName, WithdrawnFile } from "../catalog/calls.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
+import { readSpool } from "../catalog/capture-spool.ts";
 import type { FileIntegrity } from "../integrity/file-integrity.ts";
 import type { Place } from "../locations/in-place/place.ts";
 import type { OffloadMark } from "../locations/offload-mark.ts";
 import type { WithdrawOptions } from "../services/withdrawal-service.ts";
 import type { BlobStore, ReceivedBlob } from "../storage/blob-store.ts";
 import { isTrash } from "../trash/trashed-files.ts";
-import type { DamagedRange } from "../warc/record.ts";
+import type { CaptureRow, DamagedRange } from "../warc/record.ts";
 import type { ArchiveParser, ParseOutcome } from "./archive-parser.ts";
 import { checkAnnounced, checkSound, checkWithdrawn } from "./checks.ts";
 import { IngestError } from "./errors.ts";
@@ -138,6 +139,12 @@ export interface IngestService {
   link(file: PlacedFile, request: IngestRequest): Promise<IngestReceipt>;
   /** See `ingestSmallFiles`. @throws {StorageError} as `ingest` */
   ingestSmallFiles(files: readonly SmallFile[], request: SmallFilesRequest): Promise<ReadonlyMap<string, SmallOutcome>>;
+  /**
+   * Reads the captures of a file without adding it. Nothing is left behind.
+   *
+   * @throws if the bytes have another hash or cannot be read to their end; as `ingest`
+   */
+  capturesIn(body: AsyncIterable<Uint8Array>, hash: string, signal: AbortSignal): AsyncIterable<readonly CaptureRow[]>;
   readonly withdrawnFiles: Pick<WithdrawnFiles, "in" | "sizeOf" | "replacementsIn" | "everReplacedIn">;
   readonly lockVersion: OutgrownDeps["lockVersion"];
   /** See `IntakeService`. */
@@ -209,6 +216,7 @@ export function createIngestService(deps: IngestDeps): IngestService {
     take: (file, request) => withMetrics(deps, () => take(ofSources, locks, file, request)),
     link: (file, request) => withMetrics(deps, () => link(ofSources, locks, file, request)),
     ingestSmallFiles: (files, request) => ingestSmallFiles(deps, locks, files, request),
+    capturesIn: (...file) => capturesIn(deps, ...file),
     withdrawnFiles,
     lockVersion,
     addStored: async ({ hash, from, to, receivedAt }) => {
@@ -349,6 +357,21 @@ async function ingest(
   await deps.blobs.checkRoom(request.sizeBytes ?? 0);
   if (request.sizeBytes !== undefined) await deps.room.check(request.sizeBytes, request);
   return settle(deps, locks, onVolume(deps, await deps.blobs.receive(body, signal), request), request);
+}
+
+const ROWS_PER_BATCH = 1_000;
+
+async function* capturesIn(deps: IngestDeps, ...[body, hash, signal]: Parameters<IngestService["capturesIn"]>) {
+  await deps.blobs.checkRoom(0);
+  await using temporary = new AsyncDisposableStack();
+  const file = temporary.adopt(await deps.blobs.receive(body, signal), (one) => one.discard({ named: false }));
+  checkAnnounced(file, { sha256: hash, sizeBytes: undefined });
+  const spool = temporary.adopt(spoolPath(deps), (path) => rm(path, { force: true }));
+  const { reading, captures } = await deps.parser.parse({ path: file.path, spool }, file.size, signal);
+  const rows: CaptureRow[] = [];
+  for (const row of captures === 0 ? [] : readSpool(spool)) if (rows.push(row) === ROWS_PER_BATCH) yield rows.splice(0);
+  yield rows;
+  if (reading.reason !== undefined) throw new Error(reading.reason);
 }
 
 function onVolume(deps: IngestDeps, received: ReceivedBlob, { origin }: Pick<IngestRequest, "origin">): Arrival {

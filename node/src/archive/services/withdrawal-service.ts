@@ -101,15 +101,26 @@ export interface WithdrawalService {
    * @param store - uploads the file under this name
    */
   readonly keepInTrash: (file: FileName, store: (collection: string) => Promise<unknown>) => Promise<void>;
-  /** The files that show captures of this one, also after an embargo. Those of mirrors are left to their owners. */
+  /**
+   * The files that will still show captures of this one, also after an embargo, once it is withdrawn with its versions.
+   * Those of mirrors are left to their owners.
+   *
+   * @param file - without a collection, it is withdrawn from all
+   */
   readonly otherFiles: (
-    hash: string,
+    file: { readonly hash: string; readonly collection?: string },
     among: readonly Candidate[],
     signal: AbortSignal,
     limitMs?: number,
   ) => Promise<OtherFiles>;
   /** Names those that a takedown has left in the log and the audit log. */
   readonly reportOtherFiles: (hash: string, others: OtherFiles) => Promise<void>;
+  /** Finds and names them for a file that a restore has left out. @param open - is called if the catalog lacks its captures */
+  readonly reportRestored: (
+    hash: string,
+    open: (signal: AbortSignal) => AsyncIterable<Uint8Array>,
+    signal: AbortSignal,
+  ) => Promise<void>;
   /** Whether the file, or the longer one that has replaced it, is withdrawn and was not only freed. */
   readonly isTakenDown: (file: { readonly collection: string; readonly hash: string }) => Promise<boolean>;
   /** The names that the withdrawn files of a collection had, by hash. */

@@ -9,12 +9,12 @@ import type { CaptureReader } from "../catalog/stored-capture.ts";
 import type { CollectionList } from "../collections/collection-list.ts";
 import type { EditService } from "../edits/edits.ts";
 import type { IngestService } from "../ingest/ingest-service.ts";
+import type { BeginsWith } from "../withdrawals/file-prefixes.ts";
 import { isFreed } from "../withdrawals/freed-copies.ts";
 import { hiddenCaptures } from "../withdrawals/hidden-captures.ts";
 import { showsAny } from "../withdrawals/hidden-preview.ts";
 import { knownVersions } from "../withdrawals/known-versions.ts";
 import { latestVersions, shorterVersionsIn } from "../withdrawals/replacements.ts";
-import type { BeginsWith } from "../withdrawals/file-prefixes.ts";
 import type { WithdrawnPage, WithdrawnPages } from "../withdrawals/withdrawn-pages.ts";
 
 export interface MissedParts {

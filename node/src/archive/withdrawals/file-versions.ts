@@ -18,10 +18,10 @@ import { isWithdrawnToTheEnd } from "../ingest/outgrown.ts";
 import type { Version, WithdrawOptions } from "../services/withdrawal-service.ts";
 import type { Trash } from "../trash/trash.ts";
 import { reviewEdit, trashOf } from "../trash/trashed-files.ts";
+import type { BeginsWith } from "./file-prefixes.ts";
 import { isFreed, revokeFreed } from "./freed-copies.ts";
 import { type FileName, knownVersions } from "./known-versions.ts";
 import { longerVersions, type Replacements, shorterVersionsIn } from "./replacements.ts";
-import type { BeginsWith } from "./file-prefixes.ts";
 
 export interface VersionParts {
   readonly index: Pick<CaptureIndex, "read">;
@@ -138,12 +138,21 @@ export async function withdrawVersions(
   if (isReturned) await trashLonger(parts, versions, file);
   using _turn = await parts.ingest.lockVersion(file);
   await checkLongest(versions, hash, trashedAt === undefined);
-  // The caller has ended the freeing of the file already.
-  const isShown = options.evenIfUnknown === true || (await isFreed(parts.edits, file)) !== undefined;
-  const state = isShown ? "shown" : await versions.stateOf(hash);
+  const state = await stateBefore(parts, file, options);
   await withdrawShorter(parts, file, state, trashedAt);
   if (state !== undefined) await keepOutShorter(parts, file, await versions.replacements());
   return await parts.trash.withdraw(file, options);
+}
+
+/** The versions that a requested withdrawal would take with the file. */
+export async function goingWith(parts: VersionParts, file: FileName, options: WithdrawOptions): Promise<string[]> {
+  return shorterVersions(versionsIn(parts, file.collection), file.hash, await stateBefore(parts, file, options));
+}
+
+async function stateBefore(parts: VersionParts, file: FileName, options: WithdrawOptions): Promise<VersionState> {
+  // The caller may have ended the freeing of the file already.
+  const isShown = options.evenIfUnknown === true || (await isFreed(parts.edits, file)) !== undefined;
+  return isShown ? "shown" : versionsIn(parts, file.collection).stateOf(file.hash);
 }
 
 async function withdrawShorter(

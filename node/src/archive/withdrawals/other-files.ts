@@ -9,7 +9,7 @@ import type { FileName } from "./known-versions.ts";
 
 export interface OtherFiles {
   readonly files: readonly FileName[];
-  /** Whether a limit or a failure has ended the search, so that there may be more. */
+  /** Whether a limit or a failure has ended the search, or the captures are unknown, so that there may be more. */
   readonly isCut: boolean;
 }
 
@@ -18,8 +18,11 @@ interface Search {
   readonly hash: string;
   readonly scopes: readonly AccessScope[];
   readonly limitMs?: number | undefined;
+  /** Reads its captures from a copy, if the catalog lacks them. */
+  readonly read?: (signal: AbortSignal) => Batches;
 }
 
+type Batches = AsyncIterable<readonly CaptureName[], void>;
 type Index = Pick<CaptureIndex, "read">;
 
 /** Their names fit into the 4 KiB that proxies commonly allow for the headers of a response. */
@@ -28,25 +31,27 @@ const LIMIT_MS = 10_000;
 const BATCH = 1_000;
 
 /** It never fails, because a takedown must not depend on it. */
-export async function otherFiles(index: Index, search: Search, signal: AbortSignal): Promise<OtherFiles> {
+export async function otherFiles(index: Index, search: Search, signal?: AbortSignal): Promise<OtherFiles> {
   const files = new Map<string, FileName>();
-  const isCut = search.scopes.length > 0 && (await collect(index, search, files, signal).catch(() => true));
-  return { files: [...files.values()].slice(0, MAX_FILES), isCut };
+  const limit = AbortSignal.timeout(search.limitMs ?? LIMIT_MS);
+  const within = signal === undefined ? limit : AbortSignal.any([signal, limit]);
+  const isCut = search.scopes.length > 0 && (await collect(index, search, files, within).catch(() => true));
+  return { files: [...files.values()].slice(0, MAX_FILES), isCut: isCut || limit.aborted };
 }
 
 /** @returns whether a limit has ended the search */
 async function collect(
   index: Index,
-  { hash, scopes, limitMs = LIMIT_MS }: Search,
+  search: Search,
   files: Map<string, FileName>,
   signal: AbortSignal,
 ): Promise<boolean> {
-  const endMs = performance.now() + limitMs;
-  for await (const captures of capturesOf(index, hash, signal)) {
-    for (const scope of scopes) {
-      const { shown, isCut } = await shownIn(index, scope, { except: hash, captures }, signal);
+  for await (const captures of capturesOf(index, search, signal)) {
+    if (captures === "unknown") return true;
+    for (const scope of search.scopes) {
+      const { shown, isCut } = await shownIn(index, scope, { except: search.hash, captures }, signal);
       for (const one of shown) files.set(`${scope.name}/${one}`, { collection: scope.name, hash: one });
-      if (isCut || files.size > MAX_FILES || performance.now() > endMs) return true;
+      if (isCut || files.size > MAX_FILES || signal.aborted) return true;
     }
   }
   return false;
@@ -88,11 +93,24 @@ async function shownIn(
   return { shown: found.flatMap((capture) => (isVisible(scope, capture) ? capture.hash : [])), isCut };
 }
 
+/** A catalog that was rebuilt or restored has the withdrawal of a file, but not its captures. */
 async function* capturesOf(
   index: Index,
-  hash: string,
+  { hash, scopes, read }: Search,
   signal: AbortSignal,
-): AsyncGenerator<readonly CaptureName[], void> {
+): AsyncGenerator<readonly CaptureName[] | "unknown", void> {
+  let isKnown = false;
+  for await (const captures of inCatalog(index, hash, signal)) {
+    isKnown ||= captures.length > 0;
+    yield captures;
+  }
+  if (isKnown) return;
+  if (read !== undefined) return yield* read(signal);
+  for (const { name: collection } of scopes)
+    if ((await index.read("withdrawn", { collection, hash }, signal)) !== undefined) yield "unknown";
+}
+
+async function* inCatalog(index: Index, hash: string, signal: AbortSignal): Batches {
   const held = (await index.read("holders", hash, signal)).find(({ captures }) => captures > 0);
   if (held !== undefined) {
     for (let skip = 0; skip < held.captures; skip += BATCH) {

@@ -24,6 +24,8 @@ export interface LaterRestrictions {
   readonly withdrawals: string;
   /** The latest values that the backup has not seen, of the kinds that can restrict. They may be stricter or not. */
   readonly edits: readonly Edit[];
+  /** The withdrawals that the other backups have. */
+  readonly files: readonly Withdrawal[];
 }
 
 interface Restrictions {
@@ -56,7 +58,7 @@ export async function laterRestrictions(
   live?: () => Readable,
 ): Promise<LaterRestrictions> {
   const others = [...(selected.backup.restrictions === undefined ? [] : [selected.backup]), ...laterBackups(selected)];
-  if (others.length === 0) return { withdrawals: "", edits: [] };
+  if (others.length === 0) return { withdrawals: "", edits: [], files: [] };
   const own = await restrictionsIn(reader.journal(selected.backup));
   const settled = new Set([...own.current.map(textOf), ...own.lifted]);
   const lines = new Map<string, ParsedLine>();
@@ -74,13 +76,13 @@ export async function laterRestrictions(
   const edits = editsOf(unseen);
   const files = await applicableTo(withdrawalsOf(unseen), own, live);
   const trashed = unseen.flatMap(({ entry }) => (entry === undefined ? [] : trashLines(entry, own.held)));
-  const added = [
-    ...restrictedEdits(editsOf(own.current), edits),
-    ...trashed,
-    ...files,
-    ...(await grownIntoTrash(files, own)),
-  ];
-  return { withdrawals: added.map((line) => `${JSON.stringify(line)}\n`).join(""), edits };
+  const grown = await grownIntoTrash(files, own);
+  const added = [...restrictedEdits(editsOf(own.current), edits), ...trashed, ...files, ...grown];
+  return {
+    withdrawals: added.map((line) => `${JSON.stringify(line)}\n`).join(""),
+    edits: [...edits, ...grown.filter((line) => "kind" in line)],
+    files,
+  };
 }
 
 async function applicableTo(

@@ -17,9 +17,9 @@ import { kindsWhere } from "../../archive/edits/edit-states.ts";
 import { IngestError } from "../../archive/ingest/errors.ts";
 import { lockedSecretsMessage } from "../../archive/secrets/locked-secrets.ts";
 import type { SecretStore } from "../../archive/secrets/secret-store.ts";
-import { isTrash, TRASH_REVIEW, withoutTrash } from "../../archive/trash/trashed-files.ts";
+import { isTrash, withoutTrash } from "../../archive/trash/trashed-files.ts";
 import { withoutFreeing } from "../../archive/withdrawals/freed-copies.ts";
-import { grownFromTakedowns } from "../../archive/withdrawals/known-versions.ts";
+import { type FileName, grownFromTakedowns } from "../../archive/withdrawals/known-versions.ts";
 import type { RestoreReport, RestoreRequest } from "../../contract/backup-requests.ts";
 import { type BackupReader, readBackups } from "./backup-reader.ts";
 import { filesFolder, type StoredBackup } from "./bucket-layout.ts";
@@ -36,6 +36,7 @@ import {
   restoreWithdrawals,
 } from "./restore-restrictions.ts";
 import { restoredSecrets } from "./restored-secrets.ts";
+import { reportTakedowns } from "./restored-takedowns.ts";
 import { type SelectedBackup, selectBackup } from "./select-backup.ts";
 
 export type RestoreProgress = Omit<RestoreReport, "request" | "state">;
@@ -55,6 +56,8 @@ export interface RestoreMissingParts extends Omit<RestoreRequest, "request">, Re
 interface RestorePlan {
   readonly missing: readonly JournalEntry[];
   readonly withdrawn: number;
+  /** The files that were withdrawn after the backup, here or in a later one. */
+  readonly takedowns: readonly FileName[];
   /** By `keyOf`: the files that have grown from one which was taken down here. They go into the trash. */
   readonly grown: ReadonlySet<string>;
   /** Files that the archive has although its own backup records them as withdrawn. */
@@ -79,6 +82,7 @@ export async function restoreMissing(parts: RestoreMissingParts, signal: AbortSi
     missing: lacking,
     grown,
     withdrawn,
+    takedowns,
     refusals,
     kept,
     secretsProblem,
@@ -110,6 +114,7 @@ export async function restoreMissing(parts: RestoreMissingParts, signal: AbortSi
         : { ...progress, failed: progress.failed + 1, message: progress.message ?? outcome.problem };
     parts.onProgress(progress);
   });
+  await reportTakedowns(parts.services, { from: parts.from, archive: backup.archive, files: takedowns }, signal);
   const locked = lockedSecretsMessage(parts.secrets, parts.services.settings);
   const messages = [progress.message, secretsProblem, locked].filter((message) => message !== undefined);
   if (messages.length === 0) return progress;
@@ -127,9 +132,11 @@ async function prepare(
   const { backup } = selected;
   const kinds = kindsWhere(({ liveRestore }) => liveRestore !== "skipped");
   const state = withoutFreeing(await finalState(reader.journal(backup), kinds));
-  const { withdrawals: lines, edits: laterEdits } = await laterRestrictions(reader, selected, () =>
-    createReadStream(parts.journal),
-  );
+  const {
+    withdrawals: lines,
+    edits: laterEdits,
+    files: takedowns,
+  } = await laterRestrictions(reader, selected, () => createReadStream(parts.journal));
   const later = await finalState(Readable.from(lines, { objectMode: false }));
   const edits = [...state.edits.values()];
   const mismatched = await mismatchedCollections(parts.services, edits);
@@ -141,9 +148,8 @@ async function prepare(
   const isOwn = isSameObject || parts.ownIds.includes(backup.archive);
   const found = isOwn ? await restoredSecrets(reader, selected) : undefined;
   if (found !== undefined) await parts.secrets.merge(found.secrets);
-  const marks = [...later.edits.values()].filter(({ kind }) => kind === TRASH_REVIEW);
   const made = await restoreSettings(parts, {
-    restored: [...edits, ...marks].filter(isRestored),
+    restored: edits.filter(isRestored),
     later: laterEdits.filter(isRestored),
     isOwn,
   });
@@ -168,7 +174,8 @@ async function prepare(
   return {
     missing,
     grown: await grownFromTakedowns(state, parts.services.withdrawals.isTakenDown),
-    withdrawn,
+    withdrawn: withdrawn.length,
+    takedowns: [...takedowns, ...withdrawn],
     refusals,
     kept: isOwn || isNamesake ? kept : [],
     secretsProblem: found?.damaged?.message,
@@ -187,16 +194,16 @@ async function missingFiles(
   files: JournalState["files"],
   keptOut: ReadonlySet<string>,
   signal: AbortSignal,
-): Promise<{ readonly missing: readonly JournalEntry[]; readonly withdrawn: number }> {
+): Promise<Readonly<Record<"missing" | "withdrawn", readonly JournalEntry[]>>> {
   const missing: JournalEntry[] = [];
-  let withdrawn = 0;
+  const withdrawn: JournalEntry[] = [];
   for (const [collection, entries] of Map.groupBy(files.values(), (entry) => entry.collection)) {
     for (const batch of batches(entries)) {
       const hashes = batch.map(({ hash }) => hash);
       const held = await holdings.heldOf(collection, hashes, signal);
       const withdrawnHere = await holdings.withdrawnOf(collection, hashes, signal);
       for (const entry of batch.filter(({ hash }) => !held.has(hash))) {
-        if (withdrawnHere.has(entry.hash) || keptOut.has(keyOf(entry))) withdrawn += 1;
+        if (withdrawnHere.has(entry.hash) || keptOut.has(keyOf(entry))) withdrawn.push(entry);
         else missing.push(entry);
       }
     }

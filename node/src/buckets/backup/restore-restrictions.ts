@@ -32,7 +32,7 @@ export interface RestoreTarget {
   readonly journal: string;
   readonly services: Pick<
     ArchiveServices,
-    "uploads" | "holdings" | "edits" | "settings" | "collectionList" | "collections" | "withdrawals"
+    "uploads" | "holdings" | "edits" | "settings" | "collectionList" | "collections" | "withdrawals" | "mirrorStates"
   >;
 }
 

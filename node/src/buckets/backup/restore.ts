@@ -38,6 +38,7 @@ import { recordMissingFiles } from "./missing-files.ts";
 import { closedInsteadOfDeleted, madeCollections, neededRules, requiredRules } from "./required-rules.ts";
 import { recordRestoredBackup } from "./restored-backup.ts";
 import { restoredSecrets } from "./restored-secrets.ts";
+import type { RestoredTakedowns } from "./restored-takedowns.ts";
 import { type SelectedBackup, selectBackup } from "./select-backup.ts";
 
 export interface RestoreParts {
@@ -84,7 +85,7 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
     (await mayBeContinuedByReplica(parts, journalPosition(draft, backup.journal.sizeBytes), signal));
   const deferred = isReplicated ? await reader.restrictions(backup) : "";
   const source = isReplicated ? { ...reader, restrictions: async () => "" } : reader;
-  const { withdrawals, edits: later } = await laterRestrictions(source, selected);
+  const { withdrawals, edits: later, files: withdrawn } = await laterRestrictions(source, selected);
   await appendFile(draft, withdrawals, { flush: true });
   const { files, edits } = await finalState(createReadStream(draft), new Set([COLLECTIONS.editKind]));
   const required = await requiredRules(reader, selected, madeCollections([...edits.values(), ...later]));
@@ -110,6 +111,8 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
   await keepOwnValues(dataDir, draft, [...later, ...required.map(rulesEdit)], collectionsOfUnknown(files, new Set()));
   await restoreSecrets(parts, reader, selected);
   await writeDurably(dataFiles(dataDir).restoredRestrictions, deferred);
+  const takedowns: RestoredTakedowns = { from, archive: backup.archive, files: withdrawn };
+  await writeDurably(dataFiles(dataDir).restoredTakedowns, JSON.stringify(takedowns));
   // The backup may be older than the use of an invitation.
   await rm(dataFiles(dataDir).invitationEpoch, { force: true });
   await recordRestoredBackup(dataDir, backup, await reader.summary(backup));

@@ -12,6 +12,7 @@ import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { namesFiles } from "./journal-lines.ts";
 import type { RestoreTarget } from "./restore-restrictions.ts";
+import type { RestoredTakedowns } from "./restored-takedowns.ts";
 
 interface Parts extends Pick<RestoreTarget, "services"> {
   readonly config: Pick<NodeConfig, "dataDir" | "backup">;
@@ -45,6 +46,10 @@ export class RestrictionRecovery implements Component {
       signal.throwIfAborted();
       logger.warn({ err }, "could not compare the restrictions with those in the bucket; will retry");
     });
+    await this.#reportTakedowns(signal).catch((err: unknown) => {
+      signal.throwIfAborted();
+      logger.warn({ err }, "could not search for other files with withdrawn captures; will retry at the next start");
+    });
   }
 
   readonly stop = async (): Promise<void> => undefined;
@@ -67,6 +72,15 @@ export class RestrictionRecovery implements Component {
     if (lines !== undefined) await this.#apply(lines);
     this.#state = lines === undefined ? "volume-lost" : "complete";
     return lines !== undefined;
+  }
+
+  async #reportTakedowns(signal: AbortSignal): Promise<void> {
+    const { restoredTakedowns } = dataFiles(this.#parts.config.dataDir);
+    const stored = await readIfExists(restoredTakedowns);
+    if (stored === undefined) return;
+    const { reportTakedowns } = await import("./restored-takedowns.ts");
+    await reportTakedowns(this.#parts.services, JSON.parse(stored) as RestoredTakedowns, signal);
+    await rm(restoredTakedowns);
   }
 
   async #apply(lines: string): Promise<void> {

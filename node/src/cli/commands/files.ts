@@ -8,6 +8,7 @@ import { archiveCommand } from "../archive-command.ts";
 import { warn } from "../command-io.ts";
 import type { Commands } from "../declaration.ts";
 import { columnsOf, tableOf } from "../table.ts";
+import { otherFileWarnings } from "./other-files.ts";
 import { printPeerNames } from "./peer-operands.ts";
 
 const COLLECTION = /^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$/;
@@ -27,7 +28,7 @@ export const COMMANDS: Commands = {
     run: async (file, { call, show }) => {
       const { hash, collection } = fileOf(file.hash, file.collection);
       const result = await call("withdraw", { collection, hash, ...(file.trash && { trash: true }) });
-      const { isTextOut, stillIn, remainsAt, otherFiles = [], areOtherFilesCut = false } = result;
+      const { isTextOut, stillIn, remainsAt } = result;
       const note =
         remainsAt && `its bytes remain at source ${remainsAt}: if they must be erased, delete the file there`;
       const done = `${hash} withdrawn from collection ${collection}${file.trash ? " into the trash" : ""}\n${note ?? ""}`;
@@ -35,12 +36,7 @@ export const COMMANDS: Commands = {
         { ...result, collection, hash },
         done,
         ...othersNotes("still holds this file", stillIn),
-        ...otherFiles.map(
-          (one) =>
-            `archive-node: another file still shows some of its captures: withdraw those pages, or that whole file with archive-node withdraw ${one.hash} --collection ${one.collection} --trash`,
-        ),
-        areOtherFilesCut &&
-          "archive-node: not all files were compared, so others may show its captures: withdraw those pages to be sure",
+        ...otherFileWarnings(result),
       );
       if (isTextOut) return EXIT_CODES.ok;
       warn(

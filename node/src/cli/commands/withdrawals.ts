@@ -1,9 +1,11 @@
 /** `archive-node withdrawn` and `request`: the pages that are withdrawn, and the withdrawals that peers ask for. */
 
 import { archiveCommand, changing, listing } from "../archive-command.ts";
+import { warn } from "../command-io.ts";
 import type { Command, Commands } from "../declaration.ts";
 import { given } from "../option-values.ts";
 import { columnsOf } from "../table.ts";
+import { otherFileWarnings } from "./other-files.ts";
 
 export const COMMANDS: Commands = {
   "withdrawn list": archiveCommand({
@@ -36,7 +38,8 @@ function deciding(decision: "accept" | "reject", description: string): Command {
     operands: ["PEER", "ID"],
     options: { "--note TEXT": "A comment for the peer." },
     run: async ({ peer, id, note }, { call, say }) => {
-      await call("withdrawal-request-decide", { peer, id, decision, ...given({ note }) });
+      const result = await call("withdrawal-request-decide", { peer, id, decision, ...given({ note }) });
+      for (const warning of otherFileWarnings(result)) warn(warning);
       return say(`request ${id} ${decision}ed`);
     },
   });

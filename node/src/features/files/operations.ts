@@ -7,7 +7,6 @@ import { type Caller, hasRole } from "../../archive/caller.ts";
 import type { CollectionList } from "../../archive/collections/collection-list.ts";
 import type { WithdrawalService } from "../../archive/services/withdrawal-service.ts";
 import type { Trash } from "../../archive/trash/trash.ts";
-import type { OtherFiles } from "../../archive/withdrawals/other-files.ts";
 import { hidesCaptures } from "../../contract/collection-rules.ts";
 import { PageWithdrawalSchema } from "../../contract/page-withdrawal.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
@@ -27,6 +26,7 @@ import {
   PEERS_ASKED,
   type ReachNeeds,
   requestSender,
+  withNames,
   withReach,
 } from "../withdrawals/reach.ts";
 
@@ -113,7 +113,7 @@ export const FILE_OPERATIONS = {
       const trashedAt = trash ? await trashTime(needs, { collection, hash }, file) : undefined;
       const stillIn = await stillHeldIn(needs, collection, hash, call);
       // The catalog forgets the digests with the file.
-      const others = await withdrawals.otherFiles(hash, collectionsFor(needs, call), signal);
+      const others = await withdrawals.otherFiles({ collection, hash }, collectionsFor(needs, call), signal);
       const withdrawn = await withdrawals.withdraw(collection, hash, signal, { trashedAt, withVersions: "requested" });
       if (withdrawn === undefined) throw new OperationError("FILE_UNKNOWN", { collection, hash });
       const what = reason === undefined ? hash : `${file?.filename ?? hash}: ${reason}`;
@@ -123,7 +123,7 @@ export const FILE_OPERATIONS = {
       await needs.changes.record(author, { action: trash ? "trash" : "withdraw", collection, subject });
       if (reason !== undefined) await peers?.send({ file: hash, reason }, author);
       const { inPlaceAt: remainsAt } = placeFor(call.caller, { inPlaceAt: withdrawn.remainsAt, origin: file?.origin });
-      return { ...withdrawn, ...(remainsAt && { remainsAt }), stillIn, ...(await remaining(needs, others, signal)) };
+      return { ...withdrawn, ...(remainsAt && { remainsAt }), stillIn, ...otherFileFields(others) };
     },
     preview: async (needs, { collection, hash, reason, askPeers, trash }, call) => {
       const { withdrawals } = needs;
@@ -136,26 +136,16 @@ export const FILE_OPERATIONS = {
         throw new OperationError("FILE_UNKNOWN", { collection, hash });
       const stillIn = await stillHeldIn(needs, collection, hash, call);
       const versions = (await withdrawals.versionsOf(collection, hash)).map((one) => one.hash);
-      const { files, isCut } = await withdrawals.otherFiles(hash, collectionsFor(needs, call), signal);
-      const staying = files.filter((one) => one.collection !== collection || !versions.includes(one.hash));
+      const found = await withdrawals.otherFiles({ collection, hash }, collectionsFor(needs, call), signal);
+      const others = await withNames(needs, found, call);
       const loss =
         (effects && (await withShorter(needs, collection, [hash, ...versions], effects, signal))) ??
         (await erasureEffects(needs, collection, hash, call));
-      return withReach(needs, loss ? withTrash(loss, trash) : { canUndo: false }, {
-        askPeers,
-        stillIn,
-        others: { files: staying, isCut },
-      });
+      return withReach(needs, loss ? withTrash(loss, trash) : { canUndo: false }, { askPeers, stillIn, others });
     },
     audit: "by-service",
   }),
 };
-
-/** Leaves out the versions that went with the file. */
-async function remaining({ blobs }: FileWithdrawalNeeds, { files, isCut }: OtherFiles, signal: AbortSignal) {
-  const held = await Promise.all(files.map(({ collection, hash }) => blobs.blob(collection, hash, signal)));
-  return otherFileFields({ files: files.filter((_file, at) => held[at] !== undefined), isCut });
-}
 
 /** Adds the shorter versions that go with the file. It has all their captures. */
 async function withShorter(

@@ -42,7 +42,9 @@ function linesOf(effects: ShownEffects, language: Language) {
     (captures > 0 || isCut || notes.some(({ code }) => code === "future-captures")) && t.captures(captures, isCut),
     revisits > 0 ? t.revisits(revisits, areRevisitsCut) : areRevisitsCut && t.revisitsUnknown,
     files > 0 && t.files(files, effects.bytes),
-    ...notes.map(({ code, subject = "" }) => (code in t.notes ? t.notes[code](subject) : `${code} ${subject}`)),
+    ...notes.map(({ code, subject = "", filename }) =>
+      code in t.notes ? t.notes[code](subject, filename) : `${code} ${subject}`,
+    ),
     undoText(effects, t),
   ];
   return {

@@ -16,10 +16,11 @@ export const de: typeof en = {
   notes: {
     "withdrawn-from": (name) => `Es wird aus der Sammlung ${name} zurückgezogen.`,
     "still-in": (name) => `Die Sammlung ${name} enthält es weiterhin, bis Sie es auch dort zurückziehen.`,
-    "other-file": (file) =>
-      `Die Datei ${file} zeigt einige derselben Aufnahmen weiterhin, bis Sie auch diese Datei oder die Seiten zurückziehen.`,
+    "other-file": (file, name) =>
+      `Die Datei ${name ? `„${name}“ unter ` : ""}${file} zeigt einige derselben Aufnahmen weiterhin, bis Sie auch diese Datei oder die Seiten zurückziehen.`,
     "other-files-cut": () =>
       "Nicht alle Dateien wurden verglichen. Weitere können dieselben Aufnahmen zeigen, solange Sie die Seiten nicht zurückziehen.",
+    "partly-hidden": (all) => `Betroffene Aufnahmen einschließlich der bereits ausgeblendeten: ${all}.`,
     "future-captures": () => "Auch später hinzukommende passende Aufnahmen werden ausgeblendet.",
     quotations: () => "Seiten, die den Inhalt zitieren, bleiben lesbar, etwa Listen und Suchergebnisse der Website.",
     "files-restricted": () =>

@@ -4,13 +4,14 @@ import { FORMATS } from "../../web/ui/formats.ts";
 const { count, size } = FORMATS.en;
 const atLeast = (isCut: boolean) => (isCut ? "at least " : "");
 
-const notes: Readonly<Record<EffectNote["code"], (subject: string) => string>> = {
+const notes: Readonly<Record<EffectNote["code"], (subject: string, filename?: string) => string>> = {
   "withdrawn-from": (name) => `It is withdrawn from the collection ${name}.`,
   "still-in": (name) => `The collection ${name} still has it, until you withdraw it there too.`,
-  "other-file": (file) =>
-    `The file ${file} still shows some of the same captures, until you withdraw it or those pages too.`,
+  "other-file": (file, name) =>
+    `The file ${name ? `“${name}” at ` : ""}${file} still shows some of the same captures, until you withdraw it or those pages too.`,
   "other-files-cut": () =>
     "Not all files were compared. Others may show the same captures, unless you withdraw those pages.",
+  "partly-hidden": (all) => `Together with the captures that are already hidden, it covers ${all}.`,
   "future-captures": () => "Matching captures that arrive later are hidden too.",
   quotations: () => "Pages that quote the content stay readable, such as lists and results of the site's own search.",
   "files-restricted": () =>

@@ -3,6 +3,7 @@
 import Type from "typebox";
 import type { ArchiveServices } from "../../archive/archive.ts";
 import type { OtherFiles } from "../../archive/withdrawals/other-files.ts";
+import { CHARS_AFTER_WARNING, NOTE_CHARS, STILL_SHOWN } from "../../contract/withdrawal-note.ts";
 import type { ReceivedRequest, ReceivedRequests } from "../../federation/withdrawals/received-requests.ts";
 import { collectionsReached, pageOf } from "../../federation/withdrawals/requested-content.ts";
 import { OperationError } from "../../operations/errors.ts";
@@ -12,10 +13,7 @@ import { operation } from "../declare.ts";
 import type { FeatureOptions } from "../options.ts";
 import { type ContentNeeds, combined, fileEffects, pageEffects } from "../previews/content-effects.ts";
 import { erasureEffects } from "../trash/deletions.ts";
-import { OTHER_FILES, otherFileFields, withReach } from "../withdrawals/reach.ts";
-
-const NOTE_CHARS = 500;
-const STILL_SHOWN = "Other files may still show some of its captures.";
+import { OTHER_FILES, otherFileFields, withNames, withReach } from "../withdrawals/reach.ts";
 
 const { request } = SignedWithdrawalRequestSchema.properties;
 
@@ -78,7 +76,9 @@ export const WITHDRAWAL_REQUEST_OPERATIONS = {
         if (effects === undefined) continue;
         all.push({ ...effects, notes: [{ code: "withdrawn-from", subject: name }, ...(effects.notes ?? [])] });
       }
-      const others = await stayingFiles(needs, request.file, signal);
+      const others = await withNames(needs, await stayingFiles(needs, request.file, signal), call);
+      // Refuses a note that the decision would refuse.
+      noteFor(needs, input.peer, input.note?.trim() ?? "", others);
       return withReach(needs, combined(all), { askPeers: false, stillIn: [], others });
     },
     audit: ({ peer, decision }, { request: { file, address }, isNew }, { federation }) => {
@@ -120,18 +120,16 @@ async function stayingFiles(
   signal: AbortSignal,
 ): Promise<OtherFiles> {
   if (file === undefined) return { files: [], isCut: false };
-  const found = await withdrawals.otherFiles(file, collectionList.asIfRestored(), signal);
-  const files = [];
-  for (const one of found.files)
-    if (!(await withdrawals.versionsOf(one.collection, file)).some(({ hash }) => hash === one.hash)) files.push(one);
-  return { ...found, files };
+  return withdrawals.otherFiles({ hash: file }, collectionList.asIfRestored(), signal);
 }
 
 /** "Accepted" alone would tell the peer that the captures are gone. It learns only of collections that it may read. */
 function noteFor({ access }: FeatureOptions, nodeId: string, typed: string, { files, isCut }: OtherFiles): string {
   const readable = access.allReadable({ kind: "peer", nodeId, isTrusted: true }).map(({ name }) => name);
   if (!(isCut || files.some(({ collection }) => readable.includes(collection)))) return typed;
-  return `${STILL_SHOWN} ${typed}`.slice(0, NOTE_CHARS).trim().toWellFormed();
+  if (typed.length <= CHARS_AFTER_WARNING) return `${STILL_SHOWN}${typed}`.trim();
+  const problem = `shorten it to ${CHARS_AFTER_WARNING} characters, so that a warning about other files fits before it`;
+  throw new OperationError("BAD_PARAMETERS", { field: "/note", problem });
 }
 
 /** Of the longest version that the collection shows, which has the captures of all. Otherwise one is in the trash. */

@@ -2,6 +2,7 @@
 
 import Type from "typebox";
 import { type AccessPolicy, requireRole } from "../../archive/access.ts";
+import { hasRole } from "../../archive/caller.ts";
 import type { AuditLogService } from "../../archive/edits/audit-log.ts";
 import type { Candidate } from "../../archive/withdrawals/other-collections.ts";
 import type { OtherFiles } from "../../archive/withdrawals/other-files.ts";
@@ -50,10 +51,23 @@ export function otherFileFields({ files, isCut }: OtherFiles) {
   return { ...(files.length > 0 && { otherFiles: [...files] }), ...(isCut && { areOtherFilesCut: true }) };
 }
 
+/** Adds the names of the files that the caller may withdraw. A name can tell of content that is hidden from readers. */
+export async function withNames(
+  { blobs }: Pick<FeatureOptions, "blobs">,
+  { files, isCut }: OtherFiles,
+  { caller, signal }: Pick<Call, "caller" | "signal">,
+) {
+  const named = files.map(async ({ collection, hash }) => {
+    const file = hasRole(caller, "administrator", collection) ? await blobs.blob(collection, hash, signal) : undefined;
+    return { collection, hash, name: file && (file.filename ?? hash) };
+  });
+  return { files: await Promise.all(named), isCut };
+}
+
 interface Reach {
   readonly askPeers: boolean | undefined;
   readonly stillIn: readonly string[];
-  readonly others?: OtherFiles;
+  readonly others?: Awaited<ReturnType<typeof withNames>>;
 }
 
 /** Adds the peers that would be asked, and the collections and files that the withdrawal does not reach, to its effects. */
@@ -65,8 +79,8 @@ export function withReach(
   const asked = askPeers === true ? withdrawalRequests.sent.recipients() : [];
   const partners = asked.map((nodeId) => ({ nodeId, name: federation.names.of(nodeId), effect: "asked" }) as const);
   const notes = stillIn.map((subject): EffectNote => ({ code: "still-in", subject }));
-  for (const { collection, hash } of others?.files ?? [])
-    notes.push({ code: "other-file", subject: `${collection}/${hash}` });
+  for (const { collection, hash, name = hash } of others?.files ?? [])
+    notes.push({ code: "other-file", subject: `${collection}/${hash}`, ...(name !== hash && { filename: name }) });
   if (others?.isCut) notes.push({ code: "other-files-cut" });
   return combined([{ notes, canUndo: true }, effects, { partners, canUndo: true }]);
 }

@@ -13,6 +13,7 @@ import { filesPath } from "../../web/ui/paths.ts";
 import { call, previewCall } from "../calls.ts";
 import type { Routes } from "../feature.ts";
 import { otherFilesPage, withdrawPage } from "./pages.ts";
+import { withNames } from "./reach.ts";
 
 const OfFile = Type.Object({ collection: CollectionName, hash: Hash });
 const Form = Type.Object({
@@ -50,13 +51,8 @@ export const withdrawPageRoutes: Routes = async (app, options) => {
       askPeers: ask !== undefined,
     });
     if (otherFiles.length === 0 && !isCut) return reply.redirect(filesPath(collection), 303);
-    const files = await Promise.all(
-      otherFiles.map(async (one) => {
-        const { filename = one.hash } =
-          (await services.blobs.blob(one.collection, one.hash, requestSignal(request))) ?? {};
-        return { ...one, name: hasRole(callerOf(request), "administrator", one.collection) ? filename : undefined };
-      }),
-    );
+    const asking = { caller: callerOf(request), signal: requestSignal(request) };
+    const { files } = await withNames(services, { files: otherFiles, isCut }, asking);
     return sendPage(reply, (language) => otherFilesPage({ collection, files, isCut }, language));
   });
 };

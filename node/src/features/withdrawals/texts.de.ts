@@ -38,7 +38,7 @@ export const de: typeof en = {
   },
   done: {
     moreThan: (captures) => `mehr als ${captures}`,
-    hidden: (captures) => `Zurückgezogen. Ausgeblendet: ${captures}.`,
+    hidden: (captures) => `Zurückgezogen. Ausgeblendet: ${captures}. Bereits zuvor ausgeblendete sind mitgezählt.`,
     none: "Die Rücknahme ist gespeichert, aber die Sammlung hat derzeit keine solche Aufnahme. Prüfen Sie URL und Zeitraum. Sie gilt auch für Dateien, die aus dem Papierkorb wiederhergestellt oder später hinzugefügt werden.",
   },
   list: {

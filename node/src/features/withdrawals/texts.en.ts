@@ -36,7 +36,7 @@ export const en = {
   },
   done: {
     moreThan: (captures: string) => `more than ${captures}`,
-    hidden: (captures: string) => `Withdrawn. This hides ${captures}.`,
+    hidden: (captures: string) => `Withdrawn. This hides ${captures}, including any that were already hidden.`,
     none: "The withdrawal is saved, but the collection has no such capture now. Check the URL and the period. It also applies to files that are restored from the trash or added later.",
   },
   list: {

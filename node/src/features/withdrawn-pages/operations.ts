@@ -78,7 +78,10 @@ export const WITHDRAWN_PAGE_OPERATIONS = {
     }),
     output: Type.Object({
       ...WithdrawnPageSchema.properties,
-      captures: Type.Integer({ minimum: 0, description: "Captures in the collection that it hides" }),
+      captures: Type.Integer({
+        minimum: 0,
+        description: "Captures in the collection that it hides, also those already hidden",
+      }),
       isCut: Type.Boolean({ description: "Whether there are more than were counted" }),
       stillIn: Type.Array(Type.String(), {
         description: "Other collections that the caller may read and that still show such captures",
@@ -112,7 +115,13 @@ export const WITHDRAWN_PAGE_OPERATIONS = {
         collectionsFor(needs, call),
         call.signal,
       );
-      return withReach(needs, await pageEffects(needs, collection, page, call.signal), { askPeers, stillIn });
+      const { notes = [], ...effects } = await pageEffects(needs, collection, page, call.signal);
+      // The result counts these, so that a repeated request gets the same one.
+      const all = await needs.withdrawnPages.covered(collection, page, call.signal);
+      const subject = `${all.captures}${all.isCut ? "+" : ""}`;
+      const overlap =
+        effects.isCut || all.captures === effects.captures ? [] : [{ code: "partly-hidden", subject } as const];
+      return withReach(needs, { ...effects, notes: [...overlap, ...notes] }, { askPeers, stillIn });
     },
     audit: "by-service",
   }),

@@ -51,7 +51,12 @@ export async function isHeld(
 ): Promise<boolean> {
   if ((await collectionsWith(request, collections, services, signal)).length > 0) return true;
   if (request.file === undefined) return false;
-  const { files, isCut } = await services.withdrawals.otherFiles(request.file, collections, signal, RESPONSE_MS);
+  const { files, isCut } = await services.withdrawals.otherFiles(
+    { hash: request.file },
+    collections,
+    signal,
+    RESPONSE_MS,
+  );
   signal.throwIfAborted();
   return files.length > 0 || isCut;
 }

@@ -218,6 +218,11 @@ export const FILE_STATES = {
     keep: "member",
     contents: "restrictions that a restore has yet to apply",
   }),
+  restoredTakedowns: defineState({
+    file: "restored-takedowns.json",
+    keep: "member",
+    contents: "withdrawn files whose captures a restore has yet to look for in other files",
+  }),
   restoringSnapshot: defineState({
     file: "restoring-snapshot",
     keep: "member",

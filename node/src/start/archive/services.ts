@@ -9,7 +9,7 @@ import type { FilesWithCapturesInput } from "../../archive/catalog/files-with-ca
 import type { ChecksumThread } from "../../archive/checksums/checksums.ts";
 import type { CollectionList } from "../../archive/collections/collection-list.ts";
 import { createTotals } from "../../archive/collections/collection-totals.ts";
-import { isMirror, type MirrorStates } from "../../archive/collections/mirror-states.ts";
+import type { MirrorStates } from "../../archive/collections/mirror-states.ts";
 import { nameCheck } from "../../archive/collections/new-collection.ts";
 import { createLacksFiles } from "../../archive/collections/partial-mirrors.ts";
 import { siteNoteService } from "../../archive/collections/site-notes.ts";
@@ -21,11 +21,7 @@ import { forgetReleased, releasedHashes } from "../../archive/locations/in-place
 import { trackMemberState } from "../../archive/replica/member-state.ts";
 import type { OffloadService } from "../../archive/services/offload-service.ts";
 import type { PageService } from "../../archive/services/page-service.ts";
-import type {
-  PageWithdrawalService,
-  WithdrawalService,
-  WithdrawOptions,
-} from "../../archive/services/withdrawal-service.ts";
+import type { PageWithdrawalService, WithdrawalService } from "../../archive/services/withdrawal-service.ts";
 import { createAppearance } from "../../archive/settings/appearance-fields.ts";
 import type { InvitationStore } from "../../archive/settings/invitation-store.ts";
 import type { PeerMarks } from "../../archive/settings/peer-marks.ts";
@@ -34,6 +30,7 @@ import type { FileEvents } from "../../archive/storage/file-events.ts";
 import type { LostObjects } from "../../archive/storage/lost-objects.ts";
 import { hadPage } from "../../archive/trash/missed-withdrawals.ts";
 import { Trash } from "../../archive/trash/trash.ts";
+import { createPrefixCheck } from "../../archive/withdrawals/file-prefixes.ts";
 import {
   checkLongest,
   heldVersions,
@@ -42,14 +39,12 @@ import {
   type VersionParts,
   versionsIn,
   versionsOf,
-  withdrawVersions,
 } from "../../archive/withdrawals/file-versions.ts";
 import { type Hiding, hiddenCaptures, hidingOf } from "../../archive/withdrawals/hidden-captures.ts";
 import { previewHidden } from "../../archive/withdrawals/hidden-preview.ts";
-import type { FileName } from "../../archive/withdrawals/known-versions.ts";
 import { type OtherCollections, otherCollections } from "../../archive/withdrawals/other-collections.ts";
-import { otherFiles, reportOtherFiles } from "../../archive/withdrawals/other-files.ts";
-import { createPrefixCheck } from "../../archive/withdrawals/file-prefixes.ts";
+import { reportOtherFiles } from "../../archive/withdrawals/other-files.ts";
+import { reportRestored, stayingFiles, takeDown } from "../../archive/withdrawals/staying-files.ts";
 import type { WithdrawalCounts } from "../../archive/withdrawals/withdrawal-counts.ts";
 import type { WithdrawnPages } from "../../archive/withdrawals/withdrawn-pages.ts";
 import { DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
@@ -201,34 +196,11 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
  */
 const TEXT_REMOVAL_MS = 20_000;
 
-/** Further takedowns of the other history wait meanwhile. */
-const RETURNED_SEARCH_MS = 10_000;
-
-function otherFileSearch(engines: Engines): WithdrawalService["otherFiles"] {
-  return (hash, among, signal, limitMs) => {
-    const scopes = among
-      .filter(({ name }) => !isMirror(engines.mirrorStates.all.get(name)))
-      .map((one) =>
-        scopeOf({ ...one, access: "Public", embargoSeconds: 0 }, new Date(), engines.withdrawnPages.hiddenIn(one.name)),
-      );
-    return otherFiles(engines.index, { hash, scopes, limitMs }, signal);
-  };
-}
-
 function withdrawalService(
   engines: Engines & Pick<VersionParts, "trash" | "beginsWith">,
   others: OtherCollections,
 ): WithdrawalService {
-  const { index, fullText, trash } = engines;
-  const search = otherFileSearch(engines);
-  const withVersions = async (file: FileName, options: WithdrawOptions) => {
-    if (options.withVersions !== "returned" || (await index.read("blob", file)) === undefined)
-      return withdrawVersions(engines, file, options);
-    const found = await search(file.hash, engines.collectionList.all(), AbortSignal.timeout(RETURNED_SEARCH_MS));
-    const withdrawn = await withdrawVersions(engines, file, options);
-    await reportOtherFiles(engines, file.hash, found);
-    return withdrawn;
-  };
+  const { index, fullText } = engines;
   return {
     withdrawnAt: async (collection, hash, signal) =>
       (await index.read("withdrawn", { collection, hash }, signal))?.withdrawnAt,
@@ -242,8 +214,7 @@ function withdrawalService(
     withdraw: (collection, hash, signal, options) =>
       guardWrite(engines, async () => {
         const remainsAt = await sourceOf(engines, hash);
-        const file = { collection, hash };
-        const withdrawn = await (options?.withVersions ? withVersions(file, options) : trash.withdraw(file, options));
+        const withdrawn = await takeDown(engines, { collection, hash }, options);
         if (withdrawn === undefined) return undefined;
         const { sequence, withdrawnAt } = withdrawn;
         return { withdrawnAt, isTextOut: await isTextOut(fullText, sequence, signal), ...(remainsAt && { remainsAt }) };
@@ -252,7 +223,8 @@ function withdrawalService(
     heldVersions: (collection, hashes) => heldVersions(versionsIn(engines, collection), hashes),
     versionsOf: (collection, hash) => versionsOf(versionsIn(engines, collection), hash),
     keepInTrash: (file, store) => guardWrite(engines, () => keepInTrash(engines, file, store)),
-    otherFiles: search,
+    otherFiles: (...search) => stayingFiles(engines, ...search),
+    reportRestored: (...file) => reportRestored(engines, ...file),
     reportOtherFiles: (hash, found) => reportOtherFiles(engines, hash, found),
     isTakenDown: (file) => isTakenDown(engines, file),
     namesIn: async (collection) => {
