@@ -403,7 +403,7 @@ export type Operations = {
   /** Withdraw a page. */
   "withdraw-page": { input: { collection: string; address: string; from?: string; to?: string; reason: string; tellReaders?: boolean; askPeers?: boolean }; result: { id: string; address: string; from?: string; to?: string; reason: string; tellReaders: boolean; author: string; withdrawnAt: string; problem?: string; captures: number; isCut: boolean; stillIn: ReadonlyArray<string> } };
   /** Accept or reject the withdrawal request of a peer. */
-  "withdrawal-request-decide": { input: { peer: string; id: string; decision: "accept" | "reject"; note?: string }; result: { request: { id: string; from: string; to: string; at: number; reason: string; file?: string; address?: string; since?: string; until?: string }; isNew: boolean; otherFiles?: ReadonlyArray<{ collection: string; hash: string }>; areOtherFilesCut?: boolean } };
+  "withdrawal-request-decide": { input: { peer: string; id: string; decision: "accept" | "reject"; note?: string }; result: { request: { id: string; from: string; to: string; at: number; reason: string; file?: string; address?: string; since?: string; until?: string }; isNew: boolean; otherFiles?: ReadonlyArray<{ collection: string; hash: string }>; areOtherFilesCut?: boolean; omittedFromNote?: string } };
   /** The withdrawal requests that peers have sent. */
   "withdrawal-request-list": { input: Record<string, never>; result: ReadonlyArray<{ request: { id: string; from: string; to: string; at: number; reason: string; file?: string; address?: string; since?: string; until?: string }; state: "received" | "accepted" | "rejected" | "not-held"; note?: string; author: string }> };
   /** The withdrawal requests that this archive has sent, with the responses of the peers. */

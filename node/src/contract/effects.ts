@@ -29,6 +29,7 @@ const NoteSchema = Type.Object({
     "still-in",
     "other-file",
     "other-files-cut",
+    "comment-shortened",
     "partly-hidden",
     "future-captures",
     "quotations",

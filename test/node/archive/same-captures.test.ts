@@ -1,12 +1,14 @@
 /** A withdrawal names the files that still show its captures, and spares those that are only said to be its versions. */
 
-import { appendFile } from "node:fs/promises";
+import { appendFile, readdir, writeFile } from "node:fs/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { MirrorArchive } from "../../testkit/mirror-archives.ts";
 import { runCommandInProcess } from "../../testkit/node-command.ts";
 import { grown } from "../../testkit/source-folder.ts";
+import { tempDir } from "../../testkit/temp-dir.ts";
 import { type SampleFile, sampleFile } from "../../testkit/uploads.ts";
+import { startWebsite } from "../../testkit/website.ts";
 
 const file = (name: string, pages = 1) => sampleFile({ name, pages });
 const cleanUp = new AsyncDisposableStack();
@@ -136,23 +138,32 @@ test("a false version stays when its collection leaves the trash", async () => {
   expect(await library.api.hashes("papers")).toContain(kept.sha256);
 });
 
-test("a note that does not fit beside the warning is refused before anything is withdrawn", async () => {
-  const short = file("noted");
-  await library.upload("default", short, file("noted", 2));
+test.each([
+  ["fitting", "n".repeat(451), undefined],
+  ["longest", "n".repeat(451), "x".repeat(49)],
+  ["paired", "n".repeat(450), "𠮷"],
+])("the result quotes what does not fit after the warning: %s comment", async (name, sent, omitted) => {
+  const short = file(name);
+  await library.upload("default", short, file(name, 2));
   const accept = await requested(short);
-  await expect(accept("n".repeat(452))).rejects.toThrow("451 characters");
-  expect(await library.api.hashes()).toContain(short.sha256);
-  await accept("n".repeat(451));
-  expect(await noteOn(short)).toMatch(/^Other files.* n{451}$/);
+  expect((await accept(sent + (omitted ?? ""))).omittedFromNote).toBe(omitted);
+  expect(await library.api.hashes()).not.toContain(short.sha256);
+  expect(await noteOn(short)).toBe(`Other files may still show some of its captures. ${sent}`);
 });
 
-test("the command that accepts a request names the other files", async () => {
+test("the command that accepts a request names the other files, and what the comment loses", async () => {
   const [short, long] = [file("typed"), file("typed", 2)];
   await library.upload("default", short, long);
   await requested(short);
   const all = await library.place.ask("withdrawal-request-list", {});
   const id = all.find(({ request }) => request.file === short.sha256)?.request.id ?? "";
-  const { stderr } = await runCommandInProcess("request", "accept", partner.id, id, "--data", library.place.dataDir);
+  const note = `${"n".repeat(451)}regards`;
+  const input = { peer: partner.id, id, decision: "accept", note };
+  const preview = await library.api.send("POST", "/api/v1/operations/withdrawal-request-decide.preview", input);
+  expect(preview.text).toContain(JSON.stringify({ code: "comment-shortened", subject: "regards" }));
+  const options = ["--note", note, "--data", library.place.dataDir];
+  const { stderr } = await runCommandInProcess("request", "accept", partner.id, id, ...options);
+  expect(stderr).toContain("for the peer: regards");
   expect(stderr).toContain(`archive-node withdraw ${long.sha256}`);
 });
 
@@ -180,3 +191,105 @@ test("the preview of an overlapping page withdrawal also has the count of the re
   expect(await withdraw(all, "--dry-run")).toMatch(/This hides 2 captures.*already hidden, it covers 3\./s);
   expect(await withdraw(all)).toContain("3 captures hidden");
 });
+
+test("a start removes what an interrupted comparison has left, and reports a damaged list of takedowns", async () => {
+  const erased = file("interrupted");
+  await library.upload("default", erased);
+  await othersAfter(erased);
+  const { incoming, restoredTakedowns } = dataFiles(library.place.dataDir);
+  const left = ["0.part", "0.spool", `${erased.sha256}.0`];
+  await library.restart(async () => {
+    for (const name of left) await writeFile(`${incoming}/${name}`, erased.bytes);
+    await writeFile(restoredTakedowns, '{"from":');
+  });
+  expect((await readdir(incoming)).filter((name) => left.includes(name))).toEqual([]);
+  await expect(library.place.storedFile(erased.sha256)).rejects.toThrow();
+  expect(await readdir(library.place.dataDir)).not.toContain("restored-takedowns.json");
+  const { changes } = await library.place.ask("audit-list", {});
+  expect(changes.map(({ subject }) => subject)).toContain(
+    "files withdrawn after the backup: not all files were compared",
+  );
+});
+
+test("after a rebuild, a request for an erased file waits for a decision, unless its collection is private", async () => {
+  const [erased, hidden, never] = [file("rebuilt"), file("hidden"), file("never")];
+  await library.place.ask("collection-add", { name: "staff", access: "Private" });
+  await library.upload("default", erased, file("rebuilt", 2));
+  await library.upload("staff", hidden);
+  await othersAfter(erased);
+  await library.place.ask("withdraw", { collection: "staff", hash: hidden.sha256 });
+  await library.restart(async () => {
+    expect(await runCommandInProcess("rebuild", "--data", library.place.dataDir)).toMatchObject({ exitCode: 0 });
+  });
+  expect(await (await requested(erased))()).toMatchObject({ isNew: true, areOtherFilesCut: true });
+  expect(await noteOn(erased)).toContain("Other files may still show");
+  await partner.upload("default", hidden, never);
+  for (const { sha256: hash } of [hidden, never]) {
+    await partner.place.ask("withdraw", { collection: "default", hash, reason: "privacy", askPeers: true });
+    const answer = await partner.until("the response", async () => {
+      await partner.place.ask("withdrawal-request-refresh", {});
+      return (await partner.place.ask("withdrawal-request-list-sent", {})).find(({ request }) => request.file === hash)
+        ?.answer;
+    });
+    expect(answer).toEqual({ state: "not-held" });
+  }
+});
+
+test("the preview gives file names only in collections that the caller administers", async () => {
+  const short = file("scoped");
+  const [own, other] = [grown(short, "ours"), grown(short, "theirs")];
+  await library.upload("default", short, own);
+  await library.upload("papers", other);
+  const token = await library.place.ask("token-create", {
+    name: "curator",
+    collection: "default",
+    role: "administrator",
+    days: 1,
+  });
+  const { text } = await library.api
+    .withToken(token)
+    .send("POST", "/api/v1/operations/withdraw.preview", { collection: "default", hash: short.sha256 });
+  expect(text).toContain(
+    JSON.stringify({
+      code: "other-file",
+      subject: `default/${own.sha256}`,
+      filename: `${own.word}.warc.gz`,
+    }),
+  );
+  expect(text).toContain(JSON.stringify({ code: "other-file", subject: `papers/${other.sha256}` }));
+});
+
+test.each(["huge", "archived", "hanging"])(
+  "a restored archive starts if a withdrawn file is %s",
+  { tags: ["full"] },
+  async (fault) => {
+    const erased = file(fault);
+    const hash = erased.sha256;
+    await library.upload("default", erased);
+    await othersAfter(erased);
+    const key = `files/${library.id}/${hash}`;
+    const object = `<Key>${key}</Key><ETag>"1"</ETag><Size>${fault === "huge" ? 2 ** 52 : erased.bytes.length}</Size>`;
+    let isRead = false;
+    await using bucket = await startWebsite(() => ({ url }, response) => {
+      if (url?.includes("list-type"))
+        return void response.end(
+          `<ListBucketResult><Name>backups</Name><Contents>${object}</Contents></ListBucketResult>`,
+        );
+      isRead = true;
+      if (fault === "archived") response.writeHead(403).end("<Error><Code>InvalidObjectState</Code></Error>");
+      else response.writeHead(200, { etag: '"1"' }).write(erased.bytes.subarray(0, 10));
+    });
+    await using folder = await tempDir("bucket-settings");
+    const settings = { endpoint: bucket.url, bucket: "backups", "access-key-id": "a", "secret-access-key": "b" };
+    for (const [name, value] of Object.entries(settings)) await writeFile(`${folder.path}/${name}`, value);
+    const { dataDir } = library.place;
+    await library.restart(async () => {
+      await runCommandInProcess("rebuild", "--data", dataDir);
+      const takedowns = { from: folder.path, archive: library.id, files: [{ collection: "default", hash }] };
+      await writeFile(dataFiles(dataDir).restoredTakedowns, JSON.stringify(takedowns));
+    });
+    expect(isRead).toBe(fault !== "huge");
+    const { changes } = await library.place.ask("audit-list", {});
+    expect(changes.map(({ subject }) => subject)).toContain(`${hash}: not all files were compared`);
+  },
+);

@@ -15,7 +15,7 @@ import { readSpool } from "../catalog/capture-spool.ts";
 import type { FileIntegrity } from "../integrity/file-integrity.ts";
 import type { Place } from "../locations/in-place/place.ts";
 import type { OffloadMark } from "../locations/offload-mark.ts";
-import type { WithdrawOptions } from "../services/withdrawal-service.ts";
+import type { FileCopy, WithdrawOptions } from "../services/withdrawal-service.ts";
 import type { BlobStore, ReceivedBlob } from "../storage/blob-store.ts";
 import { isTrash } from "../trash/trashed-files.ts";
 import type { CaptureRow, DamagedRange } from "../warc/record.ts";
@@ -144,7 +144,7 @@ export interface IngestService {
    *
    * @throws if the bytes have another hash or cannot be read to their end; as `ingest`
    */
-  capturesIn(body: AsyncIterable<Uint8Array>, hash: string, signal: AbortSignal): AsyncIterable<readonly CaptureRow[]>;
+  capturesIn(copy: FileCopy, hash: string, signal: AbortSignal): AsyncIterable<readonly CaptureRow[]>;
   readonly withdrawnFiles: Pick<WithdrawnFiles, "in" | "sizeOf" | "replacementsIn" | "everReplacedIn">;
   readonly lockVersion: OutgrownDeps["lockVersion"];
   /** See `IntakeService`. */
@@ -361,10 +361,10 @@ async function ingest(
 
 const ROWS_PER_BATCH = 1_000;
 
-async function* capturesIn(deps: IngestDeps, ...[body, hash, signal]: Parameters<IngestService["capturesIn"]>) {
-  await deps.blobs.checkRoom(0);
+async function* capturesIn(deps: IngestDeps, ...[copy, hash, signal]: Parameters<IngestService["capturesIn"]>) {
+  await deps.blobs.checkRoom(copy.sizeBytes);
   await using temporary = new AsyncDisposableStack();
-  const file = temporary.adopt(await deps.blobs.receive(body, signal), (one) => one.discard({ named: false }));
+  const file = temporary.adopt(await deps.blobs.receive(copy.read(), signal), (one) => one.discard({ named: false }));
   checkAnnounced(file, { sha256: hash, sizeBytes: undefined });
   const spool = temporary.adopt(spoolPath(deps), (path) => rm(path, { force: true }));
   const { reading, captures } = await deps.parser.parse({ path: file.path, spool }, file.size, signal);

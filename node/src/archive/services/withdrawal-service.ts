@@ -118,7 +118,7 @@ export interface WithdrawalService {
   /** Finds and names them for a file that a restore has left out. @param open - is called if the catalog lacks its captures */
   readonly reportRestored: (
     hash: string,
-    open: (signal: AbortSignal) => AsyncIterable<Uint8Array>,
+    open: (signal: AbortSignal) => Promise<FileCopy>,
     signal: AbortSignal,
   ) => Promise<void>;
   /** Whether the file, or the longer one that has replaced it, is withdrawn and was not only freed. */
@@ -140,4 +140,10 @@ export interface WithdrawnBlob {
   readonly isTextOut: boolean;
   /** The source that still has the bytes of a file that stayed in place. Absent when the withdrawal is repeated. */
   readonly remainsAt?: string;
+}
+
+/** The bytes of a file outside the archive. */
+export interface FileCopy {
+  readonly sizeBytes: number;
+  readonly read: () => AsyncIterable<Uint8Array>;
 }

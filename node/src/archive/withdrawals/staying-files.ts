@@ -61,6 +61,8 @@ export async function reportRestored(
   parts: Parts,
   ...[hash, open, signal]: Parameters<WithdrawalService["reportRestored"]>
 ): Promise<void> {
-  const read = (within: AbortSignal) => parts.ingest.capturesIn(open(within), hash, within);
+  async function* read(within: AbortSignal) {
+    yield* parts.ingest.capturesIn(await open(within), hash, within);
+  }
   await reportOtherFiles(parts, hash, await otherFiles(parts.index, { hash, scopes: scopesOf(parts), read }, signal));
 }

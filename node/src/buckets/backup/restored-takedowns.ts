@@ -1,19 +1,33 @@
 /** After a restore, names the files that show captures of those which it has left out. Only the bucket has their bytes. */
+import Type, { type Static } from "typebox";
 import type { ArchiveServices } from "../../archive/archive.ts";
 import { READ_ONLY } from "../../archive/bucket/access.ts";
 import { openBucketOfSecret } from "../../archive/bucket/open-bucket.ts";
 import { isMirror } from "../../archive/collections/mirror-states.ts";
+import { StorageError } from "../../archive/storage/errors.ts";
 import { isTrash } from "../../archive/trash/trashed-files.ts";
-import type { FileName } from "../../archive/withdrawals/known-versions.ts";
+import { lazyValidator } from "../../platform/lazy-validator.ts";
 import { filesFolder } from "./bucket-layout.ts";
 
-export interface RestoredTakedowns {
+const TakedownsSchema = Type.Object({
   /** Folder with the settings of the bucket. */
-  readonly from: string;
+  from: Type.String(),
   /** Node id of the archive that made the backup. */
-  readonly archive: string;
+  archive: Type.String(),
   /** They may also have been replaced or freed. */
-  readonly files: readonly FileName[];
+  files: Type.Immutable(Type.Array(Type.Object({ collection: Type.String(), hash: Type.String() }))),
+});
+export type RestoredTakedowns = Static<typeof TakedownsSchema>;
+const isTakedowns = lazyValidator(TakedownsSchema);
+
+/** @returns `undefined` if the text is damaged */
+export function parseTakedowns(text: string): RestoredTakedowns | undefined {
+  try {
+    const value: unknown = JSON.parse(text);
+    return isTakedowns(value) ? value : undefined;
+  } catch {
+    return undefined;
+  }
 }
 
 /** The start of a restored archive waits for it. */
@@ -27,11 +41,6 @@ export async function reportTakedowns(
   { from, archive, files }: RestoredTakedowns,
   signal: AbortSignal,
 ): Promise<void> {
-  async function* bytesOf(hash: string, within: AbortSignal): AsyncGenerator<Uint8Array, void> {
-    await using bucket = await openBucketOfSecret(from, READ_ONLY);
-    const object = await bucket.find(`${filesFolder(archive)}${hash}`, within);
-    if (object !== undefined) yield* bucket.read(object, within);
-  }
   const endMs = performance.now() + LIMIT_MS;
   const reported = new Set<string>();
   for (const { collection, hash } of files) {
@@ -40,7 +49,14 @@ export async function reportTakedowns(
     if (reported.size === MAX_FILES || performance.now() > endMs)
       return withdrawals.reportOtherFiles(`${hash} and any further withdrawn files`, { files: [], isCut: true });
     reported.add(hash);
-    await withdrawals.reportRestored(hash, (within) => bytesOf(hash, within), signal);
+    await using opened = new AsyncDisposableStack();
+    const open = async (within: AbortSignal) => {
+      const bucket = opened.use(await openBucketOfSecret(from, READ_ONLY));
+      const object = await bucket.find(`${filesFolder(archive)}${hash}`, within);
+      if (object === undefined) throw new StorageError("BLOB_MISSING", { hash });
+      return { sizeBytes: object.sizeBytes, read: () => bucket.read(object, within) };
+    };
+    await withdrawals.reportRestored(hash, open, signal);
     signal.throwIfAborted();
   }
 }

@@ -12,7 +12,6 @@ import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { namesFiles } from "./journal-lines.ts";
 import type { RestoreTarget } from "./restore-restrictions.ts";
-import type { RestoredTakedowns } from "./restored-takedowns.ts";
 
 interface Parts extends Pick<RestoreTarget, "services"> {
   readonly config: Pick<NodeConfig, "dataDir" | "backup">;
@@ -78,8 +77,11 @@ export class RestrictionRecovery implements Component {
     const { restoredTakedowns } = dataFiles(this.#parts.config.dataDir);
     const stored = await readIfExists(restoredTakedowns);
     if (stored === undefined) return;
-    const { reportTakedowns } = await import("./restored-takedowns.ts");
-    await reportTakedowns(this.#parts.services, JSON.parse(stored) as RestoredTakedowns, signal);
+    const { parseTakedowns, reportTakedowns } = await import("./restored-takedowns.ts");
+    const { services } = this.#parts;
+    const takedowns = parseTakedowns(stored);
+    if (takedowns !== undefined) await reportTakedowns(services, takedowns, signal);
+    else await services.withdrawals.reportOtherFiles("files withdrawn after the backup", { files: [], isCut: true });
     await rm(restoredTakedowns);
   }
 

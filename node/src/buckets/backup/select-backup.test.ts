@@ -382,9 +382,10 @@ test("in a restore, that also holds for a longer file that was added beside the 
   const own = files("12") + line({ ...noted, author: "", editedAt: time(1) });
   const reader = await bucketWith(["a", own, L], ["a", files("1") + withdrawn("1"), L]);
   const chosen = (await selectBackup(reader, { ...as("a"), at: time(1) }, "bucket")) ?? expect.unreachable();
-  const { withdrawals } = await laterRestrictions(reader, chosen);
+  const { withdrawals, edits } = await laterRestrictions(reader, chosen);
   const restored = await finalState(streamOf(own + withdrawals));
   expect([...restored.files.values()]).toMatchObject([{ collection: "trash.web", hash: id("2") }]);
+  expect(edits).toMatchObject([{ kind: "trash-review", key: `web/${id("2")}`, value: true }]);
 });
 
 test("a file that a later backup has in the trash as unreviewed is restored with that mark", async () => {

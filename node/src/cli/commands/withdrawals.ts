@@ -40,6 +40,10 @@ function deciding(decision: "accept" | "reject", description: string): Command {
     run: async ({ peer, id, note }, { call, say }) => {
       const result = await call("withdrawal-request-decide", { peer, id, decision, ...given({ note }) });
       for (const warning of otherFileWarnings(result)) warn(warning);
+      if (result.omittedFromNote !== undefined)
+        warn(
+          `archive-node: the end of the comment did not fit after the warning for the peer: ${result.omittedFromNote}`,
+        );
       return say(`request ${id} ${decision}ed`);
     },
   });

@@ -20,6 +20,8 @@ export const de: typeof en = {
       `Die Datei ${name ? `„${name}“ unter ` : ""}${file} zeigt einige derselben Aufnahmen weiterhin, bis Sie auch diese Datei oder die Seiten zurückziehen.`,
     "other-files-cut": () =>
       "Nicht alle Dateien wurden verglichen. Weitere können dieselben Aufnahmen zeigen, solange Sie die Seiten nicht zurückziehen.",
+    "comment-shortened": (end) =>
+      `Die Antwort enthält einen Hinweis auf andere Dateien. Deshalb entfällt das Ende Ihres Kommentars: „${end}“.`,
     "partly-hidden": (all) => `Betroffene Aufnahmen einschließlich der bereits ausgeblendeten: ${all}.`,
     "future-captures": () => "Auch später hinzukommende passende Aufnahmen werden ausgeblendet.",
     quotations: () => "Seiten, die den Inhalt zitieren, bleiben lesbar, etwa Listen und Suchergebnisse der Website.",

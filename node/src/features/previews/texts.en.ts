@@ -11,6 +11,8 @@ const notes: Readonly<Record<EffectNote["code"], (subject: string, filename?: st
     `The file ${name ? `“${name}” at ` : ""}${file} still shows some of the same captures, until you withdraw it or those pages too.`,
   "other-files-cut": () =>
     "Not all files were compared. Others may show the same captures, unless you withdraw those pages.",
+  "comment-shortened": (end) =>
+    `The peer gets a warning about other files, so the end of your comment does not fit: “${end}”.`,
   "partly-hidden": (all) => `Together with the captures that are already hidden, it covers ${all}.`,
   "future-captures": () => "Matching captures that arrive later are hidden too.",
   quotations: () => "Pages that quote the content stay readable, such as lists and results of the site's own search.",

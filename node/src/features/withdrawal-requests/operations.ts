@@ -3,7 +3,6 @@
 import Type from "typebox";
 import type { ArchiveServices } from "../../archive/archive.ts";
 import type { OtherFiles } from "../../archive/withdrawals/other-files.ts";
-import { CHARS_AFTER_WARNING, NOTE_CHARS, STILL_SHOWN } from "../../contract/withdrawal-note.ts";
 import type { ReceivedRequest, ReceivedRequests } from "../../federation/withdrawals/received-requests.ts";
 import { collectionsReached, pageOf } from "../../federation/withdrawals/requested-content.ts";
 import { OperationError } from "../../operations/errors.ts";
@@ -14,6 +13,9 @@ import type { FeatureOptions } from "../options.ts";
 import { type ContentNeeds, combined, fileEffects, pageEffects } from "../previews/content-effects.ts";
 import { erasureEffects } from "../trash/deletions.ts";
 import { OTHER_FILES, otherFileFields, withNames, withReach } from "../withdrawals/reach.ts";
+
+const NOTE_CHARS = 500;
+const STILL_SHOWN = "Other files may still show some of its captures.";
 
 const { request } = SignedWithdrawalRequestSchema.properties;
 
@@ -47,6 +49,9 @@ export const WITHDRAWAL_REQUEST_OPERATIONS = {
       request,
       isNew: Type.Boolean({ description: "False if it was already decided this way" }),
       ...OTHER_FILES,
+      omittedFromNote: Type.Optional(
+        Type.String({ description: "The end of the comment, if it did not fit after the warning about other files" }),
+      ),
     }),
     // Text is removed from the search index of each collection.
     timeoutMs: 10 * 60_000,
@@ -57,11 +62,11 @@ export const WITHDRAWAL_REQUEST_OPERATIONS = {
       const isAccepted = decision === "accept";
       const file = isAccepted && state === "received" ? request.file : undefined;
       const others = await stayingFiles(needs, file, signal);
-      const note = noteFor(needs, peer, typed.trim(), others);
+      const { note, omitted } = noteFor(needs, peer, typed.trim(), others);
       const decided = await received.decide({ peer, id }, { isAccepted, note, author }, signal);
       if (decided === undefined) return { request: requestFor(received, input).request, isNew: false };
       if (file !== undefined) await needs.withdrawals.reportOtherFiles(file, others);
-      return { request, isNew: true, ...otherFileFields(others) };
+      return { request, isNew: true, ...otherFileFields(others), ...(omitted && { omittedFromNote: omitted }) };
     },
     preview: async (needs, input, call) => {
       const { signal } = call;
@@ -77,8 +82,8 @@ export const WITHDRAWAL_REQUEST_OPERATIONS = {
         all.push({ ...effects, notes: [{ code: "withdrawn-from", subject: name }, ...(effects.notes ?? [])] });
       }
       const others = await withNames(needs, await stayingFiles(needs, request.file, signal), call);
-      // Refuses a note that the decision would refuse.
-      noteFor(needs, input.peer, input.note?.trim() ?? "", others);
+      const { omitted } = noteFor(needs, input.peer, input.note?.trim() ?? "", others);
+      if (omitted !== "") all.push({ notes: [{ code: "comment-shortened", subject: omitted }], canUndo: false });
       return withReach(needs, combined(all), { askPeers: false, stillIn: [], others });
     },
     audit: ({ peer, decision }, { request: { file, address }, isNew }, { federation }) => {
@@ -124,12 +129,13 @@ async function stayingFiles(
 }
 
 /** "Accepted" alone would tell the peer that the captures are gone. It learns only of collections that it may read. */
-function noteFor({ access }: FeatureOptions, nodeId: string, typed: string, { files, isCut }: OtherFiles): string {
+function noteFor({ access }: FeatureOptions, nodeId: string, typed: string, { files, isCut }: OtherFiles) {
   const readable = access.allReadable({ kind: "peer", nodeId, isTrusted: true }).map(({ name }) => name);
-  if (!(isCut || files.some(({ collection }) => readable.includes(collection)))) return typed;
-  if (typed.length <= CHARS_AFTER_WARNING) return `${STILL_SHOWN}${typed}`.trim();
-  const problem = `shorten it to ${CHARS_AFTER_WARNING} characters, so that a warning about other files fits before it`;
-  throw new OperationError("BAD_PARAMETERS", { field: "/note", problem });
+  if (!(isCut || files.some(({ collection }) => readable.includes(collection)))) return { note: typed, omitted: "" };
+  const whole = `${STILL_SHOWN} ${typed}`.trim();
+  // A takedown must not fail because of its comment. The cut does not split a surrogate pair.
+  const note = whole.slice(0, NOTE_CHARS).replace(/\p{Surrogate}$/u, "");
+  return { note, omitted: whole.slice(note.length) };
 }
 
 /** Of the longest version that the collection shows, which has the captures of all. Otherwise one is in the trash. */

@@ -1,7 +1,6 @@
 /** Withdrawal requests from peers and to peers. Pure. */
 
 import { writtenDate } from "../../contract/date-input.ts";
-import { CHARS_AFTER_WARNING, NOTE_CHARS } from "../../contract/withdrawal-note.ts";
 import type { ReceivedRequest } from "../../federation/withdrawals/received-requests.ts";
 import type { SentRequest } from "../../federation/withdrawals/sent-requests.ts";
 import type { WithdrawalRequest } from "../../protocol/withdrawal-request.ts";
@@ -59,7 +58,7 @@ function receivedItem(
 <form class="fields" method="post" action="${WITHDRAWAL_REQUESTS_PATH}">${formTokenField(formToken)}
 <input type="hidden" name="peer" value="${request.from}"><input type="hidden" name="id" value="${request.id}">
 <label for="note-${request.id}">${t.note}</label>
-<input id="note-${request.id}" name="note" maxlength="${request.file === undefined ? NOTE_CHARS : CHARS_AFTER_WARNING}">
+<input id="note-${request.id}" name="note" maxlength="500">
 <p class="actions"><button name="decision" value="accept" formaction="${WITHDRAWAL_REQUESTS_PATH}${REVIEW}">${t.accept}</button><button class="minor" name="decision" value="reject">${t.reject}</button></p></form></li>`;
 }
 
