@@ -259,10 +259,14 @@ test("the preview gives file names only in collections that the caller administe
   expect(text).toContain(JSON.stringify({ code: "other-file", subject: `papers/${other.sha256}` }));
 });
 
-test.each(["huge", "archived", "hanging"])(
-  "a restored archive starts if a withdrawn file is %s",
+test.each([
+  ["huge", "space"],
+  ["archived", "InvalidObjectState"],
+  ["hanging", "time limit"],
+])(
+  "a restored archive starts if a withdrawn file is %s, and logs the cause",
   { tags: ["full"] },
-  async (fault) => {
+  async (fault, cause) => {
     const erased = file(fault);
     const hash = erased.sha256;
     await library.upload("default", erased);
@@ -291,5 +295,6 @@ test.each(["huge", "archived", "hanging"])(
     expect(isRead).toBe(fault !== "huge");
     const { changes } = await library.place.ask("audit-list", {});
     expect(changes.map(({ subject }) => subject)).toContain(`${hash}: not all files were compared`);
+    expect(/"failure":.*/.exec(library.node.log())?.[0]).toContain(cause);
   },
 );

@@ -1,4 +1,5 @@
 /** A withdrawal applies to one file. Finds the others that show its captures, such as a longer upload or an export. */
+import { messageOf } from "../../contract/coded-error.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { type AccessScope, isVisible } from "../catalog/access.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
@@ -11,6 +12,8 @@ export interface OtherFiles {
   readonly files: readonly FileName[];
   /** Whether a limit or a failure has ended the search, or the captures are unknown, so that there may be more. */
   readonly isCut: boolean;
+  /** The message of that failure. */
+  readonly failure?: string;
 }
 
 interface Search {
@@ -35,8 +38,13 @@ export async function otherFiles(index: Index, search: Search, signal?: AbortSig
   const files = new Map<string, FileName>();
   const limit = AbortSignal.timeout(search.limitMs ?? LIMIT_MS);
   const within = signal === undefined ? limit : AbortSignal.any([signal, limit]);
-  const isCut = search.scopes.length > 0 && (await collect(index, search, files, within).catch(() => true));
-  return { files: [...files.values()].slice(0, MAX_FILES), isCut: isCut || limit.aborted };
+  const found = (): readonly FileName[] => [...files.values()].slice(0, MAX_FILES);
+  try {
+    const isCut = search.scopes.length > 0 && (await collect(index, search, files, within));
+    return { files: found(), isCut: isCut || limit.aborted };
+  } catch (error) {
+    return { files: found(), isCut: true, failure: limit.aborted ? "the time limit was reached" : messageOf(error) };
+  }
 }
 
 /** @returns whether a limit has ended the search */
@@ -67,7 +75,7 @@ interface ReportParts {
 export async function reportOtherFiles(
   { index, edits, logger }: ReportParts,
   hash: string,
-  { files, isCut }: OtherFiles,
+  { files, isCut, failure }: OtherFiles,
 ): Promise<void> {
   const notes: string[] = [];
   for (const file of files)
@@ -75,7 +83,7 @@ export async function reportOtherFiles(
       notes.push(`some captures are still shown by ${file.collection}/${file.hash}`);
   if (isCut) notes.push("not all files were compared");
   if (notes.length === 0) return;
-  logger.warn({ hash, notes }, "other files may still show captures of a withdrawn file");
+  logger.warn({ hash, notes, failure }, "other files may still show captures of a withdrawn file");
   const at = new Date().toISOString();
   await edits.write(
     ...notes.map((note) => changeEdit({ at, author: "", action: "withdraw", subject: `${hash}: ${note}` })),
