@@ -41,7 +41,8 @@ export async function otherFiles(index: Index, search: Search, signal?: AbortSig
   const found = (): readonly FileName[] => [...files.values()].slice(0, MAX_FILES);
   try {
     const isCut = search.scopes.length > 0 && (await collect(index, search, files, within));
-    return { files: found(), isCut: isCut || limit.aborted };
+    limit.throwIfAborted();
+    return { files: found(), isCut };
   } catch (error) {
     return { files: found(), isCut: true, failure: limit.aborted ? "the time limit was reached" : messageOf(error) };
   }

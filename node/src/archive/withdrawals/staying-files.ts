@@ -33,6 +33,8 @@ export async function stayingFiles(
   ...[{ hash, collection: only }, among, signal, limitMs]: Parameters<WithdrawalService["otherFiles"]>
 ): Promise<OtherFiles> {
   const found = await otherFiles(parts.index, { hash, scopes: scopesOf(parts, among), limitMs }, signal);
+  const { failure } = found;
+  if (failure !== undefined) parts.logger.warn({ hash, failure }, "could not compare a file with all others");
   const files: FileName[] = [];
   for (const [collection, same] of Map.groupBy(found.files, (file) => file.collection)) {
     const isReached = only === undefined || only === collection;

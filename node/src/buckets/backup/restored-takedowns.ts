@@ -34,6 +34,11 @@ export function parseTakedowns(text: string): RestoredTakedowns | undefined {
 const LIMIT_MS = 30_000;
 /** Each can add entries to the audit log. */
 const MAX_FILES = 100;
+const AT_LIMIT = {
+  files: [],
+  isCut: true,
+  failure: `a restore compares at most ${MAX_FILES} files, for ${LIMIT_MS / 1_000} seconds`,
+};
 
 /** @throws {StorageError} the signal's reason; no error of the bucket, which only cuts a search short */
 export async function reportTakedowns(
@@ -47,7 +52,7 @@ export async function reportTakedowns(
     if (reported.has(hash) || isTrash(collection) || isMirror(mirrorStates.all.get(collection))) continue;
     if (!(await withdrawals.isTakenDown({ collection, hash }))) continue;
     if (reported.size === MAX_FILES || performance.now() > endMs)
-      return withdrawals.reportOtherFiles(`${hash} and any further withdrawn files`, { files: [], isCut: true });
+      return withdrawals.reportOtherFiles(`${hash} and any further withdrawn files`, AT_LIMIT);
     reported.add(hash);
     await using opened = new AsyncDisposableStack();
     const open = async (within: AbortSignal) => {
