@@ -237,8 +237,7 @@ export function sendProblem(request: FastifyRequest, reply: FastifyReply, proble
   if (status === 426) reply.header("upgrade", problem.code === "websocket-required" ? "websocket" : "TLS/1.3");
   if (status === 401) reply.header("www-authenticate", 'Bearer realm="archive"');
   if (problem.retryAfterMs !== undefined) reply.header("retry-after", String(Math.ceil(problem.retryAfterMs / 1000)));
-  const unread = request.raw.complete ? 0 : Number(request.headers["content-length"] ?? Number.POSITIVE_INFINITY);
-  if (unread > DRAIN_BYTES && request.method !== "GET" && request.method !== "HEAD") closeAfterLinger(request);
+  if (!request.raw.complete && request.method !== "GET" && request.method !== "HEAD") drain(request, reply, problem);
   // These headers were set for the response that failed.
   for (const name of CONTENT_HEADERS) reply.removeHeader(name);
   if (wantsPage(request)) {
@@ -253,6 +252,17 @@ export function sendProblem(request: FastifyRequest, reply: FastifyReply, proble
   }
   reply.header("cache-control", PRIVATE);
   return reply.code(status).type(PROBLEM_TYPE).serializer(JSON.stringify).send(problemDocument(problem, request.id));
+}
+
+function drain(request: FastifyRequest, reply: FastifyReply, { code }: HttpProblem): void {
+  // Fastify would close the connection at once after a body that exceeds the limit of its route.
+  const wouldClose = code === "payload-too-large" && reply.getHeader("connection") === "close";
+  if (wouldClose) {
+    reply.removeHeader("connection");
+    request.raw.unpipe().resume();
+  }
+  const bytes = Number(request.headers["content-length"] ?? Number.POSITIVE_INFINITY);
+  if (wouldClose || bytes > DRAIN_BYTES) closeAfterLinger(request);
 }
 
 /** Limits the time in which the rest of a rejected body is drained. */

@@ -1,7 +1,8 @@
-/** When the primary rejects an upload before reading all of it, its response reaches the client of a replica. */
+/** The response to a body that is rejected before its end reaches the client, also through a replica. */
 import { createHash, X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import { connect } from "node:net";
+import { PassThrough, pipeline } from "node:stream";
 import { promisify } from "node:util";
 import { Registry } from "prom-client";
 import { expect, test } from "vitest";
@@ -58,4 +59,40 @@ test("an upload that the primary refuses early gets the primary's reason", async
   // Connections with an unread body are not idle, so closing the apps would wait for the keep-alive timeout.
   replica.server.closeAllConnections();
   primary.server.closeAllConnections();
+});
+
+/** More than the buffers of a connection hold. */
+const LARGE = "x".repeat(16 * 1024 ** 2);
+const SIZED = `Content-Length: ${LARGE.length}\r\n\r\n${LARGE}`;
+const CHUNKED = `Transfer-Encoding: chunked\r\n\r\n${LARGE.length.toString(16)}\r\n${LARGE}\r\n0\r\n\r\n`;
+
+async function postToSmallRoute(cleanUp: AsyncDisposableStack, rest: string, isPiped = false) {
+  const metrics = createHttpMetrics(new Registry());
+  const app = cleanUp.use(createApp({ logger: createLogger("error", "test"), metrics, listener: "web" }));
+  // As for signed requests.
+  if (isPiped) app.addHook("preParsing", async (_request, _reply, body) => pipeline(body, new PassThrough(), () => {}));
+  app.post("/", { bodyLimit: 100 }, async () => "stored");
+  const { port } = new URL(await app.listen({ host: "127.0.0.1", port: 0 }));
+  const socket = connect(Number(port), "127.0.0.1").pause();
+  socket.on("error", () => {});
+  cleanUp.defer(() => void socket.destroy());
+  const head = "POST / HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n";
+  await promisify(socket.write.bind(socket))(head + rest);
+  return socket.resume();
+}
+
+test.each([
+  ["with a length", SIZED, false],
+  ["in chunks", CHUNKED, false],
+  ["through a hook", SIZED, true],
+])("a client that sends too much %s before it reads gets 413", async (_how, rest, isPiped) => {
+  await using cleanUp = new AsyncDisposableStack();
+  const socket = await postToSmallRoute(cleanUp, rest, isPiped);
+  expect(String(await once(socket, "data"))).toContain("HTTP/1.1 413");
+});
+
+test("a client that does not finish a rejected body is disconnected", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const socket = await postToSmallRoute(cleanUp, "Content-Length: 200\r\n\r\n{");
+  await expect.poll(() => socket.closed).toBe(true);
 });
