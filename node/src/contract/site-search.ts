@@ -5,7 +5,7 @@ import { fieldOf } from "./header-field.ts";
 export const RESULTS_FIELD = "WARC-Search-Results";
 
 export function holdsResults({ headers }: { readonly headers: readonly (readonly [string, string])[] }): boolean {
-  return fieldOf(headers, "warc-search-results") !== undefined;
+  return fieldOf(headers, RESULTS_FIELD.toLowerCase()) !== undefined;
 }
 
 /** Also as the last part of a name such as `tx_solr[q]`. */

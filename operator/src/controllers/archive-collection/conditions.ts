@@ -9,10 +9,10 @@ import type {
 import { mistypedRule } from "@archivestream/node/contract";
 import type { CollectionDelivery, CollectionRefusal } from "../../model/collection-delivery.ts";
 import { awaited, copiesVerdict, keptIfStored, listed } from "../../model/copy-conditions.ts";
-import type { Verdict } from "../../model/kstatus.ts";
+import type { Kept, Verdict } from "../../model/kstatus.ts";
 
 type Type = ArchiveCollectionConditionType;
-type Decision = Verdict<Type> | { readonly type: Type; readonly keep: Verdict<Type> };
+type Decision = Verdict<Type> | Kept<Type>;
 
 function verdict<T extends Type>(
   type: T,

@@ -1,11 +1,11 @@
 /** The conditions of a SyncPolicy about the number of copies, restrictions at peers, and consent. Pure. */
 import { shortId } from "@archivestream/node/contract";
 import { consentVerdict, copiesVerdict, keptIfStored, listed } from "../../model/copy-conditions.ts";
-import type { Verdict } from "../../model/kstatus.ts";
+import type { Kept, Verdict } from "../../model/kstatus.ts";
 import type { PolicyAtNode, PolicyView } from "./view.ts";
 
 type Type = "CopiesSufficient" | "CopyingStopped" | "ConsentPending";
-type Decision = Verdict<Type> | { readonly type: Type; readonly keep: Verdict<Type> };
+type Decision = Verdict<Type> | Kept<Type>;
 
 /** @param nodes - those that have the policy */
 export function copyConditions(view: PolicyView, nodes: readonly PolicyAtNode[]): readonly Decision[] {
