@@ -1,8 +1,8 @@
 /** Test projects: `unit` needs nothing but npm dependencies; the others name the real servers they start. */
 import { join } from "node:path";
 import { defineConfig } from "vitest/config";
-import { CACHE } from "./test/cluster/cache-folder.mjs";
 import { LongFilesFirst } from "./test/run/long-files-first.ts";
+import { CACHE } from "./tools/cluster/cache-folder.mjs";
 
 // biome-ignore lint/style/noProcessEnv: the environment chooses the size of a test run
 const IS_FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
@@ -11,7 +11,7 @@ const IS_FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
 const POLL = { poll: { timeout: 30_000 } };
 
 /** For projects that start archive nodes or their threads. */
-const BUNDLED_NODE = { setup: "test/testkit/bundled-node.ts", env: { ARCHIVE_TEST_BUNDLE: "1" } };
+const BUNDLED_NODE = { setup: "test/testkit/setup/bundled-node.ts", env: { ARCHIVE_TEST_BUNDLE: "1" } };
 
 /** The faults behind the alerts take minutes. */
 const ALERT_TESTS = IS_FULL ? ["test/alerts/*.test.ts"] : [];
@@ -35,8 +35,8 @@ const project = (name: string, include: string[], timeoutMs: number, options = {
     setupFiles: [
       "test/run/record-processor-time.ts",
       "test/run/random-stalls.ts",
-      "test/testkit/buffer-equality.ts",
-      "test/testkit/bundled-threads.ts",
+      "test/testkit/setup/buffer-equality.ts",
+      "test/testkit/setup/bundled-threads.ts",
     ],
     tags: [
       { name: "linux", description: "Needs /proc, GNU programs or loopback addresses other than 127.0.0.1." },
@@ -59,7 +59,7 @@ export default defineConfig({
       project(
         "unit",
         [
-          "{crds,kube-runtime,kubectl,node,operator,pulumi}/**/*.test.ts",
+          "{crds,demo,kube-runtime,kubectl,node,operator,pulumi,tools}/**/*.test.ts",
           "test/{attacks,conformance,docs,testkit,run,simulation}/**/*.test.ts",
         ],
         // A test takes a second or less, but shared machines can be slow for minutes.
@@ -67,19 +67,27 @@ export default defineConfig({
         { globalSetup: [BUNDLED_NODE.setup], env: { ARCHIVE_TEST_BUNDLE: "threads" } },
       ),
       project("node", ["test/node/**/*.test.ts", "test/interop/**/*.test.ts", "test/fuzz/**/*.test.ts"], 300_000, {
-        globalSetup: [BUNDLED_NODE.setup, "test/testkit/closed-network.ts", "test/testkit/s3-service.ts"],
+        globalSetup: [
+          BUNDLED_NODE.setup,
+          "test/testkit/networks/closed-network.ts",
+          "test/testkit/servers/s3-service.ts",
+        ],
         env: BUNDLED_NODE.env,
         ...waitingTests(1, 4),
       }),
       project("integration", INTEGRATION_TESTS, 180_000, {
-        globalSetup: [BUNDLED_NODE.setup, "test/testkit/shared-api-server.setup.ts", "test/testkit/s3-service.ts"],
+        globalSetup: [
+          BUNDLED_NODE.setup,
+          "test/testkit/api-server/shared-api-server.setup.ts",
+          "test/testkit/servers/s3-service.ts",
+        ],
         env: BUNDLED_NODE.env,
         ...waitingTests(2, 3),
       }),
       project("e2e", ["test/e2e/**/*.test.ts"], 600_000, {
         // The other files are long scenarios.
         exclude: IS_FULL ? [] : ["test/e2e/!(smoke).test.ts"],
-        globalSetup: "test/testkit/e2e-cluster.setup.ts",
+        globalSetup: "test/testkit/cluster/e2e-cluster.setup.ts",
         // Some of them measure speed, which concurrent tests would affect.
         maxWorkers: 1,
       }),

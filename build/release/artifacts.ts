@@ -1,8 +1,8 @@
 /** Packs files as a reproducible OCI artifact. */
 import { mkdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { CACHE } from "../../test/cluster/cache-folder.mjs";
-import { output } from "../../test/run/command.mjs";
+import { CACHE } from "../../tools/cluster/cache-folder.mjs";
+import { output } from "../../tools/scripts/command.mjs";
 import type { Layout } from "./publish.ts";
 import type { Release } from "./release-of.ts";
 import { tool } from "./tools.ts";

@@ -5,8 +5,8 @@
  */
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { CACHE } from "../../test/cluster/cache-folder.mjs";
-import { logged, output } from "../../test/run/command.mjs";
+import { CACHE } from "../../tools/cluster/cache-folder.mjs";
+import { logged, output } from "../../tools/scripts/command.mjs";
 import { ROOT } from "../build-once.mjs";
 
 export const ARCHITECTURES = ["amd64", "arm64"] as const;

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { parse } from "yaml";
-import { output } from "../../test/run/command.mjs";
+import { output } from "../../tools/scripts/command.mjs";
 import { packArtifact } from "./artifacts.ts";
 import { publish } from "./publish.ts";
 import type { Release } from "./release-of.ts";

@@ -5,7 +5,7 @@
 import { createHash } from "node:crypto";
 import { copyFileSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { logged } from "../../test/run/command.mjs";
+import { logged } from "../../tools/scripts/command.mjs";
 import { packArtifact } from "./artifacts.ts";
 import { publish } from "./publish.ts";
 import type { Release } from "./release-of.ts";

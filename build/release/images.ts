@@ -2,11 +2,11 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { packBrowserBase } from "../../test/cluster/base-images.mjs";
-import { CACHE } from "../../test/cluster/cache-folder.mjs";
-import type { Containers } from "../../test/cluster/containers.mjs";
-import { logged, output } from "../../test/run/command.mjs";
-import { step } from "../../test/run/steps.mjs";
+import { packBrowserBase } from "../../tools/cluster/base-images.mjs";
+import { CACHE } from "../../tools/cluster/cache-folder.mjs";
+import type { Containers } from "../../tools/cluster/containers.mjs";
+import { logged, output } from "../../tools/scripts/command.mjs";
+import { step } from "../../tools/scripts/steps.mjs";
 import { ARCHITECTURES, type Architecture, makeBaseTree } from "./base-image.ts";
 import { contentsOf } from "./contents.ts";
 import { publish } from "./publish.ts";

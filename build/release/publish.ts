@@ -1,6 +1,6 @@
 /** Pushes an OCI layout to the registry, and signs it. */
-import { output } from "../../test/run/command.mjs";
-import { PlainError } from "../../test/run/steps.mjs";
+import { output } from "../../tools/scripts/command.mjs";
+import { PlainError } from "../../tools/scripts/steps.mjs";
 import type { Release } from "./release-of.ts";
 import type { Signer } from "./signer.ts";
 import { tool } from "./tools.ts";

@@ -2,8 +2,8 @@
 import { existsSync, readdirSync } from "node:fs";
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { output } from "../../test/run/command.mjs";
-import { PlainError } from "../../test/run/steps.mjs";
+import { output } from "../../tools/scripts/command.mjs";
+import { PlainError } from "../../tools/scripts/steps.mjs";
 import { ROOT } from "../build-once.mjs";
 
 export interface Release {

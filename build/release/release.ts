@@ -6,11 +6,11 @@
  */
 import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { CACHE } from "../../test/cluster/cache-folder.mjs";
-import { chooseContainers, inBuildStore, PODMAN_PACKAGES } from "../../test/cluster/containers.mjs";
-import { installPackages } from "../../test/cluster/host.mjs";
-import { runScript } from "../../test/run/script.mjs";
-import { step } from "../../test/run/steps.mjs";
+import { CACHE } from "../../tools/cluster/cache-folder.mjs";
+import { chooseContainers, inBuildStore, PODMAN_PACKAGES } from "../../tools/cluster/containers.mjs";
+import { installPackages } from "../../tools/cluster/host.mjs";
+import { runScript } from "../../tools/scripts/script.mjs";
+import { step } from "../../tools/scripts/steps.mjs";
 import { packChart, pushChart, writeManifests } from "./chart.ts";
 import { packPrograms, pushFiles } from "./files.ts";
 import { buildImages, pushImages } from "./images.ts";

@@ -1,8 +1,8 @@
 /** Signs images, charts and files, and generates SBOMs for images. */
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { CACHE } from "../../test/cluster/cache-folder.mjs";
-import { logged, output } from "../../test/run/command.mjs";
+import { CACHE } from "../../tools/cluster/cache-folder.mjs";
+import { logged, output } from "../../tools/scripts/command.mjs";
 import type { Architecture } from "./base-image.ts";
 import type { Release } from "./release-of.ts";
 import { tool } from "./tools.ts";

@@ -4,7 +4,7 @@
  */
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { output } from "../../test/run/command.mjs";
+import { output } from "../../tools/scripts/command.mjs";
 import { ROOT } from "../build-once.mjs";
 import type { Release } from "./release-of.ts";
 

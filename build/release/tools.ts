@@ -1,10 +1,10 @@
 /** Programs that only a release needs, from conda-forge. */
 import { join } from "node:path";
-import { CACHE } from "../../test/cluster/cache-folder.mjs";
-import { isOnPath } from "../../test/cluster/host.mjs";
-import { keyOf, once } from "../../test/cluster/once.mjs";
-import { logged } from "../../test/run/command.mjs";
-import { PlainError } from "../../test/run/steps.mjs";
+import { CACHE } from "../../tools/cluster/cache-folder.mjs";
+import { isOnPath } from "../../tools/cluster/host.mjs";
+import { keyOf, once } from "../../tools/cluster/once.mjs";
+import { logged } from "../../tools/scripts/command.mjs";
+import { PlainError } from "../../tools/scripts/steps.mjs";
 
 const PACKAGES = ["cosign=3.0.4", "syft=1.44.0", "oras=1.2.3", "kubernetes-helm=4.2.0"];
 const FOLDER = join(CACHE, "release-tools");

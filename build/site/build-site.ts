@@ -1,11 +1,11 @@
 /** Builds the documentation site with VitePress, which is installed into the cache from its own lock file. */
 import { cpSync, existsSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { CACHE } from "../../test/cluster/cache-folder.mjs";
-import { keyOf, once } from "../../test/cluster/once.mjs";
-import { logged } from "../../test/run/command.mjs";
-import { locked } from "../../test/run/lock.mjs";
-import { step } from "../../test/run/steps.mjs";
+import { CACHE } from "../../tools/cluster/cache-folder.mjs";
+import { keyOf, once } from "../../tools/cluster/once.mjs";
+import { logged } from "../../tools/scripts/command.mjs";
+import { locked } from "../../tools/scripts/lock.mjs";
+import { step } from "../../tools/scripts/steps.mjs";
 import { contentsOf, HOME } from "./contents.ts";
 import { navigationOf, titleOf } from "./navigation.ts";
 

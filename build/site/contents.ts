@@ -1,8 +1,8 @@
 /** What the documentation site contains: the README, everything in `docs`, and all that these link to. */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join, relative } from "node:path";
-import { linksOf, missingLinks } from "../../test/run/map-paths.mjs";
-import { PlainError } from "../../test/run/steps.mjs";
+import { linksOf, missingLinks } from "../../tools/scripts/map-paths.mjs";
+import { PlainError } from "../../tools/scripts/steps.mjs";
 
 export const HOME = "README.md";
 /** The page with the table from which the navigation is built. */

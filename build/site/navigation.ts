@@ -3,8 +3,8 @@
  * table does not list appears below a page that links to it.
  */
 import { dirname } from "node:path";
-import { linksOf } from "../../test/run/map-paths.mjs";
-import { PlainError } from "../../test/run/steps.mjs";
+import { linksOf } from "../../tools/scripts/map-paths.mjs";
+import { PlainError } from "../../tools/scripts/steps.mjs";
 import { CONTENTS, HOME } from "./contents.ts";
 
 /** An entry of VitePress's sidebar. */

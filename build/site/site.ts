@@ -1,7 +1,7 @@
 /** `npm run docs`: builds the documentation site into the folder `site`. */
 import { join } from "node:path";
-import { runScript } from "../../test/run/script.mjs";
-import { PlainError } from "../../test/run/steps.mjs";
+import { runScript } from "../../tools/scripts/script.mjs";
+import { PlainError } from "../../tools/scripts/steps.mjs";
 import { ROOT } from "../build-once.mjs";
 import { buildSite } from "./build-site.ts";
 

@@ -9,7 +9,7 @@ import { expect, it } from "vitest";
 import { stringify } from "yaml";
 import { failureOf, mistakesIn, renderedRules } from "../../test/alerts/promtool.ts";
 import { SCENARIOS } from "../../test/alerts/scenarios/all.ts";
-import { render } from "../../test/testkit/chart.ts";
+import { render } from "../../test/testkit/api-server/chart.ts";
 
 interface Case {
   /** Series and their values, one a minute, as promtool writes them. */

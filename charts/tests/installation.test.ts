@@ -4,7 +4,7 @@
  * @module-tag system
  */
 import { describe, expect, it } from "vitest";
-import { firstArchive, type Manifest, render, renderNotes, renderText } from "../../test/testkit/chart.ts";
+import { firstArchive, type Manifest, render, renderNotes, renderText } from "../../test/testkit/api-server/chart.ts";
 
 interface Rule {
   readonly apiGroups: readonly string[];

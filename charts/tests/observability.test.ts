@@ -4,8 +4,8 @@ import { parser } from "@prometheus-io/lezer-promql";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
 import { ARCHIVES_DASHBOARD, OPERATOR_DASHBOARD, queriesOf } from "../../test/alerts/dashboards.ts";
-import { anchors } from "../../test/run/map-paths.mjs";
-import { type Manifest, render } from "../../test/testkit/chart.ts";
+import { type Manifest, render } from "../../test/testkit/api-server/chart.ts";
+import { anchors } from "../../tools/scripts/map-paths.mjs";
 
 interface Rule {
   readonly alert: string;

@@ -8,11 +8,11 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { MIGRATIONS } from "../../node/src/archive/catalog/schema.ts";
-import { startApiServer } from "../../test/cluster/api-server.ts";
-import { envFor } from "../../test/cluster/kind.mjs";
-import { output } from "../../test/run/command.mjs";
+import { startApiServer } from "../../test/testkit/api-server/api-server.ts";
 import { tempDir } from "../../test/testkit/temp-dir.ts";
 import { waitUntil } from "../../test/testkit/wait-until.ts";
+import { envFor } from "../../tools/cluster/kind.mjs";
+import { output } from "../../tools/scripts/command.mjs";
 
 const CHART = fileURLToPath(new URL("../archive-operator", import.meta.url));
 const FORMAT = `archivestream.io/storage-format: "${MIGRATIONS.length}"`;

@@ -6,10 +6,10 @@
 import { readFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { type ApiServer, startApiServer } from "../../test/cluster/api-server.ts";
-import { envFor } from "../../test/cluster/kind.mjs";
-import { output } from "../../test/run/command.mjs";
-import { type Manifest, renderRelease } from "../../test/testkit/chart.ts";
+import { type ApiServer, startApiServer } from "../../test/testkit/api-server/api-server.ts";
+import { type Manifest, renderRelease } from "../../test/testkit/api-server/chart.ts";
+import { envFor } from "../../tools/cluster/kind.mjs";
+import { output } from "../../tools/scripts/command.mjs";
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 const ACCOUNTS = ["archive-system", "archive-blue"].map(

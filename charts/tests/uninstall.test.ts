@@ -4,7 +4,7 @@
  * @module-tag system
  */
 import { expect, test } from "vitest";
-import { render, renderForCluster } from "../../test/testkit/chart.ts";
+import { render, renderForCluster } from "../../test/testkit/api-server/chart.ts";
 
 async function hooks(kind: RegExp, ...values: readonly string[]) {
   const manifests = await renderForCluster(...values);

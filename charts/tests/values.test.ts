@@ -3,7 +3,7 @@ import { readdir, readFile } from "node:fs/promises";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
 import { ArchiveDefaultsSchema } from "../../crds/src/index.ts";
-import { renderText } from "../../test/testkit/chart.ts";
+import { renderText } from "../../test/testkit/api-server/chart.ts";
 
 type Tree = Readonly<Record<string, unknown>>;
 interface Schema {

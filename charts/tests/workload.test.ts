@@ -1,7 +1,7 @@
 /** The workload: two restricted operator pods with leader election, reachable only for metrics. */
 import { describe, expect, it } from "vitest";
 import { checkConfig } from "../../operator/src/config/config.ts";
-import { type Manifest, render, renderTests, renderText } from "../../test/testkit/chart.ts";
+import { type Manifest, render, renderTests, renderText } from "../../test/testkit/api-server/chart.ts";
 
 interface PodSpec {
   readonly serviceAccountName: string;

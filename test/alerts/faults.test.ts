@@ -3,10 +3,10 @@
  * Runs only with `ARCHIVE_TEST_FULL`.
  */
 import { beforeAll, describe, type TestContext, test } from "vitest";
-import { OPERATOR_NAMESPACE } from "../testkit/operator-installation.ts";
-import { s3Bucket } from "../testkit/s3-bucket.ts";
-import { S3_PROGRAM } from "../testkit/s3-service.ts";
-import { canMount } from "../testkit/small-volume.ts";
+import { OPERATOR_NAMESPACE } from "../testkit/operator/operator-installation.ts";
+import { s3Bucket } from "../testkit/servers/s3-bucket.ts";
+import { S3_PROGRAM } from "../testkit/servers/s3-service.ts";
+import { canMount } from "../testkit/volumes/small-volume.ts";
 import { AlertCheck } from "./alert-check.ts";
 import { type MonitoredCluster, startMonitoredCluster } from "./monitored-cluster.ts";
 import { type Rule, renderedRules } from "./promtool.ts";

@@ -1,10 +1,10 @@
 /** An API server, the operator, and a kubelet that runs real archive nodes. All of them can be scraped. */
 import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
-import { type ApiServerProxy, startApiServerProxy } from "../testkit/api-server-proxy.ts";
-import { dedicatedOperatorEnv, type OperatorEnv } from "../testkit/operator-env.ts";
-import { createOperatorNamespace, OPERATOR_NAMESPACE } from "../testkit/operator-installation.ts";
-import { installKinds, SERVICE_MONITOR_KIND } from "../testkit/optional-kinds.ts";
-import { proxiedKubeconfig } from "../testkit/proxied-kubeconfig.ts";
+import { type ApiServerProxy, startApiServerProxy } from "../testkit/api-server/api-server-proxy.ts";
+import { installKinds, SERVICE_MONITOR_KIND } from "../testkit/api-server/optional-kinds.ts";
+import { proxiedKubeconfig } from "../testkit/api-server/proxied-kubeconfig.ts";
+import { dedicatedOperatorEnv, type OperatorEnv } from "../testkit/operator/operator-env.ts";
+import { createOperatorNamespace, OPERATOR_NAMESPACE } from "../testkit/operator/operator-installation.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
 import { DEADLINE_MS } from "./deadline.ts";
 import { type OperatorPod, type OperatorSettings, startOperatorPod } from "./operator-pod.ts";

@@ -4,8 +4,8 @@ import type { IncomingMessage } from "node:http";
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
-import { testAuthority } from "../testkit/certificate-authority.ts";
-import type { OperatorEnv } from "../testkit/operator-env.ts";
+import type { OperatorEnv } from "../testkit/operator/operator-env.ts";
+import { testAuthority } from "../testkit/servers/certificate-authority.ts";
 
 const API_VERSION = "admissionregistration.k8s.io/v1";
 const PATH = `/apis/${API_VERSION}/mutatingwebhookconfigurations`;

@@ -4,14 +4,14 @@ import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { PORTS } from "@archivestream/node/contract";
-import { renderIn } from "../testkit/chart.ts";
+import { renderIn } from "../testkit/api-server/chart.ts";
 import { freePort } from "../testkit/free-port.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 import { DEADLINE_MS } from "./deadline.ts";
 import type { Pod } from "./pods/pod-files.ts";
 import { type Service, type ServiceMonitor, type Target, targetsOf } from "./scrape.ts";
 
-const ENTRY = fileURLToPath(new URL("../testkit/operator-process.worker.ts", import.meta.url));
+const ENTRY = fileURLToPath(new URL("../testkit/operator/operator-process.worker.ts", import.meta.url));
 
 export interface OperatorSettings {
   readonly namespace: string;

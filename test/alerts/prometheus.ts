@@ -2,8 +2,8 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { stringify } from "yaml";
-import { prometheusPrograms } from "../cluster/prometheus-programs.mjs";
-import { startServer, untilReady } from "../cluster/server-process.ts";
+import { prometheusPrograms } from "../../tools/cluster/prometheus-programs.mjs";
+import { startServer, untilReady } from "../testkit/api-server/server-process.ts";
 import { freePort } from "../testkit/free-port.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
 import { DEADLINE_MS } from "./deadline.ts";

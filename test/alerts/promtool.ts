@@ -4,8 +4,8 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { stringify } from "yaml";
-import { prometheusPrograms } from "../cluster/prometheus-programs.mjs";
-import { type Manifest, renderIn } from "../testkit/chart.ts";
+import { prometheusPrograms } from "../../tools/cluster/prometheus-programs.mjs";
+import { type Manifest, renderIn } from "../testkit/api-server/chart.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
 import type { Samples } from "./scrape.ts";
 

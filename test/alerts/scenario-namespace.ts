@@ -5,12 +5,12 @@ import type { ArchiveNodeConditionType, ArchiveNodeSpec } from "@archivestream/c
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { PORTS } from "@archivestream/node/contract";
 import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
-import type { ArchiveNamespace } from "../testkit/archive-namespace.ts";
-import { type FederationObjects, federationObjects } from "../testkit/federation-objects.ts";
-import { nodeClient } from "../testkit/node-client.ts";
-import { freshName } from "../testkit/operator-env.ts";
-import { put } from "../testkit/operator-installation.ts";
-import { NodeArchive, type SampleFile } from "../testkit/uploads.ts";
+import { nodeClient } from "../testkit/clients/node-client.ts";
+import { NodeArchive, type SampleFile } from "../testkit/clients/uploads.ts";
+import type { ArchiveNamespace } from "../testkit/operator/archive-namespace.ts";
+import { type FederationObjects, federationObjects } from "../testkit/operator/federation-objects.ts";
+import { freshName } from "../testkit/operator/operator-env.ts";
+import { put } from "../testkit/operator/operator-installation.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 import { DEADLINE_MS } from "./deadline.ts";
 import type { MonitoredCluster } from "./monitored-cluster.ts";

@@ -1,7 +1,7 @@
 /** A bucket for a bench, in its own S3 service. */
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { callFiler, startService } from "../testkit/s3-service.ts";
+import { callFiler, startService } from "../testkit/servers/s3-service.ts";
 
 const BUCKET = "bench";
 

@@ -3,8 +3,8 @@
  * Chromium loading the same pages in one tab. Both include the start of the browser. The crawl tries no controls.
  */
 import { setTimeout as pause } from "node:timers/promises";
-import { openBrowser } from "../testkit/browser.ts";
-import type { Website } from "../testkit/website.ts";
+import { openBrowser } from "../testkit/clients/browser.ts";
+import type { Website } from "../testkit/servers/website.ts";
 import { byNode } from "./crawl.ts";
 import { articleSite, bareSite, pagePaths } from "./generated-sites.ts";
 import { descendantsProcessorMs } from "./processes.ts";

@@ -11,9 +11,9 @@ import { catalogFiles } from "../../node/src/archive/catalog/calls.ts";
 import { CaptureIndex } from "../../node/src/archive/catalog/capture-index.ts";
 import { SpoolWriter } from "../../node/src/archive/catalog/capture-spool.ts";
 import { openForReading } from "../../node/src/archive/storage/database.ts";
-import { startArchiveNode } from "../testkit/archive-node-process.ts";
+import { NodeArchive } from "../testkit/clients/uploads.ts";
+import { startArchiveNode } from "../testkit/nodes/archive-node-process.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
-import { NodeArchive } from "../testkit/uploads.ts";
 import { percentile, table } from "./table.ts";
 
 const CAPTURES = Number(process.env["BENCH_CDX_CAPTURES"] ?? 1_000_000);

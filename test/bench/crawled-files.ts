@@ -2,7 +2,7 @@
 import { createCipheriv, createHash } from "node:crypto";
 import { gzipSync } from "node:zlib";
 import { toBase32 } from "../../node/src/archive/warc/digest.ts";
-import { httpResponse, warcRecord } from "../testkit/warc-builder.ts";
+import { httpResponse, warcRecord } from "../testkit/samples/warc-builder.ts";
 import { makePage, randomNumbers, type SyntheticPage } from "./synthetic-pages.ts";
 
 const PARAGRAPHS = 4;

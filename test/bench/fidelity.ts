@@ -3,10 +3,10 @@
  * pywb. This process installs them and prints the results; `fidelity/measure.worker.ts` measures, without a network.
  */
 import { basename, join, resolve } from "node:path";
-import { CACHE } from "../cluster/cache-folder.mjs";
+import { CACHE } from "../../tools/cluster/cache-folder.mjs";
+import { shown } from "../../tools/scripts/command.mjs";
 import { PYTHON_PINS, pythonEnv } from "../interop/python-env.ts";
-import { shown } from "../run/command.mjs";
-import { networkNamespace } from "../testkit/network-namespace.ts";
+import { networkNamespace } from "../testkit/networks/network-namespace.ts";
 import { type Job, MODES, type SiteJob, STEPS, type Step } from "./fidelity/job.ts";
 import { report } from "./fidelity/report.ts";
 import { type Outcome, SiteResults } from "./fidelity/results.ts";

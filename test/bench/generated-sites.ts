@@ -1,6 +1,6 @@
 /** Sites for the benches of crawls. Each has a start page that links to all its other pages. */
 import { PNG } from "pngjs";
-import { type SiteHandler, startWebsite, type Website } from "../testkit/website.ts";
+import { type SiteHandler, startWebsite, type Website } from "../testkit/servers/website.ts";
 
 const TEXT = "The maidenhair spleenwort grows on walls. ".repeat(50);
 const PICTURES = { shared: 6, own: 3, side: 160 };

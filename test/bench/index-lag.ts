@@ -4,9 +4,9 @@
  * sets the rate (100).
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { startArchiveNode } from "../testkit/archive-node-process.ts";
-import { NodeArchive } from "../testkit/uploads.ts";
-import { gzipEach, pageRecord, warcinfo } from "../testkit/warc-builder.ts";
+import { NodeArchive } from "../testkit/clients/uploads.ts";
+import { startArchiveNode } from "../testkit/nodes/archive-node-process.ts";
+import { gzipEach, pageRecord, warcinfo } from "../testkit/samples/warc-builder.ts";
 import { makePage } from "./synthetic-pages.ts";
 import { percentile, table } from "./table.ts";
 

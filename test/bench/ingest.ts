@@ -3,8 +3,8 @@
  * the node's main loop was blocked meanwhile, with searches during the uploads. Then the lag of the indexes at a steady rate.
  */
 import { randomBytes } from "node:crypto";
-import { type ArchiveNodeProcess, startArchiveNode } from "../testkit/archive-node-process.ts";
-import { NodeArchive, sampleFile } from "../testkit/uploads.ts";
+import { NodeArchive, sampleFile } from "../testkit/clients/uploads.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../testkit/nodes/archive-node-process.ts";
 import { showIndexLag } from "./index-lag.ts";
 import { percentile, table } from "./table.ts";
 

@@ -1,6 +1,6 @@
 /** `npm run bench -- NAME...`: runs the named benches one after the other; without a name, lists them. */
 import { arch, cpus, release, totalmem, type } from "node:os";
-import { setup } from "../testkit/bundled-node.ts";
+import { setup } from "../testkit/setup/bundled-node.ts";
 
 const BENCHES: Readonly<Record<string, () => Promise<{ readonly run: () => Promise<void> }>>> = {
   regression: async () => {

@@ -10,8 +10,8 @@ import { join, resolve } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { promisify } from "node:util";
 import { pythonEnv } from "../interop/python-env.ts";
-import { startArchiveNode } from "../testkit/archive-node-process.ts";
 import { freePort } from "../testkit/free-port.ts";
+import { startArchiveNode } from "../testkit/nodes/archive-node-process.ts";
 import { processorMs, residentBytes } from "./processes.ts";
 import { percentile, table } from "./table.ts";
 

@@ -8,7 +8,7 @@ import type { ArchiveNode } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { MERGE_PATCH } from "../../operator/src/cluster/ownership.ts";
 import { type KnownKind, RESOURCES, resourceOf } from "../../operator/src/cluster/resource-types.ts";
-import type { OperatorProcess } from "../testkit/operator-process.ts";
+import type { OperatorProcess } from "../testkit/operator/operator-process.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 import { grouped, isRead, isWrite, type RequestCount, total } from "./operator/audit.ts";
 import {

@@ -3,8 +3,8 @@
  * It fails if the checkout is clearly worse.
  */
 import { resolve } from "node:path";
-import { releasedFolder } from "../cluster/released-program.mjs";
-import { LAST_RELEASE } from "../cluster/releases.mjs";
+import { releasedFolder } from "../../tools/cluster/released-program.mjs";
+import { LAST_RELEASE } from "../../tools/cluster/releases.mjs";
 import { crawledFile } from "./crawled-files.ts";
 import { measureRound, type Work } from "./regression/round.ts";
 import { compare, type Round, STEPS } from "./regression/verdict.ts";

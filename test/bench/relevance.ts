@@ -3,8 +3,8 @@
  * `ORDER BY bm25()` over the same texts. `BENCH_RELEVANCE_MISSES` prints each query for which our engine has no correct hit in the first two places.
  */
 import { join } from "node:path";
-import { ALL_BOOKS, openCorpus } from "../testkit/documentation-corpus.ts";
-import { chooseQueries, mean, measureRelevance } from "../testkit/relevance.ts";
+import { ALL_BOOKS, openCorpus } from "../testkit/search/documentation-corpus.ts";
+import { chooseQueries, mean, measureRelevance } from "../testkit/search/relevance.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
 import { table } from "./table.ts";
 

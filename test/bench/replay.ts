@@ -8,11 +8,11 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { Client, type Dispatcher } from "undici";
 import { startPywb } from "../interop/pywb-server.ts";
-import { startArchiveNode } from "../testkit/archive-node-process.ts";
-import { bookFolder } from "../testkit/documentation-corpus.ts";
-import { NodeArchive } from "../testkit/uploads.ts";
+import { NodeArchive } from "../testkit/clients/uploads.ts";
+import { startArchiveNode } from "../testkit/nodes/archive-node-process.ts";
+import { httpResponse, warcRecord } from "../testkit/samples/warc-builder.ts";
+import { bookFolder } from "../testkit/search/documentation-corpus.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
-import { httpResponse, warcRecord } from "../testkit/warc-builder.ts";
 import { processorMs } from "./processes.ts";
 import { percentile, table } from "./table.ts";
 

@@ -1,11 +1,11 @@
 /** Bench `shared-engines`: whether a busy archive slows down another one that uses the same OpenSearch, S3 service or Redis. */
 import { randomBytes } from "node:crypto";
 import type { NodeConfig } from "../../node/src/contract/config-schema.ts";
-import { offloaded } from "../testkit/archive-with-bucket.ts";
-import { type OpenSearchServer, startOpenSearch } from "../testkit/opensearch-server.ts";
-import { startRedis } from "../testkit/redis-server.ts";
+import { sampleFile } from "../testkit/clients/uploads.ts";
+import { offloaded } from "../testkit/nodes/archive-with-bucket.ts";
+import { type OpenSearchServer, startOpenSearch } from "../testkit/servers/opensearch-server.ts";
+import { startRedis } from "../testkit/servers/redis-server.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
-import { sampleFile } from "../testkit/uploads.ts";
 import { startBenchBucket } from "./bench-bucket.ts";
 import { type BenchArchive, startBenchArchive } from "./scale/bench-archive.ts";
 import { pagesFile } from "./scale/files.ts";

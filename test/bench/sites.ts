@@ -4,13 +4,13 @@ import { loadavg } from "node:os";
 import { join } from "node:path";
 import { SITE_ORDERS } from "../../node/src/contract/site-orders.ts";
 import { SITES_PER_PAGE } from "../../node/src/features/site-list/site-items.ts";
-import { type ArchiveNodeProcess, startArchiveNode } from "../testkit/archive-node-process.ts";
-import { logIn } from "../testkit/logged-in.ts";
-import { sendNodeCommand } from "../testkit/running-node.ts";
+import { logIn } from "../testkit/clients/logged-in.ts";
+import { sendNodeCommand } from "../testkit/clients/running-node.ts";
+import { NodeArchive } from "../testkit/clients/uploads.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../testkit/nodes/archive-node-process.ts";
+import { httpResponse, warcRecord } from "../testkit/samples/warc-builder.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
-import { NodeArchive } from "../testkit/uploads.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
-import { httpResponse, warcRecord } from "../testkit/warc-builder.ts";
 import { anonymousBytes, processorMs, threadProcessorMs } from "./processes.ts";
 import { percentile, table } from "./table.ts";
 

@@ -7,10 +7,10 @@
 import { appendFile, readFile, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type ArchiveNodeProcess, startArchiveNode } from "../testkit/archive-node-process.ts";
-import { addPeer, sendNodeCommand } from "../testkit/running-node.ts";
+import { addPeer, sendNodeCommand } from "../testkit/clients/running-node.ts";
+import { DEFAULT_COLLECTION, NodeArchive } from "../testkit/clients/uploads.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../testkit/nodes/archive-node-process.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
-import { DEFAULT_COLLECTION, NodeArchive } from "../testkit/uploads.ts";
 import { preload, repeat, runLoad } from "./soak/load.ts";
 import { memoryLimit } from "./soak/memory-limit.ts";
 import { type Sample, soakReport } from "./soak/report.ts";

@@ -8,10 +8,10 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { PYTHON_PINS, pythonEnv } from "../interop/python-env.ts";
-import { fixturePath } from "../testkit/fixtures.ts";
+import { checkFile } from "../testkit/clients/warc-program.ts";
+import { fixturePath } from "../testkit/samples/fixtures.ts";
+import { gzipEach, pageRecord } from "../testkit/samples/warc-builder.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
-import { gzipEach, pageRecord } from "../testkit/warc-builder.ts";
-import { checkFile } from "../testkit/warc-program.ts";
 import { pinToCores } from "./cores.ts";
 import { table } from "./table.ts";
 

@@ -9,7 +9,7 @@ import { Worker } from "node:worker_threads";
 import { openReader, openWriter } from "../../node/src/search/index/schema.ts";
 import { Matcher } from "../../node/src/search/query/matcher.ts";
 import { parseQuery } from "../../node/src/search/query-parser.ts";
-import { commonWords, fillDenseIndex } from "../testkit/dense-index.ts";
+import { commonWords, fillDenseIndex } from "../testkit/search/dense-index.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
 import { table } from "./table.ts";
 

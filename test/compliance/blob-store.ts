@@ -4,8 +4,8 @@ import { readdir, symlink, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import type { BlobStore } from "../../node/src/archive/storage/blob-store.ts";
+import { sha256Of } from "../testkit/clients/uploads.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
-import { sha256Of } from "../testkit/uploads.ts";
 
 export interface BlobStoreUnderTest extends AsyncDisposable {
   readonly store: BlobStore;

@@ -3,8 +3,8 @@ import { expect, test } from "vitest";
 import type { SearchResult } from "../../node/src/archive/archive.ts";
 import { createMatchListing } from "../../node/src/search/match-listing.ts";
 import type { CollectionScope } from "../../node/src/search/query/index-query.ts";
-import type { FullTextArchive, FullTextArchiveOptions } from "../testkit/full-text-archive.ts";
-import type { ListedCapture } from "../testkit/listed-captures.ts";
+import type { FullTextArchive, FullTextArchiveOptions } from "../testkit/search/full-text-archive.ts";
+import type { ListedCapture } from "../testkit/search/listed-captures.ts";
 
 /** Captures of one text; all but the first are revisits. */
 const captures = (path: string, text: string, ...months: readonly string[]): ListedCapture[] =>

@@ -7,9 +7,9 @@ import { expect, test } from "vitest";
 import { ruleSetOf } from "../../node/src/archive/catalog/rule-set.ts";
 import { hiddenCaptures } from "../../node/src/archive/withdrawals/hidden-captures.ts";
 import type { CollectionScope, IndexQuery } from "../../node/src/search/query/index-query.ts";
-import type { FullTextArchive, FullTextArchiveOptions } from "../testkit/full-text-archive.ts";
-import { hiddenKeys } from "../testkit/hidden-keys.ts";
-import type { ListedCapture } from "../testkit/listed-captures.ts";
+import type { FullTextArchive, FullTextArchiveOptions } from "../testkit/search/full-text-archive.ts";
+import { hiddenKeys } from "../testkit/search/hidden-keys.ts";
+import type { ListedCapture } from "../testkit/search/listed-captures.ts";
 
 export type FullTextUnderTest = Pick<FullTextArchive, "add" | "ask" | "index" | "withdraw"> & AsyncDisposable;
 export type Rules = Pick<FullTextArchiveOptions, "scopeOf" | "taggedKeys">;

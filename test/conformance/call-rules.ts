@@ -1,7 +1,7 @@
 /** Rules for all calls: body parsing, limits, errors, sessions, files and queries. */
 import { randomBytes } from "node:crypto";
 import { ASFP_LIMITS } from "../../node/src/protocol/limits.ts";
-import { type ScriptedResponse, scriptedPeer } from "../testkit/scripted-peer.ts";
+import { type ScriptedResponse, scriptedPeer } from "../testkit/federation/scripted-peer.ts";
 import { must, mustBeProblem, NotApplicable, type Rule, Visit } from "./rule.ts";
 
 /** A first round with a raw body. */

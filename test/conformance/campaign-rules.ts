@@ -16,7 +16,7 @@ import {
 } from "../../node/src/protocol/campaign-report-signatures.ts";
 import { isValidBlock, seedBlockHash } from "../../node/src/protocol/campaign-seeds.ts";
 import { CAMPAIGNS_FEATURE } from "../../node/src/protocol/limits.ts";
-import type { ScriptedResponse } from "../testkit/scripted-peer.ts";
+import type { ScriptedResponse } from "../testkit/federation/scripted-peer.ts";
 import { must, mustBeProblem, NotApplicable, type Rule, type Visit } from "./rule.ts";
 
 const { offersPath, definitionPath, seedsPath, waitPath } = CAMPAIGN_DEFINITIONS;

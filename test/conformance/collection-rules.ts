@@ -9,7 +9,7 @@ import {
 } from "../../node/src/protocol/collection-messages.ts";
 import { closesCopyOf, recordFlaw, rulesVersionOf } from "../../node/src/protocol/collection-record.ts";
 import { MIRROR_RULES_FEATURE, MIRRORS_FEATURE } from "../../node/src/protocol/limits.ts";
-import type { ScriptedResponse } from "../testkit/scripted-peer.ts";
+import type { ScriptedResponse } from "../testkit/federation/scripted-peer.ts";
 import { must, mustBeProblem, NotApplicable, type Rule, type Visit } from "./rule.ts";
 
 const { offersPath, recordPath, changesPath, imagePath, waitPath, noticePath } = COLLECTION_RECORDS;

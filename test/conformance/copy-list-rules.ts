@@ -11,7 +11,7 @@ import {
   VerificationSchema,
 } from "../../node/src/protocol/copy-lists.ts";
 import { CollectionsResponseSchema } from "../../node/src/protocol/sync-messages.ts";
-import type { ScriptedResponse } from "../testkit/scripted-peer.ts";
+import type { ScriptedResponse } from "../testkit/federation/scripted-peer.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 import { must, mustBeProblem, NotApplicable, type Rule, type Visit } from "./rule.ts";
 

@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import Value from "typebox/value";
 import { COVERAGE, CoverageResponseSchema } from "../../node/src/protocol/coverage-messages.ts";
-import type { ScriptedResponse } from "../testkit/scripted-peer.ts";
+import type { ScriptedResponse } from "../testkit/federation/scripted-peer.ts";
 import { must, mustBeProblem, NotApplicable, type Rule, type Visit } from "./rule.ts";
 
 const unknownSites = (length: number) => Array.from({ length }, () => `invalid,${randomBytes(12).toString("hex")})/`);

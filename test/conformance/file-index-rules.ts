@@ -7,7 +7,7 @@ import {
   ChangesResponseSchema,
   CollectionsResponseSchema,
 } from "../../node/src/protocol/sync-messages.ts";
-import type { ScriptedResponse } from "../testkit/scripted-peer.ts";
+import type { ScriptedResponse } from "../testkit/federation/scripted-peer.ts";
 import { must, mustBeProblem, NotApplicable, type Rule, type Visit } from "./rule.ts";
 
 const randomName = (bytes: number) => randomBytes(bytes).toString("hex");

@@ -5,7 +5,7 @@ import { DOCUMENTS, WaitResponseSchema } from "../../node/src/protocol/document-
 import { isListed, listFlaw } from "../../node/src/protocol/group-list.ts";
 import { GROUP_EXCHANGE, ListResponseSchema, StatusResponseSchema } from "../../node/src/protocol/group-messages.ts";
 import { GROUPS_FEATURE } from "../../node/src/protocol/limits.ts";
-import type { ScriptedResponse } from "../testkit/scripted-peer.ts";
+import type { ScriptedResponse } from "../testkit/federation/scripted-peer.ts";
 import { must, mustBeProblem, NotApplicable, type Rule, type Visit } from "./rule.ts";
 
 const { listPath, statusPath } = GROUP_EXCHANGE;

@@ -9,7 +9,7 @@ import {
   verifyResponderProof,
 } from "../../node/src/protocol/handshake.ts";
 import { checkPeerRecord } from "../../node/src/protocol/peer-record.ts";
-import type { SecondRoundChange } from "../testkit/scripted-peer.ts";
+import type { SecondRoundChange } from "../testkit/federation/scripted-peer.ts";
 import { type Met, must, type Rule, type Visit } from "./rule.ts";
 
 function meetingOf({ connection, first, answer }: Met): HandshakeContext {

@@ -1,7 +1,7 @@
 /** Rules for the inviter. Only the last one needs an invitation, and it uses it up. */
 import { newInvitationSecret } from "../../node/src/contract/invitation.ts";
 import { INVITATION_PROTOCOL } from "../../node/src/protocol/invitation-messages.ts";
-import { type ScriptedResponse, type SecondRoundChange, scriptedPeer } from "../testkit/scripted-peer.ts";
+import { type ScriptedResponse, type SecondRoundChange, scriptedPeer } from "../testkit/federation/scripted-peer.ts";
 import { must, mustBeProblem, NotApplicable, type Rule, Visit } from "./rule.ts";
 
 /** Runs a first round, and sends the secret in place of the second. */

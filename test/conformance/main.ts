@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { parseArgs } from "node:util";
 import { readInvitation } from "../../node/src/federation/invitations/errors.ts";
-import { scriptedPeer } from "../testkit/scripted-peer.ts";
+import { scriptedPeer } from "../testkit/federation/scripted-peer.ts";
 import type { Subject } from "./rule.ts";
 import { findings } from "./run.ts";
 

@@ -7,7 +7,7 @@ import { PEERS_PUSH, PeersPageSchema, peersDigest } from "../../node/src/protoco
 import { PROBE } from "../../node/src/protocol/probe.ts";
 import { signRevocation } from "../../node/src/protocol/revocation.ts";
 import { signSuspicion } from "../../node/src/protocol/suspicion.ts";
-import { type ScriptedResponse, scriptedPeer } from "../testkit/scripted-peer.ts";
+import { type ScriptedResponse, scriptedPeer } from "../testkit/federation/scripted-peer.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 import { must, mustBeProblem, NotApplicable, type Rule, Visit } from "./rule.ts";
 

@@ -20,7 +20,7 @@ import { ASFP_FEATURES } from "../../node/src/protocol/limits.ts";
 import { signRequest } from "../../node/src/protocol/message-signature.ts";
 import type { SignedPeerRecord } from "../../node/src/protocol/peer-record.ts";
 import { RECONCILE_TYPE } from "../../node/src/protocol/reconcile-message.ts";
-import { scriptedPeer } from "../testkit/scripted-peer.ts";
+import { scriptedPeer } from "../testkit/federation/scripted-peer.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 import { composedExamples } from "./composed-examples.ts";
 import { hexText, jsonText, type KnownRecords, signatureBase, withNames } from "./page-examples.ts";

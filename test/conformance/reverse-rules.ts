@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import type { Duplex } from "node:stream";
 import { REVERSE } from "../../node/src/protocol/reverse.ts";
-import { controlMessages, type ScriptedStream, scriptedStream } from "../testkit/scripted-stream.ts";
+import { controlMessages, type ScriptedStream, scriptedStream } from "../testkit/federation/scripted-stream.ts";
 import { must, NotApplicable, type Rule, type Visit } from "./rule.ts";
 
 const WAIT_MS = 15_000;

@@ -2,7 +2,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { FirstResponse, FirstRound } from "../../node/src/protocol/handshake.ts";
 import { HANDSHAKE_PATH } from "../../node/src/protocol/handshake.ts";
-import type { ScriptedConnection, ScriptedPeer, ScriptedResponse } from "../testkit/scripted-peer.ts";
+import type { ScriptedConnection, ScriptedPeer, ScriptedResponse } from "../testkit/federation/scripted-peer.ts";
 
 export interface Subject {
   /** `https://host:port`, without base path. */

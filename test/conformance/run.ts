@@ -1,6 +1,6 @@
 /** Checks a node against all rules in order, as an unknown external peer. */
 
-import { type ScriptedPeer, scriptedPeer } from "../testkit/scripted-peer.ts";
+import { type ScriptedPeer, scriptedPeer } from "../testkit/federation/scripted-peer.ts";
 import { CALL_RULES } from "./call-rules.ts";
 import { CAMPAIGN_RULES } from "./campaign-rules.ts";
 import { COLLECTION_RULES } from "./collection-rules.ts";

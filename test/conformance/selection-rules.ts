@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import { FILE_SELECTION } from "../../node/src/protocol/file-selection.ts";
 import { MIRRORS_FEATURE } from "../../node/src/protocol/limits.ts";
 import { STOP_NOTICE } from "../../node/src/protocol/sync-messages.ts";
-import type { ScriptedResponse } from "../testkit/scripted-peer.ts";
+import type { ScriptedResponse } from "../testkit/federation/scripted-peer.ts";
 import { must, mustBeProblem, NotApplicable, type Rule, type Visit } from "./rule.ts";
 
 const randomName = (bytes: number) => randomBytes(bytes).toString("hex");

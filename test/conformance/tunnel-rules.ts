@@ -2,7 +2,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { FirstResponse } from "../../node/src/protocol/handshake.ts";
 import { TUNNEL } from "../../node/src/protocol/tunnel.ts";
-import { type ScriptedTunnel, scriptedTunnel } from "../testkit/scripted-tunnel.ts";
+import { type ScriptedTunnel, scriptedTunnel } from "../testkit/federation/scripted-tunnel.ts";
 import { must, NotApplicable, type Rule, type Visit } from "./rule.ts";
 
 /** Shorter than the time after which any unauthenticated tunnel is closed. */

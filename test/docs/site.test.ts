@@ -13,8 +13,8 @@ import type { Browser } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { ROOT } from "../../build/build-once.mjs";
 import { buildSite } from "../../build/site/build-site.ts";
-import { anchors } from "../run/map-paths.mjs";
-import { hasBrowser, openBrowser } from "../testkit/browser.ts";
+import { anchors } from "../../tools/scripts/map-paths.mjs";
+import { hasBrowser, openBrowser } from "../testkit/clients/browser.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
 
 const BUILD_MS = 600_000;

@@ -2,8 +2,8 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, test } from "vitest";
-import { applyArchives } from "../demo/release.mjs";
-import { e2eCluster, kubectl, machineAddress, provideRestrictedNamespace } from "../testkit/e2e-cluster.ts";
+import { applyArchives } from "../../demo/kubernetes/release.mjs";
+import { e2eCluster, kubectl, machineAddress, provideRestrictedNamespace } from "../testkit/cluster/e2e-cluster.ts";
 import { type TempDir, tempDir } from "../testkit/temp-dir.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 

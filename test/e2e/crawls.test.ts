@@ -3,12 +3,18 @@ import { setTimeout as pause } from "node:timers/promises";
 import { gzipSync } from "node:zlib";
 import { API_VERSION, type CrawlSpec } from "@archivestream/crds";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { inMachineNetwork } from "../cluster/kind.mjs";
-import { type CountedSites, countedSites, SITE_PATHS } from "../testkit/counted-sites.ts";
-import { CLUSTER_WAIT, COLLECTION, DeliveredArchives, kindName, NAMESPACE } from "../testkit/delivered-archives.ts";
-import { e2eCluster, kubectl, provideRestrictedNamespace } from "../testkit/e2e-cluster.ts";
-import { machineOf, privateNetwork } from "../testkit/network-namespace.ts";
-import { applyObjects, federationPeer } from "../testkit/peering-in-cluster.ts";
+import { inMachineNetwork } from "../../tools/cluster/kind.mjs";
+import {
+  CLUSTER_WAIT,
+  COLLECTION,
+  DeliveredArchives,
+  kindName,
+  NAMESPACE,
+} from "../testkit/cluster/delivered-archives.ts";
+import { e2eCluster, kubectl, provideRestrictedNamespace } from "../testkit/cluster/e2e-cluster.ts";
+import { applyObjects, federationPeer } from "../testkit/cluster/peering-in-cluster.ts";
+import { type CountedSites, countedSites, SITE_PATHS } from "../testkit/networks/counted-sites.ts";
+import { machineOf, privateNetwork } from "../testkit/networks/network-namespace.ts";
 
 const POLL = { timeout: CLUSTER_WAIT.deadlineMs, interval: 1_000 };
 const address = (host: number) => `198.18.200.${host}`;

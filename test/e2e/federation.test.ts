@@ -4,15 +4,13 @@
  */
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { applyArchives, OPERATOR_NAMESPACE, RELEASE } from "../../demo/kubernetes/release.mjs";
+import { sampleWarcFiles } from "../../demo/samples/warc-files.mjs";
 import type { FederatedResponse } from "../../node/src/archive/archive.ts";
-import { applyArchives, OPERATOR_NAMESPACE, RELEASE } from "../demo/release.mjs";
-import { output } from "../run/command.mjs";
-import { sampleWarcFiles } from "../samples/warc-files.mjs";
-import { startArchiveNode } from "../testkit/archive-node-process.ts";
-import { testAuthority } from "../testkit/certificate-authority.ts";
-import { e2eCluster, kubectl, machineAddress, provideRestrictedNamespace } from "../testkit/e2e-cluster.ts";
-import { freePort } from "../testkit/free-port.ts";
-import { nodeClient } from "../testkit/node-client.ts";
+import { output } from "../../tools/scripts/command.mjs";
+import { nodeClient } from "../testkit/clients/node-client.ts";
+import { DEFAULT_COLLECTION, NodeArchive, sha256Of } from "../testkit/clients/uploads.ts";
+import { e2eCluster, kubectl, machineAddress, provideRestrictedNamespace } from "../testkit/cluster/e2e-cluster.ts";
 import {
   applyBranch,
   applyObjects,
@@ -20,10 +18,12 @@ import {
   peerAt,
   searchRepeatedly,
   startCertified,
-} from "../testkit/peering-in-cluster.ts";
-import { type ScriptedPeer, scriptedPeer } from "../testkit/scripted-peer.ts";
+} from "../testkit/cluster/peering-in-cluster.ts";
+import { type ScriptedPeer, scriptedPeer } from "../testkit/federation/scripted-peer.ts";
+import { freePort } from "../testkit/free-port.ts";
+import { startArchiveNode } from "../testkit/nodes/archive-node-process.ts";
+import { testAuthority } from "../testkit/servers/certificate-authority.ts";
 import { type TempDir, tempDir } from "../testkit/temp-dir.ts";
-import { DEFAULT_COLLECTION, NodeArchive, sha256Of } from "../testkit/uploads.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const NAMESPACE = "archive-e2e-federation";

@@ -5,16 +5,16 @@
 import { copyFile, mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { output } from "../run/command.mjs";
-import { startBucketInCluster } from "../testkit/bucket-in-cluster.ts";
-import { kindName, NAMESPACE } from "../testkit/delivered-archives.ts";
-import { e2eCluster, reinstallOperator, removeOperator } from "../testkit/e2e-cluster.ts";
+import { output } from "../../tools/scripts/command.mjs";
+import { sha256Of } from "../testkit/clients/uploads.ts";
+import { startBucketInCluster } from "../testkit/cluster/bucket-in-cluster.ts";
+import { kindName, NAMESPACE } from "../testkit/cluster/delivered-archives.ts";
+import { e2eCluster, reinstallOperator, removeOperator } from "../testkit/cluster/e2e-cluster.ts";
+import { commandsBySection, enteredValues } from "../testkit/cluster/guide-in-cluster.ts";
 import { freePort } from "../testkit/free-port.ts";
-import { commandsBySection, enteredValues } from "../testkit/guide-in-cluster.ts";
-import { S3_PROGRAM } from "../testkit/s3-service.ts";
+import { S3_PROGRAM } from "../testkit/servers/s3-service.ts";
+import { startWebsite } from "../testkit/servers/website.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
-import { sha256Of } from "../testkit/uploads.ts";
-import { startWebsite } from "../testkit/website.ts";
 
 const TEST_MS = 20 * 60_000;
 const END_OF_SECTION = "=== end of section ===";

@@ -4,16 +4,22 @@
  */
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { output } from "../run/command.mjs";
-import { startBucketInCluster } from "../testkit/bucket-in-cluster.ts";
-import { CLUSTER_WAIT, COLLECTION, DeliveredArchives, kindName, NAMESPACE } from "../testkit/delivered-archives.ts";
-import { e2eCluster, kubectl, provideRestrictedNamespace } from "../testkit/e2e-cluster.ts";
-import { startOpenSearchInCluster } from "../testkit/opensearch-in-cluster.ts";
-import { hasOpenSearch } from "../testkit/opensearch-server.ts";
-import { applyObjects } from "../testkit/peering-in-cluster.ts";
-import { type ClusterReader, readInCluster } from "../testkit/reader-in-cluster.ts";
-import { S3_PROGRAM } from "../testkit/s3-service.ts";
-import { type SampleFile, sampleFile } from "../testkit/uploads.ts";
+import { output } from "../../tools/scripts/command.mjs";
+import { type SampleFile, sampleFile } from "../testkit/clients/uploads.ts";
+import { startBucketInCluster } from "../testkit/cluster/bucket-in-cluster.ts";
+import {
+  CLUSTER_WAIT,
+  COLLECTION,
+  DeliveredArchives,
+  kindName,
+  NAMESPACE,
+} from "../testkit/cluster/delivered-archives.ts";
+import { e2eCluster, kubectl, provideRestrictedNamespace } from "../testkit/cluster/e2e-cluster.ts";
+import { startOpenSearchInCluster } from "../testkit/cluster/opensearch-in-cluster.ts";
+import { applyObjects } from "../testkit/cluster/peering-in-cluster.ts";
+import { type ClusterReader, readInCluster } from "../testkit/cluster/reader-in-cluster.ts";
+import { hasOpenSearch } from "../testkit/servers/opensearch-server.ts";
+import { S3_PROGRAM } from "../testkit/servers/s3-service.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const PLUGIN = join(import.meta.dirname, "../../kubectl/src/main.ts");

@@ -4,11 +4,11 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { parse } from "yaml";
 import { buildProgram } from "../../build/programs.mjs";
-import { CLUSTER_WAIT, DeliveredArchives, NAMESPACE } from "../testkit/delivered-archives.ts";
-import { e2eCluster, kubectl, provideRestrictedNamespace } from "../testkit/e2e-cluster.ts";
-import { pluginFor } from "../testkit/plugin-in-cluster.ts";
+import { sampleFile } from "../testkit/clients/uploads.ts";
+import { CLUSTER_WAIT, DeliveredArchives, NAMESPACE } from "../testkit/cluster/delivered-archives.ts";
+import { e2eCluster, kubectl, provideRestrictedNamespace } from "../testkit/cluster/e2e-cluster.ts";
+import { pluginFor } from "../testkit/cluster/plugin-in-cluster.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
-import { sampleFile } from "../testkit/uploads.ts";
 
 const POLL = { timeout: CLUSTER_WAIT.deadlineMs, interval: CLUSTER_WAIT.everyMs };
 

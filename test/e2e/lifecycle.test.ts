@@ -6,9 +6,9 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { clusterWithImages } from "../cluster/images.mjs";
-import { clusterDown } from "../cluster/kind.mjs";
-import { applyArchives, installOperator, OPERATOR_NAMESPACE, RELEASE } from "../demo/release.mjs";
+import { applyArchives, installOperator, OPERATOR_NAMESPACE, RELEASE } from "../../demo/kubernetes/release.mjs";
+import { clusterWithImages } from "../../tools/cluster/images.mjs";
+import { clusterDown } from "../../tools/cluster/kind.mjs";
 import {
   type E2eCluster,
   givenCluster,
@@ -17,11 +17,11 @@ import {
   kubectl,
   machineAddress,
   provideRestrictedNamespace,
-} from "../testkit/e2e-cluster.ts";
-import { containersOnMachine, without } from "../testkit/machine-state.ts";
+} from "../testkit/cluster/e2e-cluster.ts";
+import { containersOnMachine, without } from "../testkit/cluster/machine-state.ts";
+import { gzipEach, pageRecord, warcinfo } from "../testkit/samples/warc-builder.ts";
 import { type TempDir, tempDir } from "../testkit/temp-dir.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
-import { gzipEach, pageRecord, warcinfo } from "../testkit/warc-builder.ts";
 
 /** An external cluster is shared by all test files, which run one at a time. */
 const given = givenCluster();

@@ -5,15 +5,21 @@
 import { spawn } from "node:child_process";
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { OPERATOR_NAMESPACE, RELEASE } from "../demo/release.mjs";
-import { startBucketInCluster } from "../testkit/bucket-in-cluster.ts";
-import { CLUSTER_WAIT, COLLECTION, DeliveredArchives, kindName, NAMESPACE } from "../testkit/delivered-archives.ts";
-import { e2eCluster, kubectl, provideRestrictedNamespace } from "../testkit/e2e-cluster.ts";
+import { OPERATOR_NAMESPACE, RELEASE } from "../../demo/kubernetes/release.mjs";
+import { type NodeArchive, sampleFile } from "../testkit/clients/uploads.ts";
+import { startBucketInCluster } from "../testkit/cluster/bucket-in-cluster.ts";
+import {
+  CLUSTER_WAIT,
+  COLLECTION,
+  DeliveredArchives,
+  kindName,
+  NAMESPACE,
+} from "../testkit/cluster/delivered-archives.ts";
+import { e2eCluster, kubectl, provideRestrictedNamespace } from "../testkit/cluster/e2e-cluster.ts";
+import { applyObjects } from "../testkit/cluster/peering-in-cluster.ts";
+import { readInCluster } from "../testkit/cluster/reader-in-cluster.ts";
 import { freePort } from "../testkit/free-port.ts";
-import { applyObjects } from "../testkit/peering-in-cluster.ts";
-import { readInCluster } from "../testkit/reader-in-cluster.ts";
-import { S3_PROGRAM } from "../testkit/s3-service.ts";
-import { type NodeArchive, sampleFile } from "../testkit/uploads.ts";
+import { S3_PROGRAM } from "../testkit/servers/s3-service.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const CLOSELY = { ...CLUSTER_WAIT, everyMs: 100 };

@@ -4,13 +4,20 @@
  */
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { compiledProgram } from "../cluster/go-programs.mjs";
-import { installPackages } from "../cluster/host.mjs";
-import { clusterWithImages } from "../cluster/images.mjs";
-import { CLUSTERS, clusterDown, containersOf, inMachineNetwork } from "../cluster/kind.mjs";
-import { startServer } from "../cluster/server-process.ts";
-import { helmArguments, OPERATOR_NAMESPACE, provideNamespace } from "../demo/release.mjs";
-import { CLUSTER_WAIT, COLLECTION, DeliveredArchives, kindName, NAMESPACE } from "../testkit/delivered-archives.ts";
+import { helmArguments, OPERATOR_NAMESPACE, provideNamespace } from "../../demo/kubernetes/release.mjs";
+import { compiledProgram } from "../../tools/cluster/go-programs.mjs";
+import { installPackages } from "../../tools/cluster/host.mjs";
+import { clusterWithImages } from "../../tools/cluster/images.mjs";
+import { CLUSTERS, clusterDown, containersOf, inMachineNetwork } from "../../tools/cluster/kind.mjs";
+import { startServer } from "../testkit/api-server/server-process.ts";
+import { type SampleFile, sampleFile } from "../testkit/clients/uploads.ts";
+import {
+  CLUSTER_WAIT,
+  COLLECTION,
+  DeliveredArchives,
+  kindName,
+  NAMESPACE,
+} from "../testkit/cluster/delivered-archives.ts";
 import {
   type E2eCluster,
   givenCluster,
@@ -19,10 +26,9 @@ import {
   provideRestrictedNamespace,
   reinstallOperator,
   removeOperator,
-} from "../testkit/e2e-cluster.ts";
-import { applyObjects } from "../testkit/peering-in-cluster.ts";
+} from "../testkit/cluster/e2e-cluster.ts";
+import { applyObjects } from "../testkit/cluster/peering-in-cluster.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
-import { type SampleFile, sampleFile } from "../testkit/uploads.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const SETUP_MS = 30 * 60_000;

@@ -3,12 +3,12 @@
  */
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
-import { output } from "../run/command.mjs";
-import { e2eCluster, kubectl, machineAddress, provideRestrictedNamespace } from "../testkit/e2e-cluster.ts";
-import { nodeClient } from "../testkit/node-client.ts";
-import { applyObjects } from "../testkit/peering-in-cluster.ts";
-import { type ClusterReader, readInCluster } from "../testkit/reader-in-cluster.ts";
-import { NodeArchive, type SampleFile, sampleFile } from "../testkit/uploads.ts";
+import { output } from "../../tools/scripts/command.mjs";
+import { nodeClient } from "../testkit/clients/node-client.ts";
+import { NodeArchive, type SampleFile, sampleFile } from "../testkit/clients/uploads.ts";
+import { e2eCluster, kubectl, machineAddress, provideRestrictedNamespace } from "../testkit/cluster/e2e-cluster.ts";
+import { applyObjects } from "../testkit/cluster/peering-in-cluster.ts";
+import { type ClusterReader, readInCluster } from "../testkit/cluster/reader-in-cluster.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const NAMESPACE = "archive-e2e-promotion";

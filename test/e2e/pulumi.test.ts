@@ -1,12 +1,12 @@
 /** The example of pulumi/README.md, run by Pulumi's engine and Kubernetes provider. */
 import { dirname } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
+import { CHART, OPERATOR_NAMESPACE } from "../../demo/kubernetes/release.mjs";
 import { ArchiveCollectionObject, ArchiveNodeObject, FederationPeerObject, Operator } from "../../pulumi/src/index.ts";
 import { exampleStack, stackOf } from "../../pulumi/test/example-stack.ts";
-import { compiledProgram } from "../cluster/go-programs.mjs";
-import { CHART, OPERATOR_NAMESPACE } from "../demo/release.mjs";
-import { DeliveredArchives, NAMESPACE } from "../testkit/delivered-archives.ts";
-import { e2eCluster, kubectl, reinstallOperator, removeOperator } from "../testkit/e2e-cluster.ts";
+import { compiledProgram } from "../../tools/cluster/go-programs.mjs";
+import { DeliveredArchives, NAMESPACE } from "../testkit/cluster/delivered-archives.ts";
+import { e2eCluster, kubectl, reinstallOperator, removeOperator } from "../testkit/cluster/e2e-cluster.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
 
 /** With empty Go caches, most of it is compilation. */

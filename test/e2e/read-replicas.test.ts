@@ -3,13 +3,13 @@
  * are replaced. The tests build on each other, in order.
  */
 import { beforeAll, expect, test } from "vitest";
-import { e2eCluster, kubectl, machineAddress, provideRestrictedNamespace } from "../testkit/e2e-cluster.ts";
-import { nodeClient } from "../testkit/node-client.ts";
-import { applyObjects } from "../testkit/peering-in-cluster.ts";
-import { type ClusterReader, readInCluster } from "../testkit/reader-in-cluster.ts";
-import { NodeArchive } from "../testkit/uploads.ts";
+import { nodeClient } from "../testkit/clients/node-client.ts";
+import { NodeArchive } from "../testkit/clients/uploads.ts";
+import { e2eCluster, kubectl, machineAddress, provideRestrictedNamespace } from "../testkit/cluster/e2e-cluster.ts";
+import { applyObjects } from "../testkit/cluster/peering-in-cluster.ts";
+import { type ClusterReader, readInCluster } from "../testkit/cluster/reader-in-cluster.ts";
+import { gzipEach, pageRecord, warcinfo } from "../testkit/samples/warc-builder.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
-import { gzipEach, pageRecord, warcinfo } from "../testkit/warc-builder.ts";
 
 const NAMESPACE = "archive-e2e-replicas";
 const NAME = "trio";

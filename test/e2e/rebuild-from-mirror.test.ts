@@ -4,12 +4,12 @@ import { join } from "node:path";
 import { API_VERSION } from "@archivestream/crds";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { buildProgram } from "../../build/programs.mjs";
-import { CLUSTER_WAIT, COLLECTION, DeliveredArchives, NAMESPACE } from "../testkit/delivered-archives.ts";
-import { e2eCluster, kubectl, provideRestrictedNamespace } from "../testkit/e2e-cluster.ts";
-import { applyObjects, federationPeer } from "../testkit/peering-in-cluster.ts";
-import { pluginFor } from "../testkit/plugin-in-cluster.ts";
+import { sampleFile } from "../testkit/clients/uploads.ts";
+import { CLUSTER_WAIT, COLLECTION, DeliveredArchives, NAMESPACE } from "../testkit/cluster/delivered-archives.ts";
+import { e2eCluster, kubectl, provideRestrictedNamespace } from "../testkit/cluster/e2e-cluster.ts";
+import { applyObjects, federationPeer } from "../testkit/cluster/peering-in-cluster.ts";
+import { pluginFor } from "../testkit/cluster/plugin-in-cluster.ts";
 import { type TempDir, tempDir } from "../testkit/temp-dir.ts";
-import { sampleFile } from "../testkit/uploads.ts";
 
 const POLL = { timeout: CLUSTER_WAIT.deadlineMs, interval: CLUSTER_WAIT.everyMs };
 const REMINDER = '{.status.conditions[?(@.type=="IdentityNotExported")].status}';

@@ -5,12 +5,19 @@
 import { spawn } from "node:child_process";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { buildProgram } from "../../build/programs.mjs";
-import { inMachineNetwork } from "../cluster/kind.mjs";
-import { helmArguments, OPERATOR_NAMESPACE } from "../demo/release.mjs";
-import { CLUSTER_WAIT, COLLECTION, DeliveredArchives, kindName, NAMESPACE } from "../testkit/delivered-archives.ts";
-import { e2eCluster, helm, kubectl, provideRestrictedNamespace } from "../testkit/e2e-cluster.ts";
-import { machineOf } from "../testkit/network-namespace.ts";
-import { pluginFor } from "../testkit/plugin-in-cluster.ts";
+import { helmArguments, OPERATOR_NAMESPACE } from "../../demo/kubernetes/release.mjs";
+import { inMachineNetwork } from "../../tools/cluster/kind.mjs";
+import {
+  CLUSTER_WAIT,
+  COLLECTION,
+  DeliveredArchives,
+  kindName,
+  NAMESPACE,
+} from "../testkit/cluster/delivered-archives.ts";
+import { e2eCluster, helm, kubectl, provideRestrictedNamespace } from "../testkit/cluster/e2e-cluster.ts";
+import { pluginFor } from "../testkit/cluster/plugin-in-cluster.ts";
+import { connectArchives, fillArchives, searchAndCopy } from "../testkit/federation/three-institutions.ts";
+import { machineOf } from "../testkit/networks/network-namespace.ts";
 import {
   canRestrictNetworks,
   LIBRARY_URL,
@@ -19,8 +26,7 @@ import {
   type RestrictedNetworks,
   restrictedNetworks,
   SITE_HOST,
-} from "../testkit/restricted-networks.ts";
-import { connectArchives, fillArchives, searchAndCopy } from "../testkit/three-institutions.ts";
+} from "../testkit/networks/restricted-networks.ts";
 
 const POLL = { timeout: CLUSTER_WAIT.deadlineMs, interval: CLUSTER_WAIT.everyMs };
 const SITE = `require("node:http").createServer((_, response) => response.end("only through the proxy")).listen(80)`;

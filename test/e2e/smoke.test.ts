@@ -7,14 +7,25 @@
  */
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { helmArguments, OPERATOR_NAMESPACE, RELEASE } from "../../demo/kubernetes/release.mjs";
 import type { FederatedResponse } from "../../node/src/archive/archive.ts";
-import { helmArguments, OPERATOR_NAMESPACE, RELEASE } from "../demo/release.mjs";
-import { output } from "../run/command.mjs";
-import { CLUSTER_WAIT, COLLECTION, DeliveredArchives, NAMESPACE } from "../testkit/delivered-archives.ts";
-import { e2eCluster, helm, kubectl, provideRestrictedNamespace, reinstallOperator } from "../testkit/e2e-cluster.ts";
-import { type ClusterReader, readInCluster } from "../testkit/reader-in-cluster.ts";
-import { canInstallReleased, installReleased, UPGRADED_RELEASE, untilUpgraded } from "../testkit/released-operator.ts";
-import { sampleFile } from "../testkit/uploads.ts";
+import { output } from "../../tools/scripts/command.mjs";
+import { sampleFile } from "../testkit/clients/uploads.ts";
+import { CLUSTER_WAIT, COLLECTION, DeliveredArchives, NAMESPACE } from "../testkit/cluster/delivered-archives.ts";
+import {
+  e2eCluster,
+  helm,
+  kubectl,
+  provideRestrictedNamespace,
+  reinstallOperator,
+} from "../testkit/cluster/e2e-cluster.ts";
+import { type ClusterReader, readInCluster } from "../testkit/cluster/reader-in-cluster.ts";
+import {
+  canInstallReleased,
+  installReleased,
+  UPGRADED_RELEASE,
+  untilUpgraded,
+} from "../testkit/cluster/released-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const PODS = ["library-0", "library-1", "annex-0"];

@@ -7,12 +7,12 @@ import { readFile } from "node:fs/promises";
 import { basename } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { FederatedResponse } from "../../node/src/archive/archive.ts";
-import { type CrawledBook, crawledBook } from "../testkit/crawled-book.ts";
-import { e2eCluster, kubectl, machineAddress, provideRestrictedNamespace } from "../testkit/e2e-cluster.ts";
-import { nodeClient } from "../testkit/node-client.ts";
-import { applyObjects, federationPeer } from "../testkit/peering-in-cluster.ts";
+import { nodeClient } from "../testkit/clients/node-client.ts";
+import { NodeArchive, sampleFile } from "../testkit/clients/uploads.ts";
+import { e2eCluster, kubectl, machineAddress, provideRestrictedNamespace } from "../testkit/cluster/e2e-cluster.ts";
+import { applyObjects, federationPeer } from "../testkit/cluster/peering-in-cluster.ts";
+import { type CrawledBook, crawledBook } from "../testkit/search/crawled-book.ts";
 import { type TempDir, tempDir } from "../testkit/temp-dir.ts";
-import { NodeArchive, sampleFile } from "../testkit/uploads.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const NAMESPACE = "archive-e2e-books";

@@ -5,10 +5,16 @@
 import { readFile } from "node:fs/promises";
 import { FINALIZERS } from "@archivestream/crds";
 import { afterAll, expect, test } from "vitest";
-import { OPERATOR_NAMESPACE, RELEASE } from "../demo/release.mjs";
-import { output } from "../run/command.mjs";
-import { CLUSTER_WAIT, DeliveredArchives, NAMESPACE } from "../testkit/delivered-archives.ts";
-import { e2eCluster, helm, kubectl, provideRestrictedNamespace, reinstallOperator } from "../testkit/e2e-cluster.ts";
+import { OPERATOR_NAMESPACE, RELEASE } from "../../demo/kubernetes/release.mjs";
+import { output } from "../../tools/scripts/command.mjs";
+import { CLUSTER_WAIT, DeliveredArchives, NAMESPACE } from "../testkit/cluster/delivered-archives.ts";
+import {
+  e2eCluster,
+  helm,
+  kubectl,
+  provideRestrictedNamespace,
+  reinstallOperator,
+} from "../testkit/cluster/e2e-cluster.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const cluster = e2eCluster();

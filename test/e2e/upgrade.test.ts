@@ -1,13 +1,19 @@
 /** Upgrades from the released commits, with their own charts and images, stored files and peers. */
 
 import { afterAll, describe, expect, test } from "vitest";
-import { RELEASES, releasesSince } from "../cluster/releases.mjs";
-import { helmArguments, OPERATOR_NAMESPACE, RELEASE } from "../demo/release.mjs";
-import { CLUSTER_WAIT, DeliveredArchives, kindName, NAMESPACE } from "../testkit/delivered-archives.ts";
-import { e2eCluster, helm, kubectl, provideRestrictedNamespace, reinstallOperator } from "../testkit/e2e-cluster.ts";
-import { readInCluster } from "../testkit/reader-in-cluster.ts";
-import { installReleased, untilUpgraded } from "../testkit/released-operator.ts";
-import { type SampleFile, sampleFile } from "../testkit/uploads.ts";
+import { helmArguments, OPERATOR_NAMESPACE, RELEASE } from "../../demo/kubernetes/release.mjs";
+import { RELEASES, releasesSince } from "../../tools/cluster/releases.mjs";
+import { type SampleFile, sampleFile } from "../testkit/clients/uploads.ts";
+import { CLUSTER_WAIT, DeliveredArchives, kindName, NAMESPACE } from "../testkit/cluster/delivered-archives.ts";
+import {
+  e2eCluster,
+  helm,
+  kubectl,
+  provideRestrictedNamespace,
+  reinstallOperator,
+} from "../testkit/cluster/e2e-cluster.ts";
+import { readInCluster } from "../testkit/cluster/reader-in-cluster.ts";
+import { installReleased, untilUpgraded } from "../testkit/cluster/released-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const TEST_MS = 20 * 60_000;

@@ -3,7 +3,7 @@
  * the compressed bytes themselves.
  */
 import { gzipSync, zstdCompressSync } from "node:zlib";
-import { gzipEach, zstdEach } from "../testkit/warc-builder.ts";
+import { gzipEach, zstdEach } from "../testkit/samples/warc-builder.ts";
 import type { Random } from "./random.ts";
 
 export type Wrapping = "plain" | "gzip" | "gzip-whole" | "zstd" | "zstd-whole";

@@ -3,10 +3,10 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { CACHE } from "../cluster/cache-folder.mjs";
-import { chooseContainers, PODMAN_PACKAGES, storeSettings } from "../cluster/containers.mjs";
-import { installPackages } from "../cluster/host.mjs";
-import { output } from "../run/command.mjs";
+import { CACHE } from "../../tools/cluster/cache-folder.mjs";
+import { chooseContainers, PODMAN_PACKAGES, storeSettings } from "../../tools/cluster/containers.mjs";
+import { installPackages } from "../../tools/cluster/host.mjs";
+import { output } from "../../tools/scripts/command.mjs";
 import { tempDir } from "../testkit/temp-dir.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 

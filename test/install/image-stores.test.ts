@@ -6,10 +6,10 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { chooseContainers, PODMAN_PACKAGES } from "../cluster/containers.mjs";
-import { installPackages } from "../cluster/host.mjs";
-import { buildInto } from "../cluster/images.mjs";
-import { output } from "../run/command.mjs";
+import { chooseContainers, PODMAN_PACKAGES } from "../../tools/cluster/containers.mjs";
+import { installPackages } from "../../tools/cluster/host.mjs";
+import { buildInto } from "../../tools/cluster/images.mjs";
+import { output } from "../../tools/scripts/command.mjs";
 import { tempDir } from "../testkit/temp-dir.ts";
 
 test("concurrent builds of one image all succeed, and never appear in the store of the clusters", async () => {

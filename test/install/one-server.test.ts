@@ -6,13 +6,13 @@
 import { appendFile, cp, mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { chooseContainers } from "../cluster/containers.mjs";
-import { installPackages } from "../cluster/host.mjs";
-import { buildImages } from "../cluster/images.mjs";
-import { output } from "../run/command.mjs";
-import { ROOT } from "../run/dependencies.mjs";
+import { chooseContainers } from "../../tools/cluster/containers.mjs";
+import { installPackages } from "../../tools/cluster/host.mjs";
+import { buildImages } from "../../tools/cluster/images.mjs";
+import { output } from "../../tools/scripts/command.mjs";
+import { ROOT } from "../../tools/scripts/dependencies.mjs";
+import { gzipEach, pageRecord } from "../testkit/samples/warc-builder.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
-import { gzipEach, pageRecord } from "../testkit/warc-builder.ts";
 import { CLIENTS, type ContainerHost, containerHost, WAIT } from "./container-host.ts";
 import { CADDY, COMPOSE, installServerTools } from "./server-tools.ts";
 

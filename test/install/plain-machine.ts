@@ -2,11 +2,11 @@
 import { appendFile, copyFile, mkdir, rm, symlink } from "node:fs/promises";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { CACHE } from "../cluster/cache-folder.mjs";
-import { installPackages } from "../cluster/host.mjs";
-import { keyOf, once } from "../cluster/once.mjs";
-import { logged, output } from "../run/command.mjs";
-import { ROOT } from "../run/dependencies.mjs";
+import { CACHE } from "../../tools/cluster/cache-folder.mjs";
+import { installPackages } from "../../tools/cluster/host.mjs";
+import { keyOf, once } from "../../tools/cluster/once.mjs";
+import { logged, output } from "../../tools/scripts/command.mjs";
+import { ROOT } from "../../tools/scripts/dependencies.mjs";
 
 const TREE = join(CACHE, "plain-machine");
 const USER_ID = 4321;

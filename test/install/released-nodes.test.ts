@@ -10,13 +10,13 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { describe, expect, test } from "vitest";
 import { buildProgram } from "../../build/programs.mjs";
-import { releasedProgram } from "../cluster/released-program.mjs";
-import { RELEASES, releasesSince } from "../cluster/releases.mjs";
-import { type ArchiveNodeProcess, startArchiveNode } from "../testkit/archive-node-process.ts";
+import { releasedProgram } from "../../tools/cluster/released-program.mjs";
+import { RELEASES, releasesSince } from "../../tools/cluster/releases.mjs";
+import { pluginAt } from "../testkit/clients/plugin-at-node.ts";
+import { NodeArchive, sampleFile } from "../testkit/clients/uploads.ts";
 import { freePort } from "../testkit/free-port.ts";
-import { pluginAt } from "../testkit/plugin-at-node.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../testkit/nodes/archive-node-process.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
-import { NodeArchive, sampleFile } from "../testkit/uploads.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const WAIT = { deadlineMs: 120_000 };

@@ -1,9 +1,9 @@
 /** Caddy and Docker Compose, from conda-forge. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { CACHE } from "../cluster/cache-folder.mjs";
-import { keyOf, once } from "../cluster/once.mjs";
-import { logged } from "../run/command.mjs";
+import { CACHE } from "../../tools/cluster/cache-folder.mjs";
+import { keyOf, once } from "../../tools/cluster/once.mjs";
+import { logged } from "../../tools/scripts/command.mjs";
 
 const PACKAGES = ["caddy=2.11.2", "docker-compose=2.40.1"];
 const FOLDER = join(CACHE, "server-tools");

@@ -4,12 +4,12 @@
  * @module-tag system
  */
 import { afterAll, beforeAll, expect, it } from "vitest";
-import type { ApiServer } from "../cluster/api-server-handle.ts";
-import { type ApiResponse, type ApiUser, apiUser } from "../testkit/api-user.ts";
-import { renderIn } from "../testkit/chart.ts";
-import { policyPath, renderPolicies } from "../testkit/chart-policies.ts";
-import { applyKinds, makeNamespace, pathOf } from "../testkit/kinds-in-cluster.ts";
-import { sharedApiServer } from "../testkit/shared-api-server.ts";
+import type { ApiServer } from "../testkit/api-server/api-server-handle.ts";
+import { type ApiResponse, type ApiUser, apiUser } from "../testkit/api-server/api-user.ts";
+import { renderIn } from "../testkit/api-server/chart.ts";
+import { policyPath, renderPolicies } from "../testkit/api-server/chart-policies.ts";
+import { applyKinds, makeNamespace, pathOf } from "../testkit/api-server/kinds-in-cluster.ts";
+import { sharedApiServer } from "../testkit/api-server/shared-api-server.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 /** The API server reads policies from a cache, which may take this long on a busy machine. */

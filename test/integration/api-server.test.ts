@@ -8,10 +8,10 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { beforeAll, expect, test } from "vitest";
-import { type ApiServer, startApiServer } from "../cluster/api-server.ts";
-import { BIN } from "../cluster/cache-folder.mjs";
-import { AuditLog } from "../testkit/audit-log.ts";
-import { sharedApiServer } from "../testkit/shared-api-server.ts";
+import { BIN } from "../../tools/cluster/cache-folder.mjs";
+import { type ApiServer, startApiServer } from "../testkit/api-server/api-server.ts";
+import { AuditLog } from "../testkit/api-server/audit-log.ts";
+import { sharedApiServer } from "../testkit/api-server/shared-api-server.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 

@@ -6,10 +6,10 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { BIN } from "../cluster/cache-folder.mjs";
-import { output } from "../run/command.mjs";
-import { metricsApi, type PodUsage } from "../testkit/metrics-api.ts";
-import { dedicatedOperatorEnv } from "../testkit/operator-env.ts";
+import { BIN } from "../../tools/cluster/cache-folder.mjs";
+import { output } from "../../tools/scripts/command.mjs";
+import { metricsApi, type PodUsage } from "../testkit/operator/metrics-api.ts";
+import { dedicatedOperatorEnv } from "../testkit/operator/operator-env.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const GUIDE = new URL("../../docs/reference/autoscaling.md", import.meta.url);

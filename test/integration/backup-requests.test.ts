@@ -6,9 +6,9 @@
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import type { AdminStatus, FederationDocument } from "@archivestream/node/contract";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
-import { put } from "../testkit/operator-installation.ts";
-import type { RunningOperator } from "../testkit/running-operator.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator/operator-env.ts";
+import { put } from "../testkit/operator/operator-installation.ts";
+import type { RunningOperator } from "../testkit/operator/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const WAIT = { deadlineMs: 90_000 };

@@ -4,9 +4,9 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { CelCase } from "../../crds/test/cel-cases/case.ts";
 import { CEL_CASES } from "../../crds/test/cel-cases.ts";
 import { rulesOf } from "../../crds/test/cel-rules.ts";
-import { type ApiResponse, type ApiUser, apiUser } from "../testkit/api-user.ts";
-import { applyKinds, makeNamespace, pathOf } from "../testkit/kinds-in-cluster.ts";
-import { sharedApiServer } from "../testkit/shared-api-server.ts";
+import { type ApiResponse, type ApiUser, apiUser } from "../testkit/api-server/api-user.ts";
+import { applyKinds, makeNamespace, pathOf } from "../testkit/api-server/kinds-in-cluster.ts";
+import { sharedApiServer } from "../testkit/api-server/shared-api-server.ts";
 
 const NAMESPACE = `cel-${crypto.randomUUID().slice(0, 8)}`;
 const cleanUp = new AsyncDisposableStack();

@@ -11,12 +11,12 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse, parseAllDocuments } from "yaml";
-import { type ApiServer, startApiServer } from "../cluster/api-server.ts";
-import { BIN } from "../cluster/cache-folder.mjs";
-import { RELEASES } from "../cluster/releases.mjs";
-import { type ApiUser, apiUser } from "../testkit/api-user.ts";
-import { type Manifest, renderIn } from "../testkit/chart.ts";
-import { type KindStatus, makeNamespace, pathOf } from "../testkit/kinds-in-cluster.ts";
+import { BIN } from "../../tools/cluster/cache-folder.mjs";
+import { RELEASES } from "../../tools/cluster/releases.mjs";
+import { type ApiServer, startApiServer } from "../testkit/api-server/api-server.ts";
+import { type ApiUser, apiUser } from "../testkit/api-server/api-user.ts";
+import { type Manifest, renderIn } from "../testkit/api-server/chart.ts";
+import { type KindStatus, makeNamespace, pathOf } from "../testkit/api-server/kinds-in-cluster.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 

@@ -7,10 +7,10 @@
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
-import { output } from "../run/command.mjs";
+import { output } from "../../tools/scripts/command.mjs";
 import { tempDir } from "../testkit/temp-dir.ts";
 
-const SCRIPT = fileURLToPath(new URL("../cluster/kind.mjs", import.meta.url));
+const SCRIPT = fileURLToPath(new URL("../../tools/cluster/kind.mjs", import.meta.url));
 const CLUSTER = "archive-other";
 const HOUR_MS = 3_600_000;
 

@@ -6,10 +6,10 @@
 
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { ArchiveNamespace } from "../testkit/archive-namespace.ts";
-import { NAMESPACES } from "../testkit/kube-connection.ts";
-import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
-import { grantPermissions, shippedRules } from "../testkit/operator-installation.ts";
+import { NAMESPACES } from "../testkit/api-server/kube-connection.ts";
+import type { ArchiveNamespace } from "../testkit/operator/archive-namespace.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator/operator-env.ts";
+import { grantPermissions, shippedRules } from "../testkit/operator/operator-installation.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const DEADLINE = { deadlineMs: 60_000 };

@@ -9,12 +9,12 @@ import type { ArchiveNode } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
-import { startArchiveNode } from "../testkit/archive-node-process.ts";
-import { type AuditedRequest, writesOf } from "../testkit/audit-log.ts";
-import { configuredNode } from "../testkit/node-config.ts";
-import { dedicatedOperatorEnv, type OperatorEnv } from "../testkit/operator-env.ts";
-import type { RunningOperator } from "../testkit/running-operator.ts";
-import { createSkippingClock } from "../testkit/skipping-clock.ts";
+import { type AuditedRequest, writesOf } from "../testkit/api-server/audit-log.ts";
+import { createSkippingClock } from "../testkit/clocks/skipping-clock.ts";
+import { startArchiveNode } from "../testkit/nodes/archive-node-process.ts";
+import { configuredNode } from "../testkit/nodes/node-config.ts";
+import { dedicatedOperatorEnv, type OperatorEnv } from "../testkit/operator/operator-env.ts";
+import type { RunningOperator } from "../testkit/operator/running-operator.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 

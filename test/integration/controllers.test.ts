@@ -3,12 +3,12 @@
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
-import { usedPermissions } from "../testkit/audit-log.ts";
-import { dedicatedOperatorEnv, type OperatorEnv } from "../testkit/operator-env.ts";
-import { put, shippedRules } from "../testkit/operator-installation.ts";
-import { installKinds, KIND_CHECK_MS, SERVICE_MONITOR_KIND } from "../testkit/optional-kinds.ts";
-import { unusedPermissions } from "../testkit/permissions.ts";
-import type { RunningOperator } from "../testkit/running-operator.ts";
+import { usedPermissions } from "../testkit/api-server/audit-log.ts";
+import { installKinds, KIND_CHECK_MS, SERVICE_MONITOR_KIND } from "../testkit/api-server/optional-kinds.ts";
+import { unusedPermissions } from "../testkit/api-server/permissions.ts";
+import { dedicatedOperatorEnv, type OperatorEnv } from "../testkit/operator/operator-env.ts";
+import { put, shippedRules } from "../testkit/operator/operator-installation.ts";
+import type { RunningOperator } from "../testkit/operator/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const DEADLINE = { deadlineMs: 60_000 };

@@ -4,9 +4,9 @@
  * @module-tag system
  */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { createAndCorrect, WRONG_IMAGE, WRONG_MEMORY_LIMIT } from "../testkit/mistaken-archives.ts";
-import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
-import type { RunningOperator } from "../testkit/running-operator.ts";
+import { createAndCorrect, WRONG_IMAGE, WRONG_MEMORY_LIMIT } from "../testkit/operator/mistaken-archives.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator/operator-env.ts";
+import type { RunningOperator } from "../testkit/operator/running-operator.ts";
 
 const cleanUp = new AsyncDisposableStack();
 let world: OperatorEnv;

@@ -5,8 +5,8 @@
  */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { PodObject } from "../../operator/src/cluster/workload-objects.ts";
-import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
-import type { RunningOperator } from "../testkit/running-operator.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator/operator-env.ts";
+import type { RunningOperator } from "../testkit/operator/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const WAIT = { deadlineMs: 90_000 };

@@ -5,10 +5,10 @@ import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { EVENTS } from "@archivestream/kube-runtime/runtime/event-recorder.ts";
 import { type AdminCrawl, membersOf } from "@archivestream/node/contract";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { federationObjects } from "../testkit/federation-objects.ts";
-import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
-import { put } from "../testkit/operator-installation.ts";
-import type { RunningOperator } from "../testkit/running-operator.ts";
+import { federationObjects } from "../testkit/operator/federation-objects.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator/operator-env.ts";
+import { put } from "../testkit/operator/operator-installation.ts";
+import type { RunningOperator } from "../testkit/operator/running-operator.ts";
 
 const WAIT = { deadlineMs: 60_000 };
 const POLL = { timeout: WAIT.deadlineMs };

@@ -4,9 +4,9 @@ import { KINDS, type KindName } from "@archivestream/crds";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { manifestsOfTheManual } from "../docs/manifests.ts";
-import { type ApiResponse, type ApiUser, apiUser } from "../testkit/api-user.ts";
-import { applyKinds, type KindStatus, makeNamespace, pathOf } from "../testkit/kinds-in-cluster.ts";
-import { sharedApiServer } from "../testkit/shared-api-server.ts";
+import { type ApiResponse, type ApiUser, apiUser } from "../testkit/api-server/api-user.ts";
+import { applyKinds, type KindStatus, makeNamespace, pathOf } from "../testkit/api-server/kinds-in-cluster.ts";
+import { sharedApiServer } from "../testkit/api-server/shared-api-server.ts";
 
 const NAMESPACE = `crds-${crypto.randomUUID().slice(0, 8)}`;
 const SAMPLES = new URL("../../crds/samples/", import.meta.url);

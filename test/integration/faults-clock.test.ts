@@ -10,8 +10,8 @@
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { LEASES, type Lease } from "@archivestream/kube-runtime/runtime/lease.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
-import { createSkippingClock } from "../testkit/skipping-clock.ts";
+import { createSkippingClock } from "../testkit/clocks/skipping-clock.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator/operator-env.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const WAIT = { deadlineMs: 120_000 };

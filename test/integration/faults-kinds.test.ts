@@ -7,10 +7,10 @@ import { ArchiveNodeDefinition, customResourceDefinition } from "@archivestream/
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
-import { dedicatedOperatorEnv, type OperatorEnv } from "../testkit/operator-env.ts";
-import { clusterResource, put, putKinds } from "../testkit/operator-installation.ts";
-import { installKinds, KIND_CHECK_MS, SERVICE_MONITOR_KIND } from "../testkit/optional-kinds.ts";
-import type { RunningOperator } from "../testkit/running-operator.ts";
+import { installKinds, KIND_CHECK_MS, SERVICE_MONITOR_KIND } from "../testkit/api-server/optional-kinds.ts";
+import { dedicatedOperatorEnv, type OperatorEnv } from "../testkit/operator/operator-env.ts";
+import { clusterResource, put, putKinds } from "../testkit/operator/operator-installation.ts";
+import type { RunningOperator } from "../testkit/operator/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const WAIT = { deadlineMs: 120_000 };

@@ -7,11 +7,11 @@
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { LEASES, type Lease } from "@archivestream/kube-runtime/runtime/lease.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { dedicatedOperatorEnv, type OperatorEnv } from "../testkit/operator-env.ts";
-import { untilQuiet } from "../testkit/operator-idle.ts";
-import { OPERATOR_NAMESPACE } from "../testkit/operator-installation.ts";
-import { startPodSimulator } from "../testkit/running-operator.ts";
-import { type SupervisedOperator, superviseOperator } from "../testkit/supervised-operator.ts";
+import { dedicatedOperatorEnv, type OperatorEnv } from "../testkit/operator/operator-env.ts";
+import { untilQuiet } from "../testkit/operator/operator-idle.ts";
+import { OPERATOR_NAMESPACE } from "../testkit/operator/operator-installation.ts";
+import { startPodSimulator } from "../testkit/operator/running-operator.ts";
+import { type SupervisedOperator, superviseOperator } from "../testkit/operator/supervised-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const FULL = process.env["ARCHIVE_TEST_FULL"] === "1";

@@ -6,13 +6,13 @@
 
 import type { KubeObject, ResourceType } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type LoggedRequest, startApiServerProxy } from "../testkit/api-server-proxy.ts";
-import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
-import { grantPermissions, shippedRules } from "../testkit/operator-installation.ts";
-import { proxiedKubeconfig } from "../testkit/proxied-kubeconfig.ts";
-import { setQuota, untilAdmitted } from "../testkit/quota.ts";
-import type { RunningOperator } from "../testkit/running-operator.ts";
-import { createSkippingClock } from "../testkit/skipping-clock.ts";
+import { type LoggedRequest, startApiServerProxy } from "../testkit/api-server/api-server-proxy.ts";
+import { proxiedKubeconfig } from "../testkit/api-server/proxied-kubeconfig.ts";
+import { setQuota, untilAdmitted } from "../testkit/api-server/quota.ts";
+import { createSkippingClock } from "../testkit/clocks/skipping-clock.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator/operator-env.ts";
+import { grantPermissions, shippedRules } from "../testkit/operator/operator-installation.ts";
+import type { RunningOperator } from "../testkit/operator/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const WAIT = { deadlineMs: 120_000 };

@@ -11,13 +11,13 @@ import {
   newInvitationSecret,
 } from "@archivestream/node/contract";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { apiUser } from "../testkit/api-user.ts";
-import type { ArchiveNamespace } from "../testkit/archive-namespace.ts";
-import { federationObjects } from "../testkit/federation-objects.ts";
-import { pathOf } from "../testkit/kinds-in-cluster.ts";
-import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
-import { put } from "../testkit/operator-installation.ts";
-import type { RunningOperator } from "../testkit/running-operator.ts";
+import { apiUser } from "../testkit/api-server/api-user.ts";
+import { pathOf } from "../testkit/api-server/kinds-in-cluster.ts";
+import type { ArchiveNamespace } from "../testkit/operator/archive-namespace.ts";
+import { federationObjects } from "../testkit/operator/federation-objects.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator/operator-env.ts";
+import { put } from "../testkit/operator/operator-installation.ts";
+import type { RunningOperator } from "../testkit/operator/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 /** Kubernetes collects the garbage of a deleted archive in seconds, and on a busy machine in minutes. */

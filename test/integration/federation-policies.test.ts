@@ -3,10 +3,10 @@ import type { SyncPolicy, SyncPolicyConditionType } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { ADMIN_PATHS, type AdminPolicies, type FederationDocument } from "@archivestream/node/contract";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type FederationObjects, federationObjects } from "../testkit/federation-objects.ts";
-import { reportHealthy } from "../testkit/healthy-federation.ts";
-import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
-import type { RunningOperator } from "../testkit/running-operator.ts";
+import { type FederationObjects, federationObjects } from "../testkit/operator/federation-objects.ts";
+import { reportHealthy } from "../testkit/operator/healthy-federation.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator/operator-env.ts";
+import type { RunningOperator } from "../testkit/operator/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const DEADLINE = { deadlineMs: 60_000 };

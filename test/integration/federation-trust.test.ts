@@ -11,12 +11,12 @@ import type { FederationPeer } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import type { TrustDocument } from "@archivestream/node/contract";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { testAuthority } from "../testkit/certificate-authority.ts";
-import { type FederationObjects, federationObjects } from "../testkit/federation-objects.ts";
-import { reportHealthy } from "../testkit/healthy-federation.ts";
-import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
-import { put } from "../testkit/operator-installation.ts";
-import type { RunningOperator } from "../testkit/running-operator.ts";
+import { type FederationObjects, federationObjects } from "../testkit/operator/federation-objects.ts";
+import { reportHealthy } from "../testkit/operator/healthy-federation.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator/operator-env.ts";
+import { put } from "../testkit/operator/operator-installation.ts";
+import type { RunningOperator } from "../testkit/operator/running-operator.ts";
+import { testAuthority } from "../testkit/servers/certificate-authority.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const DEADLINE = { deadlineMs: 60_000 };

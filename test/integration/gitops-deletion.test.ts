@@ -5,13 +5,13 @@
  */
 import { API_VERSION, FINALIZERS } from "@archivestream/crds";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { envFor } from "../cluster/kind.mjs";
-import { output } from "../run/command.mjs";
-import type { ArchiveNamespace } from "../testkit/archive-namespace.ts";
-import { KINDS } from "../testkit/e2e-cluster.ts";
-import { reportHealthy } from "../testkit/healthy-federation.ts";
-import { dedicatedOperatorEnv, type OperatorEnv } from "../testkit/operator-env.ts";
-import type { RunningOperator } from "../testkit/running-operator.ts";
+import { envFor } from "../../tools/cluster/kind.mjs";
+import { output } from "../../tools/scripts/command.mjs";
+import { KINDS } from "../testkit/cluster/e2e-cluster.ts";
+import type { ArchiveNamespace } from "../testkit/operator/archive-namespace.ts";
+import { reportHealthy } from "../testkit/operator/healthy-federation.ts";
+import { dedicatedOperatorEnv, type OperatorEnv } from "../testkit/operator/operator-env.ts";
+import type { RunningOperator } from "../testkit/operator/running-operator.ts";
 
 const TIMEOUT = "--timeout=120s";
 const TRACKED = "kustomize.toolkit.fluxcd.io/name";

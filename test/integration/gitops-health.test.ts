@@ -5,15 +5,15 @@
  */
 import { API_VERSION, type KindName } from "@archivestream/crds";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { compiledProgram } from "../cluster/go-programs.mjs";
-import { output } from "../run/command.mjs";
-import { type ArgoHealth, startArgoHealth } from "../testkit/argo-health.ts";
-import { federationObjects } from "../testkit/federation-objects.ts";
-import { reportHealthy } from "../testkit/healthy-federation.ts";
-import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
-import { put } from "../testkit/operator-installation.ts";
-import type { RunningOperator } from "../testkit/running-operator.ts";
-import { groupEntriesOf, healthyGroup } from "../testkit/simulated-groups.ts";
+import { compiledProgram } from "../../tools/cluster/go-programs.mjs";
+import { output } from "../../tools/scripts/command.mjs";
+import { type ArgoHealth, startArgoHealth } from "../testkit/api-server/argo-health.ts";
+import { federationObjects } from "../testkit/operator/federation-objects.ts";
+import { reportHealthy } from "../testkit/operator/healthy-federation.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator/operator-env.ts";
+import { put } from "../testkit/operator/operator-installation.ts";
+import type { RunningOperator } from "../testkit/operator/running-operator.ts";
+import { groupEntriesOf, healthyGroup } from "../testkit/operator/simulated-groups.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const DEADLINE = { deadlineMs: 90_000 };

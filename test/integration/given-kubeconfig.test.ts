@@ -7,11 +7,11 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import type { ApiServer } from "../cluster/api-server-handle.ts";
-import { writeKubeconfig } from "../cluster/kubeconfig.ts";
-import { type E2eCluster, givenCluster, helm, kubectl } from "../testkit/e2e-cluster.ts";
-import { proxiedNamespace } from "../testkit/proxied-namespace.ts";
-import { sharedApiServer } from "../testkit/shared-api-server.ts";
+import type { ApiServer } from "../testkit/api-server/api-server-handle.ts";
+import { writeKubeconfig } from "../testkit/api-server/kubeconfig.ts";
+import { proxiedNamespace } from "../testkit/api-server/proxied-namespace.ts";
+import { sharedApiServer } from "../testkit/api-server/shared-api-server.ts";
+import { type E2eCluster, givenCluster, helm, kubectl } from "../testkit/cluster/e2e-cluster.ts";
 import { type TempDir, tempDir } from "../testkit/temp-dir.ts";
 
 let folder: TempDir;

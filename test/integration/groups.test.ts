@@ -5,12 +5,12 @@ import { EVENTS } from "@archivestream/kube-runtime/runtime/event-recorder.ts";
 import { type AdminGroup, type CrawlConfig, formatInvitation, newInvitationSecret } from "@archivestream/node/contract";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
-import type { ArchiveNamespace } from "../testkit/archive-namespace.ts";
-import { federationObjects } from "../testkit/federation-objects.ts";
-import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
-import { put } from "../testkit/operator-installation.ts";
-import type { RunningOperator } from "../testkit/running-operator.ts";
-import { groupEntriesOf, healthyGroup } from "../testkit/simulated-groups.ts";
+import type { ArchiveNamespace } from "../testkit/operator/archive-namespace.ts";
+import { federationObjects } from "../testkit/operator/federation-objects.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator/operator-env.ts";
+import { put } from "../testkit/operator/operator-installation.ts";
+import type { RunningOperator } from "../testkit/operator/running-operator.ts";
+import { groupEntriesOf, healthyGroup } from "../testkit/operator/simulated-groups.ts";
 
 type Peer = FederationPeer & KubeObject;
 

@@ -5,8 +5,8 @@
  */
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type FederationObjects, federationObjects } from "../testkit/federation-objects.ts";
-import { dedicatedOperatorEnv, type OperatorEnv } from "../testkit/operator-env.ts";
+import { type FederationObjects, federationObjects } from "../testkit/operator/federation-objects.ts";
+import { dedicatedOperatorEnv, type OperatorEnv } from "../testkit/operator/operator-env.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const DEADLINE = { deadlineMs: 60_000 };

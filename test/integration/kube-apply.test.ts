@@ -9,10 +9,10 @@ import { type Clock, systemClock } from "@archivestream/kube-runtime/client/cloc
 import { type KubeMetrics, NO_KUBE_METRICS } from "@archivestream/kube-runtime/client/metrics.ts";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { beforeAll, expect, test } from "vitest";
-import type { ApiServer } from "../cluster/api-server-handle.ts";
-import { CONFIG_MAPS } from "../testkit/kube-connection.ts";
-import { type ConfigMap, type ProxiedNamespace, proxiedNamespace } from "../testkit/proxied-namespace.ts";
-import { sharedApiServer } from "../testkit/shared-api-server.ts";
+import type { ApiServer } from "../testkit/api-server/api-server-handle.ts";
+import { CONFIG_MAPS } from "../testkit/api-server/kube-connection.ts";
+import { type ConfigMap, type ProxiedNamespace, proxiedNamespace } from "../testkit/api-server/proxied-namespace.ts";
+import { sharedApiServer } from "../testkit/api-server/shared-api-server.ts";
 
 let server: ApiServer;
 

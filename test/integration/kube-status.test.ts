@@ -8,10 +8,10 @@ import { NO_KUBE_METRICS } from "@archivestream/kube-runtime/client/metrics.ts";
 import type { KubeObject, ResourceType } from "@archivestream/kube-runtime/client/objects.ts";
 import { createStatusWriter } from "@archivestream/kube-runtime/client/status.ts";
 import { beforeAll, expect, test } from "vitest";
-import type { ApiServer } from "../cluster/api-server-handle.ts";
-import { createFakeClock } from "../testkit/fake-clock.ts";
-import { type ProxiedNamespace, proxiedNamespace } from "../testkit/proxied-namespace.ts";
-import { sharedApiServer } from "../testkit/shared-api-server.ts";
+import type { ApiServer } from "../testkit/api-server/api-server-handle.ts";
+import { type ProxiedNamespace, proxiedNamespace } from "../testkit/api-server/proxied-namespace.ts";
+import { sharedApiServer } from "../testkit/api-server/shared-api-server.ts";
+import { createFakeClock } from "../testkit/clocks/fake-clock.ts";
 
 let server: ApiServer;
 

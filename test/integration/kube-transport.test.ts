@@ -21,11 +21,11 @@ import { OPEN_FENCE } from "@archivestream/kube-runtime/client/write-fence.ts";
 import { beforeAll, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 import { createRegistry } from "../../operator/src/observability/registry.ts";
-import type { ApiServer } from "../cluster/api-server-handle.ts";
-import { createFakeClock } from "../testkit/fake-clock.ts";
-import { CONFIG_MAPS } from "../testkit/kube-connection.ts";
-import { proxiedNamespace } from "../testkit/proxied-namespace.ts";
-import { sharedApiServer } from "../testkit/shared-api-server.ts";
+import type { ApiServer } from "../testkit/api-server/api-server-handle.ts";
+import { CONFIG_MAPS } from "../testkit/api-server/kube-connection.ts";
+import { proxiedNamespace } from "../testkit/api-server/proxied-namespace.ts";
+import { sharedApiServer } from "../testkit/api-server/shared-api-server.ts";
+import { createFakeClock } from "../testkit/clocks/fake-clock.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
 
 const MANY_REQUESTS = process.env["ARCHIVE_TEST_FULL"] === "1" ? 2_000 : 500;
@@ -323,7 +323,7 @@ test("a server with a certificate from another CA is rejected", async () => {
 });
 
 test("a long-lived process keeps no memory of past requests' signals", async () => {
-  const program = `${import.meta.dirname}/../testkit/request-memory.ts`;
+  const program = `${import.meta.dirname}/../testkit/components/request-memory.ts`;
   await using world = await proxiedNamespace(server);
   const child = spawn(process.execPath, ["--expose-gc", program, world.proxy.url]);
   const output: string[] = [];

@@ -13,10 +13,10 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { parse } from "yaml";
 import { importIdentity } from "../../node/src/federation/identity/identity-exports.ts";
 import { localNodeId } from "../../node/src/federation/identity/local-identity.ts";
-import { BIN } from "../cluster/cache-folder.mjs";
-import { output } from "../run/command.mjs";
-import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
-import type { PodSimulator } from "../testkit/pod-simulator.ts";
+import { BIN } from "../../tools/cluster/cache-folder.mjs";
+import { output } from "../../tools/scripts/command.mjs";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator/operator-env.ts";
+import type { PodSimulator } from "../testkit/operator/pod-simulator.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 

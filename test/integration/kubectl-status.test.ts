@@ -8,10 +8,10 @@ import { join } from "node:path";
 import { ADMIN_PATHS } from "@archivestream/node/contract";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Overview } from "../../kubectl/src/status/overview.ts";
-import { BIN } from "../cluster/cache-folder.mjs";
-import { output } from "../run/command.mjs";
-import { dedicatedOperatorEnv, type OperatorEnv } from "../testkit/operator-env.ts";
-import type { RunningOperator } from "../testkit/running-operator.ts";
+import { BIN } from "../../tools/cluster/cache-folder.mjs";
+import { output } from "../../tools/scripts/command.mjs";
+import { dedicatedOperatorEnv, type OperatorEnv } from "../testkit/operator/operator-env.ts";
+import type { RunningOperator } from "../testkit/operator/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const WAIT = { deadlineMs: 150_000, everyMs: 2_000 };

@@ -9,8 +9,8 @@ import { API_VERSION, KINDS, type KindDefinition } from "@archivestream/crds";
 import { expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { type JsonSchema, walk } from "../../crds/src/schema/json-schema.ts";
-import { BIN } from "../cluster/cache-folder.mjs";
-import { output } from "../run/command.mjs";
+import { BIN } from "../../tools/cluster/cache-folder.mjs";
+import { output } from "../../tools/scripts/command.mjs";
 import { tempDir } from "../testkit/temp-dir.ts";
 
 const SHIPPED = join(import.meta.dirname, "../../deploy/kustomize");

@@ -5,9 +5,9 @@ import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import type { SettingsDocument } from "@archivestream/node/contract";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { StatefulSetObject } from "../../operator/src/cluster/workload-objects.ts";
-import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
-import { put } from "../testkit/operator-installation.ts";
-import type { RunningOperator } from "../testkit/running-operator.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator/operator-env.ts";
+import { put } from "../testkit/operator/operator-installation.ts";
+import type { RunningOperator } from "../testkit/operator/running-operator.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 

@@ -4,10 +4,10 @@ import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { EVENTS } from "@archivestream/kube-runtime/runtime/event-recorder.ts";
 import { ADMIN_PATHS, type AdminCollections, CLOSED_RULES } from "@archivestream/node/contract";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type FederationObjects, federationObjects } from "../testkit/federation-objects.ts";
-import { reportHealthy } from "../testkit/healthy-federation.ts";
-import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
-import type { RunningOperator } from "../testkit/running-operator.ts";
+import { type FederationObjects, federationObjects } from "../testkit/operator/federation-objects.ts";
+import { reportHealthy } from "../testkit/operator/healthy-federation.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator/operator-env.ts";
+import type { RunningOperator } from "../testkit/operator/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const WAIT = { deadlineMs: 60_000 };

@@ -7,11 +7,11 @@ import { ANNOTATIONS, type ArchiveNodeSpec } from "@archivestream/crds";
 import { type KubeObject, keyOf, type ResourceType } from "@archivestream/kube-runtime/client/objects.ts";
 import { EVENTS } from "@archivestream/kube-runtime/runtime/event-recorder.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { AuditedRequest } from "../testkit/audit-log.ts";
-import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
-import { setQuota } from "../testkit/quota.ts";
-import type { RunningOperator } from "../testkit/running-operator.ts";
-import { createSkippingClock } from "../testkit/skipping-clock.ts";
+import type { AuditedRequest } from "../testkit/api-server/audit-log.ts";
+import { setQuota } from "../testkit/api-server/quota.ts";
+import { createSkippingClock } from "../testkit/clocks/skipping-clock.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator/operator-env.ts";
+import type { RunningOperator } from "../testkit/operator/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const WAIT = { deadlineMs: 90_000 };

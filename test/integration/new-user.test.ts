@@ -7,10 +7,10 @@ import type { ArchiveNodeSpec } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
-import type { ArchiveNamespace } from "../testkit/archive-namespace.ts";
-import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
-import { newNode } from "../testkit/operator-installation.ts";
-import { setQuota } from "../testkit/quota.ts";
+import { setQuota } from "../testkit/api-server/quota.ts";
+import type { ArchiveNamespace } from "../testkit/operator/archive-namespace.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator/operator-env.ts";
+import { newNode } from "../testkit/operator/operator-installation.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const DEADLINE = { deadlineMs: 60_000 };

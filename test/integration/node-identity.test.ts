@@ -7,9 +7,9 @@ import { generateKeyPairSync } from "node:crypto";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
-import type { ArchiveNamespace } from "../testkit/archive-namespace.ts";
-import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
-import { setQuota, untilAdmitted } from "../testkit/quota.ts";
+import { setQuota, untilAdmitted } from "../testkit/api-server/quota.ts";
+import type { ArchiveNamespace } from "../testkit/operator/archive-namespace.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator/operator-env.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 /** Shorter than any recheck or resync of the operator, which is a minute: only a watch is as quick. */

@@ -10,11 +10,11 @@ import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
 import { AuthorityManager } from "../../operator/src/controllers/node-identity/authority-manager.ts";
 import { AUTHORITY_SECRET } from "../../operator/src/controllers/node-identity/operator-ca.ts";
 import { secretStore } from "../../operator/src/controllers/node-identity/secret-store.ts";
-import { type Fault, type LoggedRequest, startApiServerProxy } from "../testkit/api-server-proxy.ts";
-import { createFakeClock, type FakeClock } from "../testkit/fake-clock.ts";
-import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
-import { proxiedKubeconfig } from "../testkit/proxied-kubeconfig.ts";
-import { type ProxiedNamespace, proxiedNamespace } from "../testkit/proxied-namespace.ts";
+import { type Fault, type LoggedRequest, startApiServerProxy } from "../testkit/api-server/api-server-proxy.ts";
+import { proxiedKubeconfig } from "../testkit/api-server/proxied-kubeconfig.ts";
+import { type ProxiedNamespace, proxiedNamespace } from "../testkit/api-server/proxied-namespace.ts";
+import { createFakeClock, type FakeClock } from "../testkit/clocks/fake-clock.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator/operator-env.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const DAY_MS = 24 * 3_600_000;

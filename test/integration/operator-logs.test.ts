@@ -8,10 +8,14 @@ import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { EVENTS } from "@archivestream/kube-runtime/runtime/event-recorder.ts";
 import type { Log } from "@archivestream/kube-runtime/runtime/log.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type ApiServerProxy, type LoggedRequest, startApiServerProxy } from "../testkit/api-server-proxy.ts";
-import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
-import { proxiedKubeconfig } from "../testkit/proxied-kubeconfig.ts";
-import type { RunningOperator } from "../testkit/running-operator.ts";
+import {
+  type ApiServerProxy,
+  type LoggedRequest,
+  startApiServerProxy,
+} from "../testkit/api-server/api-server-proxy.ts";
+import { proxiedKubeconfig } from "../testkit/api-server/proxied-kubeconfig.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator/operator-env.ts";
+import type { RunningOperator } from "../testkit/operator/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const WAIT = { deadlineMs: 60_000 };

@@ -5,10 +5,10 @@
  */
 import { request } from "node:https";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { renderIn } from "../testkit/chart.ts";
-import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
-import { put } from "../testkit/operator-installation.ts";
-import type { RunningOperator } from "../testkit/running-operator.ts";
+import { renderIn } from "../testkit/api-server/chart.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator/operator-env.ts";
+import { put } from "../testkit/operator/operator-installation.ts";
+import type { RunningOperator } from "../testkit/operator/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const NAMESPACE = freshName("measured");

@@ -14,15 +14,15 @@ import {
   AUTHORITY_SECRET,
   renewAuthority,
 } from "../../operator/src/controllers/node-identity/operator-ca.ts";
-import { envFor } from "../cluster/kind.mjs";
-import { output } from "../run/command.mjs";
-import type { ArchiveNamespace } from "../testkit/archive-namespace.ts";
-import { AuditLog, usedPermissions, writesOf } from "../testkit/audit-log.ts";
-import { firstArchive, type Manifest, renderIn, renderNotes } from "../testkit/chart.ts";
-import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
-import { ownNamespaceRules, put } from "../testkit/operator-installation.ts";
-import { type PolicyRule, untilGranted, unusedPermissions } from "../testkit/permissions.ts";
-import type { RunningOperator } from "../testkit/running-operator.ts";
+import { envFor } from "../../tools/cluster/kind.mjs";
+import { output } from "../../tools/scripts/command.mjs";
+import { AuditLog, usedPermissions, writesOf } from "../testkit/api-server/audit-log.ts";
+import { firstArchive, type Manifest, renderIn, renderNotes } from "../testkit/api-server/chart.ts";
+import { type PolicyRule, untilGranted, unusedPermissions } from "../testkit/api-server/permissions.ts";
+import type { ArchiveNamespace } from "../testkit/operator/archive-namespace.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator/operator-env.ts";
+import { ownNamespaceRules, put } from "../testkit/operator/operator-installation.ts";
+import type { RunningOperator } from "../testkit/operator/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 /** Where the chart is installed. */

@@ -8,12 +8,12 @@ import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { parse } from "yaml";
 import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
-import { gatewayKinds } from "../cluster/gateway-kinds.mjs";
-import { testAuthority } from "../testkit/certificate-authority.ts";
-import { dedicatedOperatorEnv, type OperatorEnv } from "../testkit/operator-env.ts";
-import { put } from "../testkit/operator-installation.ts";
-import { CERTIFICATE_KIND, installKinds, KIND_CHECK_MS } from "../testkit/optional-kinds.ts";
-import type { RunningOperator } from "../testkit/running-operator.ts";
+import { gatewayKinds } from "../../tools/cluster/gateway-kinds.mjs";
+import { CERTIFICATE_KIND, installKinds, KIND_CHECK_MS } from "../testkit/api-server/optional-kinds.ts";
+import { dedicatedOperatorEnv, type OperatorEnv } from "../testkit/operator/operator-env.ts";
+import { put } from "../testkit/operator/operator-installation.ts";
+import type { RunningOperator } from "../testkit/operator/running-operator.ts";
+import { testAuthority } from "../testkit/servers/certificate-authority.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const DEADLINE = { deadlineMs: 60_000 };

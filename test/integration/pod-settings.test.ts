@@ -7,9 +7,9 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { parse } from "yaml";
-import { BIN } from "../cluster/cache-folder.mjs";
-import { output } from "../run/command.mjs";
-import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
+import { BIN } from "../../tools/cluster/cache-folder.mjs";
+import { output } from "../../tools/scripts/command.mjs";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator/operator-env.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 type Fields = Record<string, unknown>;

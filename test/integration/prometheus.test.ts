@@ -12,12 +12,12 @@ import type { OperatorPod } from "../alerts/operator-pod.ts";
 import { type Prometheus, startPrometheus } from "../alerts/prometheus.ts";
 import { type Rule, renderedRules } from "../alerts/promtool.ts";
 import { type ScenarioNamespace, scenarioNamespace } from "../alerts/scenario-namespace.ts";
-import { OPERATOR_NAMESPACE } from "../testkit/operator-installation.ts";
-import { s3Bucket } from "../testkit/s3-bucket.ts";
-import { S3_PROGRAM } from "../testkit/s3-service.ts";
-import { canMount } from "../testkit/small-volume.ts";
-import { sampleFile } from "../testkit/uploads.ts";
-import { startWebsite } from "../testkit/website.ts";
+import { sampleFile } from "../testkit/clients/uploads.ts";
+import { OPERATOR_NAMESPACE } from "../testkit/operator/operator-installation.ts";
+import { s3Bucket } from "../testkit/servers/s3-bucket.ts";
+import { S3_PROGRAM } from "../testkit/servers/s3-service.ts";
+import { startWebsite } from "../testkit/servers/website.ts";
+import { canMount } from "../testkit/volumes/small-volume.ts";
 
 /** On a busy machine a scrape can time out, and its series are then missing until the next one. */
 const POLL = { timeout: 120_000, interval: 1_000 };

@@ -10,9 +10,9 @@ import { ANNOTATIONS } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import type { FederationDocument } from "@archivestream/node/contract";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { BIN } from "../cluster/cache-folder.mjs";
-import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
-import type { RunningOperator } from "../testkit/running-operator.ts";
+import { BIN } from "../../tools/cluster/cache-folder.mjs";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator/operator-env.ts";
+import type { RunningOperator } from "../testkit/operator/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const WAIT = { deadlineMs: 90_000 };

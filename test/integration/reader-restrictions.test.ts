@@ -8,8 +8,8 @@ import { PORTS } from "@archivestream/node/contract";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { startMonitoredCluster } from "../alerts/monitored-cluster.ts";
 import { type ScenarioNamespace, scenarioNamespace } from "../alerts/scenario-namespace.ts";
-import { canMount } from "../testkit/small-volume.ts";
-import { gzipEach, pageRecord } from "../testkit/warc-builder.ts";
+import { gzipEach, pageRecord } from "../testkit/samples/warc-builder.ts";
+import { canMount } from "../testkit/volumes/small-volume.ts";
 
 const [READER, PROXY, STRANGER] = ["192.0.2.7", "198.51.100.1", "203.0.113.9"];
 const [HIDDEN, SHOWN] = ["http://town.example/staff", "http://town.example/news"];

@@ -10,10 +10,10 @@ import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { SILENT } from "@archivestream/kube-runtime/runtime/log.ts";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
-import { federationObjects } from "../testkit/federation-objects.ts";
-import { dedicatedOperatorEnv } from "../testkit/operator-env.ts";
-import { put, putKind, putKinds } from "../testkit/operator-installation.ts";
-import { installKinds, KIND_CHECK_MS } from "../testkit/optional-kinds.ts";
+import { installKinds, KIND_CHECK_MS } from "../testkit/api-server/optional-kinds.ts";
+import { federationObjects } from "../testkit/operator/federation-objects.ts";
+import { dedicatedOperatorEnv } from "../testkit/operator/operator-env.ts";
+import { put, putKind, putKinds } from "../testkit/operator/operator-installation.ts";
 
 const NAMESPACE = "released";
 const POLL = { timeout: 60_000 };

@@ -8,11 +8,11 @@ import { readFile } from "node:fs/promises";
 import type { KindName } from "@archivestream/crds";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";
-import { RELEASES } from "../cluster/releases.mjs";
-import { type ApiUser, apiUser } from "../testkit/api-user.ts";
-import type { ArchiveNamespace } from "../testkit/archive-namespace.ts";
-import { pathOf } from "../testkit/kinds-in-cluster.ts";
-import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
+import { RELEASES } from "../../tools/cluster/releases.mjs";
+import { type ApiUser, apiUser } from "../testkit/api-server/api-user.ts";
+import { pathOf } from "../testkit/api-server/kinds-in-cluster.ts";
+import type { ArchiveNamespace } from "../testkit/operator/archive-namespace.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator/operator-env.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const WAIT = { deadlineMs: 90_000 };

@@ -10,10 +10,10 @@
  */
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { createAndCorrect, reportOutOfMemory, WRONG_IMAGE } from "../testkit/mistaken-archives.ts";
-import { dedicatedOperatorEnv, type OperatorEnv } from "../testkit/operator-env.ts";
-import { put } from "../testkit/operator-installation.ts";
-import type { RunningOperator } from "../testkit/running-operator.ts";
+import { createAndCorrect, reportOutOfMemory, WRONG_IMAGE } from "../testkit/operator/mistaken-archives.ts";
+import { dedicatedOperatorEnv, type OperatorEnv } from "../testkit/operator/operator-env.ts";
+import { put } from "../testkit/operator/operator-installation.ts";
+import type { RunningOperator } from "../testkit/operator/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 type StatefulSet = KubeObject & {

@@ -8,9 +8,9 @@ import { systemClock } from "@archivestream/kube-runtime/client/clock.ts";
 import { SILENT } from "@archivestream/kube-runtime/runtime/log.ts";
 import { createReflector } from "@archivestream/kube-runtime/runtime/reflector.ts";
 import { expect, test } from "vitest";
-import { startApiServer } from "../cluster/api-server.ts";
-import { administratorOf } from "../testkit/administrator.ts";
-import { CONFIG_MAPS } from "../testkit/kube-connection.ts";
+import { administratorOf } from "../testkit/api-server/administrator.ts";
+import { startApiServer } from "../testkit/api-server/api-server.ts";
+import { CONFIG_MAPS } from "../testkit/api-server/kube-connection.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 

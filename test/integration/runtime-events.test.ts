@@ -8,11 +8,11 @@ import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { createEventRecorder, EVENTS } from "@archivestream/kube-runtime/runtime/event-recorder.ts";
 import { SILENT } from "@archivestream/kube-runtime/runtime/log.ts";
 import { beforeAll, expect, test } from "vitest";
-import type { ApiServer } from "../cluster/api-server-handle.ts";
-import { createFakeClock } from "../testkit/fake-clock.ts";
-import { CONFIG_MAPS } from "../testkit/kube-connection.ts";
-import { type ProxiedNamespace, proxiedNamespace } from "../testkit/proxied-namespace.ts";
-import { sharedApiServer } from "../testkit/shared-api-server.ts";
+import type { ApiServer } from "../testkit/api-server/api-server-handle.ts";
+import { CONFIG_MAPS } from "../testkit/api-server/kube-connection.ts";
+import { type ProxiedNamespace, proxiedNamespace } from "../testkit/api-server/proxied-namespace.ts";
+import { sharedApiServer } from "../testkit/api-server/shared-api-server.ts";
+import { createFakeClock } from "../testkit/clocks/fake-clock.ts";
 
 let server: ApiServer;
 

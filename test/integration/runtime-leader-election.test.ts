@@ -12,11 +12,11 @@ import { SILENT } from "@archivestream/kube-runtime/runtime/log.ts";
 import { createManager } from "@archivestream/kube-runtime/runtime/manager.ts";
 import { DONE } from "@archivestream/kube-runtime/runtime/reconciler.ts";
 import { beforeAll, expect, test } from "vitest";
-import type { ApiServer } from "../cluster/api-server-handle.ts";
-import { electedWriter, electorIn, isCreate, isLeaseWrite, SHORT_LEASE } from "../testkit/elected-writer.ts";
-import { createFakeClock } from "../testkit/fake-clock.ts";
-import { proxiedNamespace } from "../testkit/proxied-namespace.ts";
-import { sharedApiServer } from "../testkit/shared-api-server.ts";
+import type { ApiServer } from "../testkit/api-server/api-server-handle.ts";
+import { electedWriter, electorIn, isCreate, isLeaseWrite, SHORT_LEASE } from "../testkit/api-server/elected-writer.ts";
+import { proxiedNamespace } from "../testkit/api-server/proxied-namespace.ts";
+import { sharedApiServer } from "../testkit/api-server/shared-api-server.ts";
+import { createFakeClock } from "../testkit/clocks/fake-clock.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const DEADLINE = { deadlineMs: 40_000 };

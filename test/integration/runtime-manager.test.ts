@@ -15,10 +15,10 @@ import { DONE, type Reconciler } from "@archivestream/kube-runtime/runtime/recon
 import { createReflector, type ReflectorOptions } from "@archivestream/kube-runtime/runtime/reflector.ts";
 import { source } from "@archivestream/kube-runtime/runtime/sources.ts";
 import { beforeAll, expect, test } from "vitest";
-import type { ApiServer } from "../cluster/api-server-handle.ts";
-import { CONFIG_MAPS } from "../testkit/kube-connection.ts";
-import { type ConfigMap, type ProxiedNamespace, proxiedNamespace } from "../testkit/proxied-namespace.ts";
-import { sharedApiServer } from "../testkit/shared-api-server.ts";
+import type { ApiServer } from "../testkit/api-server/api-server-handle.ts";
+import { CONFIG_MAPS } from "../testkit/api-server/kube-connection.ts";
+import { type ConfigMap, type ProxiedNamespace, proxiedNamespace } from "../testkit/api-server/proxied-namespace.ts";
+import { sharedApiServer } from "../testkit/api-server/shared-api-server.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const DEADLINE = { deadlineMs: 40_000 };

@@ -12,10 +12,10 @@ import { createReflector, type ReflectorOptions } from "@archivestream/kube-runt
 import { createReflectorMetrics } from "@archivestream/kube-runtime/runtime/reflector-metrics.ts";
 import { Registry } from "prom-client";
 import { beforeAll, expect, test } from "vitest";
-import type { ApiServer } from "../cluster/api-server-handle.ts";
-import { type ApiServerProxy, type Fault, startApiServerProxy } from "../testkit/api-server-proxy.ts";
-import { CONFIG_MAPS, connectTo, NAMESPACES } from "../testkit/kube-connection.ts";
-import { sharedApiServer } from "../testkit/shared-api-server.ts";
+import type { ApiServer } from "../testkit/api-server/api-server-handle.ts";
+import { type ApiServerProxy, type Fault, startApiServerProxy } from "../testkit/api-server/api-server-proxy.ts";
+import { CONFIG_MAPS, connectTo, NAMESPACES } from "../testkit/api-server/kube-connection.ts";
+import { sharedApiServer } from "../testkit/api-server/shared-api-server.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const DEADLINE = { deadlineMs: 30_000 };

@@ -11,17 +11,17 @@ import { LEASE_TIMINGS } from "@archivestream/kube-runtime/runtime/leader-electi
 import { SILENT } from "@archivestream/kube-runtime/runtime/log.ts";
 import { createReflector } from "@archivestream/kube-runtime/runtime/reflector.ts";
 import { beforeAll, expect, test } from "vitest";
-import type { ApiServer } from "../cluster/api-server-handle.ts";
-import { electedWriter, isLeaseWrite } from "../testkit/elected-writer.ts";
-import { createFakeClock } from "../testkit/fake-clock.ts";
-import { CONFIG_MAPS } from "../testkit/kube-connection.ts";
-import { type ConfigMap, proxiedNamespace } from "../testkit/proxied-namespace.ts";
-import { sharedApiServer } from "../testkit/shared-api-server.ts";
+import type { ApiServer } from "../testkit/api-server/api-server-handle.ts";
+import { electedWriter, isLeaseWrite } from "../testkit/api-server/elected-writer.ts";
+import { CONFIG_MAPS } from "../testkit/api-server/kube-connection.ts";
+import { type ConfigMap, proxiedNamespace } from "../testkit/api-server/proxied-namespace.ts";
+import { sharedApiServer } from "../testkit/api-server/shared-api-server.ts";
+import { createFakeClock } from "../testkit/clocks/fake-clock.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const DEADLINE = { deadlineMs: 40_000 };
 const PAUSE_MS = 20_000;
-const LEADER_PROGRAM = fileURLToPath(new URL("../testkit/writing-leader.ts", import.meta.url));
+const LEADER_PROGRAM = fileURLToPath(new URL("../testkit/api-server/writing-leader.ts", import.meta.url));
 let server: ApiServer;
 
 beforeAll(async () => {

@@ -12,9 +12,9 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { KubeObject, ResourceType } from "@archivestream/kube-runtime/client/objects.ts";
 import { LEASE_TIMINGS } from "@archivestream/kube-runtime/runtime/leader-election.ts";
 import { expect, test } from "vitest";
-import { testAuthority } from "../testkit/certificate-authority.ts";
-import { electedWriter } from "../testkit/elected-writer.ts";
-import { sharedApiServer } from "../testkit/shared-api-server.ts";
+import { electedWriter } from "../testkit/api-server/elected-writer.ts";
+import { sharedApiServer } from "../testkit/api-server/shared-api-server.ts";
+import { testAuthority } from "../testkit/servers/certificate-authority.ts";
 
 /** Longer than the time between the end of a leader's writes and the next leader. */
 const ANSWER_MS = 7_000;

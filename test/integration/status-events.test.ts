@@ -14,10 +14,10 @@ import { beforeAll, expect, test } from "vitest";
 import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
 import { transitionNotes } from "../../operator/src/controllers/archive-node/status/transitions.ts";
 import { createAnnouncedStatus } from "../../operator/src/wiring/status-writer.ts";
-import type { ApiServer } from "../cluster/api-server-handle.ts";
-import { newNode } from "../testkit/operator-installation.ts";
-import { type ProxiedNamespace, proxiedNamespace } from "../testkit/proxied-namespace.ts";
-import { sharedApiServer } from "../testkit/shared-api-server.ts";
+import type { ApiServer } from "../testkit/api-server/api-server-handle.ts";
+import { type ProxiedNamespace, proxiedNamespace } from "../testkit/api-server/proxied-namespace.ts";
+import { sharedApiServer } from "../testkit/api-server/shared-api-server.ts";
+import { newNode } from "../testkit/operator/operator-installation.ts";
 
 let server: ApiServer;
 

@@ -4,8 +4,8 @@
  * @module-tag system
  */
 import { expect, test } from "vitest";
-import { NEW_NODE_FACTS, statusOf } from "../testkit/archive-node-status.ts";
-import { startArgoHealth } from "../testkit/argo-health.ts";
+import { startArgoHealth } from "../testkit/api-server/argo-health.ts";
+import { NEW_NODE_FACTS, statusOf } from "../testkit/operator/archive-node-status.ts";
 
 const condition = (type: string, status: string) => ({ type, status, reason: "Any", message: `${type} is ${status}` });
 /** For generation 2. */

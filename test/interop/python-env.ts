@@ -12,9 +12,9 @@ import { access, mkdir, rename, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { promisify } from "node:util";
-import { CACHE } from "../cluster/cache-folder.mjs";
-import { locked } from "../run/lock.mjs";
-import { needNetwork } from "../testkit/closed-network.ts";
+import { CACHE } from "../../tools/cluster/cache-folder.mjs";
+import { locked } from "../../tools/scripts/lock.mjs";
+import { needNetwork } from "../testkit/networks/closed-network.ts";
 
 const run = promisify(execFile);
 

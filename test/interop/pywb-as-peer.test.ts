@@ -9,12 +9,12 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { fieldOf } from "../../node/src/contract/header-field.ts";
 import { REPLAY_MODES } from "../../node/src/contract/replay-mode.ts";
 import { timestampOf } from "../../node/src/contract/timestamp.ts";
-import { hasBrowser, openBrowser } from "../testkit/browser.ts";
-import { runCommandInProcess } from "../testkit/node-command.ts";
-import { allListed, archiveClient } from "../testkit/other-archives.ts";
-import { CAPTURED_AT, startNodeInMode } from "../testkit/replay-modes.ts";
+import { hasBrowser, openBrowser } from "../testkit/clients/browser.ts";
+import { runCommandInProcess } from "../testkit/clients/node-command.ts";
+import { allListed, archiveClient } from "../testkit/federation/other-archives.ts";
+import { CAPTURED_AT, startNodeInMode } from "../testkit/nodes/replay-modes.ts";
+import { gzipEach, type HttpSpec, httpResponse, warcRecord } from "../testkit/samples/warc-builder.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
-import { gzipEach, type HttpSpec, httpResponse, warcRecord } from "../testkit/warc-builder.ts";
 import { type PywbServer, startPywb } from "./pywb-server.ts";
 
 const SITE = "http://a.example";

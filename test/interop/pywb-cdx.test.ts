@@ -11,7 +11,7 @@ import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
 import { beforeAll, describe, expect, test } from "vitest";
 import { createCdxService } from "../../node/src/replay/cdx/pywb/dialect.ts";
-import { cdxjCaptures, memoryCaptures } from "../testkit/memory-captures.ts";
+import { cdxjCaptures, memoryCaptures } from "../testkit/components/memory-captures.ts";
 import { PYTHON_PINS, pythonEnv } from "./python-env.ts";
 
 const run = promisify(execFile);

@@ -11,12 +11,12 @@ import { gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { ArchiveCopy } from "../../node/src/contract/archive-copies.ts";
 import { blobPath, dataFiles } from "../../node/src/platform/config/data-files.ts";
-import { checkCoverage } from "../testkit/coverage-checks.ts";
+import { checkCoverage } from "../testkit/clients/coverage-checks.ts";
+import { runCommandInProcess } from "../testkit/clients/node-command.ts";
+import { killable, MirrorArchive } from "../testkit/federation/mirror-archives.ts";
 import { freePort } from "../testkit/free-port.ts";
-import { killable, MirrorArchive } from "../testkit/mirror-archives.ts";
-import { runCommandInProcess } from "../testkit/node-command.ts";
+import { gzipEach, httpResponse, warcRecord } from "../testkit/samples/warc-builder.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
-import { gzipEach, httpResponse, warcRecord } from "../testkit/warc-builder.ts";
 import { PYTHON_PINS, pythonEnv } from "./python-env.ts";
 import { startPywb } from "./pywb-server.ts";
 

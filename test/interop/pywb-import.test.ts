@@ -6,10 +6,10 @@
 import { readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type ArchiveNodeProcess, startArchiveNode } from "../testkit/archive-node-process.ts";
-import { runCommandInProcess } from "../testkit/node-command.ts";
-import { prefixProxy } from "../testkit/prefix-proxy.ts";
-import { backdate, manage, startPywb, warcOf, writeFiles } from "../testkit/pywb-installation.ts";
+import { runCommandInProcess } from "../testkit/clients/node-command.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../testkit/nodes/archive-node-process.ts";
+import { prefixProxy } from "../testkit/servers/prefix-proxy.ts";
+import { backdate, manage, startPywb, warcOf, writeFiles } from "../testkit/servers/pywb-installation.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 import { PYTHON_PINS, type PythonEnv, pythonEnv } from "./python-env.ts";

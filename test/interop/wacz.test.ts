@@ -9,17 +9,17 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { gunzipSync } from "node:zlib";
 import { expect, test } from "vitest";
-import { startArchiveNode } from "../testkit/archive-node-process.ts";
+import { NodeArchive, sampleFile } from "../testkit/clients/uploads.ts";
+import { startArchiveNode } from "../testkit/nodes/archive-node-process.ts";
 import {
   PUBLIC_PLACES,
   REVISIT_TIME,
   revisitText,
   revisitUrl,
   startRevisitArchive,
-} from "../testkit/revisit-archive.ts";
+} from "../testkit/nodes/revisit-archive.ts";
+import { pageRecord } from "../testkit/samples/warc-builder.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
-import { NodeArchive, sampleFile } from "../testkit/uploads.ts";
-import { pageRecord } from "../testkit/warc-builder.ts";
 import { PYTHON_PINS, pythonEnv } from "./python-env.ts";
 import { startPywb } from "./pywb-server.ts";
 

@@ -18,8 +18,7 @@ import type { DamagedRange } from "../../node/src/archive/warc/record.ts";
 import { readArchive } from "../../node/src/archive/warc/record-reader.ts";
 import type { CommandOutput } from "../../node/src/cli/command-io.ts";
 import { runWarcIndex } from "../../node/src/cli/warc-index.ts";
-import { fixturePath } from "../testkit/fixtures.ts";
-import { tempDir } from "../testkit/temp-dir.ts";
+import { fixturePath } from "../testkit/samples/fixtures.ts";
 import {
   arcHeader,
   arcRecord,
@@ -28,7 +27,8 @@ import {
   pageRecord,
   warcinfo,
   warcRecord,
-} from "../testkit/warc-builder.ts";
+} from "../testkit/samples/warc-builder.ts";
+import { tempDir } from "../testkit/temp-dir.ts";
 import { PYTHON_PINS, type PythonEnv, pythonEnv } from "./python-env.ts";
 
 const run = promisify(execFile);

@@ -8,10 +8,10 @@ import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
-import { startArchiveNode } from "../testkit/archive-node-process.ts";
+import { NodeArchive, sampleFile } from "../testkit/clients/uploads.ts";
+import { startArchiveNode } from "../testkit/nodes/archive-node-process.ts";
+import { gzipEach, httpResponse, warcRecord } from "../testkit/samples/warc-builder.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
-import { NodeArchive, sampleFile } from "../testkit/uploads.ts";
-import { gzipEach, httpResponse, warcRecord } from "../testkit/warc-builder.ts";
 import { PYTHON_PINS, pythonEnv } from "./python-env.ts";
 
 const PAGE = "http://example.org/page";

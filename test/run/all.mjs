@@ -7,16 +7,16 @@
  */
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { shown } from "../../tools/scripts/command.mjs";
+import { installDependencies, ROOT, toolEnv } from "../../tools/scripts/dependencies.mjs";
+import { alone } from "../../tools/scripts/lock.mjs";
+import { runScript } from "../../tools/scripts/script.mjs";
+import { formatDuration, PlainError, startBeside } from "../../tools/scripts/steps.mjs";
 import { affectedTestsIn, changedFiles } from "./changed-files.mjs";
-import { shown } from "./command.mjs";
-import { installDependencies, ROOT, toolEnv } from "./dependencies.mjs";
-import { alone } from "./lock.mjs";
 import { missingApiServer, missingChromium } from "./optional-tools.mjs";
 import { prepareSystemTests, releaseCluster } from "./preparation.mjs";
 import { filesByProject, runProject } from "./projects.mjs";
 import { readLines, reportsOf } from "./reports.mjs";
-import { runScript } from "./script.mjs";
-import { formatDuration, PlainError, startBeside } from "./steps.mjs";
 import { SUITES } from "./suites.mjs";
 import { closingLines, counts, totalOf } from "./summary.mjs";
 

@@ -1,7 +1,7 @@
 /** Which files differ from the main branch, and which tests they affect. Node 20, no dependencies. */
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, normalize } from "node:path";
-import { output } from "./command.mjs";
+import { output } from "../../tools/scripts/command.mjs";
 
 const git = async (root, ...args) =>
   (await output("git", args, { cwd: root })).split("\n").filter((line) => line !== "");

@@ -1,9 +1,9 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { output } from "../../tools/scripts/command.mjs";
 import { tempDir } from "../testkit/temp-dir.ts";
 import { affectedTests, changedFiles } from "./changed-files.mjs";
-import { output } from "./command.mjs";
 
 const CODE = {
   "crds/src/index.ts": 'export * from "./kinds.ts";',

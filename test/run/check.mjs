@@ -5,13 +5,13 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { output } from "./command.mjs";
-import { installDependencies, ROOT, toolEnv } from "./dependencies.mjs";
+import { output } from "../../tools/scripts/command.mjs";
+import { installDependencies, ROOT, toolEnv } from "../../tools/scripts/dependencies.mjs";
+import { missingLinks, missingMapPaths } from "../../tools/scripts/map-paths.mjs";
+import { runScript } from "../../tools/scripts/script.mjs";
+import { PlainError, startBeside, step } from "../../tools/scripts/steps.mjs";
 import { generatedFilesAreCurrent } from "./generated-files.mjs";
-import { missingLinks, missingMapPaths } from "./map-paths.mjs";
 import { cruise, LAYERED_FOLDERS, plantedViolationsFire } from "./planted-violations.mjs";
-import { runScript } from "./script.mjs";
-import { PlainError, startBeside, step } from "./steps.mjs";
 
 /** dependency-cruiser succeeds even if it finds no files; far fewer than this means that it is misconfigured. */
 const FEWEST_MODULES = 60;

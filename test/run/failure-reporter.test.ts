@@ -2,9 +2,9 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { succeeds } from "../../tools/scripts/command.mjs";
+import { ROOT, toolEnv } from "../../tools/scripts/dependencies.mjs";
 import { tempDir } from "../testkit/temp-dir.ts";
-import { succeeds } from "./command.mjs";
-import { ROOT, toolEnv } from "./dependencies.mjs";
 
 const IMPORTS = `import { existsSync, writeFileSync } from "node:fs";
 import { expect, test } from "${ROOT}node_modules/vitest/dist/index.js";

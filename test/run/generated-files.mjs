@@ -2,8 +2,8 @@
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { output } from "./command.mjs";
-import { PlainError } from "./steps.mjs";
+import { output } from "../../tools/scripts/command.mjs";
+import { PlainError } from "../../tools/scripts/steps.mjs";
 
 const GENERATOR = "test/docs/write-pages.ts";
 /** Where it writes. */

@@ -1,10 +1,10 @@
 /** For continuous integration: fails if the last `npm test` or `npm run test:system` lacked a tool. Node 20, no dependencies. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { runScript } from "../../tools/scripts/script.mjs";
+import { PlainError } from "../../tools/scripts/steps.mjs";
 import { hasFixtures } from "./optional-tools.mjs";
 import { readLines, reportsOf } from "./reports.mjs";
-import { runScript } from "./script.mjs";
-import { PlainError } from "./steps.mjs";
 import { avoidableSkips, countsLine, failedLines, totalOf } from "./summary.mjs";
 
 await runScript(() => {

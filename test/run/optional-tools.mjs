@@ -1,10 +1,10 @@
 /** What tests use where this machine has it, and what a run reports where it does not. Needs no root. Node 20, no dependencies. */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { mustCompile } from "../cluster/host.mjs";
-import { buildPrograms, programsAreBuilt } from "../cluster/programs.mjs";
-import { output, succeeds } from "./command.mjs";
-import { ROOT } from "./dependencies.mjs";
+import { mustCompile } from "../../tools/cluster/host.mjs";
+import { buildPrograms, programsAreBuilt } from "../../tools/cluster/programs.mjs";
+import { output, succeeds } from "../../tools/scripts/command.mjs";
+import { ROOT } from "../../tools/scripts/dependencies.mjs";
 
 /**
  * @typedef {object} Missing
@@ -38,7 +38,7 @@ export async function missingApiServer() {
   if (process.platform !== "linux") return { skipped, remedy: "They run on Linux only." };
   if (mustCompile()) {
     const remedy =
-      "Put micromamba on PATH, or compile the server once with Go: node test/cluster/programs.mjs. Neither needs root.";
+      "Put micromamba on PATH, or compile the server once with Go: node tools/cluster/programs.mjs. Neither needs root.";
     return { skipped, remedy };
   }
   return await buildPrograms().then(

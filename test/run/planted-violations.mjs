@@ -5,8 +5,8 @@
 import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { output } from "./command.mjs";
-import { PlainError } from "./steps.mjs";
+import { output } from "../../tools/scripts/command.mjs";
+import { PlainError } from "../../tools/scripts/steps.mjs";
 
 export const LAYERED_FOLDERS = ["crds", "kube-runtime", "kubectl", "node", "operator", "test"];
 

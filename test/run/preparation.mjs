@@ -3,18 +3,18 @@
  * the tests that need less. Node 20, no dependencies.
  */
 import { basename } from "node:path";
-import { azuriteProgram } from "../cluster/azurite-program.mjs";
-import { checkHost } from "../cluster/host.mjs";
-import { provideImages } from "../cluster/images.mjs";
-import { clusterDown, clusterUp } from "../cluster/kind.mjs";
-import { openSearchProgram } from "../cluster/opensearch-program.mjs";
-import { buildPrograms, programsAreBuilt } from "../cluster/programs.mjs";
-import { prometheusPrograms } from "../cluster/prometheus-programs.mjs";
-import { installReleases } from "../cluster/released-program.mjs";
-import { s3Program } from "../cluster/s3-program.mjs";
-import { logged } from "./command.mjs";
-import { ROOT } from "./dependencies.mjs";
-import { startBeside, step } from "./steps.mjs";
+import { azuriteProgram } from "../../tools/cluster/azurite-program.mjs";
+import { checkHost } from "../../tools/cluster/host.mjs";
+import { provideImages } from "../../tools/cluster/images.mjs";
+import { clusterDown, clusterUp } from "../../tools/cluster/kind.mjs";
+import { openSearchProgram } from "../../tools/cluster/opensearch-program.mjs";
+import { buildPrograms, programsAreBuilt } from "../../tools/cluster/programs.mjs";
+import { prometheusPrograms } from "../../tools/cluster/prometheus-programs.mjs";
+import { installReleases } from "../../tools/cluster/released-program.mjs";
+import { s3Program } from "../../tools/cluster/s3-program.mjs";
+import { logged } from "../../tools/scripts/command.mjs";
+import { ROOT } from "../../tools/scripts/dependencies.mjs";
+import { startBeside, step } from "../../tools/scripts/steps.mjs";
 import { installSystemPackages } from "./system-packages.mjs";
 
 /**
@@ -25,7 +25,7 @@ async function downloadForNodes(env) {
   const download = (name, path) => step(name, () => logged(basename(path, ".ts"), "node", [path], { cwd: ROOT, env }));
   const downloads = [
     download("Python programs", "test/interop/python-env.ts"),
-    download("books for search", "test/testkit/documentation-corpus.ts"),
+    download("books for search", "test/testkit/search/documentation-corpus.ts"),
     s3Program(),
     azuriteProgram(),
     installReleases(),

@@ -1,11 +1,11 @@
 /** Runs vitest projects and counts their results. Node 20, no dependencies. */
 import { appendFileSync, existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { output, shown } from "./command.mjs";
-import { ROOT } from "./dependencies.mjs";
+import { output, shown } from "../../tools/scripts/command.mjs";
+import { ROOT } from "../../tools/scripts/dependencies.mjs";
+import { PlainError } from "../../tools/scripts/steps.mjs";
 import { CLOSED_NETWORK, missingClosedNetwork } from "./optional-tools.mjs";
 import { readLines, reportsOf } from "./reports.mjs";
-import { PlainError } from "./steps.mjs";
 import { mayHaveTests, SUITES, suiteOf } from "./suites.mjs";
 import { counts } from "./summary.mjs";
 

@@ -1,7 +1,7 @@
 /** Where test runs keep their reports. Node 20, no dependencies. */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { CACHE } from "../cluster/cache-folder.mjs";
+import { CACHE } from "../../tools/cluster/cache-folder.mjs";
 
 /**
  * @param {string} suite its name

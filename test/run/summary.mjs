@@ -1,5 +1,5 @@
 /** The summary of a test run. Pure. */
-import { formatDuration } from "./steps.mjs";
+import { formatDuration } from "../../tools/scripts/steps.mjs";
 
 const SLOWEST_FILES = 10;
 const LISTED_FAILURES = 30;

@@ -1,8 +1,8 @@
 /** The Debian packages that the system tests need. As a script it installs them. Node 20, no dependencies. */
 import { fileURLToPath } from "node:url";
-import { installPackages } from "../cluster/host.mjs";
-import { runScript } from "./script.mjs";
-import { PlainError } from "./steps.mjs";
+import { installPackages } from "../../tools/cluster/host.mjs";
+import { runScript } from "../../tools/scripts/script.mjs";
+import { PlainError } from "../../tools/scripts/steps.mjs";
 
 /**
  * gcc and libc6-dev build one program; tests start the others. The Redis server is in redis-tools: Debian's package redis-server would

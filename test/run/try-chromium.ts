@@ -1,7 +1,7 @@
 /** Prints why Chromium cannot start on this machine as a node starts it, or nothing if it can. */
 import { hasSandbox } from "../../node/src/collect/browser/find-chromium.ts";
 import { startFailure } from "../../node/src/collect/browser/start-failure.ts";
-import { hasBrowser, openBrowser } from "../testkit/browser.ts";
+import { hasBrowser, openBrowser } from "../testkit/clients/browser.ts";
 
 if (hasBrowser()) {
   await openBrowser([], { chromiumSandbox: hasSandbox() }).then(

@@ -15,8 +15,8 @@ import { createLogger } from "../../node/src/platform/observability/logging.ts";
 import type { PeerRecord, SignedPeerRecord } from "../../node/src/protocol/peer-record.ts";
 import type { PeersPush } from "../../node/src/protocol/peers-page.ts";
 import { PROBE } from "../../node/src/protocol/probe.ts";
+import { type RecordSigner, recordSigner } from "../testkit/federation/signed-records.ts";
 import { randomFrom } from "../testkit/seeded-random.ts";
-import { type RecordSigner, recordSigner } from "../testkit/signed-records.ts";
 import { checksForAll } from "./checked-once.ts";
 import { VirtualClock } from "./virtual-clock.ts";
 

@@ -10,8 +10,8 @@ import type { KnownPeer } from "../../node/src/federation/peers/peer-calls.ts";
 import { PeerTable } from "../../node/src/federation/peers/peer-table.ts";
 import { selectPeers } from "../../node/src/federation/search/peer-selection.ts";
 import { signSuspicion } from "../../node/src/protocol/suspicion.ts";
+import { recordSigner } from "../testkit/federation/signed-records.ts";
 import { randomFrom, testSeed } from "../testkit/seeded-random.ts";
-import { recordSigner } from "../testkit/signed-records.ts";
 import { Federation, type SimulatedNode } from "./federation.ts";
 
 const DEADLINE_MS = 300_000;

@@ -1,6 +1,6 @@
 /** When an apply is sent, given changes by other programs and a cache that lags. */
 import { expect, test } from "vitest";
-import { createFakeClock } from "../../../test/testkit/fake-clock.ts";
+import { createFakeClock } from "../../../test/testkit/clocks/fake-clock.ts";
 import { createApply } from "./apply.ts";
 import type { KubeClient } from "./client.ts";
 import { NO_KUBE_METRICS } from "./metrics.ts";

@@ -1,7 +1,7 @@
 /** When the signal of a request or reconcile aborts, with a fake clock. */
 import { getEventListeners } from "node:events";
 import { expect, test } from "vitest";
-import { createFakeClock } from "../../../test/testkit/fake-clock.ts";
+import { createFakeClock } from "../../../test/testkit/clocks/fake-clock.ts";
 import { Deadline } from "./deadline.ts";
 
 test("it aborts after its time, or with the reason of another signal", () => {

@@ -1,6 +1,6 @@
 /** A cached object replaces the last write response as soon as its version changes, in either direction. */
 import { expect, test } from "vitest";
-import { createFakeClock } from "../../../test/testkit/fake-clock.ts";
+import { createFakeClock } from "../../../test/testkit/clocks/fake-clock.ts";
 import { LastResponses } from "./last-responses.ts";
 
 function setUp() {

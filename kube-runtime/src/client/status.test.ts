@@ -1,6 +1,6 @@
 /** The last status always reaches the server, whichever earlier version the cache shows. */
 import { expect, test } from "vitest";
-import { createFakeClock } from "../../../test/testkit/fake-clock.ts";
+import { createFakeClock } from "../../../test/testkit/clocks/fake-clock.ts";
 import type { KubeClient } from "./client.ts";
 import { NO_KUBE_METRICS } from "./metrics.ts";
 import type { KubeObject } from "./objects.ts";

@@ -1,6 +1,6 @@
 /** Hot loops, caused by the reconciler itself, by its own writes, or by another writer. */
 import { expect, test } from "vitest";
-import { controllerUnderTest, KEY } from "../../../test/testkit/controller-under-test.ts";
+import { controllerUnderTest, KEY } from "../../../test/testkit/operator/controller-under-test.ts";
 import { OwnWrites } from "../client/own-writes.ts";
 import { DONE } from "./reconciler.ts";
 

@@ -1,6 +1,6 @@
 /** How reconcile results are handled (done, requeue, retry, terminal error, timeout), with a fake clock. */
 import { expect, test } from "vitest";
-import { controllerUnderTest, DEADLINE, KEY } from "../../../test/testkit/controller-under-test.ts";
+import { controllerUnderTest, DEADLINE, KEY } from "../../../test/testkit/operator/controller-under-test.ts";
 import { waitUntil } from "../../../test/testkit/wait-until.ts";
 import { KubeError } from "../client/api-errors.ts";
 import { DONE, TerminalError } from "./reconciler.ts";

@@ -1,6 +1,6 @@
 /** Readiness and liveness depend on the age of the watches. Uses a fake clock. */
 import { expect, test } from "vitest";
-import { createFakeClock } from "../../../test/testkit/fake-clock.ts";
+import { createFakeClock } from "../../../test/testkit/clocks/fake-clock.ts";
 import { liveness, readiness } from "./health.ts";
 import { startHealthServer } from "./health-server.ts";
 

@@ -1,6 +1,6 @@
 /** A reconcile counts as self-triggered only if nothing else triggered it too. */
 import { expect, test } from "vitest";
-import { createFakeClock } from "../../../test/testkit/fake-clock.ts";
+import { createFakeClock } from "../../../test/testkit/clocks/fake-clock.ts";
 import { OwnWrites } from "../client/own-writes.ts";
 import { HotLoopBreaker, WakeCauses } from "./hot-loop.ts";
 

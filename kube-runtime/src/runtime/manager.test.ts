@@ -1,6 +1,6 @@
 /** When a manager starts and when it resyncs all objects, with a fake clock. */
 import { expect, test } from "vitest";
-import { createFakeClock } from "../../../test/testkit/fake-clock.ts";
+import { createFakeClock } from "../../../test/testkit/clocks/fake-clock.ts";
 import { waitUntil } from "../../../test/testkit/wait-until.ts";
 import type { KubeObject } from "../client/objects.ts";
 import { ObjectCache } from "./cache.ts";

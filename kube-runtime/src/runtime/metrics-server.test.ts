@@ -1,7 +1,7 @@
 /** Metrics over HTTPS: authorization, caching of access reviews, and certificate renewal. */
 import { request } from "node:https";
 import { afterEach, beforeAll, expect, test } from "vitest";
-import { type IssuedPair, testAuthority } from "../../../test/testkit/certificate-authority.ts";
+import { type IssuedPair, testAuthority } from "../../../test/testkit/servers/certificate-authority.ts";
 import { waitUntil } from "../../../test/testkit/wait-until.ts";
 import { KubeError } from "../client/api-errors.ts";
 import { type Access, createAccessReview } from "./access-review.ts";

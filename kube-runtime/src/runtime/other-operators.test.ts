@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { createFakeClock } from "../../../test/testkit/fake-clock.ts";
+import { createFakeClock } from "../../../test/testkit/clocks/fake-clock.ts";
 import { waitUntil } from "../../../test/testkit/wait-until.ts";
 import { KubeError } from "../client/api-errors.ts";
 import { LeadershipLostError } from "./leader-election.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { withReader } from "../../../test/testkit/readers.ts";
+import { withReader } from "../../../test/testkit/components/readers.ts";
 import { AccessPolicy } from "./access.ts";
 import { ANONYMOUS } from "./caller.ts";
 import { AccessError } from "./errors.ts";

@@ -4,8 +4,8 @@ import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
-import { node24Path, ROOT } from "../../../test/run/dependencies.mjs";
 import { tempDir } from "../../../test/testkit/temp-dir.ts";
+import { node24Path, ROOT } from "../../../tools/scripts/dependencies.mjs";
 import { OVERVIEW } from "./overview.ts";
 
 const PROGRAM = fileURLToPath(new URL("../../bin/archive-node", import.meta.url));

@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
+import { gzipEach, pageRecord, warcinfo, warcRecord } from "../../../test/testkit/samples/warc-builder.ts";
 import { tempDir } from "../../../test/testkit/temp-dir.ts";
-import { gzipEach, pageRecord, warcinfo, warcRecord } from "../../../test/testkit/warc-builder.ts";
 import { runWarcCheck } from "./warc-check.ts";
 import { runWarcIndex } from "./warc-index.ts";
 

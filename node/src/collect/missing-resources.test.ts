@@ -1,9 +1,14 @@
 /** Which resources of an archived page are reported as missing. */
 import { expect, test } from "vitest";
-import { configOf, localWebApp, startedArchive, storeFile } from "../../../test/testkit/archive-in-process.ts";
-import { nodeClient } from "../../../test/testkit/node-client.ts";
+import { nodeClient } from "../../../test/testkit/clients/node-client.ts";
+import {
+  configOf,
+  localWebApp,
+  startedArchive,
+  storeFile,
+} from "../../../test/testkit/components/archive-in-process.ts";
+import { gzipEach, httpResponse, warcRecord } from "../../../test/testkit/samples/warc-builder.ts";
 import { tempDir } from "../../../test/testkit/temp-dir.ts";
-import { gzipEach, httpResponse, warcRecord } from "../../../test/testkit/warc-builder.ts";
 
 const STOP_MS = 60_000;
 /** More than is read of one page. */

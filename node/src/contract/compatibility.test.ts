@@ -4,7 +4,11 @@ import { join } from "node:path";
 import type { TSchema } from "typebox";
 import Value from "typebox/value";
 import { expect, test } from "vitest";
-import { NODE_CONFIG_SAMPLE, SAMPLE_DOCUMENTS, SAMPLE_STATUS } from "../../../test/testkit/contract-samples.ts";
+import {
+  NODE_CONFIG_SAMPLE,
+  SAMPLE_DOCUMENTS,
+  SAMPLE_STATUS,
+} from "../../../test/testkit/operator/contract-samples.ts";
 import { AdminStatusSchema } from "./admin-api.ts";
 import { NodeConfigSchema } from "./config-schema.ts";
 import { DOCUMENTS } from "./sequenced-documents.ts";

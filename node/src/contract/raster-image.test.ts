@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { pngImage } from "../../../test/testkit/png-image.ts";
+import { pngImage } from "../../../test/testkit/samples/png-image.ts";
 import { checkImage } from "./raster-image.ts";
 
 /** Written by Pillow, one pixel high, by width. The JPEG files are cut after their frame header. */

@@ -1,6 +1,6 @@
 import { generateKeyPairSync } from "node:crypto";
 import { expect, test } from "vitest";
-import { recordSigner } from "../../../test/testkit/signed-records.ts";
+import { recordSigner } from "../../../test/testkit/federation/signed-records.ts";
 import { checkPeerRecord } from "../protocol/peer-record.ts";
 import { flawOfSuccession, signSuccession } from "./succession.ts";
 

@@ -1,9 +1,9 @@
 /** Which requests a read replica forwards, and that it needs no service of the primary for the others. */
 import { Readable } from "node:stream";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { configOf, localWebApp, startedArchive, TOKEN } from "../../../test/testkit/archive-in-process.ts";
-import { type NodeClient, nodeClient } from "../../../test/testkit/node-client.ts";
-import { SAMPLE_PAGES } from "../../../test/testkit/sample-pages.ts";
+import { type NodeClient, nodeClient } from "../../../test/testkit/clients/node-client.ts";
+import { configOf, localWebApp, startedArchive, TOKEN } from "../../../test/testkit/components/archive-in-process.ts";
+import { SAMPLE_PAGES } from "../../../test/testkit/nodes/sample-pages.ts";
 import { tempDir } from "../../../test/testkit/temp-dir.ts";
 
 const FORWARDED = 299;

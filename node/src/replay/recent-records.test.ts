@@ -1,7 +1,7 @@
 import { text } from "node:stream/consumers";
 import { expect, test } from "vitest";
-import { captureOf, memoryCaptures } from "../../../test/testkit/memory-captures.ts";
-import { pageRecord } from "../../../test/testkit/warc-builder.ts";
+import { captureOf, memoryCaptures } from "../../../test/testkit/components/memory-captures.ts";
+import { pageRecord } from "../../../test/testkit/samples/warc-builder.ts";
 import type { StoredCapture } from "../archive/catalog/stored-capture.ts";
 import { memorySource } from "../archive/warc/byte-source.ts";
 import { openCapture } from "./raw-capture.ts";

@@ -2,11 +2,22 @@
 import { createHash } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { configOf, localWebApp, startedArchive, storeFile } from "../../../test/testkit/archive-in-process.ts";
-import { type NodeClient, nodeClient } from "../../../test/testkit/node-client.ts";
+import { type NodeClient, nodeClient } from "../../../test/testkit/clients/node-client.ts";
+import { sha256Of } from "../../../test/testkit/clients/uploads.ts";
+import {
+  configOf,
+  localWebApp,
+  startedArchive,
+  storeFile,
+} from "../../../test/testkit/components/archive-in-process.ts";
+import {
+  exchangeRecords,
+  gzipEach,
+  httpResponse,
+  warcRecord,
+  zstdEach,
+} from "../../../test/testkit/samples/warc-builder.ts";
 import { type TempDir, tempDir } from "../../../test/testkit/temp-dir.ts";
-import { sha256Of } from "../../../test/testkit/uploads.ts";
-import { exchangeRecords, gzipEach, httpResponse, warcRecord, zstdEach } from "../../../test/testkit/warc-builder.ts";
 import { blobPath, dataFiles } from "../platform/config/data-files.ts";
 
 const SITE = "https://town.example/";

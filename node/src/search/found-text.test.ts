@@ -1,9 +1,9 @@
 /** Text extraction from pages with wrong or unusual declarations of type and encoding. */
 
 import { expect, test } from "vitest";
-import { officeFile, pdfFile } from "../../../test/testkit/document-builder.ts";
-import { NOTHING_INDEXED } from "../../../test/testkit/idle-thread.ts";
-import { warcRecord } from "../../../test/testkit/warc-builder.ts";
+import { officeFile, pdfFile } from "../../../test/testkit/samples/document-builder.ts";
+import { warcRecord } from "../../../test/testkit/samples/warc-builder.ts";
+import { NOTHING_INDEXED } from "../../../test/testkit/search/idle-thread.ts";
 import { memorySource } from "../archive/warc/byte-source.ts";
 import { decodeContent, openPayload } from "../archive/warc/payload.ts";
 import { readRecordAt } from "../archive/warc/record-reader.ts";

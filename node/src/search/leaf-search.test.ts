@@ -1,6 +1,6 @@
 /** A node's response is valid for every peer, whatever was archived and queried. */
 import { expect, test } from "vitest";
-import { type IndexInProcess, openIndexInProcess } from "../../../test/testkit/index-in-process.ts";
+import { type IndexInProcess, openIndexInProcess } from "../../../test/testkit/search/index-in-process.ts";
 import { tempDir } from "../../../test/testkit/temp-dir.ts";
 import { surt } from "../archive/captures/surt.ts";
 import { validateResponse } from "../federation/search/leaf-response.ts";

@@ -1,9 +1,13 @@
 /** Metrics of federated searches. */
 import { Registry } from "prom-client";
 import { expect, test } from "vitest";
-import { createFakeClock } from "../../../test/testkit/fake-clock.ts";
-import { federatedRequest, federationOf, type PeerHandler } from "../../../test/testkit/federation-in-process.ts";
-import { localServices, onePageResponse } from "../../../test/testkit/one-page-archives.ts";
+import { createFakeClock } from "../../../test/testkit/clocks/fake-clock.ts";
+import {
+  federatedRequest,
+  federationOf,
+  type PeerHandler,
+} from "../../../test/testkit/search/federation-in-process.ts";
+import { localServices, onePageResponse } from "../../../test/testkit/search/one-page-archives.ts";
 
 /** All values of a metric that are not 0, by their labels. */
 async function valuesOf(registry: Registry, name: string): Promise<Readonly<Record<string, number>>> {

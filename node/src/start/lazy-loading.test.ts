@@ -1,8 +1,8 @@
 import { readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { startArchiveNode } from "../../../test/testkit/archive-node-process.ts";
-import { type CallOptions, nodeClient } from "../../../test/testkit/node-client.ts";
+import { type CallOptions, nodeClient } from "../../../test/testkit/clients/node-client.ts";
+import { startArchiveNode } from "../../../test/testkit/nodes/archive-node-process.ts";
 import { tempDir } from "../../../test/testkit/temp-dir.ts";
 import { FEDERATION_PATH } from "../contract/federation-url.ts";
 import { HANDSHAKE_PATH } from "../protocol/handshake.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { configOf, startedArchive } from "../../../test/testkit/archive-in-process.ts";
-import { federatedRequest } from "../../../test/testkit/federation-in-process.ts";
+import { configOf, startedArchive } from "../../../test/testkit/components/archive-in-process.ts";
+import { federatedRequest } from "../../../test/testkit/search/federation-in-process.ts";
 import { tempDir } from "../../../test/testkit/temp-dir.ts";
 import type { NodeIdentity } from "../federation/identity/node-identity.ts";
 import { ResponseCache } from "./response-cache.ts";

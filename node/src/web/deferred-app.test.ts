@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { Registry } from "prom-client";
 import { expect, test, vi } from "vitest";
-import { nodeClient } from "../../../test/testkit/node-client.ts";
+import { nodeClient } from "../../../test/testkit/clients/node-client.ts";
 import { RunningWork } from "../platform/lifecycle/running-work.ts";
 import { createLogger } from "../platform/observability/logging.ts";
 import { createApp } from "./app.ts";

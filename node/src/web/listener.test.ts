@@ -4,7 +4,7 @@ import { type AddressInfo, connect, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
 import { Registry } from "prom-client";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { testAuthority } from "../../../test/testkit/certificate-authority.ts";
+import { testAuthority } from "../../../test/testkit/servers/certificate-authority.ts";
 import { createLogger } from "../platform/observability/logging.ts";
 import { createApp, HTTP_LIMITS } from "./app.ts";
 import { Listener } from "./listener.ts";

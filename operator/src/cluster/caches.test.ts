@@ -3,11 +3,11 @@ import { execFile } from "node:child_process";
 import { resolve } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { emptyCaches, fill, NODES } from "../../../test/testkit/filled-caches.ts";
+import { emptyCaches, fill, NODES } from "../../../test/testkit/operator/filled-caches.ts";
 
 /** Measured: 10.4 kB. Sharing only labels and owner references takes 20 kB. */
 const BYTES_PER_NODE = 14_000;
-const MEASUREMENT = resolve(import.meta.dirname, "../../../test/testkit/filled-caches.ts");
+const MEASUREMENT = resolve(import.meta.dirname, "../../../test/testkit/operator/filled-caches.ts");
 const stop = new AbortController();
 const caches = emptyCaches();
 

@@ -5,8 +5,8 @@ import { FederationDocumentSchema } from "@archivestream/node/contract";
 import type { TSchema } from "typebox";
 import Value from "typebox/value";
 import { expect, test } from "vitest";
-import { archiveNode } from "../../../test/testkit/archive-node-builder.ts";
-import { SAMPLE_DOCUMENTS } from "../../../test/testkit/contract-samples.ts";
+import { archiveNode } from "../../../test/testkit/operator/archive-node-builder.ts";
+import { SAMPLE_DOCUMENTS } from "../../../test/testkit/operator/contract-samples.ts";
 import { resolvePeer } from "../model/resolved-peers.ts";
 import { type FederationContent, nodeFederation } from "./federation-content.ts";
 

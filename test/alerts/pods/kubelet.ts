@@ -6,9 +6,9 @@ import type { KubeClient } from "@archivestream/kube-runtime/client/client.ts";
 import { type KubeObject, keyOf, keyText } from "@archivestream/kube-runtime/client/objects.ts";
 import { wholeSeconds } from "../../../node/src/contract/whole-seconds.ts";
 import { RESOURCES } from "../../../operator/src/cluster/resource-types.ts";
-import { type PodCaches, startPodCaches } from "../../testkit/pod-caches.ts";
-import type { PodSimulatorReader } from "../../testkit/pod-mounts.ts";
-import { PodSimulator } from "../../testkit/pod-simulator.ts";
+import { type PodCaches, startPodCaches } from "../../testkit/operator/pod-caches.ts";
+import type { PodSimulatorReader } from "../../testkit/operator/pod-mounts.ts";
+import { PodSimulator } from "../../testkit/operator/pod-simulator.ts";
 import { mountedFiles, type Pod } from "./pod-files.ts";
 import { PodProcess } from "./pod-process.ts";
 

@@ -1,6 +1,6 @@
 /** The files that a pod mounts from Secrets and ConfigMaps. Pure. */
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
-import type { PodSimulatorReader } from "../../testkit/pod-mounts.ts";
+import type { PodSimulatorReader } from "../../testkit/operator/pod-mounts.ts";
 
 interface Source {
   readonly name?: string;

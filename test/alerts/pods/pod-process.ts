@@ -7,8 +7,8 @@ import { mkdir, readdir, rename, rm, writeFile } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { PORTS } from "@archivestream/node/contract";
 import { MOUNTS } from "../../../operator/src/controllers/archive-node/resources/mounts.ts";
-import { type ServerProcess, startServer } from "../../cluster/server-process.ts";
-import { type SmallVolume, smallVolume } from "../../testkit/small-volume.ts";
+import { type ServerProcess, startServer } from "../../testkit/api-server/server-process.ts";
+import { type SmallVolume, smallVolume } from "../../testkit/volumes/small-volume.ts";
 import type { Pod } from "./pod-files.ts";
 
 const PROGRAM = resolve(import.meta.dirname, "../../../node/bin/archive-node");

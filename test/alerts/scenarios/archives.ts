@@ -3,10 +3,10 @@ import { open } from "node:fs/promises";
 import { join } from "node:path";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { SCRUB_PACE } from "../../../node/src/federation/sync/repair/scrub.ts";
-import { testAuthority } from "../../testkit/certificate-authority.ts";
-import { put } from "../../testkit/operator-installation.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
-import { startWebsite } from "../../testkit/website.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { put } from "../../testkit/operator/operator-installation.ts";
+import { testAuthority } from "../../testkit/servers/certificate-authority.ts";
+import { startWebsite } from "../../testkit/servers/website.ts";
 import type { MonitoredCluster } from "../monitored-cluster.ts";
 import type { ScenarioContext, Scenarios } from "./scenario.ts";
 

@@ -5,7 +5,7 @@ import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { PORTS } from "@archivestream/node/contract";
 import { LATE_MS } from "../../../node/src/federation/sync/replication/placement.ts";
 import { RESOURCES } from "../../../operator/src/cluster/resource-types.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
 import type { ScenarioNamespace } from "../scenario-namespace.ts";
 import { MINUTE_MS, type Scenarios } from "./scenario.ts";
 

@@ -2,7 +2,7 @@
 import type { FederationGroup } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { expect } from "vitest";
-import { sampleFile } from "../../testkit/uploads.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
 import type { Scenarios } from "./scenario.ts";
 
 export const GROUP_FAULTS: Scenarios = {

@@ -2,7 +2,7 @@
 import type { ArchiveNodeSpec, SyncPolicy, SyncPolicySpec } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { expect } from "vitest";
-import { sampleFile } from "../../testkit/uploads.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
 import type { ScenarioNamespace } from "../scenario-namespace.ts";
 import type { Scenarios } from "./scenario.ts";
 

@@ -1,8 +1,8 @@
 /** Faults of the operator, and of its connection to the API server. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
-import type { FaultRule } from "../../testkit/api-server-proxy.ts";
-import { clusterResource, OPERATOR_NAMESPACE, put, putKind } from "../../testkit/operator-installation.ts";
+import type { FaultRule } from "../../testkit/api-server/api-server-proxy.ts";
+import { clusterResource, OPERATOR_NAMESPACE, put, putKind } from "../../testkit/operator/operator-installation.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { DEADLINE_MS } from "../deadline.ts";
 import type { MonitoredCluster } from "../monitored-cluster.ts";

@@ -1,5 +1,5 @@
 /** A scenario causes the fault that an alert is meant for, and applies the remedy. */
-import type { S3Bucket } from "../../testkit/s3-bucket.ts";
+import type { S3Bucket } from "../../testkit/servers/s3-bucket.ts";
 import type { AlertCheck } from "../alert-check.ts";
 import type { MonitoredCluster } from "../monitored-cluster.ts";
 import type { ScenarioNamespace } from "../scenario-namespace.ts";

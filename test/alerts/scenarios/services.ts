@@ -1,10 +1,10 @@
 /** Faults of the services that an archive uses: S3, Redis and OpenSearch. */
 import { readFile } from "node:fs/promises";
 import { expect } from "vitest";
-import { hasOpenSearch, startOpenSearch } from "../../testkit/opensearch-server.ts";
-import { startRedis } from "../../testkit/redis-server.ts";
-import { s3Proxy } from "../../testkit/s3-proxy.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { hasOpenSearch, startOpenSearch } from "../../testkit/servers/opensearch-server.ts";
+import { startRedis } from "../../testkit/servers/redis-server.ts";
+import { s3Proxy } from "../../testkit/servers/s3-proxy.ts";
 import { MINUTE_MS, type Scenarios } from "./scenario.ts";
 
 export const SERVICE_FAULTS: Scenarios = {

@@ -5,7 +5,12 @@
 import { statSync } from "node:fs";
 import { loadavg } from "node:os";
 import { COPY_LISTS, type ListQuery } from "../../../node/src/protocol/copy-lists.ts";
-import { FILE_BYTES, hashOf, type MappedArchive, MappedArchives } from "../../testkit/copy-maps-in-process.ts";
+import {
+  FILE_BYTES,
+  hashOf,
+  type MappedArchive,
+  MappedArchives,
+} from "../../testkit/components/copy-maps-in-process.ts";
 import { randomFrom } from "../../testkit/seeded-random.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";

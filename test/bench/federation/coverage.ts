@@ -2,11 +2,11 @@
  * Bench `coverage`: which of 10 real archives hold each of 10,000 sites. The reference is what a script does without the
  * feature: one CDX query for each site at each archive.
  */
-import { checkCoverage, type SiteMessage } from "../../testkit/coverage-checks.ts";
-import { type SyncNode, startSyncProcess, stopNodes } from "../../testkit/sync-nodes.ts";
-import { NodeArchive } from "../../testkit/uploads.ts";
+import { checkCoverage, type SiteMessage } from "../../testkit/clients/coverage-checks.ts";
+import { NodeArchive } from "../../testkit/clients/uploads.ts";
+import { type SyncNode, startSyncProcess, stopNodes } from "../../testkit/federation/sync-nodes.ts";
+import { gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
 import { processorMs } from "../processes.ts";
 import { table } from "../table.ts";
 

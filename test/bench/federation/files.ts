@@ -5,7 +5,7 @@
 import { execFile } from "node:child_process";
 import { get } from "node:https";
 import { promisify } from "node:util";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
 import { type Blob, compare, copied, fetched, type Method, RUN_MS, uploadFiles } from "./transfers.ts";
 
 const METHODS: Readonly<Record<string, Method>> = {

@@ -3,9 +3,9 @@
  * the node's limit, then by callers that retry as soon as they may.
  */
 import { setTimeout as pause } from "node:timers/promises";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { runNodeCommand } from "../../testkit/node-command.ts";
-import { type ScriptedPeer, scriptedPeer } from "../../testkit/scripted-peer.ts";
+import { runNodeCommand } from "../../testkit/clients/node-command.ts";
+import { type ScriptedPeer, scriptedPeer } from "../../testkit/federation/scripted-peer.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { processorMs } from "../processes.ts";
 import { percentile, table } from "../table.ts";

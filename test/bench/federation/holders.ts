@@ -3,11 +3,11 @@
  * one archive with the same pages.
  */
 import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { addPeer, sendNodeCommand } from "../../testkit/running-node.ts";
-import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
+import { addPeer, sendNodeCommand } from "../../testkit/clients/running-node.ts";
+import { NodeArchive, sha256Of } from "../../testkit/clients/uploads.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { gzipEach, httpResponse, warcinfo, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { gzipEach, httpResponse, warcinfo, warcRecord } from "../../testkit/warc-builder.ts";
 import { processorMs } from "../processes.ts";
 import { htmlOf, makePage, randomNumbers, usualWords } from "../synthetic-pages.ts";
 import { table } from "../table.ts";

@@ -12,11 +12,11 @@ import { FEDERATION_PATH } from "../../../node/src/contract/federation-url.ts";
 import { ItemSet } from "../../../node/src/federation/sync/reconcile/item-set.ts";
 import { firstMessage } from "../../../node/src/federation/sync/reconcile/reconcile.ts";
 import { ID_BYTES, RECONCILE_TYPE } from "../../../node/src/protocol/reconcile-message.ts";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { nodeClient } from "../../testkit/node-client.ts";
-import { type ScriptedPeer, scriptedPeer } from "../../testkit/scripted-peer.ts";
+import { nodeClient } from "../../testkit/clients/node-client.ts";
+import { DEFAULT_COLLECTION } from "../../testkit/clients/uploads.ts";
+import { type ScriptedPeer, scriptedPeer } from "../../testkit/federation/scripted-peer.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { DEFAULT_COLLECTION } from "../../testkit/uploads.ts";
 import { processorMs } from "../processes.ts";
 import { table } from "../table.ts";
 

@@ -4,8 +4,8 @@ import type { LeafSearchService } from "../../../node/src/archive/archive.ts";
 import { PROFILE } from "../../../node/src/protocol/profile.ts";
 import type { SearchRequestMessage } from "../../../node/src/protocol/search-messages.ts";
 import type { BatchEntry } from "../../../node/src/search/index/index-writer.ts";
-import { leafPeer, leafProfile } from "../../testkit/federation-in-process.ts";
-import { pageEntry } from "../../testkit/page-entry.ts";
+import { leafPeer, leafProfile } from "../../testkit/search/federation-in-process.ts";
+import { pageEntry } from "../../testkit/search/page-entry.ts";
 import { makePage } from "../synthetic-pages.ts";
 
 export function entryOf(n: number): BatchEntry {

@@ -5,12 +5,12 @@
 import { join } from "node:path";
 import type { FederatedResponse, SearchResult, SearchService } from "../../../node/src/archive/archive.ts";
 import { SEARCH_LIMITS } from "../../../node/src/protocol/search-messages.ts";
-import { federatedRequest } from "../../testkit/federation-in-process.ts";
-import { openIndexInProcess } from "../../testkit/index-in-process.ts";
-import { nodeWithPeers } from "../../testkit/node-with-peers.ts";
-import { type ScriptedPeer, scriptedPeer } from "../../testkit/scripted-peer.ts";
+import { NodeArchive } from "../../testkit/clients/uploads.ts";
+import { nodeWithPeers } from "../../testkit/federation/node-with-peers.ts";
+import { type ScriptedPeer, scriptedPeer } from "../../testkit/federation/scripted-peer.ts";
+import { federatedRequest } from "../../testkit/search/federation-in-process.ts";
+import { openIndexInProcess } from "../../testkit/search/index-in-process.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { NodeArchive } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { processorMs } from "../processes.ts";
 import { randomNumbers, usualWords, wordOf } from "../synthetic-pages.ts";

@@ -4,12 +4,12 @@
  */
 import { join } from "node:path";
 import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
-import { BAD_RESPONSES, type BadResponse } from "../../testkit/bad-responses.ts";
-import { federatedRequest } from "../../testkit/federation-in-process.ts";
-import { openIndexInProcess } from "../../testkit/index-in-process.ts";
-import { nodeClient } from "../../testkit/node-client.ts";
-import { nodeWithPeers } from "../../testkit/node-with-peers.ts";
-import { type ScriptedPeer, scriptedPeer } from "../../testkit/scripted-peer.ts";
+import { nodeClient } from "../../testkit/clients/node-client.ts";
+import { BAD_RESPONSES, type BadResponse } from "../../testkit/federation/bad-responses.ts";
+import { nodeWithPeers } from "../../testkit/federation/node-with-peers.ts";
+import { type ScriptedPeer, scriptedPeer } from "../../testkit/federation/scripted-peer.ts";
+import { federatedRequest } from "../../testkit/search/federation-in-process.ts";
+import { openIndexInProcess } from "../../testkit/search/index-in-process.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { makePage, randomNumbers, usualWords } from "../synthetic-pages.ts";

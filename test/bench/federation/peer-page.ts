@@ -3,11 +3,11 @@ import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
-import { type NodeClient, nodeClient } from "../../testkit/node-client.ts";
-import { type SyncNode, startSyncProcess, stopNodes } from "../../testkit/sync-nodes.ts";
-import { NodeArchive } from "../../testkit/uploads.ts";
+import { type NodeClient, nodeClient } from "../../testkit/clients/node-client.ts";
+import { NodeArchive } from "../../testkit/clients/uploads.ts";
+import { type SyncNode, startSyncProcess, stopNodes } from "../../testkit/federation/sync-nodes.ts";
+import { gzipEach, httpResponse, pageRecord, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { gzipEach, httpResponse, pageRecord, warcRecord } from "../../testkit/warc-builder.ts";
 import { processorMs } from "../processes.ts";
 import { table } from "../table.ts";
 

@@ -6,12 +6,12 @@
 import { once } from "node:events";
 import { createServer, type Socket } from "node:net";
 import { setInterval } from "node:timers/promises";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { type NodeClient, nodeClient } from "../../testkit/node-client.ts";
-import { runNodeCommand } from "../../testkit/node-command.ts";
-import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
+import { type NodeClient, nodeClient } from "../../testkit/clients/node-client.ts";
+import { runNodeCommand } from "../../testkit/clients/node-command.ts";
+import { NodeArchive, sha256Of } from "../../testkit/clients/uploads.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { gzipEach, httpResponse, warcinfo, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { gzipEach, httpResponse, warcinfo, warcRecord } from "../../testkit/warc-builder.ts";
 import { htmlOf, makePage, randomNumbers, usualWords } from "../synthetic-pages.ts";
 import { percentile, table } from "../table.ts";
 

@@ -10,9 +10,9 @@ import { embeddedConfig } from "../../../node/src/platform/config/config.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { keyed, signBatch } from "../../../node/src/protocol/campaign-report-signatures.ts";
 import type { SiteEntry } from "../../../node/src/protocol/campaign-reports.ts";
-import { startedArchive } from "../../testkit/archive-in-process.ts";
-import { sha256Of } from "../../testkit/uploads.ts";
-import { httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
+import { sha256Of } from "../../testkit/clients/uploads.ts";
+import { startedArchive } from "../../testkit/components/archive-in-process.ts";
+import { httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 
 export interface Results {
   readonly name: string;

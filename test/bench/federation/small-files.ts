@@ -7,13 +7,13 @@ import { randomBytes } from "node:crypto";
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { installPackages } from "../../cluster/host.mjs";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { runNodeCommand } from "../../testkit/node-command.ts";
+import { installPackages } from "../../../tools/cluster/host.mjs";
+import { runNodeCommand } from "../../testkit/clients/node-command.ts";
+import { DEFAULT_COLLECTION, NodeArchive } from "../../testkit/clients/uploads.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { DEFAULT_COLLECTION, NodeArchive } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
 import { processorMs } from "../processes.ts";
 import { table } from "../table.ts";
 

@@ -5,13 +5,13 @@ import type { PeerCalls } from "../../../node/src/federation/peers/peer-calls.ts
 import { fetchFile } from "../../../node/src/federation/sync/download/transfer.ts";
 import { Channel } from "../../../node/src/platform/outgoing/channel.ts";
 import type { DialTarget } from "../../../node/src/platform/outgoing/tls-dialler.ts";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { runNodeCommand } from "../../testkit/node-command.ts";
-import { peersOf } from "../../testkit/running-node.ts";
+import { runNodeCommand } from "../../testkit/clients/node-command.ts";
+import { peersOf } from "../../testkit/clients/running-node.ts";
+import { DEFAULT_COLLECTION, NodeArchive } from "../../testkit/clients/uploads.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { httpResponse, warcinfo, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { DEFAULT_COLLECTION, NodeArchive } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { httpResponse, warcinfo, warcRecord } from "../../testkit/warc-builder.ts";
 import { processorMs } from "../processes.ts";
 import { table } from "../table.ts";
 

@@ -2,8 +2,8 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { callRunningNode } from "../../../node/src/start/control/control-client.ts";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { DEFAULT_COLLECTION, NodeArchive } from "../../testkit/uploads.ts";
+import { DEFAULT_COLLECTION, NodeArchive } from "../../testkit/clients/uploads.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { type Finding, findingsIn } from "./crawl-findings.ts";
 import type { Site } from "./sites/site.ts";

@@ -4,7 +4,7 @@ import { Agent, type IncomingMessage, request, type ServerResponse } from "node:
 import { createServer } from "node:https";
 import { connect } from "node:net";
 import { type Duplex, pipeline } from "node:stream";
-import { testAuthority } from "../../testkit/certificate-authority.ts";
+import { testAuthority } from "../../testkit/servers/certificate-authority.ts";
 
 export interface Gateway extends AsyncDisposable {
   /** In PEM. */

@@ -1,6 +1,6 @@
 /** Runs in the closed network: observes each site live, crawls it, stops it, and observes it in each replay mode. */
 import type { Frame } from "playwright-core";
-import { openBrowser } from "../../testkit/browser.ts";
+import { openBrowser } from "../../testkit/clients/browser.ts";
 import { crawlSite } from "./crawl-site.ts";
 import { startGateway } from "./gateway.ts";
 import { type Job, MODES, type Mode, type SiteJob, type Step } from "./job.ts";

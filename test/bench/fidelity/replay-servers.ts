@@ -5,12 +5,12 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Frame } from "playwright-core";
 import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
-import { output } from "../../run/command.mjs";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
+import { output } from "../../../tools/scripts/command.mjs";
+import { NodeArchive } from "../../testkit/clients/uploads.ts";
 import { freePort } from "../../testkit/free-port.ts";
-import { configuredNode } from "../../testkit/node-config.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { configuredNode } from "../../testkit/nodes/node-config.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { NodeArchive } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import type { Job, Mode } from "./job.ts";
 

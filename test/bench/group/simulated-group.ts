@@ -5,8 +5,8 @@ import { blocksOf, type FeedBlock, fileLists } from "../../../node/src/protocol/
 import { type SignedCollectionRecord, signCollectionRecord } from "../../../node/src/protocol/collection-record.ts";
 import { type SignedGroupList, signGroupList } from "../../../node/src/protocol/group-list.ts";
 import type { OwnCollection } from "../../../node/src/protocol/group-status.ts";
-import type { ScriptedPeer } from "../../testkit/scripted-peer.ts";
-import { type SampleFile, sampleFile } from "../../testkit/uploads.ts";
+import { type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
+import type { ScriptedPeer } from "../../testkit/federation/scripted-peer.ts";
 
 export const GROUP = "heritage";
 export const COPIES = 3;

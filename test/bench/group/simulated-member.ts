@@ -25,7 +25,7 @@ import { GROUPS_FEATURE, MIRROR_RULES_FEATURE, MIRRORS_FEATURE } from "../../../
 import { PEERS_PUSH, type PeersPage } from "../../../node/src/protocol/peers-page.ts";
 import { PROBE } from "../../../node/src/protocol/probe.ts";
 import { HTTP_LIMITS } from "../../../node/src/web/app.ts";
-import { type ScriptedPeer, scriptedPeer } from "../../testkit/scripted-peer.ts";
+import { type ScriptedPeer, scriptedPeer } from "../../testkit/federation/scripted-peer.ts";
 import { HEAD, MemberAnswers } from "./member-answers.ts";
 import { type Collection, isPlacedAt, nameAt, type RealMember, type SimulatedGroup } from "./simulated-group.ts";
 

@@ -2,8 +2,8 @@
 import type { SmallFile } from "../../../node/src/archive/ingest/ingest-small-files.ts";
 import { DAY_MS } from "../../../node/src/contract/time-units.ts";
 import { wholeSeconds } from "../../../node/src/contract/whole-seconds.ts";
-import { sha256Of } from "../../testkit/uploads.ts";
-import { httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
+import { sha256Of } from "../../testkit/clients/uploads.ts";
+import { httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 
 export const WEEK_MS = 7 * DAY_MS;
 export const HOME_PAGE = "https://library.example/";

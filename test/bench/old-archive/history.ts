@@ -8,7 +8,7 @@ import { Reviews } from "../../../node/src/features/checks/reviews.ts";
 import { readNodeKeys } from "../../../node/src/federation/identity/key-files.ts";
 import { embeddedConfig } from "../../../node/src/platform/config/config.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
-import { startedArchive } from "../../testkit/archive-in-process.ts";
+import { startedArchive } from "../../testkit/components/archive-in-process.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { campaignWriter } from "./campaigns.ts";
 import { HOME_PAGE, homePageFiles, WEEK_MS } from "./files.ts";

@@ -4,8 +4,8 @@ import { mkdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { DEFAULT_LIMITS, type NodeConfig } from "../../../node/src/contract/config-schema.ts";
 import { ensureLocalIdentity } from "../../../node/src/federation/identity/local-identity.ts";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { freePort } from "../../testkit/free-port.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
 import { FolderBucket } from "./folder-bucket.ts";
 import { buildHistory } from "./history.ts";
 

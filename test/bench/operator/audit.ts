@@ -1,6 +1,6 @@
 /** Counts requests in the API server's audit log as it grows: read once, kept as numbers. */
 import { open } from "node:fs/promises";
-import type { AuditedRequest } from "../../testkit/audit-log.ts";
+import type { AuditedRequest } from "../../testkit/api-server/audit-log.ts";
 
 export interface RequestCount {
   readonly user: string;

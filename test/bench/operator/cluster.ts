@@ -13,13 +13,19 @@ import { kubeconfigCredentials } from "@archivestream/kube-runtime/client/creden
 import { NO_KUBE_METRICS } from "@archivestream/kube-runtime/client/metrics.ts";
 import { createTransport } from "@archivestream/kube-runtime/client/transport.ts";
 import { OPEN_FENCE } from "@archivestream/kube-runtime/client/write-fence.ts";
-import { type ApiServer, startApiServer } from "../../cluster/api-server.ts";
-import { reportHealthy } from "../../testkit/healthy-federation.ts";
-import { CONFIG_MAPS } from "../../testkit/kube-connection.ts";
-import { grantPermissions, OPERATOR_USER, put, putKinds, shippedRules } from "../../testkit/operator-installation.ts";
-import { startPodCaches } from "../../testkit/pod-caches.ts";
-import { PodSimulator } from "../../testkit/pod-simulator.ts";
-import { groupEntriesOf, healthyGroup } from "../../testkit/simulated-groups.ts";
+import { type ApiServer, startApiServer } from "../../testkit/api-server/api-server.ts";
+import { CONFIG_MAPS } from "../../testkit/api-server/kube-connection.ts";
+import { reportHealthy } from "../../testkit/operator/healthy-federation.ts";
+import {
+  grantPermissions,
+  OPERATOR_USER,
+  put,
+  putKinds,
+  shippedRules,
+} from "../../testkit/operator/operator-installation.ts";
+import { startPodCaches } from "../../testkit/operator/pod-caches.ts";
+import { PodSimulator } from "../../testkit/operator/pod-simulator.ts";
+import { groupEntriesOf, healthyGroup } from "../../testkit/operator/simulated-groups.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { AuditTail } from "./audit.ts";
 

@@ -50,8 +50,8 @@ import { placeCrawl } from "../../../operator/src/model/crawl-placement.ts";
 import { membershipsOf } from "../../../operator/src/model/group-memberships.ts";
 import { resolvePeer } from "../../../operator/src/model/resolved-peers.ts";
 import { resolvePolicies } from "../../../operator/src/model/resolved-policies.ts";
-import { NEW_NODE_FACTS, SETTINGS } from "../../testkit/archive-node-status.ts";
-import { OPERATOR_NAMESPACE } from "../../testkit/operator-installation.ts";
+import { NEW_NODE_FACTS, SETTINGS } from "../../testkit/operator/archive-node-status.ts";
+import { OPERATOR_NAMESPACE } from "../../testkit/operator/operator-installation.ts";
 import { type Bench, NAMESPACE } from "./cluster.ts";
 import { INDEX_LABEL, nodeName, peerUrl } from "./objects.ts";
 

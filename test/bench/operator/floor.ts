@@ -8,7 +8,7 @@ import { apiVersionOf, type KubeObject, keyOf } from "@archivestream/kube-runtim
 import { createEventRecorder } from "@archivestream/kube-runtime/runtime/event-recorder.ts";
 import { SILENT } from "@archivestream/kube-runtime/runtime/log.ts";
 import { type KnownKind, RESOURCES } from "../../../operator/src/cluster/resource-types.ts";
-import { put } from "../../testkit/operator-installation.ts";
+import { put } from "../../testkit/operator/operator-installation.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { type Bench, inParallel, NAMESPACE, playPods, secondsSince } from "./cluster.ts";
 import { DEADLINE_MS, watchUntil } from "./measure.ts";

@@ -9,8 +9,8 @@ import { createReflector } from "@archivestream/kube-runtime/runtime/reflector.t
 import { bundle } from "../../../build/bundle.mjs";
 import { type KnownKind, RESOURCES } from "../../../operator/src/cluster/resource-types.ts";
 import { freePort } from "../../testkit/free-port.ts";
-import { OPERATOR_USER } from "../../testkit/operator-installation.ts";
-import { type OperatorProcess, startOperatorProcess } from "../../testkit/operator-process.ts";
+import { OPERATOR_USER } from "../../testkit/operator/operator-installation.ts";
+import { type OperatorProcess, startOperatorProcess } from "../../testkit/operator/operator-process.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { table } from "../table.ts";
 import { isRead, isWrite, type RequestCount, total } from "./audit.ts";
@@ -29,7 +29,7 @@ export type StartOperator = (adminPort: number) => Promise<OperatorProcess>;
 export async function bundleOperator({ server, serviceAccountFolder }: Bench): Promise<StartOperator> {
   const pathOf = (relative: string) => fileURLToPath(new URL(relative, import.meta.url));
   const out = join(serviceAccountFolder, "dist");
-  const entries = { main: pathOf("../../testkit/operator-process.worker.ts") };
+  const entries = { main: pathOf("../../testkit/operator/operator-process.worker.ts") };
   await bundle({ entries, sources: pathOf("../../../operator/src"), out });
   return async (adminPort) =>
     startOperatorProcess({

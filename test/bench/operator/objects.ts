@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { API_VERSION, type ArchiveNode } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
-import { newNode } from "../../testkit/operator-installation.ts";
+import { newNode } from "../../testkit/operator/operator-installation.ts";
 import { NAMESPACE } from "./cluster.ts";
 
 /** Selectors match by it: each peer and each policy concerns one node. */

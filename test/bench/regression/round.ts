@@ -4,8 +4,8 @@ import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { promisify } from "node:util";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
+import { NodeArchive, sha256Of } from "../../testkit/clients/uploads.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { peakResidentBytes, processorMs, resetPeak } from "../processes.ts";
 import type { Cost, Round } from "./verdict.ts";
@@ -18,7 +18,7 @@ export interface Work {
   readonly pages: readonly string[];
 }
 
-const REPORT = resolve(import.meta.dirname, "../../testkit/report-memory.mjs");
+const REPORT = resolve(import.meta.dirname, "../../testkit/clients/report-memory.mjs");
 const DEADLINE_MS = 120_000;
 /** Polling costs the node processor time, and more of it when a busy machine makes the wait longer. */
 const POLL_MS = 400;

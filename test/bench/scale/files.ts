@@ -2,7 +2,7 @@
  * The generated archive files. They are not compressed and resources have no real payload, so the bench measures the cost
  * of a capture and of a page. The benches `warc` and `ingest` measure the cost of a byte. Pure.
  */
-import { httpResponse, warcinfo, warcRecord } from "../../testkit/warc-builder.ts";
+import { httpResponse, warcinfo, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { htmlOf, makePage } from "../synthetic-pages.ts";
 
 export const PAGES_PER_FILE = 1_000;

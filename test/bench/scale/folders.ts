@@ -1,6 +1,6 @@
 /** The layout of the kept folder: `current`, which grows, and copies of it that are named by their number of pages. */
 import { join } from "node:path";
-import { type OpenSearchServer, startOpenSearch } from "../../testkit/opensearch-server.ts";
+import { type OpenSearchServer, startOpenSearch } from "../../testkit/servers/opensearch-server.ts";
 
 export const setting = (name: string, fallback: number): number =>
   Number(process.env[`BENCH_SCALE_${name}`] ?? fallback);

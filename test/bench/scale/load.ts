@@ -5,7 +5,7 @@
 import { cp, rename, rm } from "node:fs/promises";
 import { DatabaseSync } from "node:sqlite";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
-import type { OpenSearchServer } from "../../testkit/opensearch-server.ts";
+import type { OpenSearchServer } from "../../testkit/servers/opensearch-server.ts";
 import { anonymousBytes, processorMs, writtenBytes } from "../processes.ts";
 import { type BenchArchive, startBenchArchive } from "./bench-archive.ts";
 import { pagesFile, resourcesFile } from "./files.ts";

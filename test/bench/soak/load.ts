@@ -1,8 +1,8 @@
 /** The steady load on one archive: uploads of new pages, and federated searches. */
 import { setTimeout as pause } from "node:timers/promises";
 import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
-import { type NodeArchive, sha256Of } from "../../testkit/uploads.ts";
-import { gzipEach, httpResponse, warcinfo, warcRecord } from "../../testkit/warc-builder.ts";
+import { type NodeArchive, sha256Of } from "../../testkit/clients/uploads.ts";
+import { gzipEach, httpResponse, warcinfo, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { htmlOf, makePage, randomNumbers, usualWords } from "../synthetic-pages.ts";
 
 const PAGES_PER_FILE = 50;

@@ -1,7 +1,7 @@
 /** What a node uses at one moment, by `/proc`, its metrics and its data folder. */
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
-import type { ArchiveNodeProcess } from "../../testkit/archive-node-process.ts";
+import type { ArchiveNodeProcess } from "../../testkit/nodes/archive-node-process.ts";
 import { anonymousBytes, processorMs, residentBytes } from "../processes.ts";
 
 export interface Usage {

@@ -1,8 +1,8 @@
 /** Five archives on this machine that keep each other's collections in a group. */
 import { randomBytes } from "node:crypto";
-import { formGroup, GROUP } from "../../testkit/group-archives.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { formGroup, GROUP } from "../../testkit/federation/group-archives.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 
 const MEMBERS = {
   library: { name: "Town library", collections: ["news", "elections"] },

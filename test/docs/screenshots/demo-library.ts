@@ -2,11 +2,11 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { parseAllDocuments } from "yaml";
-import { sampleWarcFiles } from "../../samples/warc-files.mjs";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
+import { sampleWarcFiles } from "../../../demo/samples/warc-files.mjs";
+import { NodeArchive, sha256Of } from "../../testkit/clients/uploads.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
 
-const FEDERATION = new URL("../../demo/federation.yaml", import.meta.url);
+const FEDERATION = new URL("../../../demo/kubernetes/federation.yaml", import.meta.url);
 
 /** The fields of an ArchiveNode that visitors see. */
 interface LibrarySpec {

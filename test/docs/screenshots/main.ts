@@ -1,10 +1,10 @@
 /** `npm run screenshots [-- SCENE...]`: replaces the pictures in `docs/images` with those of the current pages. */
 import { mkdir, writeFile } from "node:fs/promises";
 import type { Browser, Page } from "playwright-core";
-import { runScript } from "../../run/script.mjs";
-import { PlainError, step } from "../../run/steps.mjs";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { hasBrowser, openBrowser } from "../../testkit/browser.ts";
+import { runScript } from "../../../tools/scripts/script.mjs";
+import { PlainError, step } from "../../../tools/scripts/steps.mjs";
+import { hasBrowser, openBrowser } from "../../testkit/clients/browser.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { startDemoGroup } from "./demo-group.ts";

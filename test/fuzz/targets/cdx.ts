@@ -4,7 +4,7 @@ import { CdxError } from "../../../node/src/replay/cdx/errors.ts";
 import { openScope } from "../../../node/src/replay/cdx/joined-captures.ts";
 import { type CdxResponse, createCdxService } from "../../../node/src/replay/cdx/pywb/dialect.ts";
 import { waybackResponse } from "../../../node/src/replay/cdx/wayback/dialect.ts";
-import { captureOf, memoryCaptures } from "../../testkit/memory-captures.ts";
+import { captureOf, memoryCaptures } from "../../testkit/components/memory-captures.ts";
 import { type FuzzTarget, mustHold, plainSeeds } from "../target.ts";
 
 const SEEDS = [

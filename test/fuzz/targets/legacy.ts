@@ -2,8 +2,8 @@
  * RTF, and office files from before 2007: any input yields text or a typed error. Most changes to a compound file only break
  * its sectors. So an input can also be one stream, whose first byte says into which file it is put.
  */
-import { compoundFile, packaged, rtfWithObject, sampleStreams } from "../../testkit/compound-files.ts";
-import { officeSample } from "../../testkit/office-samples.ts";
+import { compoundFile, packaged, rtfWithObject, sampleStreams } from "../../testkit/samples/compound-files.ts";
+import { officeSample } from "../../testkit/samples/office-samples.ts";
 import { type FuzzTarget, plainSeeds } from "../target.ts";
 import { office } from "./office.ts";
 

@@ -1,7 +1,7 @@
 /** Office documents and e-books: any input yields text or a typed error. */
 import { DocumentError } from "../../../node/src/search/documents/errors.ts";
 import { readDocument } from "../../../node/src/search/documents/read-document.ts";
-import { officeFile } from "../../testkit/document-builder.ts";
+import { officeFile } from "../../testkit/samples/document-builder.ts";
 import { type FuzzTarget, mustHold, plainSeeds } from "../target.ts";
 
 const LIMITS = { bodyChars: 10_000, headingChars: 1_000, titleChars: 100, isLate: () => false };

@@ -3,7 +3,7 @@ import { createDocumentReader, DOCUMENT_LIMITS } from "../../../node/src/search/
 import { DocumentError } from "../../../node/src/search/documents/errors.ts";
 import { readDocument } from "../../../node/src/search/documents/read-document.ts";
 import { DEFAULT_CAPS } from "../../../node/src/search/text/extraction-caps.ts";
-import { pdfFile } from "../../testkit/document-builder.ts";
+import { pdfFile } from "../../testkit/samples/document-builder.ts";
 import { type FuzzTarget, mustHold, plainSeeds } from "../target.ts";
 
 const LIMITS = { bodyChars: 10_000, headingChars: 1_000, titleChars: 100, isLate: () => false };

@@ -8,7 +8,7 @@ import {
   type WarcRecordSpec,
   warcinfo,
   warcRecord,
-} from "../../testkit/warc-builder.ts";
+} from "../../testkit/samples/warc-builder.ts";
 import { type FuzzInput, WRAPPINGS } from "../mutate.ts";
 
 const URI = "http://www.example.com/a/../b?x=1&sid=0123456789abcdef0123456789abcdef";

@@ -6,7 +6,7 @@ import { gunzipSync } from "node:zlib";
 import { IngestError } from "../../../node/src/archive/ingest/errors.ts";
 import { pageTexts } from "../../../node/src/archive/ingest/page-texts.ts";
 import { openWacz, type PackedFile } from "../../../node/src/archive/ingest/wacz-file.ts";
-import { waczFile } from "../../testkit/wacz-builder.ts";
+import { waczFile } from "../../testkit/samples/wacz-builder.ts";
 import { type FuzzTarget, mustHold, plainSeeds } from "../target.ts";
 
 const RECORD = Buffer.from("WARC/1.0\r\nWARC-Type: metadata\r\nContent-Length: 0\r\n\r\n\r\n\r\n");

@@ -2,13 +2,13 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { configOf, startedArchive, storeFile } from "../../testkit/archive-in-process.ts";
-import { publicCollections } from "../../testkit/made-collection.ts";
-import { type ReconfiguredNode, startWithConfig } from "../../testkit/reconfigured-node.ts";
-import { sendNodeCommand } from "../../testkit/running-node.ts";
+import { publicCollections } from "../../testkit/clients/made-collection.ts";
+import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { configOf, startedArchive, storeFile } from "../../testkit/components/archive-in-process.ts";
+import { type ReconfiguredNode, startWithConfig } from "../../testkit/nodes/reconfigured-node.ts";
+import { testNetwork } from "../../testkit/nodes/test-network.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { testNetwork } from "../../testkit/test-network.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
 
 const WAIT = { deadlineMs: 120_000 };
 const FILE = sampleFile({ name: "staff", pages: 2 });

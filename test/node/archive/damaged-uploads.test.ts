@@ -2,10 +2,10 @@
 import { createHash } from "node:crypto";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { startTestNode } from "../../testkit/node-in-process.ts";
-import type { TestNode } from "../../testkit/test-node.ts";
-import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
-import { httpResponse, pageRecord, warcRecord } from "../../testkit/warc-builder.ts";
+import { NodeArchive, sha256Of } from "../../testkit/clients/uploads.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import type { TestNode } from "../../testkit/nodes/test-node.ts";
+import { httpResponse, pageRecord, warcRecord } from "../../testkit/samples/warc-builder.ts";
 
 const WARCS = "/api/v1/collections/default/warcs";
 let node: TestNode;

@@ -7,10 +7,10 @@ import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { expect, test } from "vitest";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { type ConfiguredNode, configuredNode } from "../../testkit/node-config.ts";
-import { canMount, readOnlyCover, type SmallVolume, smallVolume } from "../../testkit/small-volume.ts";
-import { NodeArchive, nothingIncoming, type SampleFile, sampleFile } from "../../testkit/uploads.ts";
+import { NodeArchive, nothingIncoming, type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { type ConfiguredNode, configuredNode } from "../../testkit/nodes/node-config.ts";
+import { canMount, readOnlyCover, type SmallVolume, smallVolume } from "../../testkit/volumes/small-volume.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const MIB = 1024 ** 2;

@@ -8,9 +8,6 @@ import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { randomFrom, testSeed } from "../../testkit/seeded-random.ts";
-import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
 import {
   incoming,
   NodeArchive,
@@ -18,7 +15,10 @@ import {
   type SampleFile,
   sampleFile,
   sha256Of,
-} from "../../testkit/uploads.ts";
+} from "../../testkit/clients/uploads.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { randomFrom, testSeed } from "../../testkit/seeded-random.ts";
+import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const FULL = process.env["ARCHIVE_TEST_FULL"] === "1";

@@ -1,9 +1,9 @@
 /** A takedown of one version of a file that has grown leaves its captures visible in no other. The tests build on each other. */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { OPERATIONS_PATH, PREVIEW_SUFFIX } from "../../../node/src/contract/operation-calls.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { grown, sourceFolder } from "../../testkit/source-folder.ts";
-import { type SampleFile, sampleFile } from "../../testkit/uploads.ts";
+import { type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { grown, sourceFolder } from "../../testkit/samples/source-folder.ts";
 
 const file = (name: string) => sampleFile({ name, pages: 1 });
 const [asked, uploaded, missed] = [file("asked"), file("uploaded"), file("missed")];

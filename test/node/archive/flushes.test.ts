@@ -5,12 +5,12 @@
  */
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { runsWithoutError } from "../../testkit/no-hard-links.ts";
-import { type SystemCalls, systemCalls } from "../../testkit/system-calls.ts";
+import { NodeArchive, sampleFile, sha256Of } from "../../testkit/clients/uploads.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { pageRecord } from "../../testkit/samples/warc-builder.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { NodeArchive, sampleFile, sha256Of } from "../../testkit/uploads.ts";
-import { pageRecord } from "../../testkit/warc-builder.ts";
+import { runsWithoutError } from "../../testkit/volumes/no-hard-links.ts";
+import { type SystemCalls, systemCalls } from "../../testkit/volumes/system-calls.ts";
 
 await using probe = await tempDir("compiler");
 const compiled = test.skipIf(!runsWithoutError(() => systemCalls(probe.path)));

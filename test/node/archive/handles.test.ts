@@ -6,9 +6,9 @@
 import { execFileSync } from "node:child_process";
 import { readdir } from "node:fs/promises";
 import { expect, test } from "vitest";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { runsWithoutError } from "../../testkit/no-hard-links.ts";
-import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
+import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { runsWithoutError } from "../../testkit/volumes/no-hard-links.ts";
 
 const withPrlimit = test.skipIf(!runsWithoutError(() => execFileSync("prlimit", ["--version"], { stdio: "pipe" })));
 

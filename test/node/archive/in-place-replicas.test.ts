@@ -8,10 +8,10 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { MEMBER_PATHS } from "../../../node/src/contract/member-api.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
-import { isOnVolume } from "../../testkit/archive-with-bucket.ts";
-import { type OperatedArchive, type OperatedMember, operatedArchive } from "../../testkit/operated-archive.ts";
-import { grown, sourceFolder } from "../../testkit/source-folder.ts";
-import { type NodeArchive, type SampleFile, sampleFile } from "../../testkit/uploads.ts";
+import { type NodeArchive, type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
+import { isOnVolume } from "../../testkit/nodes/archive-with-bucket.ts";
+import { type OperatedArchive, type OperatedMember, operatedArchive } from "../../testkit/nodes/operated-archive.ts";
+import { grown, sourceFolder } from "../../testkit/samples/source-folder.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const SOON = { deadlineMs: 120_000 };

@@ -7,10 +7,16 @@ import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { expect, test } from "vitest";
 import { type Primary, throughPrimary } from "../../../node/src/federation/captures/through-primary.ts";
-import { CALLERS, configOf, localWebApp, startedArchive, storeFile } from "../../testkit/archive-in-process.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import {
+  CALLERS,
+  configOf,
+  localWebApp,
+  startedArchive,
+  storeFile,
+} from "../../testkit/components/archive-in-process.ts";
+import { exchangeRecords, gzipEach } from "../../testkit/samples/warc-builder.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
-import { exchangeRecords, gzipEach } from "../../testkit/warc-builder.ts";
 
 const DEADLINE_MS = 60_000;
 

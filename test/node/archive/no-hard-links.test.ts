@@ -6,10 +6,10 @@
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { fatVolume, runsWithoutError, withoutLinks } from "../../testkit/no-hard-links.ts";
+import { NodeArchive, nothingIncoming, sampleFile } from "../../testkit/clients/uploads.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { NodeArchive, nothingIncoming, sampleFile } from "../../testkit/uploads.ts";
+import { fatVolume, runsWithoutError, withoutLinks } from "../../testkit/volumes/no-hard-links.ts";
 
 const VOLUME_BYTES = 512 * 1024 ** 2;
 const onFat = test.skipIf(!runsWithoutError(() => fatVolume(VOLUME_BYTES)[Symbol.dispose]()));

@@ -5,6 +5,8 @@ import { expect, test } from "vitest";
 import { grantsOf } from "../../../node/src/archive/caller.ts";
 import type { FileOrigin } from "../../../node/src/contract/file-origin.ts";
 import type { Logins } from "../../../node/src/web/login/logins.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
 import {
   CALLERS,
   configOf,
@@ -12,10 +14,8 @@ import {
   openFolder,
   startedArchive,
   storeFile,
-} from "../../testkit/archive-in-process.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
+} from "../../testkit/components/archive-in-process.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
 
 const DEADLINE_MS = 120_000;
 const FILES = "/api/v1/collections/default/warcs";

@@ -6,10 +6,10 @@
 import { symlink } from "node:fs/promises";
 import { expect, test } from "vitest";
 import { DEFAULT_LIMITS } from "../../../node/src/contract/config-schema.ts";
-import { archiveMembers } from "../../testkit/archive-members.ts";
-import { smallVolume } from "../../testkit/small-volume.ts";
-import type { SyncNode } from "../../testkit/sync-nodes.ts";
-import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
+import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
+import type { SyncNode } from "../../testkit/federation/sync-nodes.ts";
+import { archiveMembers } from "../../testkit/nodes/archive-members.ts";
+import { smallVolume } from "../../testkit/volumes/small-volume.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const MIB = 1024 ** 2;

@@ -4,12 +4,12 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { MEMBER_PATHS } from "../../../node/src/contract/member-api.ts";
 import type { PrimaryAssignment } from "../../../node/src/contract/primary-assignment.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
-import { keepReading } from "../../testkit/continuous-reads.ts";
-import { makeCollection, publicCollections } from "../../testkit/made-collection.ts";
-import { type OperatedArchive, type OperatedMember, operatedArchive } from "../../testkit/operated-archive.ts";
-import { peersOf, sendNodeCommand } from "../../testkit/running-node.ts";
-import { grown, sourceFolder } from "../../testkit/source-folder.ts";
-import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/uploads.ts";
+import { makeCollection, publicCollections } from "../../testkit/clients/made-collection.ts";
+import { peersOf, sendNodeCommand } from "../../testkit/clients/running-node.ts";
+import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
+import { keepReading } from "../../testkit/nodes/continuous-reads.ts";
+import { type OperatedArchive, type OperatedMember, operatedArchive } from "../../testkit/nodes/operated-archive.ts";
+import { grown, sourceFolder } from "../../testkit/samples/source-folder.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const SOON = { deadlineMs: 120_000 };

@@ -5,10 +5,10 @@
  */
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { configuredNode } from "../../testkit/node-config.ts";
-import { canMount, readOnlyFolder, smallVolume } from "../../testkit/small-volume.ts";
-import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
+import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { configuredNode } from "../../testkit/nodes/node-config.ts";
+import { canMount, readOnlyFolder, smallVolume } from "../../testkit/volumes/small-volume.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const VOLUME_BYTES = 64 * 1024 ** 2;

@@ -11,9 +11,9 @@ import { memorySource } from "../../../node/src/archive/warc/byte-source.ts";
 import type { DamagedRange } from "../../../node/src/archive/warc/record.ts";
 import { readArchive } from "../../../node/src/archive/warc/record-reader.ts";
 import { seededRandom } from "../../fuzz/random.ts";
-import { fixturePath } from "../../testkit/fixtures.ts";
+import { fixturePath } from "../../testkit/samples/fixtures.ts";
+import { crawledByWget, hasWget } from "../../testkit/samples/wget-crawl.ts";
 import { testSeed } from "../../testkit/seeded-random.ts";
-import { crawledByWget, hasWget } from "../../testkit/wget-crawl.ts";
 
 const FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
 const FLIPS = FULL ? 10_000 : 150;

@@ -11,9 +11,9 @@ import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { createGzip, gzipSync } from "node:zlib";
 import { expect, type TestContext, test } from "vitest";
+import { checkFile } from "../../testkit/clients/warc-program.ts";
+import { httpResponse, pageRecord, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { httpResponse, pageRecord, warcRecord } from "../../testkit/warc-builder.ts";
-import { checkFile } from "../../testkit/warc-program.ts";
 
 const FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
 /** Several times the reader's memory limit, so that buffering all or half of it is detected. */

@@ -9,14 +9,12 @@ import { readFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type NodeClient, nodeClient } from "../../testkit/node-client.ts";
-import { configuredNode } from "../../testkit/node-config.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
-import { rawTls } from "../../testkit/raw-tls.ts";
-import { tempDir } from "../../testkit/temp-dir.ts";
-import type { TestNode } from "../../testkit/test-node.ts";
-import { NodeArchive, sampleFile, sha256Of } from "../../testkit/uploads.ts";
-import { waitUntil } from "../../testkit/wait-until.ts";
+import { type NodeClient, nodeClient } from "../../testkit/clients/node-client.ts";
+import { rawTls } from "../../testkit/clients/raw-tls.ts";
+import { NodeArchive, sampleFile, sha256Of } from "../../testkit/clients/uploads.ts";
+import { configuredNode } from "../../testkit/nodes/node-config.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import type { TestNode } from "../../testkit/nodes/test-node.ts";
 import {
   arcHeader,
   arcRecord,
@@ -26,7 +24,9 @@ import {
   warcinfo,
   warcRecord,
   zstdEach,
-} from "../../testkit/warc-builder.ts";
+} from "../../testkit/samples/warc-builder.ts";
+import { tempDir } from "../../testkit/temp-dir.ts";
+import { waitUntil } from "../../testkit/wait-until.ts";
 
 const ROOT = resolve(import.meta.dirname, "../../..");
 const FIXTURES = resolve(ROOT, process.env["ARCHIVE_FIXTURES"] ?? "../shared/fixtures");

@@ -9,12 +9,12 @@ import { DatabaseSync } from "node:sqlite";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { exitCodeOf, messageOf } from "../../../node/src/cli/exit-code.ts";
 import { EXIT_CODES } from "../../../node/src/contract/exit-codes.ts";
-import { openFolder } from "../../testkit/archive-in-process.ts";
-import { runCommandInProcess, runNodeCommand } from "../../testkit/node-command.ts";
-import { configuredNode } from "../../testkit/node-config.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
+import { runCommandInProcess, runNodeCommand } from "../../testkit/clients/node-command.ts";
+import { NodeArchive, nothingIncoming, type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
+import { openFolder } from "../../testkit/components/archive-in-process.ts";
+import { configuredNode } from "../../testkit/nodes/node-config.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
 import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
-import { NodeArchive, nothingIncoming, type SampleFile, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const PAGE = 4096;

@@ -14,15 +14,15 @@ import { DatabaseSync } from "node:sqlite";
 import { json } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { embeddedConfig } from "../../../node/src/platform/config/config.ts";
-import { releasedProgram } from "../../cluster/released-program.mjs";
-import { LAST_RELEASE } from "../../cluster/releases.mjs";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
+import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
+import { LAST_RELEASE } from "../../../tools/cluster/releases.mjs";
+import { addPeer, sendNodeCommand } from "../../testkit/clients/running-node.ts";
+import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
 import { freePort } from "../../testkit/free-port.ts";
-import { addPeer, sendNodeCommand } from "../../testkit/running-node.ts";
-import { sourceFolder } from "../../testkit/source-folder.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { sourceFolder } from "../../testkit/samples/source-folder.ts";
+import { type SiteHandler, startWebsite } from "../../testkit/servers/website.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
-import { type SiteHandler, startWebsite } from "../../testkit/website.ts";
 
 /** Each database with its format in that release, and a table that this scenario fills. */
 const FORMATS = [

@@ -7,24 +7,24 @@ import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { expect, test } from "vitest";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { signRevocation } from "../../../node/src/protocol/revocation.ts";
-import { releasedProgram } from "../../cluster/released-program.mjs";
-import { LAST_RELEASE } from "../../cluster/releases.mjs";
-import { archiveMembers } from "../../testkit/archive-members.ts";
+import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
+import { LAST_RELEASE } from "../../../tools/cluster/releases.mjs";
 import {
   expectWebhookToWork,
   SECRET_WORD,
   saveLogin,
   saveWebhook,
   usableLogins,
-} from "../../testkit/entered-secrets.ts";
-import { logIn } from "../../testkit/logged-in.ts";
-import { peersOf } from "../../testkit/running-node.ts";
-import { recordSigner } from "../../testkit/signed-records.ts";
-import type { SyncNode } from "../../testkit/sync-nodes.ts";
-import { checkDeclared } from "../../testkit/undeclared-files.ts";
-import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
+} from "../../testkit/clients/entered-secrets.ts";
+import { logIn } from "../../testkit/clients/logged-in.ts";
+import { peersOf } from "../../testkit/clients/running-node.ts";
+import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
+import { recordSigner } from "../../testkit/federation/signed-records.ts";
+import type { SyncNode } from "../../testkit/federation/sync-nodes.ts";
+import { archiveMembers } from "../../testkit/nodes/archive-members.ts";
+import { checkDeclared } from "../../testkit/nodes/undeclared-files.ts";
+import { startWebsite } from "../../testkit/servers/website.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { startWebsite } from "../../testkit/website.ts";
 
 async function expectToFollow(primary: SyncNode, replica: SyncNode, name: string): Promise<void> {
   await using atPrimary = new NodeArchive(primary.node);

@@ -20,17 +20,17 @@ import { documentDigest } from "../../../node/src/contract/sequenced-documents.t
 import { ensureLocalIdentity } from "../../../node/src/federation/identity/local-identity.ts";
 import { blobPath, dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { certificateKey } from "../../../node/src/platform/outgoing/spki.ts";
-import { type ArchiveMembers, archiveMembers } from "../../testkit/archive-members.ts";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { nodeClient } from "../../testkit/node-client.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
-import { addPeer } from "../../testkit/running-node.ts";
-import type { SyncNode } from "../../testkit/sync-nodes.ts";
-import type { TestNode } from "../../testkit/test-node.ts";
-import { NodeArchive, type SampleFile, sampleFile, sha256Of } from "../../testkit/uploads.ts";
+import { nodeClient } from "../../testkit/clients/node-client.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { addPeer } from "../../testkit/clients/running-node.ts";
+import { NodeArchive, type SampleFile, sampleFile, sha256Of } from "../../testkit/clients/uploads.ts";
+import type { SyncNode } from "../../testkit/federation/sync-nodes.ts";
+import { type ArchiveMembers, archiveMembers } from "../../testkit/nodes/archive-members.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import type { TestNode } from "../../testkit/nodes/test-node.ts";
+import { gzipEach, httpResponse, pageRecord, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { gzipEach, httpResponse, pageRecord, warcRecord } from "../../testkit/warc-builder.ts";
 
 const SOON = { deadlineMs: 180_000 };
 const KILLABLE = { isInProcess: false };

@@ -3,12 +3,12 @@
 import { appendFile, readdir, writeFile } from "node:fs/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { grown } from "../../testkit/source-folder.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { grown } from "../../testkit/samples/source-folder.ts";
+import { startWebsite } from "../../testkit/servers/website.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { type SampleFile, sampleFile } from "../../testkit/uploads.ts";
-import { startWebsite } from "../../testkit/website.ts";
 
 const file = (name: string, pages = 1) => sampleFile({ name, pages });
 const cleanUp = new AsyncDisposableStack();

@@ -6,12 +6,12 @@
 import { readFile } from "node:fs/promises";
 import { expect, test } from "vitest";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
-import { logIn } from "../../testkit/logged-in.ts";
-import { publicCollections } from "../../testkit/made-collection.ts";
-import { configuredNode } from "../../testkit/node-config.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
+import { logIn } from "../../testkit/clients/logged-in.ts";
+import { publicCollections } from "../../testkit/clients/made-collection.ts";
+import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
+import { configuredNode } from "../../testkit/nodes/node-config.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 /** Starts a node with these collections, does something with it, and returns its status message. */

@@ -5,11 +5,11 @@ import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
 import { request } from "node:https";
 import { expect, test } from "vitest";
-import { startTestNode } from "../../testkit/node-in-process.ts";
-import { addPeer } from "../../testkit/running-node.ts";
-import { scriptedPeer } from "../../testkit/scripted-peer.ts";
-import type { TestNode } from "../../testkit/test-node.ts";
-import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
+import { addPeer } from "../../testkit/clients/running-node.ts";
+import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
+import { scriptedPeer } from "../../testkit/federation/scripted-peer.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import type { TestNode } from "../../testkit/nodes/test-node.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const PER_NETWORK = 16;

@@ -7,13 +7,13 @@ import { appendFile, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { openFolder } from "../../testkit/archive-in-process.ts";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { runCommandInProcess, runNodeCommand } from "../../testkit/node-command.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
+import { runCommandInProcess, runNodeCommand } from "../../testkit/clients/node-command.ts";
+import { NodeArchive, nothingIncoming, type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
+import { openFolder } from "../../testkit/components/archive-in-process.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
 import { randomFrom, testSeed } from "../../testkit/seeded-random.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { NodeArchive, nothingIncoming, type SampleFile, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const FULL = process.env["ARCHIVE_TEST_FULL"] === "1";

@@ -1,12 +1,12 @@
 /** Pages withdrawn by URL are hidden from all callers in every response, and shown again when the withdrawal is undone. */
 import { expect, test } from "vitest";
-import { configOf, openFolder, startedArchive, storeFile } from "../../testkit/archive-in-process.ts";
-import { logIn } from "../../testkit/logged-in.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
+import { logIn } from "../../testkit/clients/logged-in.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { NodeArchive, sha256Of } from "../../testkit/clients/uploads.ts";
+import { configOf, openFolder, startedArchive, storeFile } from "../../testkit/components/archive-in-process.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import { gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
-import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
 
 const DEADLINE_MS = 120_000;
 const PAGES = "/api/v1/collections/default/withdrawn-pages";

@@ -15,20 +15,20 @@ import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
 import { FULL_ACCESS } from "../../../node/src/archive/bucket/access.ts";
 import { openBucket, openBucketOfSecret } from "../../../node/src/archive/bucket/open-bucket.ts";
 import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
-import { archiveMembers, withoutReplicas } from "../../testkit/archive-members.ts";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
+import { runNodeCommand } from "../../testkit/clients/node-command.ts";
+import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
+import { archiveMembers, withoutReplicas } from "../../testkit/nodes/archive-members.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
 import {
   archiveWithBucket,
   BUCKET_WAIT,
   expectServedIntact,
   isOnVolume,
   offloaded,
-} from "../../testkit/archive-with-bucket.ts";
-import { type Azurite, FEDERATED_TOKEN, startAzurite } from "../../testkit/azurite.ts";
-import { runNodeCommand } from "../../testkit/node-command.ts";
-import { configuredNode } from "../../testkit/node-config.ts";
+} from "../../testkit/nodes/archive-with-bucket.ts";
+import { configuredNode } from "../../testkit/nodes/node-config.ts";
+import { type Azurite, FEDERATED_TOKEN, startAzurite } from "../../testkit/servers/azurite.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const signal = new AbortController().signal;

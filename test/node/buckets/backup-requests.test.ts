@@ -5,11 +5,11 @@
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { BackupRequests } from "../../../node/src/contract/backup-requests.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { type OperatedMember, operatedArchive } from "../../testkit/operated-archive.ts";
-import { type S3Bucket, s3Bucket } from "../../testkit/s3-bucket.ts";
-import { S3_PROGRAM } from "../../testkit/s3-service.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { type OperatedMember, operatedArchive } from "../../testkit/nodes/operated-archive.ts";
+import { type S3Bucket, s3Bucket } from "../../testkit/servers/s3-bucket.ts";
+import { S3_PROGRAM } from "../../testkit/servers/s3-service.ts";
 
 /** No scheduled backup starts. */
 const schedule = "0 0 29 2 *";

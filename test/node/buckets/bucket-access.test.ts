@@ -23,13 +23,13 @@ import type { BucketSettings } from "../../../node/src/archive/bucket/bucket-ser
 import { openBucket } from "../../../node/src/archive/bucket/open-bucket.ts";
 import { s3Credentials } from "../../../node/src/archive/bucket/s3/credentials.ts";
 import { fingerprint, sendFile } from "../../../node/src/archive/bucket/send-file.ts";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { BUCKET_WAIT, offloaded } from "../../testkit/archive-with-bucket.ts";
-import { configuredNode } from "../../testkit/node-config.ts";
-import { s3Bucket } from "../../testkit/s3-bucket.ts";
-import { S3_DOMAIN, S3_PROGRAM, S3_ROLE } from "../../testkit/s3-service.ts";
+import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { BUCKET_WAIT, offloaded } from "../../testkit/nodes/archive-with-bucket.ts";
+import { configuredNode } from "../../testkit/nodes/node-config.ts";
+import { s3Bucket } from "../../testkit/servers/s3-bucket.ts";
+import { S3_DOMAIN, S3_PROGRAM, S3_ROLE } from "../../testkit/servers/s3-service.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const MIB = 1024 ** 2;

@@ -12,10 +12,10 @@ import type { Bucket, StoredObject } from "../../../node/src/archive/bucket/buck
 import type { BucketSettings } from "../../../node/src/archive/bucket/bucket-service.ts";
 import { openBucket } from "../../../node/src/archive/bucket/open-bucket.ts";
 import type { BucketProvider } from "../../../node/src/contract/bucket-fields.ts";
-import { startAzurite } from "../../testkit/azurite.ts";
-import { type S3Bucket, s3Bucket } from "../../testkit/s3-bucket.ts";
-import { S3_PROGRAM } from "../../testkit/s3-service.ts";
-import { throttlingProxy } from "../../testkit/throttling-proxy.ts";
+import { throttlingProxy } from "../../testkit/networks/throttling-proxy.ts";
+import { startAzurite } from "../../testkit/servers/azurite.ts";
+import { type S3Bucket, s3Bucket } from "../../testkit/servers/s3-bucket.ts";
+import { S3_PROGRAM } from "../../testkit/servers/s3-service.ts";
 
 type EmptyBucket = Pick<S3Bucket, "endpoint" | "name" | "secrets">;
 

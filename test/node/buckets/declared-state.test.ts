@@ -29,20 +29,20 @@ import {
   SECRET_WORD,
   saveLogin,
   usableLogins,
-} from "../../testkit/entered-secrets.ts";
-import { logIn } from "../../testkit/logged-in.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
-import { type OperatedArchive, type OperatedMember, operatedArchive } from "../../testkit/operated-archive.ts";
-import { peersOf, sendNodeCommand } from "../../testkit/running-node.ts";
-import { type S3Bucket, s3Bucket } from "../../testkit/s3-bucket.ts";
-import { recordSigner } from "../../testkit/signed-records.ts";
+} from "../../testkit/clients/entered-secrets.ts";
+import { logIn } from "../../testkit/clients/logged-in.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { peersOf, sendNodeCommand } from "../../testkit/clients/running-node.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { recordSigner } from "../../testkit/federation/signed-records.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import { type OperatedArchive, type OperatedMember, operatedArchive } from "../../testkit/nodes/operated-archive.ts";
+import type { TestNode } from "../../testkit/nodes/test-node.ts";
+import { checkDeclared } from "../../testkit/nodes/undeclared-files.ts";
+import { type S3Bucket, s3Bucket } from "../../testkit/servers/s3-bucket.ts";
+import { startWebsite, type Website } from "../../testkit/servers/website.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import type { TestNode } from "../../testkit/test-node.ts";
-import { checkDeclared } from "../../testkit/undeclared-files.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { startWebsite, type Website } from "../../testkit/website.ts";
 
 const PASSPHRASE = "correct horse battery";
 const ALL_KINDS = new Set(EDIT_STATES.map(({ kind }) => kind));

@@ -5,17 +5,17 @@
  */
 import { randomBytes } from "node:crypto";
 import { expect, test } from "vitest";
-import { BUCKET_WAIT, isOnVolume } from "../../testkit/archive-with-bucket.ts";
-import { membersWithBucket } from "../../testkit/members-with-bucket.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { type ConfiguredNodeOptions, configuredNode } from "../../testkit/node-config.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
-import { sendNodeCommand } from "../../testkit/running-node.ts";
-import { s3Bucket } from "../../testkit/s3-bucket.ts";
-import { S3_PROGRAM } from "../../testkit/s3-service.ts";
-import { sourceFolder } from "../../testkit/source-folder.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
+import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
+import { BUCKET_WAIT, isOnVolume } from "../../testkit/nodes/archive-with-bucket.ts";
+import { membersWithBucket } from "../../testkit/nodes/members-with-bucket.ts";
+import { type ConfiguredNodeOptions, configuredNode } from "../../testkit/nodes/node-config.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import { sourceFolder } from "../../testkit/samples/source-folder.ts";
+import { s3Bucket } from "../../testkit/servers/s3-bucket.ts";
+import { S3_PROGRAM } from "../../testkit/servers/s3-service.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const file = (name: string) => sampleFile({ name, pages: 2, padding: randomBytes(20_000) });

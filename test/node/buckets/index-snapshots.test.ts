@@ -13,12 +13,12 @@ import { restoreSnapshot } from "../../../node/src/buckets/offload/readers/resto
 import { IndexSnapshots } from "../../../node/src/buckets/offload/snapshots/index-snapshots.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { createLogger } from "../../../node/src/platform/observability/logging.ts";
-import { configOf, startedArchive, storeFile } from "../../testkit/archive-in-process.ts";
-import { PUBLIC } from "../../testkit/pulling-archive.ts";
-import { s3Bucket } from "../../testkit/s3-bucket.ts";
-import { S3_PROGRAM } from "../../testkit/s3-service.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { configOf, startedArchive, storeFile } from "../../testkit/components/archive-in-process.ts";
+import { PUBLIC } from "../../testkit/components/pulling-archive.ts";
+import { s3Bucket } from "../../testkit/servers/s3-bucket.ts";
+import { S3_PROGRAM } from "../../testkit/servers/s3-service.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const SOON = { deadlineMs: 90_000 };

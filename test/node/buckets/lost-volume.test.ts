@@ -9,14 +9,14 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { DELETED_COLLECTION } from "../../../node/src/contract/collection-rules.ts";
 import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
+import { makeCollection, publicCollections, returnCollection } from "../../testkit/clients/made-collection.ts";
+import { runNodeCommand } from "../../testkit/clients/node-command.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
 import { freePort } from "../../testkit/free-port.ts";
-import { makeCollection, publicCollections, returnCollection } from "../../testkit/made-collection.ts";
-import { runNodeCommand } from "../../testkit/node-command.ts";
-import { type OperatedMember, operatedArchive } from "../../testkit/operated-archive.ts";
-import { type S3Bucket, s3Bucket } from "../../testkit/s3-bucket.ts";
-import { S3_PROGRAM } from "../../testkit/s3-service.ts";
+import { type OperatedMember, operatedArchive } from "../../testkit/nodes/operated-archive.ts";
+import { type S3Bucket, s3Bucket } from "../../testkit/servers/s3-bucket.ts";
+import { S3_PROGRAM } from "../../testkit/servers/s3-service.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
 
 /** No scheduled backup starts. */
 const schedule = "0 0 29 2 *";

@@ -5,17 +5,17 @@
  */
 import { randomBytes } from "node:crypto";
 import { expect, test } from "vitest";
+import { exportedPackage } from "../../testkit/clients/exported-package.ts";
+import { runNodeCommand } from "../../testkit/clients/node-command.ts";
+import { type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
 import {
   archiveWithBucket,
   BUCKET_WAIT,
   bucketSetup,
   expectServedIntact,
   isOnVolume,
-} from "../../testkit/archive-with-bucket.ts";
-import { exportedPackage } from "../../testkit/exported-package.ts";
-import { runNodeCommand } from "../../testkit/node-command.ts";
-import { S3_PROGRAM } from "../../testkit/s3-service.ts";
-import { type SampleFile, sampleFile } from "../../testkit/uploads.ts";
+} from "../../testkit/nodes/archive-with-bucket.ts";
+import { S3_PROGRAM } from "../../testkit/servers/s3-service.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const sample = (name: string) => sampleFile({ name, pages: 1, padding: randomBytes(300_000) });

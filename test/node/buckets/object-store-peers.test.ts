@@ -16,8 +16,8 @@ import { createOffloading } from "../../../node/src/buckets/offload/offloading.t
 import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
 import { createLogger } from "../../../node/src/platform/observability/logging.ts";
 import type { Archive } from "../../../node/src/start/archive/open-archive.ts";
-import { configOf, storeFile } from "../../testkit/archive-in-process.ts";
-import { bucketSetup, objectOf, offloaded } from "../../testkit/archive-with-bucket.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { configOf, storeFile } from "../../testkit/components/archive-in-process.ts";
 import {
   DEADLINE_MS,
   eventually,
@@ -27,10 +27,10 @@ import {
   puller,
   stopArchives,
   untilPolicyLine,
-} from "../../testkit/pulling-archive.ts";
-import { S3_PROGRAM } from "../../testkit/s3-service.ts";
+} from "../../testkit/components/pulling-archive.ts";
+import { bucketSetup, objectOf, offloaded } from "../../testkit/nodes/archive-with-bucket.ts";
+import { S3_PROGRAM } from "../../testkit/servers/s3-service.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
 
 const MIB = 1024 ** 2;
 const OWN = "c".repeat(64);

@@ -10,12 +10,17 @@ import { expect, test } from "vitest";
 import { FULL_ACCESS } from "../../../node/src/archive/bucket/access.ts";
 import { openBucket } from "../../../node/src/archive/bucket/open-bucket.ts";
 import { fingerprint } from "../../../node/src/archive/bucket/send-file.ts";
-import { archiveWithBucket, BUCKET_WAIT, bucketSetup, expectServedIntact } from "../../testkit/archive-with-bucket.ts";
-import { exportedPackage } from "../../testkit/exported-package.ts";
-import { runCommandInProcess, runNodeCommand } from "../../testkit/node-command.ts";
-import { S3_PROGRAM } from "../../testkit/s3-service.ts";
+import { exportedPackage } from "../../testkit/clients/exported-package.ts";
+import { runCommandInProcess, runNodeCommand } from "../../testkit/clients/node-command.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import {
+  archiveWithBucket,
+  BUCKET_WAIT,
+  bucketSetup,
+  expectServedIntact,
+} from "../../testkit/nodes/archive-with-bucket.ts";
+import { S3_PROGRAM } from "../../testkit/servers/s3-service.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const MIB = 1024 ** 2;

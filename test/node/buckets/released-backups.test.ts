@@ -6,16 +6,16 @@
 
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { releasedProgram } from "../../cluster/released-program.mjs";
-import { LAST_RELEASE, releasesSince } from "../../cluster/releases.mjs";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { runNodeCommand } from "../../testkit/node-command.ts";
-import { configuredNode } from "../../testkit/node-config.ts";
-import { peersOf, sendNodeCommand } from "../../testkit/running-node.ts";
-import { s3Bucket } from "../../testkit/s3-bucket.ts";
-import { S3_PROGRAM } from "../../testkit/s3-service.ts";
+import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
+import { LAST_RELEASE, releasesSince } from "../../../tools/cluster/releases.mjs";
+import { runNodeCommand } from "../../testkit/clients/node-command.ts";
+import { peersOf, sendNodeCommand } from "../../testkit/clients/running-node.ts";
+import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { configuredNode } from "../../testkit/nodes/node-config.ts";
+import { s3Bucket } from "../../testkit/servers/s3-bucket.ts";
+import { S3_PROGRAM } from "../../testkit/servers/s3-service.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 
 const BLOCKED = "b".repeat(64);
 

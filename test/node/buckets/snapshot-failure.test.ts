@@ -6,11 +6,11 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { expect, test } from "vitest";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
-import { archiveWithBucket, BUCKET_WAIT } from "../../testkit/archive-with-bucket.ts";
-import { s3Bucket } from "../../testkit/s3-bucket.ts";
-import { s3Proxy } from "../../testkit/s3-proxy.ts";
-import { S3_PROGRAM } from "../../testkit/s3-service.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { archiveWithBucket, BUCKET_WAIT } from "../../testkit/nodes/archive-with-bucket.ts";
+import { s3Bucket } from "../../testkit/servers/s3-bucket.ts";
+import { s3Proxy } from "../../testkit/servers/s3-proxy.ts";
+import { S3_PROGRAM } from "../../testkit/servers/s3-service.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 // The node's retries take half a minute.

@@ -1,7 +1,7 @@
 /** The HTTP API of campaigns, and its roles. Nobody has capacity, so nothing is fetched. */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { CampaignStatus, Offers } from "../../../node/src/protocol/campaign-status.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 
 const cleanUp = new AsyncDisposableStack();
 let owner: MirrorArchive;

@@ -15,9 +15,9 @@ import { RunLedger } from "../../../node/src/features/campaigns/progress/run-led
 import { HeldFiles } from "../../../node/src/features/campaigns/work/held-files.ts";
 import type { WorkParts } from "../../../node/src/features/campaigns/work/parts.ts";
 import type { LogEntry } from "../../../node/src/protocol/campaign-reports.ts";
-import { storeFile } from "../../testkit/archive-in-process.ts";
-import { DEADLINE_MS, eventually, holder, puller, stopArchives } from "../../testkit/pulling-archive.ts";
-import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
+import { storeFile } from "../../testkit/components/archive-in-process.ts";
+import { DEADLINE_MS, eventually, holder, puller, stopArchives } from "../../testkit/components/pulling-archive.ts";
+import { gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 
 afterEach(stopArchives);
 

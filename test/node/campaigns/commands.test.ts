@@ -6,8 +6,8 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { CampaignStatus, Offers } from "../../../node/src/protocol/campaign-status.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { PROGRAM, runCommandInProcess } from "../../testkit/node-command.ts";
+import { PROGRAM, runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 
 const cleanUp = new AsyncDisposableStack();

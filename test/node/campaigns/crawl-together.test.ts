@@ -1,8 +1,8 @@
 /** Real nodes crawl a campaign. What they fetched is counted at the web servers. */
 import { expect, test } from "vitest";
-import { DeclaredCampaign, holdPage, startSites } from "../../testkit/campaign-archives.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { DeclaredCampaign, holdPage, startSites } from "../../testkit/federation/campaign-archives.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 
 test("a participant that joins late takes what the owner has no capacity for, and a new seed or a continuation fetches only itself", async () => {
   await using cleanUp = new AsyncDisposableStack();

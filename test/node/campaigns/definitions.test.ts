@@ -8,12 +8,12 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { DefinitionResponse } from "../../../node/src/protocol/campaign-messages.ts";
 import { Visit } from "../../conformance/rule.ts";
-import { DeclaredCampaign } from "../../testkit/campaign-archives.ts";
+import { addPeer } from "../../testkit/clients/running-node.ts";
+import { DeclaredCampaign } from "../../testkit/federation/campaign-archives.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { scriptedPeer } from "../../testkit/federation/scripted-peer.ts";
+import { SyncNode } from "../../testkit/federation/sync-nodes.ts";
 import { freePort } from "../../testkit/free-port.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { addPeer } from "../../testkit/running-node.ts";
-import { scriptedPeer } from "../../testkit/scripted-peer.ts";
-import { SyncNode } from "../../testkit/sync-nodes.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 

@@ -1,6 +1,6 @@
 /** The forms of campaigns at an owner and a participant. Nobody has capacity, so nothing is fetched. */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 
 const cleanUp = new AsyncDisposableStack();
 let owner: MirrorArchive;

@@ -6,9 +6,9 @@
 import { globSync } from "node:fs";
 import { DatabaseSync } from "node:sqlite";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { DeclaredCampaign, holdPage, startSites } from "../../testkit/campaign-archives.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { DeclaredCampaign, holdPage, startSites } from "../../testkit/federation/campaign-archives.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 
 const cleanUp = new AsyncDisposableStack();
 let owner: MirrorArchive;

@@ -4,8 +4,8 @@
  * @module-tag system
  */
 import { expect, test } from "vitest";
-import { DeclaredCampaign, holdPage, startSites } from "../../testkit/campaign-archives.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
+import { DeclaredCampaign, holdPage, startSites } from "../../testkit/federation/campaign-archives.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 
 const FULL = { tags: "full", timeout: 480_000 };
 

@@ -4,11 +4,11 @@
  * @module-tag system
  */
 import { expect, test } from "vitest";
-import { AdministratorInBrowser } from "../../testkit/administrator-in-browser.ts";
-import { hasBrowser, openBrowser } from "../../testkit/browser.ts";
-import { holdPage, SITE_NETWORK, startSites } from "../../testkit/campaign-archives.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
+import { AdministratorInBrowser } from "../../testkit/clients/administrator-in-browser.ts";
+import { hasBrowser, openBrowser } from "../../testkit/clients/browser.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { holdPage, SITE_NETWORK, startSites } from "../../testkit/federation/campaign-archives.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 
 const SOON = { timeout: 120_000 };
 

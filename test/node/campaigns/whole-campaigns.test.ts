@@ -4,9 +4,14 @@
  * @module-tag system
  */
 import { expect, test } from "vitest";
-import { type CampaignWebsite, DeclaredCampaign, holdPage, startSites } from "../../testkit/campaign-archives.ts";
-import { killable, MirrorArchive } from "../../testkit/mirror-archives.ts";
-import type { SiteHandler } from "../../testkit/website.ts";
+import {
+  type CampaignWebsite,
+  DeclaredCampaign,
+  holdPage,
+  startSites,
+} from "../../testkit/federation/campaign-archives.ts";
+import { killable, MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import type { SiteHandler } from "../../testkit/servers/website.ts";
 
 const FULL = { tags: "full", timeout: 480_000 };
 const LEASE = { leaseSeconds: 15 };

@@ -10,12 +10,12 @@ import type { AddressInfo } from "node:net";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { selfSigned } from "../../../node/src/federation/identity/certificate.ts";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { hasBrowser, openBrowser } from "../../testkit/browser.ts";
-import { logIn } from "../../testkit/logged-in.ts";
-import { runNodeCommand } from "../../testkit/node-command.ts";
+import { hasBrowser, openBrowser } from "../../testkit/clients/browser.ts";
+import { logIn } from "../../testkit/clients/logged-in.ts";
+import { runNodeCommand } from "../../testkit/clients/node-command.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { type SiteHandler, startWebsite, type Website } from "../../testkit/servers/website.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { type SiteHandler, startWebsite, type Website } from "../../testkit/website.ts";
 
 const WAIT_MS = 30_000;
 

@@ -19,10 +19,10 @@ import { FreeSpace } from "../../../node/src/collect/crawl/run/free-space.ts";
 import { readNodeKeys } from "../../../node/src/federation/identity/key-files.ts";
 import { ensureLocalIdentity } from "../../../node/src/federation/identity/local-identity.ts";
 import { createLogger } from "../../../node/src/platform/observability/logging.ts";
-import { hasBrowser } from "../../testkit/browser.ts";
+import { hasBrowser } from "../../testkit/clients/browser.ts";
 import { freePort } from "../../testkit/free-port.ts";
+import { startWebsite } from "../../testkit/servers/website.ts";
 import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
-import { startWebsite } from "../../testkit/website.ts";
 
 const PATIENCE_MS = 1_000;
 const MAX_BYTES = 1024 ** 2;

@@ -6,9 +6,9 @@ import type { FetchedPage } from "../../../node/src/collect/crawl/fetch/fetched-
 import { PageFetcher } from "../../../node/src/collect/crawl/fetch/page-fetcher.ts";
 import { crawlHeaders } from "../../../node/src/collect/crawl/fetch/request-headers.ts";
 import { FreeSpace } from "../../../node/src/collect/crawl/run/free-space.ts";
-import { hasBrowser } from "../../testkit/browser.ts";
+import { hasBrowser } from "../../testkit/clients/browser.ts";
+import { startWebsite } from "../../testkit/servers/website.ts";
 import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
-import { startWebsite } from "../../testkit/website.ts";
 
 const MAX_BYTES = 256 * 1024 ** 2;
 /** More than the buffers between a server and a page hold. */

@@ -5,9 +5,9 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { hasBrowser } from "../../testkit/browser.ts";
-import { runNodeCommand } from "../../testkit/node-command.ts";
+import { hasBrowser } from "../../testkit/clients/browser.ts";
+import { runNodeCommand } from "../../testkit/clients/node-command.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 
 const site = createServer((_request, response) => {

@@ -6,17 +6,17 @@
 import { randomBytes } from "node:crypto";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { SourceConfig } from "../../../node/src/contract/settings/sources.ts";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { nodeClient } from "../../testkit/node-client.ts";
-import { configuredNode } from "../../testkit/node-config.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
-import { type S3Bucket, s3Bucket } from "../../testkit/s3-bucket.ts";
-import { S3_PROGRAM } from "../../testkit/s3-service.ts";
+import { nodeClient } from "../../testkit/clients/node-client.ts";
+import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
+import { throttlingProxy } from "../../testkit/networks/throttling-proxy.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { configuredNode } from "../../testkit/nodes/node-config.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import { gzipEach, pageRecord } from "../../testkit/samples/warc-builder.ts";
+import { type S3Bucket, s3Bucket } from "../../testkit/servers/s3-bucket.ts";
+import { S3_PROGRAM } from "../../testkit/servers/s3-service.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { throttlingProxy } from "../../testkit/throttling-proxy.ts";
-import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { gzipEach, pageRecord } from "../../testkit/warc-builder.ts";
 
 const MIB = 1024 ** 2;
 const SOON = { deadlineMs: 60_000 };

@@ -8,10 +8,10 @@ import { type HandOverParts, handOverCrawl } from "../../../node/src/collect/cra
 import { Frontier } from "../../../node/src/collect/crawl/frontier/frontier.ts";
 import { FRONTIER_FILE } from "../../../node/src/collect/crawl/frontier/frontier-schema.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { nodeClient } from "../../testkit/node-client.ts";
+import { nodeClient } from "../../testkit/clients/node-client.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
 
 async function leaveCrawl(dataDir: string, name: string, definition: object): Promise<string> {
   const folder = join(dataFiles(dataDir).crawls, name);

@@ -5,10 +5,10 @@
  */
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { hasBrowser, openBrowser } from "../../testkit/browser.ts";
-import { runNodeCommand } from "../../testkit/node-command.ts";
-import { type SiteHandler, startWebsite, type Website } from "../../testkit/website.ts";
+import { hasBrowser, openBrowser } from "../../testkit/clients/browser.ts";
+import { runNodeCommand } from "../../testkit/clients/node-command.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { type SiteHandler, startWebsite, type Website } from "../../testkit/servers/website.ts";
 
 const WAIT_MS = 120_000;
 const STYLE =

@@ -6,7 +6,7 @@
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { callInPage } from "../../../node/src/collect/browser/in-page-calls.ts";
-import { hasBrowser, openBrowser } from "../../testkit/browser.ts";
+import { hasBrowser, openBrowser } from "../../testkit/clients/browser.ts";
 
 /** A sentence, the label that accepts everything, and other labels. */
 const LANGUAGES = [

@@ -10,10 +10,10 @@ import { checkpointsIn, readRun } from "../../../node/src/collect/crawl/failover
 import { FRONTIER_FILE } from "../../../node/src/collect/crawl/frontier/frontier-schema.ts";
 import { MEMBER_PATHS } from "../../../node/src/contract/member-api.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
-import { type OperatedArchive, type OperatedMember, operatedArchive } from "../../testkit/operated-archive.ts";
-import type { NodeArchive } from "../../testkit/uploads.ts";
+import type { NodeArchive } from "../../testkit/clients/uploads.ts";
+import { type OperatedArchive, type OperatedMember, operatedArchive } from "../../testkit/nodes/operated-archive.ts";
+import { type SiteHandler, startWebsite, type Website } from "../../testkit/servers/website.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { type SiteHandler, startWebsite, type Website } from "../../testkit/website.ts";
 
 const SOON = { deadlineMs: 120_000 };
 const POLL = { timeout: SOON.deadlineMs, interval: 250 };

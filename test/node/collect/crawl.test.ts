@@ -11,14 +11,14 @@ import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import type { CrawlConfig } from "../../../node/src/contract/settings/crawls.ts";
 import { DEFAULT_CRAWL_LIMITS } from "../../../node/src/contract/settings/crawls.ts";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { nodeClient } from "../../testkit/node-client.ts";
-import { configuredNode } from "../../testkit/node-config.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
+import { nodeClient } from "../../testkit/clients/node-client.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { configuredNode } from "../../testkit/nodes/node-config.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import type { TestNode } from "../../testkit/nodes/test-node.ts";
+import { type SiteHandler, startWebsite, type Website } from "../../testkit/servers/website.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import type { TestNode } from "../../testkit/test-node.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { type SiteHandler, startWebsite, type Website } from "../../testkit/website.ts";
 
 const SOON_MS = 60_000;
 const crawlOf = (seed: string, more: Partial<CrawlConfig> = {}): CrawlConfig => ({

@@ -9,15 +9,15 @@ import { hangingFoldersNote } from "../../../node/src/archive/locations/folders/
 import { openFolderFile } from "../../../node/src/archive/locations/folders/folder-file.ts";
 import type { SourceConfig } from "../../../node/src/contract/settings/sources.ts";
 import type { SourceView } from "../../../node/src/contract/source-view.ts";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { fileServer } from "../../testkit/file-server.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { configuredNode } from "../../testkit/node-config.ts";
-import { sourceFolder } from "../../testkit/source-folder.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { configuredNode } from "../../testkit/nodes/node-config.ts";
+import { sourceFolder } from "../../testkit/samples/source-folder.ts";
+import { startWebsite } from "../../testkit/servers/website.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/uploads.ts";
+import { fileServer } from "../../testkit/volumes/file-server.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { startWebsite } from "../../testkit/website.ts";
 
 const SOON = { deadlineMs: 90_000 };
 const TEST_MS = 300_000;

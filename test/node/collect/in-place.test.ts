@@ -18,13 +18,13 @@ import {
 import { dirname, join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type InPlaceNode, inPlaceNode } from "../../testkit/in-place-node.ts";
-import { runsWithoutError } from "../../testkit/no-hard-links.ts";
+import { sampleFile, sha256Of } from "../../testkit/clients/uploads.ts";
+import { type InPlaceNode, inPlaceNode } from "../../testkit/nodes/in-place-node.ts";
+import { waczFile } from "../../testkit/samples/wacz-builder.ts";
+import { arcHeader, arcRecord, gzipEach, httpResponse, pageRecord } from "../../testkit/samples/warc-builder.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { sampleFile, sha256Of } from "../../testkit/uploads.ts";
-import { waczFile } from "../../testkit/wacz-builder.ts";
+import { runsWithoutError } from "../../testkit/volumes/no-hard-links.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { arcHeader, arcRecord, gzipEach, httpResponse, pageRecord } from "../../testkit/warc-builder.ts";
 
 const SOON = { deadlineMs: 60_000 };
 const LONG_AGO = new Date("2020-01-01T00:00:00Z");

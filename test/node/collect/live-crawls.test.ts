@@ -2,12 +2,12 @@
 import { rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type LoggedIn, logIn } from "../../testkit/logged-in.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
+import { type LoggedIn, logIn } from "../../testkit/clients/logged-in.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import type { TestNode } from "../../testkit/nodes/test-node.ts";
+import { startWebsite, type Website } from "../../testkit/servers/website.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import type { TestNode } from "../../testkit/test-node.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { startWebsite, type Website } from "../../testkit/website.ts";
 
 const SOON = { deadlineMs: 60_000 };
 const PAGE = "<title>Ferns</title><p>The maidenhair spleenwort grows on walls.</p>";

@@ -6,13 +6,13 @@
 import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type LoggedIn, logIn } from "../../testkit/logged-in.ts";
-import { runNodeCommand } from "../../testkit/node-command.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
+import { type LoggedIn, logIn } from "../../testkit/clients/logged-in.ts";
+import { runNodeCommand } from "../../testkit/clients/node-command.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import type { TestNode } from "../../testkit/nodes/test-node.ts";
+import { type SiteHandler, startWebsite, type Website } from "../../testkit/servers/website.ts";
 import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
-import type { TestNode } from "../../testkit/test-node.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { type SiteHandler, startWebsite, type Website } from "../../testkit/website.ts";
 
 const SOON = { deadlineMs: 60_000 };
 const LINKS = ["slow", "print/1", "print/2", "gone", "closed/a", "map.zip", "../blog/"];

@@ -8,13 +8,13 @@ import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { shortId } from "../../../node/src/contract/peer-name.ts";
 import { blobPath, dataFiles } from "../../../node/src/platform/config/data-files.ts";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { hasBrowser, openBrowser } from "../../testkit/browser.ts";
-import { addPeer, peersOf } from "../../testkit/running-node.ts";
-import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
+import { hasBrowser, openBrowser } from "../../testkit/clients/browser.ts";
+import { addPeer, peersOf } from "../../testkit/clients/running-node.ts";
+import { NodeArchive, sha256Of } from "../../testkit/clients/uploads.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { gzipEach, httpResponse, pageRecord, warcRecord } from "../../testkit/samples/warc-builder.ts";
+import { startWebsite, type Website } from "../../testkit/servers/website.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { gzipEach, httpResponse, pageRecord, warcRecord } from "../../testkit/warc-builder.ts";
-import { startWebsite, type Website } from "../../testkit/website.ts";
 
 const WAIT_MS = 60_000;
 const PAGE = `<title>Moss</title><link rel="stylesheet" href="/style.css"><img src="/leaf.png"><img src="/private/map.png">

@@ -11,9 +11,9 @@ import { PageFetcher } from "../../../node/src/collect/crawl/fetch/page-fetcher.
 import { crawlHeaders } from "../../../node/src/collect/crawl/fetch/request-headers.ts";
 import { FreeSpace } from "../../../node/src/collect/crawl/run/free-space.ts";
 import { selfSigned } from "../../../node/src/federation/identity/certificate.ts";
-import { hasBrowser } from "../../testkit/browser.ts";
+import { hasBrowser } from "../../testkit/clients/browser.ts";
+import { startWebsite } from "../../testkit/servers/website.ts";
 import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
-import { startWebsite } from "../../testkit/website.ts";
 
 const MAX_BYTES = 1024 ** 2;
 const HANGING_MS = 1_500;

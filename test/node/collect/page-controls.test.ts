@@ -12,9 +12,9 @@ import {
 import { PageFetcher } from "../../../node/src/collect/crawl/fetch/page-fetcher.ts";
 import { crawlHeaders } from "../../../node/src/collect/crawl/fetch/request-headers.ts";
 import { FreeSpace } from "../../../node/src/collect/crawl/run/free-space.ts";
-import { hasBrowser } from "../../testkit/browser.ts";
+import { hasBrowser } from "../../testkit/clients/browser.ts";
+import { type SiteHandler, startWebsite, type Website } from "../../testkit/servers/website.ts";
 import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
-import { type SiteHandler, startWebsite, type Website } from "../../testkit/website.ts";
 
 const MAX_BYTES = 64 * 1024 ** 2;
 const TEST_MS = 150_000;

@@ -5,8 +5,8 @@ import { gzipSync } from "node:zlib";
 import { expect, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
 import { readConfigFile } from "../../../node/src/platform/config/config-file.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { writeFiles } from "../../testkit/pywb-installation.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { writeFiles } from "../../testkit/servers/pywb-installation.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 
 type Files = Readonly<Record<string, string | Uint8Array>>;

@@ -4,11 +4,11 @@
  * @module-tag system
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { hasBrowser } from "../../testkit/browser.ts";
-import { nodeClient } from "../../testkit/node-client.ts";
-import { runNodeCommand } from "../../testkit/node-command.ts";
-import { type SiteHandler, startWebsite } from "../../testkit/website.ts";
+import { hasBrowser } from "../../testkit/clients/browser.ts";
+import { nodeClient } from "../../testkit/clients/node-client.ts";
+import { runNodeCommand } from "../../testkit/clients/node-command.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { type SiteHandler, startWebsite } from "../../testkit/servers/website.ts";
 
 const TYPES: Readonly<Record<string, string>> = {
   html: "text/html",

@@ -3,12 +3,12 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { callRunningNode } from "../../../node/src/start/control/control-client.ts";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { runNodeCommand } from "../../testkit/node-command.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
+import { runNodeCommand } from "../../testkit/clients/node-command.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import { type SiteHandler, startWebsite } from "../../testkit/servers/website.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { type SiteHandler, startWebsite } from "../../testkit/website.ts";
 
 const SOON_MS = 60_000;
 

@@ -12,14 +12,14 @@ import { chromium } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { type CrawlConfig, DEFAULT_CRAWL_LIMITS } from "../../../node/src/contract/settings/crawls.ts";
 import { callRunningNode } from "../../../node/src/start/control/control-client.ts";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { hasBrowser } from "../../testkit/browser.ts";
+import { hasBrowser } from "../../testkit/clients/browser.ts";
+import { nodeCommandJson, runNodeCommand } from "../../testkit/clients/node-command.ts";
 import { freePort } from "../../testkit/free-port.ts";
-import { nodeCommandJson, runNodeCommand } from "../../testkit/node-command.ts";
-import { configuredNode } from "../../testkit/node-config.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { configuredNode } from "../../testkit/nodes/node-config.ts";
+import { type SiteHandler, startWebsite } from "../../testkit/servers/website.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { type SiteHandler, startWebsite } from "../../testkit/website.ts";
 
 /** In the exported file; the site replaces it with each response. */
 const SAVED = "saved-6c1f0f7e2d";

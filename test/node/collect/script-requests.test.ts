@@ -5,10 +5,10 @@
  */
 import { describe, expect, test } from "vitest";
 import type { ReplayMode } from "../../../node/src/contract/replay-mode.ts";
-import { hasBrowser } from "../../testkit/browser.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { startNodeInMode } from "../../testkit/replay-modes.ts";
-import { type SiteHandler, startWebsite } from "../../testkit/website.ts";
+import { hasBrowser } from "../../testkit/clients/browser.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { startNodeInMode } from "../../testkit/nodes/replay-modes.ts";
+import { type SiteHandler, startWebsite } from "../../testkit/servers/website.ts";
 
 const PAGE = `<!doctype html><title>Moss</title><h1>Moss</h1>
 <button aria-haspopup="menu" aria-expanded="false" onclick="fetch('/menu.txt')">Menu</button><script>

@@ -8,20 +8,20 @@ import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
 import { type CrawlConfig, DEFAULT_CRAWL_LIMITS } from "../../../node/src/contract/settings/crawls.ts";
 import { embeddedConfig } from "../../../node/src/platform/config/config.ts";
+import { NodeArchive } from "../../testkit/clients/uploads.ts";
 import {
   SYNC_TIMEOUT_MS,
   type SyncNode,
   startSyncNode,
   startSyncProcess,
   stopNodes,
-} from "../../testkit/sync-nodes.ts";
+} from "../../testkit/federation/sync-nodes.ts";
+import { type SiteHandler, startWebsite, type Website } from "../../testkit/servers/website.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { NodeArchive } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { type SiteHandler, startWebsite, type Website } from "../../testkit/website.ts";
 
 const SITES = 16;
-const SKIPPING_CLOCK = new URL("../../testkit/skip-monotonic-time.mjs", import.meta.url);
+const SKIPPING_CLOCK = new URL("../../testkit/clocks/skip-monotonic-time.mjs", import.meta.url);
 const SOON = { deadlineMs: SYNC_TIMEOUT_MS };
 
 afterEach(stopNodes);

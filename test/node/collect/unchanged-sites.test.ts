@@ -4,10 +4,10 @@
  * @module-tag system
  */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
-import type { TestNode } from "../../testkit/test-node.ts";
-import { type SiteHandler, startWebsite, type Website } from "../../testkit/website.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import type { TestNode } from "../../testkit/nodes/test-node.ts";
+import { type SiteHandler, startWebsite, type Website } from "../../testkit/servers/website.ts";
 
 const TEST = { timeout: 400_000 };
 const redirect =

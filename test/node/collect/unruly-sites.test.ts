@@ -9,9 +9,9 @@ import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { hasBrowser } from "../../testkit/browser.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
+import { hasBrowser } from "../../testkit/clients/browser.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
 
 let node: ArchiveNodeProcess;
 beforeAll(async () => {

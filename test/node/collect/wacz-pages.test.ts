@@ -5,10 +5,17 @@
  */
 import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
-import { exportedPackage } from "../../testkit/exported-package.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
-import { NodeArchive } from "../../testkit/uploads.ts";
-import { arcHeader, arcRecord, gzipEach, httpResponse, pageRecord, zstdEach } from "../../testkit/warc-builder.ts";
+import { exportedPackage } from "../../testkit/clients/exported-package.ts";
+import { NodeArchive } from "../../testkit/clients/uploads.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import {
+  arcHeader,
+  arcRecord,
+  gzipEach,
+  httpResponse,
+  pageRecord,
+  zstdEach,
+} from "../../testkit/samples/warc-builder.ts";
 
 const url = (name: string) => `http://${name}.example/`;
 const page = (name: string) => pageRecord(url(name), name);

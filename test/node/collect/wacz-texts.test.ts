@@ -4,11 +4,11 @@
  * @module-tag system
  */
 import { expect, test } from "vitest";
-import { exportedPackage } from "../../testkit/exported-package.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
-import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
-import { waczFile } from "../../testkit/wacz-builder.ts";
-import { gzipEach, pageRecord, warcRecord } from "../../testkit/warc-builder.ts";
+import { exportedPackage } from "../../testkit/clients/exported-package.ts";
+import { NodeArchive, sha256Of } from "../../testkit/clients/uploads.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import { waczFile } from "../../testkit/samples/wacz-builder.ts";
+import { gzipEach, pageRecord, warcRecord } from "../../testkit/samples/warc-builder.ts";
 
 const BARE = "<!doctype html><title>App</title><div id=root></div><script src=app.js></script>";
 const listed = (url: string, title: string, text: string) =>

@@ -5,13 +5,19 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
 import { blobPath, dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import type { Archive } from "../../../node/src/start/archive/open-archive.ts";
-import { CALLERS, configOf, federationApp, startedArchive, storeFile } from "../../testkit/archive-in-process.ts";
-import { configuredNode } from "../../testkit/node-config.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
+import { NodeArchive, sampleFile, sha256Of } from "../../testkit/clients/uploads.ts";
+import {
+  CALLERS,
+  configOf,
+  federationApp,
+  startedArchive,
+  storeFile,
+} from "../../testkit/components/archive-in-process.ts";
+import { configuredNode } from "../../testkit/nodes/node-config.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import { gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
-import { NodeArchive, sampleFile, sha256Of } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
 
 const COLLECTIONS = [
   { name: "default", access: "Public", embargoSeconds: 0, exclude: [] },

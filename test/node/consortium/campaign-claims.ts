@@ -9,8 +9,8 @@ import type {
   CampaignSitePage,
   CampaignTotals,
 } from "../../../node/src/contract/campaign-view.ts";
-import { SITE_PATHS } from "../../testkit/campaign-archives.ts";
-import { sendNodeCommand } from "../../testkit/running-node.ts";
+import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
+import { SITE_PATHS } from "../../testkit/federation/campaign-archives.ts";
 import { CAMPAIGN, takesPart } from "./campaign-steps.ts";
 import type { Consortium } from "./consortium.ts";
 import type { Member } from "./member.ts";

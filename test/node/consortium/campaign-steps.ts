@@ -1,6 +1,7 @@
 /** Seeded steps for a campaign that the first archive owns and the others join and leave, and how they are run. */
-import { type CampaignWebsite, SITE_NETWORK, startSites } from "../../testkit/campaign-archives.ts";
-import { sendNodeCommand } from "../../testkit/running-node.ts";
+
+import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
+import { type CampaignWebsite, SITE_NETWORK, startSites } from "../../testkit/federation/campaign-archives.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { CampaignModel } from "./campaign-model.ts";
 import { type Member, PACE } from "./member.ts";

@@ -1,7 +1,7 @@
 /** What the administrator of an owner does about the collections that it has closed after going back in time. */
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { sendNodeCommand } from "../../testkit/running-node.ts";
+import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
 import type { Consortium } from "./consortium.ts";
 import type { Member } from "./member.ts";
 

@@ -2,12 +2,12 @@
 import { mkdir, mkdtemp, rename, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { addPeer, sendNodeCommand } from "../../testkit/clients/running-node.ts";
+import { type SampleFile, sha256Of } from "../../testkit/clients/uploads.ts";
 import { freePort } from "../../testkit/free-port.ts";
-import { addPeer, sendNodeCommand } from "../../testkit/running-node.ts";
+import { type ThrottlingProxy, throttlingProxy } from "../../testkit/networks/throttling-proxy.ts";
+import { gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { type ThrottlingProxy, throttlingProxy } from "../../testkit/throttling-proxy.ts";
-import { type SampleFile, sha256Of } from "../../testkit/uploads.ts";
-import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
 import { CAMPAIGN, type CampaignStep, isCampaignStep, SharedCampaign } from "./campaign-steps.ts";
 import { ConsortiumGroup, type GroupStep, isGroupStep } from "./group-steps.ts";
 import { isLifeStep, LaterLife, type LifeStep } from "./later-life.ts";

@@ -1,6 +1,6 @@
 /** Compares the copy maps of the archives with their disks. Each function returns the differences. */
 import type { CopyMap, FileCopies, FileCopiesPage } from "../../../node/src/contract/copy-map.ts";
-import type { SampleFile } from "../../testkit/uploads.ts";
+import type { SampleFile } from "../../testkit/clients/uploads.ts";
 import type { Consortium } from "./consortium.ts";
 import type { Member } from "./member.ts";
 import { keptName, OWNER } from "./mirror-steps.ts";

@@ -1,6 +1,6 @@
 /** Seeded steps in the life of a group of the archives and a newcomer, and how they are run. */
-import { sendNodeCommand } from "../../testkit/running-node.ts";
-import { type SampleFile, sampleFile } from "../../testkit/uploads.ts";
+import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
+import { type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { COORDINATOR, GROUPED, type Grouped, GroupModel, OWNERS } from "./group-model.ts";
 import type { Member } from "./member.ts";

@@ -1,9 +1,9 @@
 /** Seeded steps that replace the primary, the volume or the key of an archive, and how they are run. */
 import { readFile, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { sendNodeCommand } from "../../testkit/running-node.ts";
-import { s3Bucket } from "../../testkit/s3-bucket.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
+import { s3Bucket } from "../../testkit/servers/s3-bucket.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import type { Member } from "./member.ts";
 import { insertedAtRandom } from "./mirror-steps.ts";

@@ -1,7 +1,7 @@
 /** Seeded steps for a collection that the first archive owns and the others mirror, and how they are run. */
-import { sendNodeCommand } from "../../testkit/running-node.ts";
-import { type SampleFile, sha256Of } from "../../testkit/uploads.ts";
-import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
+import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
+import { type SampleFile, sha256Of } from "../../testkit/clients/uploads.ts";
+import { gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { harm, type Member } from "./member.ts";
 
 export const OWNER = 0;

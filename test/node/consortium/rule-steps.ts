@@ -1,7 +1,7 @@
 /** Seeded steps that restrict and reopen a collection of the first archive while its holders come and go, and how they are run. */
-import { sendNodeCommand } from "../../testkit/running-node.ts";
+import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
+import { gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
 import type { Member } from "./member.ts";
 import { insertedAtRandom, OWNER } from "./mirror-steps.ts";
 import { RULED_PAGES, type RuleModel, type Rules } from "./rule-model.ts";

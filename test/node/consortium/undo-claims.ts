@@ -1,5 +1,5 @@
 /** Compares what the owner and the holders of a collection with deletions show. Each function returns the differences. */
-import { sendNodeCommand } from "../../testkit/running-node.ts";
+import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
 import type { Consortium } from "./consortium.ts";
 import type { Member } from "./member.ts";
 import { OWNER } from "./mirror-steps.ts";

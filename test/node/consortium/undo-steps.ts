@@ -1,8 +1,8 @@
 /** Seeded steps in which the first archive deletes a mirrored collection and its files, and gets them back, and how they are run. */
-import { sendNodeCommand } from "../../testkit/running-node.ts";
-import { sha256Of } from "../../testkit/uploads.ts";
+import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
+import { sha256Of } from "../../testkit/clients/uploads.ts";
+import { gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
 import type { Member } from "./member.ts";
 import { insertedAtRandom, OWNER } from "./mirror-steps.ts";
 import {

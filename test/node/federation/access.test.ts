@@ -6,10 +6,16 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
 import type { SearchRequestMessage, SearchResponseMessage } from "../../../node/src/protocol/search-messages.ts";
 import type { Archive } from "../../../node/src/start/archive/open-archive.ts";
-import { CALLERS, configOf, federationApp, startedArchive, storeFile } from "../../testkit/archive-in-process.ts";
+import { sha256Of } from "../../testkit/clients/uploads.ts";
+import {
+  CALLERS,
+  configOf,
+  federationApp,
+  startedArchive,
+  storeFile,
+} from "../../testkit/components/archive-in-process.ts";
+import { gzipEach, pageRecord, warcinfo } from "../../testkit/samples/warc-builder.ts";
 import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
-import { sha256Of } from "../../testkit/uploads.ts";
-import { gzipEach, pageRecord, warcinfo } from "../../testkit/warc-builder.ts";
 
 const OPEN = { embargoSeconds: 0, exclude: [] };
 const COLLECTIONS = [

@@ -5,9 +5,15 @@
  */
 import { createHash } from "node:crypto";
 import { afterEach, expect, test } from "vitest";
-import { storeFile } from "../../testkit/archive-in-process.ts";
-import { eventually, puller, serveToPeers, stopArchives, untilPolicyLine } from "../../testkit/pulling-archive.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { storeFile } from "../../testkit/components/archive-in-process.ts";
+import {
+  eventually,
+  puller,
+  serveToPeers,
+  stopArchives,
+  untilPolicyLine,
+} from "../../testkit/components/pulling-archive.ts";
 
 const ANNOUNCER = "a".repeat(64);
 const RECEIVER = "b".repeat(64);

@@ -5,7 +5,8 @@ import { Readable } from "node:stream";
 import { afterEach, expect, test, vi } from "vitest";
 import { auditDigest } from "../../../node/src/protocol/audit.ts";
 import { isPromised } from "../../../node/src/protocol/receipt.ts";
-import { CALLERS, federationApp, storeFile } from "../../testkit/archive-in-process.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { CALLERS, federationApp, storeFile } from "../../testkit/components/archive-in-process.ts";
 import {
   eventually,
   PUBLIC,
@@ -14,8 +15,7 @@ import {
   serviceKeyOf,
   stopArchives,
   UNRESTRICTED,
-} from "../../testkit/pulling-archive.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
+} from "../../testkit/components/pulling-archive.ts";
 
 const A = "a".repeat(64);
 const B = "b".repeat(64);

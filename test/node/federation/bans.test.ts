@@ -1,6 +1,7 @@
 /** A peer that sends wrong files is banned for a day. Other peers are unaffected. */
 import { afterEach, expect, test } from "vitest";
-import { storeFile } from "../../testkit/archive-in-process.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { storeFile } from "../../testkit/components/archive-in-process.ts";
 import {
   holder,
   PEER,
@@ -9,8 +10,7 @@ import {
   sendJson,
   stopArchives,
   untilPolicyLine,
-} from "../../testkit/pulling-archive.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
+} from "../../testkit/components/pulling-archive.ts";
 
 const DISHONEST = "d".repeat(64);
 

@@ -7,11 +7,11 @@ import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { afterEach, expect, test } from "vitest";
 import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
+import { nodeClient } from "../../testkit/clients/node-client.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { type SyncNode, startSyncNode, stopNodes, untilCopied, upload } from "../../testkit/federation/sync-nodes.ts";
 import { freePort } from "../../testkit/free-port.ts";
-import { nodeClient } from "../../testkit/node-client.ts";
-import { type SyncNode, startSyncNode, stopNodes, untilCopied, upload } from "../../testkit/sync-nodes.ts";
-import { throttlingProxy } from "../../testkit/throttling-proxy.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
+import { throttlingProxy } from "../../testkit/networks/throttling-proxy.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const MEET = { deadlineMs: 90_000 };

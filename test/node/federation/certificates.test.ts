@@ -17,10 +17,10 @@ import { writeDurably } from "../../../node/src/platform/files/durable-file.ts";
 import { spkiDigest } from "../../../node/src/platform/outgoing/spki.ts";
 import type { FirstResponse, FirstRound } from "../../../node/src/protocol/handshake.ts";
 import { HANDSHAKE_PATH } from "../../../node/src/protocol/handshake.ts";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { type IssuedPair, type TestAuthority, testAuthority } from "../../testkit/certificate-authority.ts";
-import { addPeer, peersOf } from "../../testkit/running-node.ts";
-import { type ScriptedPeer, scriptedPeer } from "../../testkit/scripted-peer.ts";
+import { addPeer, peersOf } from "../../testkit/clients/running-node.ts";
+import { type ScriptedPeer, scriptedPeer } from "../../testkit/federation/scripted-peer.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { type IssuedPair, type TestAuthority, testAuthority } from "../../testkit/servers/certificate-authority.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 

@@ -2,9 +2,9 @@
 import { createHash } from "node:crypto";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { killable, MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { nodeClient } from "../../testkit/node-client.ts";
-import { gzipEach, type HttpSpec, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
+import { nodeClient } from "../../testkit/clients/node-client.ts";
+import { killable, MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { gzipEach, type HttpSpec, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 
 const TIME = "20140506070809";
 const SITE = "http://town.example.org/";

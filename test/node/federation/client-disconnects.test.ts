@@ -8,8 +8,8 @@ import { connect, type Socket } from "node:net";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { incoming, NodeArchive, type SampleFile, sampleFile } from "../../testkit/uploads.ts";
+import { incoming, NodeArchive, type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const ABORTS = 200;

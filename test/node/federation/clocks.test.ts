@@ -4,11 +4,11 @@
  * @module-tag system
  */
 import { afterEach, expect, test } from "vitest";
-import { type SyncNode, startSyncNode, stopNodes, untilCopied, upload } from "../../testkit/sync-nodes.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { type SyncNode, startSyncNode, stopNodes, untilCopied, upload } from "../../testkit/federation/sync-nodes.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
-const CLOCK = new URL("../../testkit/offset-clock.mjs", import.meta.url);
+const CLOCK = new URL("../../testkit/clocks/offset-clock.mjs", import.meta.url);
 const MINUTE_MS = 60_000;
 const DAY_MS = 24 * 60 * MINUTE_MS;
 const EXCHANGED = ["changed", "unchanged"];

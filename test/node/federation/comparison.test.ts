@@ -5,7 +5,8 @@
  */
 import type { ServerResponse } from "node:http";
 import { afterEach, expect, test, vi } from "vitest";
-import { storeFile } from "../../testkit/archive-in-process.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { storeFile } from "../../testkit/components/archive-in-process.ts";
 import {
   DEADLINE_MS,
   holder,
@@ -14,8 +15,7 @@ import {
   sendJson,
   stopArchives,
   untilPolicyLine,
-} from "../../testkit/pulling-archive.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
+} from "../../testkit/components/pulling-archive.ts";
 
 afterEach(stopArchives);
 

@@ -11,14 +11,14 @@ import { newInvitationSecret } from "../../../node/src/contract/invitation.ts";
 import { readInvitation } from "../../../node/src/federation/invitations/errors.ts";
 import type { Subject, Wait } from "../../conformance/rule.ts";
 import { type Finding, findings, RULES } from "../../conformance/run.ts";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { sendNodeCommand } from "../../testkit/running-node.ts";
-import { type ScriptedPeer, type ScriptedPeerOptions, scriptedPeer } from "../../testkit/scripted-peer.ts";
+import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
+import { type ScriptedPeer, type ScriptedPeerOptions, scriptedPeer } from "../../testkit/federation/scripted-peer.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { startWebsite } from "../../testkit/servers/website.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { startWebsite } from "../../testkit/website.ts";
 
-const HASTY_CLOCK = new URL("../../testkit/offset-clock.mjs", import.meta.url);
+const HASTY_CLOCK = new URL("../../testkit/clocks/offset-clock.mjs", import.meta.url);
 
 async function allFindings(subject: Subject, wait: Wait, visitor?: ScriptedPeer): Promise<readonly Finding[]> {
   const found: Finding[] = [];

@@ -5,9 +5,9 @@
  */
 import { cp } from "node:fs/promises";
 import { afterEach, expect, test } from "vitest";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { peersOf } from "../../testkit/running-node.ts";
-import { SYNC_TIMEOUT_MS, startNodePair, stopNodes } from "../../testkit/sync-nodes.ts";
+import { peersOf } from "../../testkit/clients/running-node.ts";
+import { SYNC_TIMEOUT_MS, startNodePair, stopNodes } from "../../testkit/federation/sync-nodes.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 

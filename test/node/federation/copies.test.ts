@@ -6,12 +6,18 @@
 import { afterEach, expect, test } from "vitest";
 import { federationUrl } from "../../../node/src/contract/federation-url.ts";
 import type { PolicyRow } from "../../../node/src/features/policies/policy-rows.ts";
-import { releasedProgram } from "../../cluster/released-program.mjs";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { addPeer } from "../../testkit/running-node.ts";
-import { SYNC_TIMEOUT_MS, type SyncNode, startSyncProcess, stopNodes, upload } from "../../testkit/sync-nodes.ts";
-import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/uploads.ts";
+import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { addPeer } from "../../testkit/clients/running-node.ts";
+import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
+import {
+  SYNC_TIMEOUT_MS,
+  type SyncNode,
+  startSyncProcess,
+  stopNodes,
+  upload,
+} from "../../testkit/federation/sync-nodes.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const FILES = 8;

@@ -6,10 +6,16 @@
 import { randomBytes } from "node:crypto";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Archive } from "../../../node/src/start/archive/open-archive.ts";
-import { CALLERS, configOf, federationApp, startedArchive, storeFile } from "../../testkit/archive-in-process.ts";
-import { PUBLIC } from "../../testkit/pulling-archive.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import {
+  CALLERS,
+  configOf,
+  federationApp,
+  startedArchive,
+  storeFile,
+} from "../../testkit/components/archive-in-process.ts";
+import { PUBLIC } from "../../testkit/components/pulling-archive.ts";
 import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
 
 const BASE = "/api/v1/federation";
 let dir: TempDir;

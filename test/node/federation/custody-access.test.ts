@@ -7,6 +7,7 @@ import { toBase32 } from "../../../node/src/archive/warc/digest.ts";
 import { MEMBER_PROOF_HEADER } from "../../../node/src/contract/member-api.ts";
 import type { CollectionConfig } from "../../../node/src/contract/settings/collections.ts";
 import type { Archive } from "../../../node/src/start/archive/open-archive.ts";
+import { sha256Of } from "../../testkit/clients/uploads.ts";
 import {
   CALLERS,
   configOf,
@@ -14,10 +15,9 @@ import {
   localWebApp,
   startedArchive,
   storeFile,
-} from "../../testkit/archive-in-process.ts";
+} from "../../testkit/components/archive-in-process.ts";
+import { gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
-import { sha256Of } from "../../testkit/uploads.ts";
-import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
 
 const DEADLINE_MS = 180_000;
 const PEERS = "/api/v1/federation";

@@ -7,12 +7,12 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { readNodeKeys } from "../../../node/src/federation/identity/key-files.ts";
-import { archiveMembers } from "../../testkit/archive-members.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
-import { addPeer, sendNodeCommand } from "../../testkit/running-node.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { addPeer, sendNodeCommand } from "../../testkit/clients/running-node.ts";
+import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
+import { archiveMembers } from "../../testkit/nodes/archive-members.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const DEADLINE_MS = 240_000;

@@ -9,7 +9,8 @@ import type { ServerResponse } from "node:http";
 import { afterEach, expect, test } from "vitest";
 import { signPieceList } from "../../../node/src/protocol/piece-list.ts";
 import { pieceBytesOf, pieceDigests } from "../../../node/src/protocol/pieces.ts";
-import { storeFile } from "../../testkit/archive-in-process.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { storeFile } from "../../testkit/components/archive-in-process.ts";
 import {
   DEADLINE_MS,
   eventually,
@@ -22,8 +23,7 @@ import {
   serviceKeyOf,
   stopArchives,
   untilPolicyLine,
-} from "../../testkit/pulling-archive.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
+} from "../../testkit/components/pulling-archive.ts";
 
 const DISHONEST = "d".repeat(64);
 const MIB = 1024 ** 2;

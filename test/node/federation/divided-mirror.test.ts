@@ -9,11 +9,11 @@ import { expect, test } from "vitest";
 import { DOCUMENT_FILES } from "../../../node/src/contract/documents.ts";
 import { federationUrl } from "../../../node/src/contract/federation-url.ts";
 import { documentDigest } from "../../../node/src/contract/sequenced-documents.ts";
-import { archiveMembers } from "../../testkit/archive-members.ts";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { type NodeClient, nodeClient } from "../../testkit/node-client.ts";
-import { addPeer } from "../../testkit/running-node.ts";
-import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
+import { type NodeClient, nodeClient } from "../../testkit/clients/node-client.ts";
+import { addPeer } from "../../testkit/clients/running-node.ts";
+import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
+import { archiveMembers } from "../../testkit/nodes/archive-members.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
 
 const SOON = { timeout: 120_000, interval: 250 };
 const NOTE = "Not all archives that keep";

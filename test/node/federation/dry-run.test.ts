@@ -2,9 +2,9 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
-import { storeFile } from "../../testkit/archive-in-process.ts";
-import { eventually, holder, puller, stopArchives } from "../../testkit/pulling-archive.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { storeFile } from "../../testkit/components/archive-in-process.ts";
+import { eventually, holder, puller, stopArchives } from "../../testkit/components/pulling-archive.ts";
 
 afterEach(stopArchives);
 

@@ -5,12 +5,12 @@
  */
 
 import { expect, test } from "vitest";
-import { nodeClient } from "../../testkit/node-client.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
-import { addPeer } from "../../testkit/running-node.ts";
-import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
+import { nodeClient } from "../../testkit/clients/node-client.ts";
+import { addPeer } from "../../testkit/clients/running-node.ts";
+import { NodeArchive, sha256Of } from "../../testkit/clients/uploads.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import { gzipEach, pageRecord, warcinfo } from "../../testkit/samples/warc-builder.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { gzipEach, pageRecord, warcinfo } from "../../testkit/warc-builder.ts";
 
 const SOON_MS = 120_000;
 const RESULT = /^archivestream_search_checked_hits_total\{result="(\w+)"\} [1-9]/m;

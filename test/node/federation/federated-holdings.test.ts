@@ -9,9 +9,9 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { FederatedResponse, FederatedSearchService } from "../../../node/src/archive/archive.ts";
 import { makePage, randomNumbers, type SyntheticPage, usualWords } from "../../bench/synthetic-pages.ts";
-import { federatedRequest, federationOf, leafPeer, leafProfile } from "../../testkit/federation-in-process.ts";
-import { type IndexInProcess, openIndexInProcess } from "../../testkit/index-in-process.ts";
-import { pageEntry } from "../../testkit/page-entry.ts";
+import { federatedRequest, federationOf, leafPeer, leafProfile } from "../../testkit/search/federation-in-process.ts";
+import { type IndexInProcess, openIndexInProcess } from "../../testkit/search/index-in-process.ts";
+import { pageEntry } from "../../testkit/search/page-entry.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 

@@ -14,14 +14,14 @@ import { nodeIdOf } from "../../../node/src/contract/node-id.ts";
 import type { SearchResponseMessage } from "../../../node/src/protocol/search-messages.ts";
 import { SCORER } from "../../../node/src/search/query/ranking.ts";
 import { ANALYZER } from "../../../node/src/search/text/analyzer.ts";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { type NodeClient, nodeClient } from "../../testkit/node-client.ts";
-import { addPeer } from "../../testkit/running-node.ts";
-import { type ScriptedPeer, scriptedPeer } from "../../testkit/scripted-peer.ts";
+import { type NodeClient, nodeClient } from "../../testkit/clients/node-client.ts";
+import { addPeer } from "../../testkit/clients/running-node.ts";
+import { NodeArchive } from "../../testkit/clients/uploads.ts";
+import { type ScriptedPeer, scriptedPeer } from "../../testkit/federation/scripted-peer.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { gzipEach, pageRecord, warcinfo } from "../../testkit/samples/warc-builder.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { NodeArchive } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { gzipEach, pageRecord, warcinfo } from "../../testkit/warc-builder.ts";
 
 /** Guarantee: the response arrives at most this long after the deadline. */
 const GRACE_MS = 50;

@@ -7,11 +7,11 @@
 import { readFile } from "node:fs/promises";
 import { expect, test } from "vitest";
 import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
-import { BAD_RESPONSES, type BadResponse } from "../../testkit/bad-responses.ts";
-import { type NodeClient, nodeClient } from "../../testkit/node-client.ts";
-import { nodeWithPeers } from "../../testkit/node-with-peers.ts";
-import { onePageResponse } from "../../testkit/one-page-archives.ts";
-import { type ScriptedPeer, scriptedPeer } from "../../testkit/scripted-peer.ts";
+import { type NodeClient, nodeClient } from "../../testkit/clients/node-client.ts";
+import { BAD_RESPONSES, type BadResponse } from "../../testkit/federation/bad-responses.ts";
+import { nodeWithPeers } from "../../testkit/federation/node-with-peers.ts";
+import { type ScriptedPeer, scriptedPeer } from "../../testkit/federation/scripted-peer.ts";
+import { onePageResponse } from "../../testkit/search/one-page-archives.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const IS_FULL = process.env["ARCHIVE_TEST_FULL"] !== undefined;

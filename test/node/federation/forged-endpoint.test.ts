@@ -8,8 +8,8 @@ import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { expect, test } from "vitest";
 import { FEDERATION_PATH } from "../../../node/src/contract/federation-url.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
-import { type ScriptedPeer, scriptedPeer } from "../../testkit/scripted-peer.ts";
+import { type ScriptedPeer, scriptedPeer } from "../../testkit/federation/scripted-peer.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 /** A server without TLS that counts connections and the bytes they send. */

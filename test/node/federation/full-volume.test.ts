@@ -6,7 +6,8 @@
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { storeFile } from "../../testkit/archive-in-process.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { storeFile } from "../../testkit/components/archive-in-process.ts";
 import {
   DEADLINE_MS,
   eventually,
@@ -17,9 +18,8 @@ import {
   puller,
   stopArchives,
   untilPolicyLine,
-} from "../../testkit/pulling-archive.ts";
-import { canMount, type SmallVolume, smallVolume } from "../../testkit/small-volume.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
+} from "../../testkit/components/pulling-archive.ts";
+import { canMount, type SmallVolume, smallVolume } from "../../testkit/volumes/small-volume.ts";
 
 const MIB = 1024 ** 2;
 const mounted = test.skipIf(!canMount());

@@ -9,16 +9,16 @@ import type { TrustDocument } from "../../../node/src/contract/documents.ts";
 import { documentDigest } from "../../../node/src/contract/sequenced-documents.ts";
 import { writeDurably } from "../../../node/src/platform/files/durable-file.ts";
 import { type FirstResponse, HANDSHAKE_PATH } from "../../../node/src/protocol/handshake.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
 import {
   type ScriptedConnection,
   type ScriptedPeer,
   type SecondRoundChange,
   scriptedPeer,
-} from "../../testkit/scripted-peer.ts";
-import type { TestNode } from "../../testkit/test-node.ts";
-import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
+} from "../../testkit/federation/scripted-peer.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import type { TestNode } from "../../testkit/nodes/test-node.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const DAY_MS = 24 * 3_600_000;

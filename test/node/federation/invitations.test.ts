@@ -10,16 +10,22 @@ import { readInvitation } from "../../../node/src/federation/invitations/errors.
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { presentSecret } from "../../conformance/invitation-rules.ts";
 import { Visit } from "../../conformance/rule.ts";
+import { nodeClient } from "../../testkit/clients/node-client.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { peersOf } from "../../testkit/clients/running-node.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { type ScriptedPeer, scriptedPeer } from "../../testkit/federation/scripted-peer.ts";
+import {
+  type SyncNode,
+  startSyncNode,
+  startSyncProcess,
+  stopNodes,
+  upload,
+} from "../../testkit/federation/sync-nodes.ts";
 import { freePort } from "../../testkit/free-port.ts";
-import { hasNginx, nginx } from "../../testkit/nginx.ts";
-import { nodeClient } from "../../testkit/node-client.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { operatedArchive } from "../../testkit/operated-archive.ts";
-import { peersOf } from "../../testkit/running-node.ts";
-import { type ScriptedPeer, scriptedPeer } from "../../testkit/scripted-peer.ts";
-import { type SyncNode, startSyncNode, startSyncProcess, stopNodes, upload } from "../../testkit/sync-nodes.ts";
+import { operatedArchive } from "../../testkit/nodes/operated-archive.ts";
+import { hasNginx, nginx } from "../../testkit/servers/nginx.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const SOON = { deadlineMs: 90_000 };

@@ -4,9 +4,9 @@
  * @module-tag system
  */
 import { afterEach, expect, test } from "vitest";
+import { DEFAULT_COLLECTION, NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
+import { type SyncNode, startSyncNode, stopNodes, untilCopied } from "../../testkit/federation/sync-nodes.ts";
 import { freePort } from "../../testkit/free-port.ts";
-import { type SyncNode, startSyncNode, stopNodes, untilCopied } from "../../testkit/sync-nodes.ts";
-import { DEFAULT_COLLECTION, NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 
 afterEach(stopNodes);
 

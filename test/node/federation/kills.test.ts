@@ -10,7 +10,7 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { afterEach, expect, test } from "vitest";
 import { type Random, seededRandom } from "../../fuzz/random.ts";
-import { testSeed } from "../../testkit/seeded-random.ts";
+import { NodeArchive, sampleFile, sha256Of } from "../../testkit/clients/uploads.ts";
 import {
   SYNC_TIMEOUT_MS,
   type SyncNode,
@@ -18,8 +18,8 @@ import {
   stopNodes,
   untilCopied,
   upload,
-} from "../../testkit/sync-nodes.ts";
-import { NodeArchive, sampleFile, sha256Of } from "../../testkit/uploads.ts";
+} from "../../testkit/federation/sync-nodes.ts";
+import { testSeed } from "../../testkit/seeded-random.ts";
 
 const KILLS = process.env["ARCHIVE_TEST_FULL"] === "1" ? 100 : 3;
 /** New files for each restart, so that something is always in transit. */

@@ -7,9 +7,9 @@ import { execFile } from "node:child_process";
 import { resolve } from "node:path";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
-import { canWatchNetworks } from "../../testkit/watched-network.ts";
+import { canWatchNetworks } from "../../testkit/networks/watched-network.ts";
 
-const WORKER = resolve(import.meta.dirname, "../../testkit/learnt-addresses.worker.ts");
+const WORKER = resolve(import.meta.dirname, "../../testkit/networks/learnt-addresses.worker.ts");
 
 interface Seen {
   readonly tried: number;

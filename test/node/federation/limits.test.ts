@@ -10,7 +10,8 @@ import { promisify } from "node:util";
 import { afterEach, expect, test } from "vitest";
 import type { PolicyEntry } from "../../../node/src/contract/documents.ts";
 import type { Archive } from "../../../node/src/start/archive/open-archive.ts";
-import { CALLERS, storeFile } from "../../testkit/archive-in-process.ts";
+import { sampleFile, sha256Of } from "../../testkit/clients/uploads.ts";
+import { CALLERS, storeFile } from "../../testkit/components/archive-in-process.ts";
 import {
   eventually,
   holder,
@@ -21,8 +22,7 @@ import {
   serveToPeers,
   stopArchives,
   untilPolicyLine,
-} from "../../testkit/pulling-archive.ts";
-import { sampleFile, sha256Of } from "../../testkit/uploads.ts";
+} from "../../testkit/components/pulling-archive.ts";
 
 const FILES = 12;
 const POLICY = { name: "copies", intervalSeconds: 3_600 };

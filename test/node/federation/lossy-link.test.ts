@@ -7,9 +7,9 @@ import { execFile } from "node:child_process";
 import { resolve } from "node:path";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
-import { canLosePackets } from "../../testkit/lossy-link.ts";
+import { canLosePackets } from "../../testkit/networks/lossy-link.ts";
 
-const WORKER = resolve(import.meta.dirname, "../../testkit/lossy-link.worker.ts");
+const WORKER = resolve(import.meta.dirname, "../../testkit/networks/lossy-link.worker.ts");
 
 /** With almost a third of the packets lost, TCP's backoff is long and the test takes minutes. */
 const LOSS = process.env["ARCHIVE_TEST_FULL"] === "1" ? 0.3 : 0.1;

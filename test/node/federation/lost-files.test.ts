@@ -9,7 +9,8 @@ import { dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { EXIT_CODES } from "../../../node/src/contract/exit-codes.ts";
 import { blobPath } from "../../../node/src/platform/config/data-files.ts";
-import { runNodeCommand } from "../../testkit/node-command.ts";
+import { runNodeCommand } from "../../testkit/clients/node-command.ts";
+import { NodeArchive, type SampleFile, sampleFile, sha256Of } from "../../testkit/clients/uploads.ts";
 import {
   SYNC_TIMEOUT_MS,
   type SyncNode,
@@ -18,11 +19,10 @@ import {
   untilCopied,
   untilPolicy,
   upload,
-} from "../../testkit/sync-nodes.ts";
+} from "../../testkit/federation/sync-nodes.ts";
+import { httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { NodeArchive, type SampleFile, sampleFile, sha256Of } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
 
 const WAIT = { deadlineMs: SYNC_TIMEOUT_MS };
 const sample = (name: string, bytes = 100) => sampleFile({ name, pages: 2, padding: randomBytes(bytes) });

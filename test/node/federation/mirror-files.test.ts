@@ -3,7 +3,7 @@ import { hash as digestOf, randomBytes } from "node:crypto";
 import { afterEach, expect, test } from "vitest";
 import type { MirrorPlan } from "../../../node/src/federation/sync/mirrors/mirror-source.ts";
 import type { CopySites } from "../../../node/src/federation/sync/replication/copy-placement.ts";
-import { storeFile } from "../../testkit/archive-in-process.ts";
+import { storeFile } from "../../testkit/components/archive-in-process.ts";
 import {
   DEADLINE_MS,
   eventually,
@@ -13,8 +13,8 @@ import {
   serveToPeers,
   stopArchives,
   UNRESTRICTED,
-} from "../../testkit/pulling-archive.ts";
-import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
+} from "../../testkit/components/pulling-archive.ts";
+import { gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 
 afterEach(stopArchives);
 

@@ -6,12 +6,12 @@ import { connect } from "node:tls";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { FEDERATION_PATH } from "../../../node/src/contract/federation-url.ts";
 import { HTTP_LIMITS } from "../../../node/src/web/app.ts";
-import { testAuthority } from "../../testkit/certificate-authority.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { type ScriptedPeer, scriptedPeer } from "../../testkit/federation/scripted-peer.ts";
 import { freePort } from "../../testkit/free-port.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
-import { type ScriptedPeer, scriptedPeer } from "../../testkit/scripted-peer.ts";
-import type { TestNode } from "../../testkit/test-node.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import type { TestNode } from "../../testkit/nodes/test-node.ts";
+import { testAuthority } from "../../testkit/servers/certificate-authority.ts";
 
 /** Shorter than the idle timeout of a connection. */
 const CLOSED_MS = HTTP_LIMITS.keepAliveMs - 3_000;

@@ -4,8 +4,8 @@ import { gzipSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
 import { timestampOf } from "../../../node/src/contract/timestamp.ts";
 import { ArchivePace } from "../../../node/src/federation/other-archives/archive-pace.ts";
-import { allListed, archiveClient, simulatedArchive } from "../../testkit/other-archives.ts";
-import { type SiteHandler, startWebsite } from "../../testkit/website.ts";
+import { allListed, archiveClient, simulatedArchive } from "../../testkit/federation/other-archives.ts";
+import { type SiteHandler, startWebsite } from "../../testkit/servers/website.ts";
 
 const PAGE = "http://example.org/page?a=1&b=2";
 const EXACT = { url: PAGE, match: "exact" } as const;

@@ -7,10 +7,16 @@ import { createHash } from "node:crypto";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
 import type { KnownPeer } from "../../../node/src/federation/peers/peer-calls.ts";
-import { CALLERS, configOf, federationApp, startedArchive, storeFile } from "../../testkit/archive-in-process.ts";
-import { loopbackCalls } from "../../testkit/loopback-calls.ts";
+import {
+  CALLERS,
+  configOf,
+  federationApp,
+  startedArchive,
+  storeFile,
+} from "../../testkit/components/archive-in-process.ts";
+import { loopbackCalls } from "../../testkit/components/loopback-calls.ts";
+import { exchangeRecords, gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { exchangeRecords, gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
 
 const OPEN = { embargoSeconds: 0, exclude: [] };
 const COLLECTIONS = [

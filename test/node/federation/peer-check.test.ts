@@ -7,12 +7,12 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { peerChecks } from "../../../kubectl/src/peer-check.ts";
 import { NO_ADDRESS } from "../../../node/src/contract/federation-url.ts";
 import type { PeerCheck } from "../../../node/src/contract/peer-check-result.ts";
-import { testAuthority } from "../../testkit/certificate-authority.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { addPeer, peersOf } from "../../testkit/clients/running-node.ts";
+import { scriptedPeer } from "../../testkit/federation/scripted-peer.ts";
+import { type SyncNode, startSyncNode, stopNodes } from "../../testkit/federation/sync-nodes.ts";
 import { freePort } from "../../testkit/free-port.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { addPeer, peersOf } from "../../testkit/running-node.ts";
-import { scriptedPeer } from "../../testkit/scripted-peer.ts";
-import { type SyncNode, startSyncNode, stopNodes } from "../../testkit/sync-nodes.ts";
+import { testAuthority } from "../../testkit/servers/certificate-authority.ts";
 
 const SOON = { timeout: 90_000 };
 const MINUTE_MS = 60_000;

@@ -12,14 +12,14 @@ import type { FederationDocument, TrustDocument } from "../../../node/src/contra
 import { documentDigest } from "../../../node/src/contract/sequenced-documents.ts";
 import type { PolicyRow } from "../../../node/src/features/policies/policy-rows.ts";
 import { blobPath } from "../../../node/src/platform/config/data-files.ts";
-import { releasedProgram } from "../../cluster/released-program.mjs";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { logIn } from "../../testkit/logged-in.ts";
-import { nodeCommandJson, runCommandInProcess, runNodeCommand } from "../../testkit/node-command.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
-import { peersOf, sendNodeCommand } from "../../testkit/running-node.ts";
+import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
+import { logIn } from "../../testkit/clients/logged-in.ts";
+import { nodeCommandJson, runCommandInProcess, runNodeCommand } from "../../testkit/clients/node-command.ts";
+import { peersOf, sendNodeCommand } from "../../testkit/clients/running-node.ts";
+import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 
 const PEER = "ab".repeat(32);
 const OTHER = "cd".repeat(32);

@@ -1,8 +1,8 @@
 /** Copying continues as soon as a peer is back, however long the policy would wait after a failure. */
 import { expect, test } from "vitest";
-import { SYNC_TIMEOUT_MS, startSyncNode, stopNodes, untilPolicy, upload } from "../../testkit/sync-nodes.ts";
-import { testNetwork } from "../../testkit/test-network.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { SYNC_TIMEOUT_MS, startSyncNode, stopNodes, untilPolicy, upload } from "../../testkit/federation/sync-nodes.ts";
+import { testNetwork } from "../../testkit/nodes/test-network.ts";
 
 test("a policy does not wait for the end of its backoff when the peer responds again", async () => {
   await using network = await testNetwork(0);

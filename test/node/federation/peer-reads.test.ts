@@ -12,6 +12,7 @@ import { PeerCaptureQueries } from "../../../node/src/federation/captures/query-
 import type { FollowedMirror } from "../../../node/src/federation/mirrors/follow/mirrors.ts";
 import type { KnownPeer } from "../../../node/src/federation/peers/peer-calls.ts";
 import { cdxWithHolders, dividedCollections } from "../../../node/src/start/divided-collections.ts";
+import { sha256Of } from "../../testkit/clients/uploads.ts";
 import {
   CALLERS,
   configOf,
@@ -19,11 +20,10 @@ import {
   localWebApp,
   startedArchive,
   storeFile,
-} from "../../testkit/archive-in-process.ts";
-import { loopbackCalls } from "../../testkit/loopback-calls.ts";
+} from "../../testkit/components/archive-in-process.ts";
+import { loopbackCalls } from "../../testkit/components/loopback-calls.ts";
+import { gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { sha256Of } from "../../testkit/uploads.ts";
-import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
 
 const OPEN = { access: "Public", embargoSeconds: 0, exclude: [] as string[] } as const;
 const [PEER, GONE] = ["a".repeat(64), "b".repeat(64)];

@@ -6,17 +6,17 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { releasedProgram } from "../../cluster/released-program.mjs";
-import { AdministratorInBrowser } from "../../testkit/administrator-in-browser.ts";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { hasBrowser, openBrowser } from "../../testkit/browser.ts";
-import { editFederationDocument } from "../../testkit/federation-document.ts";
-import { logIn } from "../../testkit/logged-in.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
-import { peersOf } from "../../testkit/running-node.ts";
+import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
+import { AdministratorInBrowser } from "../../testkit/clients/administrator-in-browser.ts";
+import { hasBrowser, openBrowser } from "../../testkit/clients/browser.ts";
+import { logIn } from "../../testkit/clients/logged-in.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { peersOf } from "../../testkit/clients/running-node.ts";
+import { editFederationDocument } from "../../testkit/federation/federation-document.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import type { TestNode } from "../../testkit/nodes/test-node.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import type { TestNode } from "../../testkit/test-node.ts";
 
 const PEER = "ab".repeat(32);
 const ADDRESS = "https://127.0.0.1:9";

@@ -2,14 +2,14 @@
 
 import { expect, test } from "vitest";
 import type { PeerRow } from "../../../node/src/federation/settings/peer-rows.ts";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { getFrom } from "../../testkit/get-from-node.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
-import { addPeer, peersOf } from "../../testkit/running-node.ts";
+import { getFrom } from "../../testkit/clients/get-from-node.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { addPeer, peersOf } from "../../testkit/clients/running-node.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import { testNetwork } from "../../testkit/nodes/test-network.ts";
+import type { TestNode } from "../../testkit/nodes/test-node.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { testNetwork } from "../../testkit/test-network.ts";
-import type { TestNode } from "../../testkit/test-node.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 /** The documented bound. */

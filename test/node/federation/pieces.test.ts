@@ -7,6 +7,7 @@ import { randomBytes } from "node:crypto";
 import { stat } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
 import {
   SYNC_TIMEOUT_MS,
   type SyncNode,
@@ -15,8 +16,7 @@ import {
   stopNodes,
   untilPolicy,
   upload,
-} from "../../testkit/sync-nodes.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
+} from "../../testkit/federation/sync-nodes.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const MIB = 1024 ** 2;

@@ -7,8 +7,8 @@ import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { blobPath } from "../../../node/src/platform/config/data-files.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { type SampleFile, sampleFile } from "../../testkit/uploads.ts";
+import { type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 
 const RECEIVED = 'archivestream_sync_files_total{direction="received"}';
 

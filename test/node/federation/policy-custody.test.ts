@@ -6,10 +6,17 @@
 import { hash as digestOf, randomBytes } from "node:crypto";
 import { afterEach, expect, test } from "vitest";
 import type { CollectionConfig } from "../../../node/src/contract/settings/collections.ts";
-import { storeFile } from "../../testkit/archive-in-process.ts";
-import { DEADLINE_MS, holder, PUBLIC, puller, stopArchives, untilPolicyLine } from "../../testkit/pulling-archive.ts";
-import { sha256Of } from "../../testkit/uploads.ts";
-import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
+import { sha256Of } from "../../testkit/clients/uploads.ts";
+import { storeFile } from "../../testkit/components/archive-in-process.ts";
+import {
+  DEADLINE_MS,
+  holder,
+  PUBLIC,
+  puller,
+  stopArchives,
+  untilPolicyLine,
+} from "../../testkit/components/pulling-archive.ts";
+import { gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 
 afterEach(stopArchives);
 

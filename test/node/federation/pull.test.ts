@@ -11,7 +11,8 @@ import { afterEach, expect, test } from "vitest";
 import { localView } from "../../../node/src/archive/services/view.ts";
 import type { CollectionConfig } from "../../../node/src/contract/settings/collections.ts";
 import type { PolicyLine } from "../../../node/src/federation/sync/report.ts";
-import { storeFile } from "../../testkit/archive-in-process.ts";
+import { sampleFile, sha256Of } from "../../testkit/clients/uploads.ts";
+import { storeFile } from "../../testkit/components/archive-in-process.ts";
 import {
   DEADLINE_MS,
   eventually,
@@ -25,8 +26,7 @@ import {
   stopArchives,
   UNRESTRICTED,
   untilPolicyLine,
-} from "../../testkit/pulling-archive.ts";
-import { sampleFile, sha256Of } from "../../testkit/uploads.ts";
+} from "../../testkit/components/pulling-archive.ts";
 
 /** For a signal that all calls of a test share. */
 const WHOLE_TEST_MS = 4 * DEADLINE_MS;

@@ -11,9 +11,9 @@ import type { LoadedConfig } from "../../../node/src/platform/config/config.ts";
 import { NodeState } from "../../../node/src/platform/lifecycle/node-state.ts";
 import { createLogger } from "../../../node/src/platform/observability/logging.ts";
 import { RequestCounts } from "../../../node/src/web/limits/request-counts.ts";
-import { testAuthority } from "../../testkit/certificate-authority.ts";
 import { freePort } from "../../testkit/free-port.ts";
-import { REDIS_PASSWORD, type RedisServer, startRedis } from "../../testkit/redis-server.ts";
+import { testAuthority } from "../../testkit/servers/certificate-authority.ts";
+import { REDIS_PASSWORD, type RedisServer, startRedis } from "../../testkit/servers/redis-server.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 

@@ -11,9 +11,9 @@ import { RedisConnection } from "../../../node/src/federation/coordination/redis
 import { redisCoordination } from "../../../node/src/federation/coordination/redis-coordination.ts";
 import { RedisGeneration } from "../../../node/src/federation/coordination/redis-generation.ts";
 import { coordinationCompliance } from "../../compliance/coordination.ts";
-import { federatedRequest, federationOf, type PeerHandler } from "../../testkit/federation-in-process.ts";
-import { localServices, onePageResponse } from "../../testkit/one-page-archives.ts";
-import { REDIS_PASSWORD, type RedisServer, startRedis } from "../../testkit/redis-server.ts";
+import { federatedRequest, federationOf, type PeerHandler } from "../../testkit/search/federation-in-process.ts";
+import { localServices, onePageResponse } from "../../testkit/search/one-page-archives.ts";
+import { REDIS_PASSWORD, type RedisServer, startRedis } from "../../testkit/servers/redis-server.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const LONG_MS = 600_000;

@@ -6,11 +6,11 @@
 import { randomBytes } from "node:crypto";
 import { open, readFile, stat, truncate, writeFile } from "node:fs/promises";
 import { afterEach, expect, test } from "vitest";
-import { storeFile } from "../../testkit/archive-in-process.ts";
-import { failingVolume } from "../../testkit/failing-volume.ts";
-import { runsWithoutError } from "../../testkit/no-hard-links.ts";
-import { eventually, holder, puller, stopArchives, untilPolicyLine } from "../../testkit/pulling-archive.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { storeFile } from "../../testkit/components/archive-in-process.ts";
+import { eventually, holder, puller, stopArchives, untilPolicyLine } from "../../testkit/components/pulling-archive.ts";
+import { failingVolume } from "../../testkit/volumes/failing-volume.ts";
+import { runsWithoutError } from "../../testkit/volumes/no-hard-links.ts";
 
 const MIB = 1024 ** 2;
 const SOON = { restMs: 0, passMs: 100, againMs: 100, bytesPerSecond: 1024 * MIB };

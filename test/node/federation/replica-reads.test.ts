@@ -11,17 +11,23 @@ import { DOCUMENT_FILES } from "../../../node/src/contract/documents.ts";
 import { FEDERATION_PATH } from "../../../node/src/contract/federation-url.ts";
 import { MEMBER_PATHS } from "../../../node/src/contract/member-api.ts";
 import { documentDigest } from "../../../node/src/contract/sequenced-documents.ts";
-import { releasedProgram } from "../../cluster/released-program.mjs";
-import { archiveMembers } from "../../testkit/archive-members.ts";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { membersWithBucket } from "../../testkit/members-with-bucket.ts";
-import { nginx } from "../../testkit/nginx.ts";
-import { nodeClient } from "../../testkit/node-client.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { answeredBy, fallbacksOf, PEER_READ_KINDS, PEER_READS, type PeerReadKind } from "../../testkit/peer-reads.ts";
-import { addPeer } from "../../testkit/running-node.ts";
-import { type ThrottlingProxy, throttlingProxy } from "../../testkit/throttling-proxy.ts";
-import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/uploads.ts";
+import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
+import { nodeClient } from "../../testkit/clients/node-client.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { addPeer } from "../../testkit/clients/running-node.ts";
+import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
+import {
+  answeredBy,
+  fallbacksOf,
+  PEER_READ_KINDS,
+  PEER_READS,
+  type PeerReadKind,
+} from "../../testkit/federation/peer-reads.ts";
+import { type ThrottlingProxy, throttlingProxy } from "../../testkit/networks/throttling-proxy.ts";
+import { archiveMembers } from "../../testkit/nodes/archive-members.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { membersWithBucket } from "../../testkit/nodes/members-with-bucket.ts";
+import { nginx } from "../../testkit/servers/nginx.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 /** Slower than the rate limit of searches. */

@@ -2,12 +2,12 @@
 import { cp, mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { type LoggedIn, logIn } from "../../testkit/clients/logged-in.ts";
+import { NodeArchive, type SampleFile, sampleFile, sha256Of } from "../../testkit/clients/uploads.ts";
+import { SYNC_TIMEOUT_MS, SyncNode } from "../../testkit/federation/sync-nodes.ts";
 import { freePort } from "../../testkit/free-port.ts";
-import { type LoggedIn, logIn } from "../../testkit/logged-in.ts";
-import { pngImage } from "../../testkit/png-image.ts";
-import { SYNC_TIMEOUT_MS, SyncNode } from "../../testkit/sync-nodes.ts";
+import { pngImage } from "../../testkit/samples/png-image.ts";
 import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
-import { NodeArchive, type SampleFile, sampleFile, sha256Of } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const SLOW = { timeout: 5 * SYNC_TIMEOUT_MS };

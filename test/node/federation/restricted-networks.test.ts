@@ -4,10 +4,10 @@
  * @module-tag system
  */
 import { test } from "vitest";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { networkNamespace } from "../../testkit/network-namespace.ts";
-import { canRestrictNetworks, LIBRARY_URL, restrictedNetworks } from "../../testkit/restricted-networks.ts";
-import { connectArchives, fillArchives, searchAndCopy } from "../../testkit/three-institutions.ts";
+import { connectArchives, fillArchives, searchAndCopy } from "../../testkit/federation/three-institutions.ts";
+import { networkNamespace } from "../../testkit/networks/network-namespace.ts";
+import { canRestrictNetworks, LIBRARY_URL, restrictedNetworks } from "../../testkit/networks/restricted-networks.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
 
 const WEB = "127.0.0.1:8080";
 

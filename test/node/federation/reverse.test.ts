@@ -9,22 +9,28 @@ import { setTimeout as delay } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
 import { NO_ADDRESS } from "../../../node/src/contract/federation-url.ts";
-import { releasedProgram } from "../../cluster/released-program.mjs";
+import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
 import { REVERSE_RULES } from "../../conformance/reverse-rules.ts";
 import { Visit } from "../../conformance/rule.ts";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
+import { type LoggedIn, logIn } from "../../testkit/clients/logged-in.ts";
+import { nodeClient } from "../../testkit/clients/node-client.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { addPeer, peersOf, sendNodeCommand } from "../../testkit/clients/running-node.ts";
+import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
+import { scriptedPeer } from "../../testkit/federation/scripted-peer.ts";
+import { controlMessages, scriptedStream } from "../../testkit/federation/scripted-stream.ts";
+import {
+  type SyncNode,
+  startSyncNode,
+  startSyncProcess,
+  stopNodes,
+  upload,
+} from "../../testkit/federation/sync-nodes.ts";
 import { freePort } from "../../testkit/free-port.ts";
-import { type LoggedIn, logIn } from "../../testkit/logged-in.ts";
-import { hasNginx, nginx } from "../../testkit/nginx.ts";
-import { nodeClient } from "../../testkit/node-client.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
-import { addPeer, peersOf, sendNodeCommand } from "../../testkit/running-node.ts";
-import { scriptedPeer } from "../../testkit/scripted-peer.ts";
-import { controlMessages, scriptedStream } from "../../testkit/scripted-stream.ts";
-import { type SyncNode, startSyncNode, startSyncProcess, stopNodes, upload } from "../../testkit/sync-nodes.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import { hasNginx, nginx } from "../../testkit/servers/nginx.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const MEET = { deadlineMs: 90_000 };

@@ -7,6 +7,7 @@ import { randomBytes } from "node:crypto";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
+import { DEFAULT_COLLECTION, NodeArchive, type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
 import {
   partSize,
   SYNC_TIMEOUT_MS,
@@ -17,9 +18,8 @@ import {
   untilPolicy,
   untilReceived,
   upload,
-} from "../../testkit/sync-nodes.ts";
-import { type ThrottlingProxy, throttlingProxy } from "../../testkit/throttling-proxy.ts";
-import { DEFAULT_COLLECTION, NodeArchive, type SampleFile, sampleFile } from "../../testkit/uploads.ts";
+} from "../../testkit/federation/sync-nodes.ts";
+import { type ThrottlingProxy, throttlingProxy } from "../../testkit/networks/throttling-proxy.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const MIB = 1024 ** 2;

@@ -5,10 +5,10 @@
  */
 import { expect, test } from "vitest";
 import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { addPeer, sendNodeCommand } from "../../testkit/running-node.ts";
-import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { addPeer, sendNodeCommand } from "../../testkit/clients/running-node.ts";
+import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const SOON = { deadlineMs: 180_000, everyMs: 500 };

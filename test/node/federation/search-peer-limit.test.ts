@@ -6,13 +6,13 @@
 import { expect, test } from "vitest";
 import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
 import { searchPeersMembers } from "../../../node/src/contract/search-peers.ts";
-import { releasedProgram } from "../../cluster/released-program.mjs";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { editFederationDocument } from "../../testkit/federation-document.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
+import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
+import { editFederationDocument } from "../../testkit/federation/federation-document.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 
 test("a released node starts with the members that the operator writes, but not with a larger maxPeers", {
   tags: "system",

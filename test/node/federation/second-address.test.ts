@@ -5,11 +5,11 @@
  */
 import { expect, test } from "vitest";
 import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
-import { nodeClient } from "../../testkit/node-client.ts";
-import { nodeWithPeers } from "../../testkit/node-with-peers.ts";
-import { onePageResponse } from "../../testkit/one-page-archives.ts";
-import { scriptedPeer } from "../../testkit/scripted-peer.ts";
-import { throttlingProxy } from "../../testkit/throttling-proxy.ts";
+import { nodeClient } from "../../testkit/clients/node-client.ts";
+import { nodeWithPeers } from "../../testkit/federation/node-with-peers.ts";
+import { scriptedPeer } from "../../testkit/federation/scripted-peer.ts";
+import { throttlingProxy } from "../../testkit/networks/throttling-proxy.ts";
+import { onePageResponse } from "../../testkit/search/one-page-archives.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const FAST = 100_000_000;

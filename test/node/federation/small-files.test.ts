@@ -8,7 +8,8 @@ import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
 import { createFileBlobStore } from "../../../node/src/archive/storage/file-blob-store.ts";
 import { BLOB_BATCH, frameHead } from "../../../node/src/protocol/blob-batch.ts";
-import { CALLERS, storeFile } from "../../testkit/archive-in-process.ts";
+import { NodeArchive, sampleFile, sha256Of } from "../../testkit/clients/uploads.ts";
+import { CALLERS, storeFile } from "../../testkit/components/archive-in-process.ts";
 import {
   DEADLINE_MS,
   holder,
@@ -19,10 +20,9 @@ import {
   stopArchives,
   UNRESTRICTED,
   untilPolicyLine,
-} from "../../testkit/pulling-archive.ts";
-import { startNodePair, stopNodes, untilCopied, upload } from "../../testkit/sync-nodes.ts";
+} from "../../testkit/components/pulling-archive.ts";
+import { startNodePair, stopNodes, untilCopied, upload } from "../../testkit/federation/sync-nodes.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { NodeArchive, sampleFile, sha256Of } from "../../testkit/uploads.ts";
 
 const FILES = Array.from({ length: 40 }, (_, at) => sampleFile({ name: `small ${at}`, pages: 1 }));
 

@@ -5,9 +5,16 @@
  */
 import { randomBytes } from "node:crypto";
 import { afterEach, expect, test } from "vitest";
-import { storeFile } from "../../testkit/archive-in-process.ts";
-import { holder, PEER, puller, serveToPeers, stopArchives, untilPolicyLine } from "../../testkit/pulling-archive.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { storeFile } from "../../testkit/components/archive-in-process.ts";
+import {
+  holder,
+  PEER,
+  puller,
+  serveToPeers,
+  stopArchives,
+  untilPolicyLine,
+} from "../../testkit/components/pulling-archive.ts";
 
 const MIB = 1024 ** 2;
 const B = "b".repeat(64);

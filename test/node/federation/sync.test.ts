@@ -4,9 +4,16 @@ import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
 import { seededRandom } from "../../fuzz/random.ts";
+import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
+import {
+  partSize,
+  startNodePair,
+  stopNodes,
+  untilCopied,
+  untilReceived,
+  upload,
+} from "../../testkit/federation/sync-nodes.ts";
 import { testSeed } from "../../testkit/seeded-random.ts";
-import { partSize, startNodePair, stopNodes, untilCopied, untilReceived, upload } from "../../testkit/sync-nodes.ts";
-import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 
 /** Large enough that its transfer can be interrupted. */
 const LARGE_PAGES = 24;

@@ -7,25 +7,27 @@ import { afterEach, describe, expect, test } from "vitest";
 import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
 import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
 import { embeddedConfig } from "../../../node/src/platform/config/config.ts";
-import { releasedProgram } from "../../cluster/released-program.mjs";
-import { archiveMembers } from "../../testkit/archive-members.ts";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
+import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
+import { nodeClient } from "../../testkit/clients/node-client.ts";
+import { addPeer, peersOf } from "../../testkit/clients/running-node.ts";
+import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
+import { scriptedPeer } from "../../testkit/federation/scripted-peer.ts";
+import { scriptedTunnel } from "../../testkit/federation/scripted-tunnel.ts";
+import { type SyncNode, startSyncNode, stopNodes, untilCopied, upload } from "../../testkit/federation/sync-nodes.ts";
 import { freePort } from "../../testkit/free-port.ts";
-import { hasNginx, nginx } from "../../testkit/nginx.ts";
-import { nodeClient } from "../../testkit/node-client.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
-import { addPeer, peersOf } from "../../testkit/running-node.ts";
-import { scriptedPeer } from "../../testkit/scripted-peer.ts";
-import { scriptedTunnel } from "../../testkit/scripted-tunnel.ts";
-import { type SyncNode, startSyncNode, stopNodes, untilCopied, upload } from "../../testkit/sync-nodes.ts";
+import { throttlingProxy } from "../../testkit/networks/throttling-proxy.ts";
+import { archiveMembers } from "../../testkit/nodes/archive-members.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import { hasNginx, nginx } from "../../testkit/servers/nginx.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { throttlingProxy } from "../../testkit/throttling-proxy.ts";
-import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const MEET = { deadlineMs: 90_000 };
 const LOCAL = ["--allow-net", "127.0.0.0/8"];
-const HASTY_CLOCK = { NODE_OPTIONS: `--import=${new URL("../../testkit/offset-clock.mjs", import.meta.url).href}` };
+const HASTY_CLOCK = {
+  NODE_OPTIONS: `--import=${new URL("../../testkit/clocks/offset-clock.mjs", import.meta.url).href}`,
+};
 
 afterEach(stopNodes);
 

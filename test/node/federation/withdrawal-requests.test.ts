@@ -3,11 +3,11 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { json } from "node:stream/consumers";
 import { expect, test } from "vitest";
 import { type SignedWithdrawalRequest, signWithdrawalRequest } from "../../../node/src/protocol/withdrawal-request.ts";
-import { logIn } from "../../testkit/logged-in.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
-import { sendNodeCommand } from "../../testkit/running-node.ts";
-import { scriptedPeer } from "../../testkit/scripted-peer.ts";
-import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
+import { logIn } from "../../testkit/clients/logged-in.ts";
+import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
+import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
+import { scriptedPeer } from "../../testkit/federation/scripted-peer.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const DEADLINE_MS = 60_000;

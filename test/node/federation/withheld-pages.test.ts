@@ -7,11 +7,11 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
 import { DEFAULT_LIMITS } from "../../../node/src/contract/config-schema.ts";
-import { logIn } from "../../testkit/logged-in.ts";
-import { nodeClient } from "../../testkit/node-client.ts";
-import { SYNC_TIMEOUT_MS, startSyncNode, stopNodes, upload } from "../../testkit/sync-nodes.ts";
+import { logIn } from "../../testkit/clients/logged-in.ts";
+import { nodeClient } from "../../testkit/clients/node-client.ts";
+import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
+import { SYNC_TIMEOUT_MS, startSyncNode, stopNodes, upload } from "../../testkit/federation/sync-nodes.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/uploads.ts";
 
 const SOON = { timeout: SYNC_TIMEOUT_MS, interval: 250 };
 const SERVED = { capture: 200, hits: 1 };

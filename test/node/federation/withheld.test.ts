@@ -5,10 +5,10 @@
  */
 import { expect, test } from "vitest";
 import { createWithheld } from "../../../node/src/archive/withdrawals/withheld.ts";
-import { configOf, startedArchive, storeFile } from "../../testkit/archive-in-process.ts";
+import { sha256Of } from "../../testkit/clients/uploads.ts";
+import { configOf, startedArchive, storeFile } from "../../testkit/components/archive-in-process.ts";
+import { gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { sha256Of } from "../../testkit/uploads.ts";
-import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
 
 const DATE = "2020-01-02T03:04:05Z";
 const PAGE = { urlkey: "example,gone)/", timestamp: "20200102030405" };

@@ -1,10 +1,10 @@
 /** What holders notice when the owner's configuration takes a collection over, or lacks it for a while. */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { DeclaredCampaign } from "../../testkit/campaign-archives.ts";
-import { formGroup, GROUP } from "../../testkit/group-archives.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { type TestNetwork, testNetwork } from "../../testkit/test-network.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { DeclaredCampaign } from "../../testkit/federation/campaign-archives.ts";
+import { formGroup, GROUP } from "../../testkit/federation/group-archives.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { type TestNetwork, testNetwork } from "../../testkit/nodes/test-network.ts";
 
 const cleanUp = new AsyncDisposableStack();
 const [first, second] = [sampleFile({ name: "first", pages: 2 }), sampleFile({ name: "second", pages: 1 })];

@@ -3,8 +3,8 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { federationUrl } from "../../../node/src/contract/federation-url.ts";
-import { GROUP, untilGroup, untilMember, untilNoMember } from "../../testkit/group-archives.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
+import { GROUP, untilGroup, untilMember, untilNoMember } from "../../testkit/federation/group-archives.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 
 const entry = { name: GROUP, space: 2 ** 30 };

@@ -1,8 +1,8 @@
 /** Members that leave together, refuse a copy, or remove the group and join it again. */
 import { expect, test } from "vitest";
-import { formGroup, GROUP, joinGroup, untilGroup, untilMember } from "../../testkit/group-archives.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { type SampleFile, sampleFile } from "../../testkit/uploads.ts";
+import { type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
+import { formGroup, GROUP, joinGroup, untilGroup, untilMember } from "../../testkit/federation/group-archives.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 
 async function place(owner: MirrorArchive, name: string, access: "Public" | "Private"): Promise<SampleFile> {
   const file = sampleFile({ name, pages: 1 });

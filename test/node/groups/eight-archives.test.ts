@@ -5,10 +5,17 @@
  * @module-tag system
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { formGroup, GROUP, joinGroup, untilGroup, untilMember, untilNoMember } from "../../testkit/group-archives.ts";
-import { killable, MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { nodeClient } from "../../testkit/node-client.ts";
-import { type SampleFile, sampleFile } from "../../testkit/uploads.ts";
+import { nodeClient } from "../../testkit/clients/node-client.ts";
+import { type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
+import {
+  formGroup,
+  GROUP,
+  joinGroup,
+  untilGroup,
+  untilMember,
+  untilNoMember,
+} from "../../testkit/federation/group-archives.ts";
+import { killable, MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 
 const NAMES = ["library", "museum", "college", "leaver", "cramped", "newcomer"] as const;
 type Name = (typeof NAMES)[number] | "coordinator" | "portless";

@@ -1,9 +1,9 @@
 /** Administrators set up a group with nothing but the forms that its pages show, and few of them. */
 import { expect, test } from "vitest";
-import { untilGroup, untilMember } from "../../testkit/group-archives.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { untilGroup, untilMember } from "../../testkit/federation/group-archives.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const PAGE = "/_group?name=heritage";

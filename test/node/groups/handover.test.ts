@@ -1,9 +1,9 @@
 /** Owners hand collections to other members of a group of real archives, and the holders follow. */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { formGroup, GROUP, untilGroup, untilMember } from "../../testkit/group-archives.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { nodeClient } from "../../testkit/node-client.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
+import { nodeClient } from "../../testkit/clients/node-client.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { formGroup, GROUP, untilGroup, untilMember } from "../../testkit/federation/group-archives.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 
 const cleanUp = new AsyncDisposableStack();
 let archives: Readonly<Record<"first" | "second" | "holder", MirrorArchive>>;

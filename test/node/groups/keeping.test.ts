@@ -1,10 +1,10 @@
 /** What a member does with the collections that it keeps for others: show, restrict, refuse and free them. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { formGroup, GROUP, untilMember } from "../../testkit/group-archives.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { type TestNetwork, testNetwork } from "../../testkit/test-network.ts";
-import { type SampleFile, sampleFile } from "../../testkit/uploads.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
+import { formGroup, GROUP, untilMember } from "../../testkit/federation/group-archives.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { type TestNetwork, testNetwork } from "../../testkit/nodes/test-network.ts";
 
 const cleanUp = new AsyncDisposableStack();
 const [first, second] = [sampleFile({ name: "first", pages: 2 }), sampleFile({ name: "second", pages: 2 })];

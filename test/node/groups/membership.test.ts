@@ -4,9 +4,9 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { formatInvitation } from "../../../node/src/contract/invitation.ts";
 import { readInvitation } from "../../../node/src/federation/invitations/errors.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
-import { GROUP, joinGroup, untilGroup, untilMember, untilNoMember } from "../../testkit/group-archives.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { GROUP, joinGroup, untilGroup, untilMember, untilNoMember } from "../../testkit/federation/group-archives.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 
 const name = GROUP;
 const space = 2 ** 30;

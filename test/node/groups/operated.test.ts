@@ -11,12 +11,12 @@ import type { AdminGroups } from "../../../node/src/contract/groups-report.ts";
 import { documentDigest } from "../../../node/src/contract/sequenced-documents.ts";
 import { SETTINGS_FILE } from "../../../node/src/contract/settings-files.ts";
 import { SETTINGS_VARIABLES } from "../../../node/src/contract/variables.ts";
-import { GROUP, joinGroup, untilMember } from "../../testkit/group-archives.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { type OperatedMember, operatedArchive } from "../../testkit/operated-archive.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { type NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
+import { GROUP, joinGroup, untilMember } from "../../testkit/federation/group-archives.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { type OperatedMember, operatedArchive } from "../../testkit/nodes/operated-archive.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { type NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 
 const POLL = { timeout: 90_000, interval: 250 };
 const [name, space] = [GROUP, 2 ** 30];

@@ -2,11 +2,18 @@
 import { rm } from "node:fs/promises";
 import { expect, test } from "vitest";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
-import { formGroup, GROUP, joinGroup, untilGroup, untilMember, untilNoMember } from "../../testkit/group-archives.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { scriptedPeer } from "../../testkit/scripted-peer.ts";
-import { testNetwork } from "../../testkit/test-network.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import {
+  formGroup,
+  GROUP,
+  joinGroup,
+  untilGroup,
+  untilMember,
+  untilNoMember,
+} from "../../testkit/federation/group-archives.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { scriptedPeer } from "../../testkit/federation/scripted-peer.ts";
+import { testNetwork } from "../../testkit/nodes/test-network.ts";
 
 const name = GROUP;
 const SLOW = { timeout: 180_000 };

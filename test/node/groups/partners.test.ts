@@ -1,7 +1,7 @@
 /** A campaign that invites a group, and what the partners of an archive see after it has changed its key. */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { formGroup, GROUP, joinGroup, untilMember } from "../../testkit/group-archives.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
+import { formGroup, GROUP, joinGroup, untilMember } from "../../testkit/federation/group-archives.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 
 const cleanUp = new AsyncDisposableStack();
 let a: MirrorArchive;

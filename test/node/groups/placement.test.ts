@@ -1,9 +1,9 @@
 /** An owner places its collections in a group of real archives, and follows what becomes of them and of the members. */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { GroupCollection } from "../../../node/src/contract/group-view.ts";
-import { formGroup, GROUP, joinGroup, untilMember } from "../../testkit/group-archives.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { formGroup, GROUP, joinGroup, untilMember } from "../../testkit/federation/group-archives.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 
 const cleanUp = new AsyncDisposableStack();
 let archives: Readonly<Record<"owner" | "large" | "medium" | "small", MirrorArchive>>;

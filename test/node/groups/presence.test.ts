@@ -1,11 +1,11 @@
 /** What whole nodes know of the other members of their group. */
 import { expect, test } from "vitest";
-import { GROUP } from "../../testkit/group-archives.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
-import { sendNodeCommand } from "../../testkit/running-node.ts";
+import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
+import { GROUP } from "../../testkit/federation/group-archives.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import { testNetwork } from "../../testkit/nodes/test-network.ts";
+import type { TestNode } from "../../testkit/nodes/test-node.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { testNetwork } from "../../testkit/test-network.ts";
-import type { TestNode } from "../../testkit/test-node.ts";
 
 const name = GROUP;
 const SOON = { deadlineMs: 120_000 };

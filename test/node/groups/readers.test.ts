@@ -1,11 +1,11 @@
 /** What anonymous readers of a member get from a group: lists without unlisted collections, and citations. */
 import { createHash } from "node:crypto";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { formGroup, GROUP } from "../../testkit/group-archives.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { nodeClient } from "../../testkit/node-client.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
-import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
+import { nodeClient } from "../../testkit/clients/node-client.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { formGroup, GROUP } from "../../testkit/federation/group-archives.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 
 const cleanUp = new AsyncDisposableStack();
 const TIME = "20100101000000";

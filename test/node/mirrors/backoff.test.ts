@@ -1,8 +1,8 @@
 /** Earlier failures do not delay what follows from a change at the owner. The tests share two archives and their clock. */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { type TestNetwork, testNetwork } from "../../testkit/test-network.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { type TestNetwork, testNetwork } from "../../testkit/nodes/test-network.ts";
 
 /** Mostly skipped time. */
 const EVENTUALLY = { deadlineMs: 600_000 };

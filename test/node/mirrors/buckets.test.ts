@@ -6,11 +6,11 @@
 import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { killable, MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { runNodeCommand } from "../../testkit/node-command.ts";
-import { s3Bucket } from "../../testkit/s3-bucket.ts";
-import { S3_PROGRAM } from "../../testkit/s3-service.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
+import { runNodeCommand } from "../../testkit/clients/node-command.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { killable, MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { s3Bucket } from "../../testkit/servers/s3-bucket.ts";
+import { S3_PROGRAM } from "../../testkit/servers/s3-service.ts";
 
 const FULL = { tags: "full", skip: S3_PROGRAM === undefined, timeout: 600_000 };
 const sample = (name: string) => sampleFile({ name, pages: 2 });

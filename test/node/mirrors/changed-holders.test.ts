@@ -3,9 +3,9 @@ import { readdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { addPeer } from "../../testkit/running-node.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
+import { addPeer } from "../../testkit/clients/running-node.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 
 const file = sampleFile({ name: "papers", pages: 1 });
 

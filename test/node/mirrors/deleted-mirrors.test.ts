@@ -1,7 +1,7 @@
 /** Which files of a deleted mirror a later mirror copies again. */
 import { expect, test } from "vitest";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 
 test("the files of a deleted mirror are copied again, unless they were withdrawn or restricted", async () => {
   await using cleanUp = new AsyncDisposableStack();

@@ -9,12 +9,12 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { Visit } from "../../conformance/rule.ts";
-import { killable, MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { type NodeResponse, nodeClient } from "../../testkit/node-client.ts";
-import { runNodeCommand } from "../../testkit/node-command.ts";
-import { type ScriptedPeer, scriptedPeer } from "../../testkit/scripted-peer.ts";
+import { type NodeResponse, nodeClient } from "../../testkit/clients/node-client.ts";
+import { runNodeCommand } from "../../testkit/clients/node-command.ts";
+import { type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
+import { killable, MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { type ScriptedPeer, scriptedPeer } from "../../testkit/federation/scripted-peer.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { type SampleFile, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const FILES_PER_COLLECTION = 5;

@@ -7,10 +7,10 @@ import { randomBytes } from "node:crypto";
 import { rm, writeFile } from "node:fs/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { blobPath, dataFiles } from "../../../node/src/platform/config/data-files.ts";
-import { DeclaredCampaign, holdPage, startSites } from "../../testkit/campaign-archives.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
-import { startWebsite } from "../../testkit/website.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { DeclaredCampaign, holdPage, startSites } from "../../testkit/federation/campaign-archives.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { startWebsite } from "../../testkit/servers/website.ts";
 
 const cleanUp = new AsyncDisposableStack();
 let owner: MirrorArchive;

@@ -4,12 +4,12 @@
  * @module-tag system
  */
 import { expect, test } from "vitest";
-import { releasedProgram } from "../../cluster/released-program.mjs";
-import { archiveMembers } from "../../testkit/archive-members.ts";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { addPeer } from "../../testkit/running-node.ts";
-import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
+import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
+import { addPeer } from "../../testkit/clients/running-node.ts";
+import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { archiveMembers } from "../../testkit/nodes/archive-members.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
 
 test("a read replica shows a mirror under the rules in force", { tags: "full" }, async () => {
   await using cleanUp = new AsyncDisposableStack();

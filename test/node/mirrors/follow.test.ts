@@ -5,10 +5,10 @@
  */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { SiteListing } from "../../../node/src/archive/services/site-list.ts";
-import { killable, MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { pngImage } from "../../testkit/png-image.ts";
-import { type SampleFile, sampleFile } from "../../testkit/uploads.ts";
-import { httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
+import { type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
+import { killable, MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { pngImage } from "../../testkit/samples/png-image.ts";
+import { httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 
 const cleanUp = new AsyncDisposableStack();
 let owner: MirrorArchive;

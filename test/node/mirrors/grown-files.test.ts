@@ -7,11 +7,11 @@ import { execFileSync } from "node:child_process";
 import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { releasedProgram } from "../../cluster/released-program.mjs";
-import { exportedPackage } from "../../testkit/exported-package.ts";
-import { killable, MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { grown, sourceFolder } from "../../testkit/source-folder.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
+import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
+import { exportedPackage } from "../../testkit/clients/exported-package.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { killable, MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { grown, sourceFolder } from "../../testkit/samples/source-folder.ts";
 
 const short = sampleFile({ name: "short", pages: 1 });
 const long = grown(short, "long");

@@ -9,10 +9,10 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { keyDigest } from "../../../node/src/features/sources/imported-files.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
-import { killable, MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { runCommandInProcess, runNodeCommand } from "../../testkit/node-command.ts";
-import { sourceFolder } from "../../testkit/source-folder.ts";
-import { type SampleFile, sampleFile } from "../../testkit/uploads.ts";
+import { runCommandInProcess, runNodeCommand } from "../../testkit/clients/node-command.ts";
+import { type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
+import { killable, MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { sourceFolder } from "../../testkit/samples/source-folder.ts";
 
 const small = (name: string) => sampleFile({ name, pages: 2 });
 /** Fetched in pieces. */

@@ -7,9 +7,9 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
 import { FEDERATION_PATH } from "../../../node/src/contract/federation-url.ts";
 import { ALL_ARCHIVES } from "../../../node/src/contract/replay-path.ts";
-import { killable, MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
-import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { killable, MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 
 const cleanUp = new AsyncDisposableStack();
 let owner: MirrorArchive;

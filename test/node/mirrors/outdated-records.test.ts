@@ -1,9 +1,9 @@
 /** A record that lacks the owner's last decisions makes nobody erase, adopt or show more than the owner wanted. */
 import { expect, test } from "vitest";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { testNetwork } from "../../testkit/test-network.ts";
-import { type SampleFile, sampleFile } from "../../testkit/uploads.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { testNetwork } from "../../testkit/nodes/test-network.ts";
 
 const SOON = { deadlineMs: 120_000 };
 const [first, second] = [sampleFile({ name: "first", pages: 2 }), sampleFile({ name: "second", pages: 2 })];

@@ -1,8 +1,8 @@
 /** The rules of a mirror apply to the files of its collection, wherever they are read from, and to nothing else. */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { type SampleFile, sampleFile, sha256Of } from "../../testkit/uploads.ts";
-import { httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
+import { type SampleFile, sampleFile, sha256Of } from "../../testkit/clients/uploads.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 
 const cleanUp = new AsyncDisposableStack();
 let owner: MirrorArchive;

@@ -6,10 +6,10 @@
 import { readFile } from "node:fs/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
-import { releasedProgram } from "../../cluster/released-program.mjs";
-import { killable, MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { type SampleFile, sampleFile } from "../../testkit/uploads.ts";
+import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
+import { killable, MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 
 const cleanUp = new AsyncDisposableStack();
 let owner: MirrorArchive;

@@ -8,13 +8,13 @@ import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { blobPath, dataFiles } from "../../../node/src/platform/config/data-files.ts";
-import { releasedProgram } from "../../cluster/released-program.mjs";
+import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
+import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
+import { SYNC_TIMEOUT_MS, SyncNode } from "../../testkit/federation/sync-nodes.ts";
 import { freePort } from "../../testkit/free-port.ts";
-import { SYNC_TIMEOUT_MS, SyncNode } from "../../testkit/sync-nodes.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 
-const SKIPPING_CLOCK = new URL("../../testkit/skip-monotonic-time.mjs", import.meta.url);
+const SKIPPING_CLOCK = new URL("../../testkit/clocks/skip-monotonic-time.mjs", import.meta.url);
 const POLL = { timeout: SYNC_TIMEOUT_MS, interval: 200 };
 const collection = "default";
 

@@ -6,9 +6,9 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { releasedProgram } from "../../cluster/released-program.mjs";
-import { killable, MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
+import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { killable, MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 
 test("a released node gets no rules as an ordinary holder, and closed mirrors reopen only by admission", {
   timeout: 600_000,

@@ -5,11 +5,11 @@
  */
 import { expect, test } from "vitest";
 import { federationUrl } from "../../../node/src/contract/federation-url.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import type { SyncNode } from "../../testkit/federation/sync-nodes.ts";
 import { freePort } from "../../testkit/free-port.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { type OperatedMember, operatedArchive } from "../../testkit/operated-archive.ts";
-import type { SyncNode } from "../../testkit/sync-nodes.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
+import { type OperatedMember, operatedArchive } from "../../testkit/nodes/operated-archive.ts";
 
 const file = sampleFile({ name: "town", pages: 2 });
 const [hidden = "", kept = ""] = file.urls;

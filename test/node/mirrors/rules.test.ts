@@ -3,10 +3,10 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { CopyHolder } from "../../../node/src/contract/copy-map.ts";
 import type { MirrorSetting } from "../../../node/src/contract/settings/mirrors.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { type SampleFile, sampleFile, sha256Of } from "../../testkit/uploads.ts";
-import { gzipEach, pageRecord } from "../../testkit/warc-builder.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { type SampleFile, sampleFile, sha256Of } from "../../testkit/clients/uploads.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { gzipEach, pageRecord } from "../../testkit/samples/warc-builder.ts";
 
 const cleanUp = new AsyncDisposableStack();
 let owner: MirrorArchive;

@@ -1,7 +1,7 @@
 /** What happens at a holder when a collection is no longer declared, as after the deletion of an ArchiveCollection. */
 import { expect, test } from "vitest";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 
 test("a holder that consents to deletions keeps the files, and follows again when the collection returns", async () => {
   await using cleanUp = new AsyncDisposableStack();

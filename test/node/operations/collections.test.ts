@@ -1,8 +1,8 @@
 /** Collections, their tags and their withdrawals as resources of the API. */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { startTestNode } from "../../testkit/node-in-process.ts";
-import { sendNodeCommand } from "../../testkit/running-node.ts";
-import type { TestNode } from "../../testkit/test-node.ts";
+import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import type { TestNode } from "../../testkit/nodes/test-node.ts";
 
 let node: TestNode;
 beforeAll(async () => {

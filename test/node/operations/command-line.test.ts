@@ -8,11 +8,11 @@ import { type AddressInfo, connect } from "node:net";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { createClient } from "../../../node/src/client/client.ts";
-import { runCommandInProcess as run } from "../../testkit/node-command.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
+import { runCommandInProcess as run } from "../../testkit/clients/node-command.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import type { TestNode } from "../../testkit/nodes/test-node.ts";
+import { gzipEach, pageRecord, warcinfo } from "../../testkit/samples/warc-builder.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import type { TestNode } from "../../testkit/test-node.ts";
-import { gzipEach, pageRecord, warcinfo } from "../../testkit/warc-builder.ts";
 
 const MIB = 1024 ** 2;
 let node: TestNode;

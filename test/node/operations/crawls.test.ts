@@ -5,13 +5,13 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { runOnStoppedNode } from "../../../node/src/cli/stopped/stopped-parts.ts";
 import type { CrawlStatus } from "../../../node/src/collect/crawl/crawl-service.ts";
-import { type LoggedIn, logIn } from "../../testkit/logged-in.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
-import { sendNodeCommand } from "../../testkit/running-node.ts";
+import { type LoggedIn, logIn } from "../../testkit/clients/logged-in.ts";
+import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import type { TestNode } from "../../testkit/nodes/test-node.ts";
+import { startWebsite, type Website } from "../../testkit/servers/website.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import type { TestNode } from "../../testkit/test-node.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { startWebsite, type Website } from "../../testkit/website.ts";
 
 /** Crawls with this schedule do not run during the tests. */
 const schedule = "0 0 29 2 *";

@@ -1,9 +1,9 @@
 /** Two archives connect, copy and mirror through the API alone. The tests build on each other. */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { logIn } from "../../testkit/logged-in.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
-import { sendNodeCommand } from "../../testkit/running-node.ts";
-import type { TestNode } from "../../testkit/test-node.ts";
+import { logIn } from "../../testkit/clients/logged-in.ts";
+import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import type { TestNode } from "../../testkit/nodes/test-node.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const SOON = { deadlineMs: 20_000 };

@@ -6,15 +6,15 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { buildProgram } from "../../../build/programs.mjs";
 import { loadCommands } from "../../../node/src/cli/groups.ts";
 import { documentDigest } from "../../../node/src/contract/sequenced-documents.ts";
+import { PLUGIN, pluginAt } from "../../testkit/clients/plugin-at-node.ts";
+import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
 import { freePort } from "../../testkit/free-port.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
-import { PLUGIN, pluginAt } from "../../testkit/plugin-at-node.ts";
-import { sendNodeCommand } from "../../testkit/running-node.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import type { TestNode } from "../../testkit/nodes/test-node.ts";
+import { startWebsite } from "../../testkit/servers/website.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import type { TestNode } from "../../testkit/test-node.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { startWebsite } from "../../testkit/website.ts";
 
 type Plugin = Awaited<ReturnType<typeof pluginAt>>;
 

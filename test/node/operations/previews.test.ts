@@ -15,11 +15,11 @@ import {
 import type { AnyOperation } from "../../../node/src/operations/operation.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { socketFile } from "../../../node/src/start/control/socket-path.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { runCommandInProcess as run } from "../../testkit/node-command.ts";
+import { runCommandInProcess as run } from "../../testkit/clients/node-command.ts";
+import { sampleFile, sha256Of } from "../../testkit/clients/uploads.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { sampleFile, sha256Of } from "../../testkit/uploads.ts";
-import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
 
 const cleanUp = new AsyncDisposableStack();
 let owner: MirrorArchive;

@@ -3,14 +3,14 @@ import { statfsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { ProblemCode } from "../../../node/src/contract/archive-problems.ts";
-import { DeclaredCampaign } from "../../testkit/campaign-archives.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { startWithConfig } from "../../testkit/reconfigured-node.ts";
-import { sendNodeCommand } from "../../testkit/running-node.ts";
-import { type TestNetwork, testNetwork } from "../../testkit/test-network.ts";
-import type { TestNode } from "../../testkit/test-node.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
-import { startWebsite } from "../../testkit/website.ts";
+import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { DeclaredCampaign } from "../../testkit/federation/campaign-archives.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { startWithConfig } from "../../testkit/nodes/reconfigured-node.ts";
+import { type TestNetwork, testNetwork } from "../../testkit/nodes/test-network.ts";
+import type { TestNode } from "../../testkit/nodes/test-node.ts";
+import { startWebsite } from "../../testkit/servers/website.ts";
 
 /** Mostly skipped time. */
 const EVENTUALLY = { deadlineMs: 180_000 };

@@ -3,11 +3,11 @@ import { randomBytes } from "node:crypto";
 import { statfsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { nodeClient } from "../../testkit/node-client.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
-import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/uploads.ts";
-import { startWebsite } from "../../testkit/website.ts";
+import { nodeClient } from "../../testkit/clients/node-client.ts";
+import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import { startWebsite } from "../../testkit/servers/website.ts";
 
 const cleanUp = new AsyncDisposableStack();
 let owner: MirrorArchive;

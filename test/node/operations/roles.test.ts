@@ -5,9 +5,9 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { ROLES, type Role } from "../../../node/src/archive/caller.ts";
 import { OPERATIONS } from "../../../node/src/features/operations.ts";
 import { type AnyOperation, bindingOf } from "../../../node/src/operations/operation.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
-import { sendNodeCommand } from "../../testkit/running-node.ts";
-import type { TestNode } from "../../testkit/test-node.ts";
+import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import type { TestNode } from "../../testkit/nodes/test-node.ts";
 
 interface User {
   readonly role?: Role;

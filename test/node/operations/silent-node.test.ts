@@ -7,7 +7,7 @@ import { once } from "node:events";
 import { createServer } from "node:net";
 import { expect, test } from "vitest";
 import { socketFile } from "../../../node/src/start/control/socket-path.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 
 test("a command gives up on a silent node after the time limit of its operation", { timeout: 120_000 }, async () => {

@@ -2,12 +2,12 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { startTestNode } from "../../testkit/node-in-process.ts";
-import { sendNodeCommand } from "../../testkit/running-node.ts";
+import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import type { TestNode } from "../../testkit/nodes/test-node.ts";
+import { startWebsite } from "../../testkit/servers/website.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import type { TestNode } from "../../testkit/test-node.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { startWebsite } from "../../testkit/website.ts";
 
 const cleanUp = new AsyncDisposableStack();
 let node: TestNode;

@@ -2,8 +2,8 @@
 import { expect, test } from "vitest";
 import { loadCommands } from "../../../node/src/cli/groups.ts";
 import { parse as parseWith } from "../../../node/src/cli/program.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
 import { isRepeatable, linesOf } from "./command-lines.ts";
 import { type Output, withoutAdditions } from "./command-output.ts";
 import { readRecords } from "./records.ts";

@@ -2,10 +2,10 @@
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import type { TObject } from "typebox";
-import { releasedFolder, releasedProgram } from "../../cluster/released-program.mjs";
-import { LAST_RELEASE } from "../../cluster/releases.mjs";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import type { CommandResult } from "../../testkit/node-command.ts";
+import { releasedFolder, releasedProgram } from "../../../tools/cluster/released-program.mjs";
+import { LAST_RELEASE } from "../../../tools/cluster/releases.mjs";
+import type { CommandResult } from "../../testkit/clients/node-command.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
 import { type OpenApiDocument, routesOf } from "./api-routes.ts";
 import { commandsIn, isRepeatable, type Synopsis, synopsisIn } from "./command-lines.ts";
 import { writeRecord } from "./records.ts";

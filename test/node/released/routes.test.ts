@@ -1,6 +1,6 @@
 /** The OpenAPI document still promises what those of releases did. */
 import { expect, test } from "vitest";
-import { startTestNode } from "../../testkit/node-in-process.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
 import { breakingChanges, type OpenApiDocument, routesOf } from "./api-routes.ts";
 import { readRecords } from "./records.ts";
 

@@ -1,13 +1,13 @@
 /** Everyday commands against one running node, which has one file. They reach no other machine. */
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { CommandResult } from "../../testkit/node-command.ts";
+import type { CommandResult } from "../../testkit/clients/node-command.ts";
+import { NodeArchive, sha256Of } from "../../testkit/clients/uploads.ts";
+import type { TestNode } from "../../testkit/nodes/test-node.ts";
+import { httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
+import { startWebsite } from "../../testkit/servers/website.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import type { TestNode } from "../../testkit/test-node.ts";
-import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
-import { startWebsite } from "../../testkit/website.ts";
 import { type Output, outputOf } from "./command-output.ts";
 
 const both = (command: string): readonly string[] => [command, `${command} --json`];

@@ -7,7 +7,7 @@ import type { TSchema } from "typebox";
 import Value from "typebox/value";
 import { Client } from "undici";
 import { expect, test } from "vitest";
-import { startTestNode } from "../../testkit/node-in-process.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
 import { readRecords } from "./records.ts";
 
 /** Deliberate differences, as the test reports them. Give the reason for each. */

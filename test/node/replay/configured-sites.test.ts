@@ -4,15 +4,15 @@
  * @module-tag system
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { hasBrowser, openBrowser } from "../../testkit/browser.ts";
-import { testAuthority } from "../../testkit/certificate-authority.ts";
+import { hasBrowser, openBrowser } from "../../testkit/clients/browser.ts";
+import { NodeArchive } from "../../testkit/clients/uploads.ts";
 import { freePort } from "../../testkit/free-port.ts";
-import { haproxy, hasHaproxy } from "../../testkit/haproxy.ts";
-import { configuredNode } from "../../testkit/node-config.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { configuredNode } from "../../testkit/nodes/node-config.ts";
+import { gzipEach, httpResponse, pageRecord, warcRecord } from "../../testkit/samples/warc-builder.ts";
+import { testAuthority } from "../../testkit/servers/certificate-authority.ts";
+import { haproxy, hasHaproxy } from "../../testkit/servers/haproxy.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { NodeArchive } from "../../testkit/uploads.ts";
-import { gzipEach, httpResponse, pageRecord, warcRecord } from "../../testkit/warc-builder.ts";
 
 const TIME = "20240506070809";
 const DATE = "2024-05-06T07:08:09Z";

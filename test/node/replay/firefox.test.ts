@@ -7,9 +7,9 @@ import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { ReplayMode } from "../../../node/src/contract/replay-mode.ts";
-import { type Firefox, hasFirefox, openFirefox, type Tab } from "../../testkit/firefox.ts";
-import { flashSite, PLAYED } from "../../testkit/flash-pages.ts";
-import { type NodeInMode, startNodeInMode } from "../../testkit/replay-modes.ts";
+import { type Firefox, hasFirefox, openFirefox, type Tab } from "../../testkit/clients/firefox.ts";
+import { type NodeInMode, startNodeInMode } from "../../testkit/nodes/replay-modes.ts";
+import { flashSite, PLAYED } from "../../testkit/samples/flash-pages.ts";
 
 const WAIT_MS = 60_000;
 const PICTURE = '<svg xmlns="http://www.w3.org/2000/svg" width="7" height="7"/>';

@@ -6,11 +6,11 @@
 import { PNG } from "pngjs";
 import { describe, expect, test } from "vitest";
 import type { ReplayMode } from "../../../node/src/contract/replay-mode.ts";
-import { hasBrowser, openBrowser } from "../../testkit/browser.ts";
-import { flashMovie, getUrl } from "../../testkit/flash-movie.ts";
-import { flashSite, PLAYED } from "../../testkit/flash-pages.ts";
-import { startNodeInMode } from "../../testkit/replay-modes.ts";
-import { startWebsite } from "../../testkit/website.ts";
+import { hasBrowser, openBrowser } from "../../testkit/clients/browser.ts";
+import { startNodeInMode } from "../../testkit/nodes/replay-modes.ts";
+import { flashMovie, getUrl } from "../../testkit/samples/flash-movie.ts";
+import { flashSite, PLAYED } from "../../testkit/samples/flash-pages.ts";
+import { startWebsite } from "../../testkit/servers/website.ts";
 
 const WAIT_MS = 60_000;
 

@@ -9,11 +9,11 @@ import { readFile } from "node:fs/promises";
 import { type AddressInfo, createServer } from "node:net";
 import type { BrowserContext, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { hasBrowser, openBrowser } from "../../testkit/browser.ts";
+import { hasBrowser, openBrowser } from "../../testkit/clients/browser.ts";
+import { NodeArchive } from "../../testkit/clients/uploads.ts";
 import { freePort } from "../../testkit/free-port.ts";
-import { NodeArchive } from "../../testkit/uploads.ts";
-import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 
 const WAIT = { timeout: 30_000 };
 const HTML = { "Content-Type": "text/html" };

@@ -5,9 +5,9 @@
  */
 import { readFile } from "node:fs/promises";
 import { expect, test } from "vitest";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
-import { gzipEach, pageRecord } from "../../testkit/warc-builder.ts";
+import { NodeArchive, sha256Of } from "../../testkit/clients/uploads.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { gzipEach, pageRecord } from "../../testkit/samples/warc-builder.ts";
 
 const MIB = 2 ** 20;
 const READERS = 40;

@@ -1,9 +1,9 @@
 /** What Memento clients (RFC 7089) expect of an archive, in the order of their requests. */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { startTestNode } from "../../testkit/node-in-process.ts";
-import type { TestNode } from "../../testkit/test-node.ts";
-import { NodeArchive } from "../../testkit/uploads.ts";
-import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
+import { NodeArchive } from "../../testkit/clients/uploads.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import type { TestNode } from "../../testkit/nodes/test-node.ts";
+import { gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 
 const PAGE = "http://example.org/page?a=1&b=2";
 const page = (date: string, body: string) => warcRecord({ uri: PAGE, date, block: httpResponse({ body }) });

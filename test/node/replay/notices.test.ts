@@ -1,10 +1,10 @@
 /** Pages without a toolbar say themselves that they are the capture of another URL, or only a part. */
 import { describe, expect, test } from "vitest";
 import type { ReplayMode } from "../../../node/src/contract/replay-mode.ts";
-import { hasBrowser, openBrowser } from "../../testkit/browser.ts";
-import { CAPTURED_AT, startNodeInMode } from "../../testkit/replay-modes.ts";
-import { NodeArchive } from "../../testkit/uploads.ts";
-import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
+import { hasBrowser, openBrowser } from "../../testkit/clients/browser.ts";
+import { NodeArchive } from "../../testkit/clients/uploads.ts";
+import { CAPTURED_AT, startNodeInMode } from "../../testkit/nodes/replay-modes.ts";
+import { gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 
 const SITE = "https://town.example";
 const OTHER_URL = `Captured as ${SITE}/search.html`;

@@ -10,13 +10,13 @@ import { type IncomingMessage, request } from "node:http";
 import { text } from "node:stream/consumers";
 import type { Browser, BrowserContext, Frame, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { hasBrowser, openBrowser } from "../../testkit/browser.ts";
+import { hasBrowser, openBrowser } from "../../testkit/clients/browser.ts";
+import { NodeArchive } from "../../testkit/clients/uploads.ts";
 import { freePort } from "../../testkit/free-port.ts";
-import { configuredNode } from "../../testkit/node-config.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { configuredNode } from "../../testkit/nodes/node-config.ts";
+import { gzipEach, httpResponse, pageRecord, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { NodeArchive } from "../../testkit/uploads.ts";
-import { gzipEach, httpResponse, pageRecord, warcRecord } from "../../testkit/warc-builder.ts";
 
 const WAIT = { timeout: 30_000 };
 const DATE = "2024-05-06T07:08:09Z";

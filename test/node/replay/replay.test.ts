@@ -2,10 +2,10 @@
 import { createHash } from "node:crypto";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { toBase32 } from "../../../node/src/archive/warc/digest.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
-import type { TestNode } from "../../testkit/test-node.ts";
-import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
-import { arcHeader, arcRecord, gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
+import { NodeArchive, sha256Of } from "../../testkit/clients/uploads.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import type { TestNode } from "../../testkit/nodes/test-node.ts";
+import { arcHeader, arcRecord, gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 
 const THEN = "2020-01-01T00:00:00Z";
 const NOW = "2026-01-01T00:00:00Z";

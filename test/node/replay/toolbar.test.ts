@@ -2,10 +2,10 @@
 import type { Page } from "playwright-core";
 import { describe, expect, test } from "vitest";
 import { REPLAY_MODES } from "../../../node/src/contract/replay-mode.ts";
-import { hasBrowser, openBrowser } from "../../testkit/browser.ts";
-import { startNodeInMode } from "../../testkit/replay-modes.ts";
-import { NodeArchive } from "../../testkit/uploads.ts";
-import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
+import { hasBrowser, openBrowser } from "../../testkit/clients/browser.ts";
+import { NodeArchive } from "../../testkit/clients/uploads.ts";
+import { startNodeInMode } from "../../testkit/nodes/replay-modes.ts";
+import { gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 
 const HOME = "https://pool.example/";
 const PRICES = `${HOME}prices`;

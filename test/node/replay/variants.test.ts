@@ -1,11 +1,11 @@
 /** In every replay mode, a browser gets the variant that it asks for, or is told that it sees another one. */
 import { describe, expect, test } from "vitest";
 import type { ReplayMode } from "../../../node/src/contract/replay-mode.ts";
-import { hasBrowser, openBrowser } from "../../testkit/browser.ts";
-import { pngImage } from "../../testkit/png-image.ts";
-import { startNodeInMode } from "../../testkit/replay-modes.ts";
-import { NodeArchive } from "../../testkit/uploads.ts";
-import { exchangeRecords, gzipEach } from "../../testkit/warc-builder.ts";
+import { hasBrowser, openBrowser } from "../../testkit/clients/browser.ts";
+import { NodeArchive } from "../../testkit/clients/uploads.ts";
+import { startNodeInMode } from "../../testkit/nodes/replay-modes.ts";
+import { pngImage } from "../../testkit/samples/png-image.ts";
+import { exchangeRecords, gzipEach } from "../../testkit/samples/warc-builder.ts";
 
 const SITE = "https://town.example";
 const sprite = (size: number) => `<svg xmlns="http://www.w3.org/2000/svg"><style>rect { fill: red } h1 { display: none }

@@ -4,10 +4,10 @@
  * @module-tag system
  */
 import { afterAll, expect, test } from "vitest";
-import { logIn } from "../../testkit/logged-in.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { startSyncProcess, stopNodes } from "../../testkit/sync-nodes.ts";
-import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
+import { logIn } from "../../testkit/clients/logged-in.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
+import { startSyncProcess, stopNodes } from "../../testkit/federation/sync-nodes.ts";
 
 afterAll(stopNodes);
 

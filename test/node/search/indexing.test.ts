@@ -8,12 +8,12 @@ import { DatabaseSync } from "node:sqlite";
 import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import packageJson from "../../../node/package.json" with { type: "json" };
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { type ConfiguredNode, configuredNode } from "../../testkit/node-config.ts";
+import { NodeArchive, sampleFile, sha256Of } from "../../testkit/clients/uploads.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { type ConfiguredNode, configuredNode } from "../../testkit/nodes/node-config.ts";
+import { gzipEach, httpResponse, pageRecord, warcinfo, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { NodeArchive, sampleFile, sha256Of } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { gzipEach, httpResponse, pageRecord, warcinfo, warcRecord } from "../../testkit/warc-builder.ts";
 
 const DEADLINE_MS = 240_000;
 const MIB = 1024 ** 2;

@@ -8,13 +8,13 @@
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { BatchEntry } from "../../../node/src/search/index/index-writer.ts";
-import { ALL_BOOKS, type Corpus, openCorpus } from "../../testkit/documentation-corpus.ts";
-import { federatedRequest, federationOf, leafPeer } from "../../testkit/federation-in-process.ts";
-import { type IndexInProcess, openIndexInProcess } from "../../testkit/index-in-process.ts";
-import { listedKey } from "../../testkit/listed-captures.ts";
-import { MergeStrategies } from "../../testkit/merge-strategies.ts";
-import { failingPeer } from "../../testkit/one-page-archives.ts";
-import { chooseQueries, entriesOf, mean, measureRelevance } from "../../testkit/relevance.ts";
+import { ALL_BOOKS, type Corpus, openCorpus } from "../../testkit/search/documentation-corpus.ts";
+import { federatedRequest, federationOf, leafPeer } from "../../testkit/search/federation-in-process.ts";
+import { type IndexInProcess, openIndexInProcess } from "../../testkit/search/index-in-process.ts";
+import { listedKey } from "../../testkit/search/listed-captures.ts";
+import { MergeStrategies } from "../../testkit/search/merge-strategies.ts";
+import { failingPeer } from "../../testkit/search/one-page-archives.ts";
+import { chooseQueries, entriesOf, mean, measureRelevance } from "../../testkit/search/relevance.ts";
 import { randomFrom } from "../../testkit/seeded-random.ts";
 import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
 

@@ -2,15 +2,15 @@
 import { join } from "node:path";
 import { expect } from "vitest";
 import type { OpenSearchConfig } from "../../../node/src/contract/opensearch.ts";
-import { releasedProgram } from "../../cluster/released-program.mjs";
-import { LAST_RELEASE } from "../../cluster/releases.mjs";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { pdfFile } from "../../testkit/document-builder.ts";
-import { configuredNode } from "../../testkit/node-config.ts";
-import { officeSample } from "../../testkit/office-samples.ts";
+import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
+import { LAST_RELEASE } from "../../../tools/cluster/releases.mjs";
+import { NodeArchive, sha256Of } from "../../testkit/clients/uploads.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { configuredNode } from "../../testkit/nodes/node-config.ts";
+import { pdfFile } from "../../testkit/samples/document-builder.ts";
+import { officeSample } from "../../testkit/samples/office-samples.ts";
+import { gzipEach, httpResponse, pageRecord, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
-import { gzipEach, httpResponse, pageRecord, warcRecord } from "../../testkit/warc-builder.ts";
 import { PATIENTLY, setOpenSearch } from "./opensearch/searching-node.ts";
 
 const SITE = "https://town.example.org";

@@ -8,12 +8,12 @@ import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { brotliCompressSync, gunzipSync, gzipSync, zstdCompressSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { officeFile, pdfFile } from "../../testkit/document-builder.ts";
-import { logIn } from "../../testkit/logged-in.ts";
-import { officeSample } from "../../testkit/office-samples.ts";
-import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
-import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
+import { logIn } from "../../testkit/clients/logged-in.ts";
+import { NodeArchive, sha256Of } from "../../testkit/clients/uploads.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { officeFile, pdfFile } from "../../testkit/samples/document-builder.ts";
+import { officeSample } from "../../testkit/samples/office-samples.ts";
+import { gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { upgradeTexts } from "./text-upgrade.ts";
 
 const MIB = 1024 ** 2;

@@ -6,14 +6,14 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { keepReading } from "../../testkit/continuous-reads.ts";
-import { type LoggedIn, logIn } from "../../testkit/logged-in.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
+import { type LoggedIn, logIn } from "../../testkit/clients/logged-in.ts";
+import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
+import { keepReading } from "../../testkit/nodes/continuous-reads.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import type { TestNode } from "../../testkit/nodes/test-node.ts";
+import { startWebsite } from "../../testkit/servers/website.ts";
 import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
-import type { TestNode } from "../../testkit/test-node.ts";
-import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { startWebsite } from "../../testkit/website.ts";
 
 const OPEN = "  - { name: default, access: Public }";
 const file = sampleFile({ name: "live", pages: 3 });

@@ -3,7 +3,7 @@ import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
-import { ROOT } from "../../run/dependencies.mjs";
+import { ROOT } from "../../../tools/scripts/dependencies.mjs";
 
 const PRINT_MODULES = `data:text/javascript,import { registerHooks } from "node:module";
   registerHooks({ load: (url, context, next) => (console.error(url), next(url, context)) });`;

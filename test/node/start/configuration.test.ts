@@ -8,12 +8,12 @@ import { join, resolve } from "node:path";
 import { expect, test } from "vitest";
 import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
 import { type CrawlConfig, DEFAULT_CRAWL_LIMITS } from "../../../node/src/contract/settings/crawls.ts";
-import { type ArchiveNodeProcess, localFiles, startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { configuredNode } from "../../testkit/node-config.ts";
+import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
+import { type ArchiveNodeProcess, localFiles, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { configuredNode } from "../../testkit/nodes/node-config.ts";
+import { startWebsite } from "../../testkit/servers/website.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { startWebsite } from "../../testkit/website.ts";
 
 const PAGE = resolve(import.meta.dirname, "../../../docs/reference/configuration.md");
 

@@ -1,9 +1,9 @@
 /** First contact with curl or a browser: the root page, file names, and messages that suggest the right flag. */
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { type NodeClient, nodeClient } from "../../testkit/node-client.ts";
-import { gzipEach, pageRecord } from "../../testkit/warc-builder.ts";
+import { type NodeClient, nodeClient } from "../../testkit/clients/node-client.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { gzipEach, pageRecord } from "../../testkit/samples/warc-builder.ts";
 
 const WARCS = "/api/v1/collections/default/warcs";
 const warcType = { "content-type": "application/warc" };

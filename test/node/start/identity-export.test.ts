@@ -3,9 +3,9 @@ import { readFile, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { readNodeKeys } from "../../../node/src/federation/identity/key-files.ts";
-import { logIn } from "../../testkit/logged-in.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
+import { logIn } from "../../testkit/clients/logged-in.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 
 const DEADLINE_MS = 120_000;

@@ -4,12 +4,12 @@ import { once } from "node:events";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { COLLECTIONS } from "../../../demo/samples/sites.mjs";
 import { callRunningNode } from "../../../node/src/start/control/control-client.ts";
-import { COLLECTIONS } from "../../samples/sites.mjs";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
-const SCRIPT = join(import.meta.dirname, "../../start/start.mjs");
+const SCRIPT = join(import.meta.dirname, "../../../demo/local/start.mjs");
 const WAIT = { deadlineMs: 240_000 };
 const RUNNING = "Ctrl-C stops them";
 

@@ -22,17 +22,17 @@ import { useOutgoingConfig } from "../../../node/src/platform/outgoing/outgoing-
 import { SiteClient } from "../../../node/src/platform/outgoing/sites/site-client.ts";
 import { WebClient } from "../../../node/src/platform/outgoing/web-client.ts";
 import { stoppedConfig } from "../../../node/src/start/archive/last-run.ts";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { hasBrowser } from "../../testkit/browser.ts";
-import { testAuthority } from "../../testkit/certificate-authority.ts";
+import { hasBrowser } from "../../testkit/clients/browser.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { addPeer, peersOf, sendNodeCommand } from "../../testkit/clients/running-node.ts";
 import { freePort } from "../../testkit/free-port.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { addPeer, peersOf, sendNodeCommand } from "../../testkit/running-node.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { pageRecord } from "../../testkit/samples/warc-builder.ts";
+import { testAuthority } from "../../testkit/servers/certificate-authority.ts";
+import { hasTinyproxy, type Tinyproxy, tinyproxy } from "../../testkit/servers/tinyproxy.ts";
+import { startWebsite, type Website } from "../../testkit/servers/website.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { hasTinyproxy, type Tinyproxy, tinyproxy } from "../../testkit/tinyproxy.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { pageRecord } from "../../testkit/warc-builder.ts";
-import { startWebsite, type Website } from "../../testkit/website.ts";
 
 const SOON = { deadlineMs: 60_000 };
 const CREDENTIALS = { username: "archive", password: "s3cret-of-the-library" };

@@ -9,11 +9,11 @@ import { expect, test } from "vitest";
 import { storedRules } from "../../../node/src/contract/collection-rules.ts";
 import { DOCUMENT_FILES } from "../../../node/src/contract/documents.ts";
 import { documentDigest } from "../../../node/src/contract/sequenced-documents.ts";
-import { archiveMembers } from "../../testkit/archive-members.ts";
-import { returnCollection } from "../../testkit/made-collection.ts";
-import { nodeClient } from "../../testkit/node-client.ts";
-import { startRedis } from "../../testkit/redis-server.ts";
-import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
+import { returnCollection } from "../../testkit/clients/made-collection.ts";
+import { nodeClient } from "../../testkit/clients/node-client.ts";
+import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
+import { archiveMembers } from "../../testkit/nodes/archive-members.ts";
+import { startRedis } from "../../testkit/servers/redis-server.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const SOON = { deadlineMs: 60_000 };

@@ -7,10 +7,10 @@
 import { expect, test } from "vitest";
 import { FEDERATION_PATH } from "../../../node/src/contract/federation-url.ts";
 import { signRequest } from "../../../node/src/protocol/message-signature.ts";
+import { scriptedPeer } from "../../testkit/federation/scripted-peer.ts";
 import { freePort } from "../../testkit/free-port.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
-import { startRedis } from "../../testkit/redis-server.ts";
-import { scriptedPeer } from "../../testkit/scripted-peer.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import { startRedis } from "../../testkit/servers/redis-server.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 

@@ -9,12 +9,12 @@ import { DEFAULT_LIMITS, type NodeConfig } from "../../../node/src/contract/conf
 import type { TrustDocument } from "../../../node/src/contract/documents.ts";
 import { documentDigest } from "../../../node/src/contract/sequenced-documents.ts";
 import { ensureLocalIdentity } from "../../../node/src/federation/identity/local-identity.ts";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { type TestAuthority, testAuthority } from "../../testkit/certificate-authority.ts";
+import { type CallOptions, type NodeClient, nodeClient } from "../../testkit/clients/node-client.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
 import { freePort } from "../../testkit/free-port.ts";
-import { type CallOptions, type NodeClient, nodeClient } from "../../testkit/node-client.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { type TestAuthority, testAuthority } from "../../testkit/servers/certificate-authority.ts";
 import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const SERVER_NAME = "archive-0.archive.default.svc";

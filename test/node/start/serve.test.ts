@@ -12,11 +12,11 @@ import { connect } from "node:tls";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { nodeIdOf } from "../../../node/src/contract/node-id.ts";
 import { verifyDelegation } from "../../../node/src/federation/identity/delegation.ts";
-import { type ArchiveNodeProcess, localFiles, startArchiveNode } from "../../testkit/archive-node-process.ts";
+import { type NodeClient, nodeClient } from "../../testkit/clients/node-client.ts";
+import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
 import { freePort } from "../../testkit/free-port.ts";
-import { type NodeClient, nodeClient } from "../../testkit/node-client.ts";
+import { type ArchiveNodeProcess, localFiles, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const PROGRAM = resolve(import.meta.dirname, "../../../node/bin/archive-node");

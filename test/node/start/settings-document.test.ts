@@ -13,14 +13,14 @@ import { DEFAULT_CRAWL_LIMITS } from "../../../node/src/contract/settings/crawls
 import { SETTINGS_FILE } from "../../../node/src/contract/settings-files.ts";
 import { SETTINGS_VARIABLES } from "../../../node/src/contract/variables.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
+import { nodeClient } from "../../testkit/clients/node-client.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { type NodeArchive, sampleFile, sha256Of } from "../../testkit/clients/uploads.ts";
 import { freePort } from "../../testkit/free-port.ts";
-import { nodeClient } from "../../testkit/node-client.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { type OperatedArchive, type OperatedMember, operatedArchive } from "../../testkit/operated-archive.ts";
+import { type OperatedArchive, type OperatedMember, operatedArchive } from "../../testkit/nodes/operated-archive.ts";
+import { startWebsite } from "../../testkit/servers/website.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { type NodeArchive, sampleFile, sha256Of } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { startWebsite } from "../../testkit/website.ts";
 
 const WAIT = { deadlineMs: 60_000 };
 const NEWS = { name: "news", access: "Public", embargoSeconds: 0, exclude: [] };

@@ -1,8 +1,8 @@
 /** SIGTERM during uploads and queries: acknowledged uploads persist, and all other requests complete or are aborted in time. */
 import { expect, test } from "vitest";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
+import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const SENDERS = 4;

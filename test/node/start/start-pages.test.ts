@@ -10,8 +10,8 @@ import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
 import { freePort } from "../../testkit/free-port.ts";
-import { runsWithoutError } from "../../testkit/no-hard-links.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
+import { runsWithoutError } from "../../testkit/volumes/no-hard-links.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const ROOT = resolve(import.meta.dirname, "../../..");

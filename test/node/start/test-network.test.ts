@@ -1,10 +1,10 @@
 /** The clock of a test network drives the background work of whole nodes. */
 import { pbkdf2 } from "node:crypto";
 import { expect, test, vi } from "vitest";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { peersOf, sendNodeCommand } from "../../testkit/running-node.ts";
-import { testNetwork } from "../../testkit/test-network.ts";
-import { DEFAULT_COLLECTION, NodeArchive, sampleFile } from "../../testkit/uploads.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { peersOf, sendNodeCommand } from "../../testkit/clients/running-node.ts";
+import { DEFAULT_COLLECTION, NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
+import { testNetwork } from "../../testkit/nodes/test-network.ts";
 
 test("while the clock advances, files are copied and live peers stay connected", async () => {
   await using network = await testNetwork(3);

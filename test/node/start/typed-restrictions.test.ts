@@ -6,12 +6,12 @@ import { Settings } from "../../../node/src/archive/settings/settings.ts";
 import { editOf } from "../../../node/src/archive/settings/user-entries.ts";
 import type { CollectionConfig } from "../../../node/src/contract/settings/collections.ts";
 import { loadConfig, type ServeOptions } from "../../../node/src/platform/config/config.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { type ReconfiguredNode, startWithConfig } from "../../testkit/reconfigured-node.ts";
-import { editsInMemory } from "../../testkit/settings-in-memory.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { editsInMemory } from "../../testkit/components/settings-in-memory.ts";
+import { type ReconfiguredNode, startWithConfig } from "../../testkit/nodes/reconfigured-node.ts";
+import { gzipEach, pageRecord } from "../../testkit/samples/warc-builder.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { gzipEach, pageRecord } from "../../testkit/warc-builder.ts";
 
 const [PAGE, OTHER] = ["http://the-people.example/m%C3%BCller", "http://the-people.example/other"];
 const FILE = gzipEach([pageRecord(PAGE), pageRecord(OTHER)]);

@@ -10,7 +10,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { DEFAULT_CRAWL_LIMITS } from "../../../node/src/contract/settings/crawls.ts";
-import { type OperatedMember, operatedArchive } from "../../testkit/operated-archive.ts";
+import { type OperatedMember, operatedArchive } from "../../testkit/nodes/operated-archive.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 
 test("a failed crawl, a schedule that never runs and missing secrets are reported", async () => {

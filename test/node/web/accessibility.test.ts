@@ -8,11 +8,11 @@ import { createRequire } from "node:module";
 import type { Result } from "axe-core";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { hasBrowser, openBrowser } from "../../testkit/browser.ts";
-import { logIn } from "../../testkit/logged-in.ts";
-import { addSampleContent, SAMPLE_PAGES } from "../../testkit/sample-pages.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
+import { hasBrowser, openBrowser } from "../../testkit/clients/browser.ts";
+import { logIn } from "../../testkit/clients/logged-in.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { addSampleContent, SAMPLE_PAGES } from "../../testkit/nodes/sample-pages.ts";
 
 const DEADLINE_MS = 120_000;
 const WCAG = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa"];

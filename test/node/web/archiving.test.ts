@@ -7,10 +7,10 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { hasBrowser, openBrowser } from "../../testkit/browser.ts";
-import { NodeArchive } from "../../testkit/uploads.ts";
-import { gzipEach, pageRecord } from "../../testkit/warc-builder.ts";
+import { hasBrowser, openBrowser } from "../../testkit/clients/browser.ts";
+import { NodeArchive } from "../../testkit/clients/uploads.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { gzipEach, pageRecord } from "../../testkit/samples/warc-builder.ts";
 
 const WAIT_MS = 60_000;
 const website = createServer((request, response) => {

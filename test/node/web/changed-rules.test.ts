@@ -9,12 +9,12 @@ import type { IncomingMessage } from "node:http";
 import { get } from "node:https";
 import { finished } from "node:stream/promises";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
-import { type LoggedIn, logIn } from "../../testkit/logged-in.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
-import type { TestNode } from "../../testkit/test-node.ts";
-import { NodeArchive, sampleFile, sha256Of } from "../../testkit/uploads.ts";
-import { httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
+import { type LoggedIn, logIn } from "../../testkit/clients/logged-in.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { NodeArchive, sampleFile, sha256Of } from "../../testkit/clients/uploads.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import type { TestNode } from "../../testkit/nodes/test-node.ts";
+import { httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 
 /** More than the buffers of a connection hold. */
 const LONG_BYTES = 24 * 1024 ** 2;

@@ -1,7 +1,7 @@
 /** Which forwarded addresses open a reading room. */
 import { expect, test } from "vitest";
-import { startWithConfig } from "../../testkit/reconfigured-node.ts";
-import type { TestNode } from "../../testkit/test-node.ts";
+import { startWithConfig } from "../../testkit/nodes/reconfigured-node.ts";
+import type { TestNode } from "../../testkit/nodes/test-node.ts";
 
 const [READER, PROXY, STRANGER] = ["192.0.2.7", "192.0.2.200", "203.0.113.9"];
 const collections = [{ name: "room", access: "Private", networks: ["192.0.2.0/24", "127.0.0.0/8"] }];

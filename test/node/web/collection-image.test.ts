@@ -1,10 +1,10 @@
 /** The image of a collection: what is accepted, who sees it, and that replicas and a rebuild have it. */
 import { randomBytes } from "node:crypto";
 import { expect, test } from "vitest";
-import { logIn } from "../../testkit/logged-in.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
-import { pngImage } from "../../testkit/png-image.ts";
+import { logIn } from "../../testkit/clients/logged-in.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import { pngImage } from "../../testkit/samples/png-image.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 
 const PATH = "/collection/image?name=maps";

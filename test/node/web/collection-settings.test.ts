@@ -4,13 +4,13 @@
  * @module-tag system
  */
 import { expect, test } from "vitest";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { hasBrowser, openBrowser } from "../../testkit/browser.ts";
-import { logIn } from "../../testkit/logged-in.ts";
-import { publicCollections } from "../../testkit/made-collection.ts";
+import { hasBrowser, openBrowser } from "../../testkit/clients/browser.ts";
+import { logIn } from "../../testkit/clients/logged-in.ts";
+import { publicCollections } from "../../testkit/clients/made-collection.ts";
+import { NodeArchive, sha256Of } from "../../testkit/clients/uploads.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { gzipEach, pageRecord } from "../../testkit/samples/warc-builder.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
-import { gzipEach, pageRecord } from "../../testkit/warc-builder.ts";
 
 const DEADLINE_MS = 120_000;
 const PAGE = "http://example.org/open";

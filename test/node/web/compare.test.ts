@@ -1,11 +1,17 @@
 /** Readers find out when and how the text of a page changed, and learn nothing about captures that they may not see. */
 import { createHash } from "node:crypto";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { pdfFile } from "../../testkit/document-builder.ts";
-import { MirrorArchive } from "../../testkit/mirror-archives.ts";
-import { nodeClient } from "../../testkit/node-client.ts";
-import { sha256Of } from "../../testkit/uploads.ts";
-import { exchangeRecords, gzipEach, type HttpSpec, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
+import { nodeClient } from "../../testkit/clients/node-client.ts";
+import { sha256Of } from "../../testkit/clients/uploads.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { pdfFile } from "../../testkit/samples/document-builder.ts";
+import {
+  exchangeRecords,
+  gzipEach,
+  type HttpSpec,
+  httpResponse,
+  warcRecord,
+} from "../../testkit/samples/warc-builder.ts";
 
 const HOME = "http://town.example.org/";
 const SENTENCE = "Dogs are <welcome> here.";

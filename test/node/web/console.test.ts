@@ -7,10 +7,16 @@ import type { Browser, BrowserContextOptions, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
 import type { Archive } from "../../../node/src/start/archive/open-archive.ts";
-import { CALLERS, configOf, federationApp, startedArchive, storeFile } from "../../testkit/archive-in-process.ts";
-import { hasBrowser, openBrowser } from "../../testkit/browser.ts";
+import { hasBrowser, openBrowser } from "../../testkit/clients/browser.ts";
+import {
+  CALLERS,
+  configOf,
+  federationApp,
+  startedArchive,
+  storeFile,
+} from "../../testkit/components/archive-in-process.ts";
+import { gzipEach, httpResponse, pageRecord, warcinfo, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
-import { gzipEach, httpResponse, pageRecord, warcinfo, warcRecord } from "../../testkit/warc-builder.ts";
 
 const OPEN = { embargoSeconds: 0, exclude: [] };
 const YEAR_SECONDS = 365 * 24 * 3_600;

@@ -3,7 +3,8 @@ import { rm } from "node:fs/promises";
 import { gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { blobPath, dataFiles } from "../../../node/src/platform/config/data-files.ts";
-import { exportedPackage } from "../../testkit/exported-package.ts";
+import { exportedPackage } from "../../testkit/clients/exported-package.ts";
+import { sha256Of } from "../../testkit/clients/uploads.ts";
 import {
   PLAIN_FILE,
   PUBLIC_PLACES,
@@ -11,9 +12,8 @@ import {
   revisitText,
   revisitUrl,
   startRevisitArchive,
-} from "../../testkit/revisit-archive.ts";
-import type { TestNode } from "../../testkit/test-node.ts";
-import { sha256Of } from "../../testkit/uploads.ts";
+} from "../../testkit/nodes/revisit-archive.ts";
+import type { TestNode } from "../../testkit/nodes/test-node.ts";
 
 const cleanUp = new AsyncDisposableStack();
 let node: TestNode;

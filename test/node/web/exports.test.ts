@@ -3,13 +3,13 @@ import { once } from "node:events";
 import { get, type IncomingMessage } from "node:http";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
-import { pdfFile } from "../../testkit/document-builder.ts";
-import { type LoggedIn, logIn } from "../../testkit/logged-in.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
-import type { TestNode } from "../../testkit/test-node.ts";
-import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
+import { type LoggedIn, logIn } from "../../testkit/clients/logged-in.ts";
+import { NodeArchive, sha256Of } from "../../testkit/clients/uploads.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import type { TestNode } from "../../testkit/nodes/test-node.ts";
+import { pdfFile } from "../../testkit/samples/document-builder.ts";
+import { httpResponse, pageRecord, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { httpResponse, pageRecord, warcRecord } from "../../testkit/warc-builder.ts";
 
 const SITE = "http://a.example";
 const HOME = `<html lang="en"><title>Ferns</title><p>The maidenhair fern grows in the shade of the old walls.</p>

@@ -10,11 +10,17 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { toBase32 } from "../../../node/src/archive/warc/digest.ts";
 import type { CollectionConfig } from "../../../node/src/contract/settings/collections.ts";
 import type { Archive } from "../../../node/src/start/archive/open-archive.ts";
-import { CALLERS, configOf, federationApp, startedArchive, storeFile } from "../../testkit/archive-in-process.ts";
+import { sha256Of } from "../../testkit/clients/uploads.ts";
+import {
+  CALLERS,
+  configOf,
+  federationApp,
+  startedArchive,
+  storeFile,
+} from "../../testkit/components/archive-in-process.ts";
+import { gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { sha256Of } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
 
 const DEADLINE_MS = 180_000;
 const PEERS = "/api/v1/federation";

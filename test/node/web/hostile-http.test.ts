@@ -5,10 +5,10 @@
  */
 import { connect } from "node:net";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { rawTls } from "../../testkit/raw-tls.ts";
-import { NodeArchive } from "../../testkit/uploads.ts";
-import { gzipEach, httpResponse, warcinfo, warcRecord } from "../../testkit/warc-builder.ts";
+import { rawTls } from "../../testkit/clients/raw-tls.ts";
+import { NodeArchive } from "../../testkit/clients/uploads.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { gzipEach, httpResponse, warcinfo, warcRecord } from "../../testkit/samples/warc-builder.ts";
 
 const WARCS = "/api/v1/collections/default/warcs";
 const EVIL = "https://evil.example.org/page";

@@ -8,11 +8,11 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { ensureLocalIdentity } from "../../../node/src/federation/identity/local-identity.ts";
 import { embeddedConfig } from "../../../node/src/platform/config/config.ts";
-import { type CallOptions, type NodeClient, type NodeResponse, nodeClient } from "../../testkit/node-client.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
-import { parseResponse, rawTls } from "../../testkit/raw-tls.ts";
+import { type CallOptions, type NodeClient, type NodeResponse, nodeClient } from "../../testkit/clients/node-client.ts";
+import { parseResponse, rawTls } from "../../testkit/clients/raw-tls.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import type { TestNode } from "../../testkit/nodes/test-node.ts";
 import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
-import type { TestNode } from "../../testkit/test-node.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const UPLOAD_LIMIT = 1024 * 1024;

@@ -6,8 +6,8 @@
 import { readFile } from "node:fs/promises";
 import { Agent, request } from "undici";
 import { expect, test } from "vitest";
-import { nginx } from "../../testkit/nginx.ts";
-import { startWithConfig } from "../../testkit/reconfigured-node.ts";
+import { startWithConfig } from "../../testkit/nodes/reconfigured-node.ts";
+import { nginx } from "../../testkit/servers/nginx.ts";
 
 const [INSIDE, OUTSIDE] = ["127.0.1.7", "127.0.2.7"];
 

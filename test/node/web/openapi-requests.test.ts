@@ -10,12 +10,12 @@ import { promisify } from "node:util";
 import { expect, test } from "vitest";
 import { OPERATIONS } from "../../../node/src/features/operations.ts";
 import { type AnyOperation, bindingOf } from "../../../node/src/operations/operation.ts";
-import { CACHE } from "../../cluster/cache-folder.mjs";
+import { CACHE } from "../../../tools/cluster/cache-folder.mjs";
 import { PYTHON_PINS, pythonEnv } from "../../interop/python-env.ts";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { nodeClient } from "../../testkit/node-client.ts";
+import { nodeClient } from "../../testkit/clients/node-client.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { gzipEach, pageRecord, warcinfo } from "../../testkit/samples/warc-builder.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { gzipEach, pageRecord, warcinfo } from "../../testkit/warc-builder.ts";
 
 const FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
 const EXAMPLES = FULL ? 500 : 5;

@@ -3,8 +3,8 @@ import { beforeAll, expect, test } from "vitest";
 import { OPERATIONS } from "../../../node/src/features/operations.ts";
 import { type AnyOperation, bindingOf } from "../../../node/src/operations/operation.ts";
 import { PROBLEMS } from "../../../node/src/web/responses/problem.ts";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { nodeClient } from "../../testkit/node-client.ts";
+import { nodeClient } from "../../testkit/clients/node-client.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
 
 interface Operation {
   readonly parameters?: readonly { readonly required?: boolean; readonly schema: object }[];

@@ -8,9 +8,9 @@ import { join } from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { DEFAULT_LIMITS, type NodeConfig } from "../../../node/src/contract/config-schema.ts";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { hasBrowser, openBrowser } from "../../testkit/browser.ts";
-import { CLIENT, type OpenIdProvider, openIdProvider } from "../../testkit/openid-provider.ts";
+import { hasBrowser, openBrowser } from "../../testkit/clients/browser.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { CLIENT, type OpenIdProvider, openIdProvider } from "../../testkit/servers/openid-provider.ts";
 import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
 
 const WAIT_MS = 60_000;

@@ -5,14 +5,14 @@
  */
 import type { Browser } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { hasBrowser, openBrowser } from "../../testkit/browser.ts";
-import { type LoggedIn, logIn } from "../../testkit/logged-in.ts";
-import { pngImage } from "../../testkit/png-image.ts";
-import { type PrefixProxy, prefixProxy } from "../../testkit/prefix-proxy.ts";
-import { addSampleContent, SAMPLE_PAGES } from "../../testkit/sample-pages.ts";
-import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
-import { gzipEach, type HttpSpec, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
+import { hasBrowser, openBrowser } from "../../testkit/clients/browser.ts";
+import { type LoggedIn, logIn } from "../../testkit/clients/logged-in.ts";
+import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { addSampleContent, SAMPLE_PAGES } from "../../testkit/nodes/sample-pages.ts";
+import { pngImage } from "../../testkit/samples/png-image.ts";
+import { gzipEach, type HttpSpec, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
+import { type PrefixProxy, prefixProxy } from "../../testkit/servers/prefix-proxy.ts";
 
 const DEADLINE_MS = 180_000;
 const PREFIX = "/wayback";

@@ -5,10 +5,10 @@
  */
 import type { Browser, Page } from "playwright-core";
 import { expect, test } from "vitest";
-import { hasBrowser, openBrowser } from "../../testkit/browser.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
-import type { TestNode } from "../../testkit/test-node.ts";
-import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
+import { hasBrowser, openBrowser } from "../../testkit/clients/browser.ts";
+import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import type { TestNode } from "../../testkit/nodes/test-node.ts";
 
 const SOON = { timeout: 90_000, interval: 500 };
 

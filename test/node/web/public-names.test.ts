@@ -1,10 +1,10 @@
 /** Public names of collections, and descriptions that both the configuration and users set. The tests build on each other. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { getFrom } from "../../testkit/get-from-node.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { type ReconfiguredNode, startWithConfig } from "../../testkit/reconfigured-node.ts";
-import { sendNodeCommand } from "../../testkit/running-node.ts";
-import { sampleFile } from "../../testkit/uploads.ts";
+import { getFrom } from "../../testkit/clients/get-from-node.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { type ReconfiguredNode, startWithConfig } from "../../testkit/nodes/reconfigured-node.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const POLL = { timeout: 60_000 };

@@ -7,13 +7,13 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import { DEFAULT_LIMITS, type NodeConfig } from "../../../node/src/contract/config-schema.ts";
-import { type NodeClient, type NodeResponse, nodeClient } from "../../testkit/node-client.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
+import { type NodeClient, type NodeResponse, nodeClient } from "../../testkit/clients/node-client.ts";
+import { NodeArchive } from "../../testkit/clients/uploads.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import type { TestNode } from "../../testkit/nodes/test-node.ts";
+import { gzipEach, pageRecord } from "../../testkit/samples/warc-builder.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import type { TestNode } from "../../testkit/test-node.ts";
-import { NodeArchive } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { gzipEach, pageRecord } from "../../testkit/warc-builder.ts";
 
 const SOON = { deadlineMs: 60_000 };
 const PUBLIC = "https://archive.example.org";

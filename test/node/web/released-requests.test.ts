@@ -1,8 +1,8 @@
 /** Requests from clients that were written for earlier versions or use their responses. */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { openFolder } from "../../testkit/archive-in-process.ts";
+import { type NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
+import { openFolder } from "../../testkit/components/archive-in-process.ts";
 import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
-import { type NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 
 const FILES = ["first", "second", "third"].map((name) => sampleFile({ name, pages: 1 }));
 let dir: TempDir;

@@ -1,11 +1,11 @@
 /** Citations and exports on the command line, and exports of a read replica, with restrictions. */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { archiveMembers } from "../../testkit/archive-members.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import type { TestNode } from "../../testkit/test-node.ts";
-import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { NodeArchive, sha256Of } from "../../testkit/clients/uploads.ts";
+import { archiveMembers } from "../../testkit/nodes/archive-members.ts";
+import type { TestNode } from "../../testkit/nodes/test-node.ts";
+import { httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
 
 const BODY = `<html><title>Ferns & "moss"</title><p>A fern. <a href="/more">More</a></html>`;
 const page = (path: string, year = 2020) =>

@@ -11,13 +11,13 @@ import { createInterface } from "node:readline";
 import { createServer, type Server } from "node:tls";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { testAuthority } from "../../testkit/certificate-authority.ts";
-import { type LoggedIn, logIn } from "../../testkit/logged-in.ts";
+import { type LoggedIn, logIn } from "../../testkit/clients/logged-in.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { gzipEach, pageRecord } from "../../testkit/samples/warc-builder.ts";
+import { testAuthority } from "../../testkit/servers/certificate-authority.ts";
+import { startWebsite, type Website } from "../../testkit/servers/website.ts";
 import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { gzipEach, pageRecord } from "../../testkit/warc-builder.ts";
-import { startWebsite, type Website } from "../../testkit/website.ts";
 
 const WAIT = { deadlineMs: 60_000 };
 

@@ -3,15 +3,15 @@ import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { ListedSite } from "../../../node/src/archive/services/site-list.ts";
-import { archiveMembers } from "../../testkit/archive-members.ts";
-import { type LoggedIn, logIn } from "../../testkit/logged-in.ts";
-import { runCommandInProcess } from "../../testkit/node-command.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
+import { type LoggedIn, logIn } from "../../testkit/clients/logged-in.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { NodeArchive, sha256Of } from "../../testkit/clients/uploads.ts";
+import { archiveMembers } from "../../testkit/nodes/archive-members.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import type { TestNode } from "../../testkit/nodes/test-node.ts";
+import { gzipEach, type HttpSpec, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import type { TestNode } from "../../testkit/test-node.ts";
-import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { gzipEach, type HttpSpec, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
 
 const WAIT = { deadlineMs: 60_000 };
 const record = (uri: string, year: number, http: HttpSpec, type = "response") =>

@@ -1,8 +1,8 @@
 /** The status page of the archive and its peers. */
 import { expect, test } from "vitest";
+import { runNodeCommand } from "../../testkit/clients/node-command.ts";
 import { freePort } from "../../testkit/free-port.ts";
-import { runNodeCommand } from "../../testkit/node-command.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
 
 test("the status page names an unreachable peer and a remedy", async () => {
   const unreachableUrl = `https://127.0.0.1:${await freePort()}`;

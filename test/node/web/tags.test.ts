@@ -1,10 +1,10 @@
 /** Tags that users give to pages, searching by tag, and exporting results. */
 import { gunzipSync } from "node:zlib";
 import { expect, test } from "vitest";
-import { logIn } from "../../testkit/logged-in.ts";
-import { startTestNode } from "../../testkit/node-in-process.ts";
-import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
-import { gzipEach, pageRecord } from "../../testkit/warc-builder.ts";
+import { logIn } from "../../testkit/clients/logged-in.ts";
+import { NodeArchive, sha256Of } from "../../testkit/clients/uploads.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import { gzipEach, pageRecord } from "../../testkit/samples/warc-builder.ts";
 
 const FERN = "http://example.org/fern";
 const MOSS = "http://example.org/moss";

@@ -7,9 +7,9 @@
 import { readFileSync } from "node:fs";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { hasBrowser, openBrowser } from "../../testkit/browser.ts";
-import { startWebsite, type Website } from "../../testkit/website.ts";
+import { hasBrowser, openBrowser } from "../../testkit/clients/browser.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { startWebsite, type Website } from "../../testkit/servers/website.ts";
 
 const TUTORIAL = readFileSync(new URL("../../../docs/start/tutorial.md", import.meta.url), "utf8").replace(/\s+/g, " ");
 const SOON = { timeout: 60_000, interval: 1_000 };

@@ -1,8 +1,8 @@
 /** Links and clients for the Wayback Machine work when only the host name is changed. */
 import { expect, test } from "vitest";
-import { openFolder } from "../../testkit/archive-in-process.ts";
+import { openFolder } from "../../testkit/components/archive-in-process.ts";
+import { gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
 
 const URL = "https://club.example/page.html";
 const TIME = "20240506070809";

@@ -2,8 +2,8 @@
 import { randomBytes } from "node:crypto";
 import { gzipSync, zstdCompressSync } from "node:zlib";
 import { expect, test } from "vitest";
-import { readWhole } from "../../../../test/testkit/read-whole.ts";
-import { pageRecord, warcRecord } from "../../../../test/testkit/warc-builder.ts";
+import { readWhole } from "../../../../test/testkit/components/read-whole.ts";
+import { pageRecord, warcRecord } from "../../../../test/testkit/samples/warc-builder.ts";
 
 const endless = (block: string, fields: Readonly<Record<string, string>> = {}) =>
   warcRecord({ uri: "http://a.example/last", block, digest: false, fields: { "Content-Length": "5000", ...fields } });

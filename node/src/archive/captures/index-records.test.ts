@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { configOf, startedArchive, storeFile } from "../../../../test/testkit/archive-in-process.ts";
+import { configOf, startedArchive, storeFile } from "../../../../test/testkit/components/archive-in-process.ts";
+import { httpResponse, warcRecord } from "../../../../test/testkit/samples/warc-builder.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
-import { httpResponse, warcRecord } from "../../../../test/testkit/warc-builder.ts";
 import type { IndexedCapture } from "../../protocol/file-index.ts";
 import { localView } from "../services/view.ts";
 import { memorySource } from "../warc/byte-source.ts";

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
-import { httpResponse, pageRecord, warcRecord } from "../../../../test/testkit/warc-builder.ts";
+import { httpResponse, pageRecord, warcRecord } from "../../../../test/testkit/samples/warc-builder.ts";
 import { memorySource } from "../warc/byte-source.ts";
 import type { CaptureRow } from "../warc/record.ts";
 import { readCaptures } from "./read-captures.ts";

@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { gzipSync, zstdCompressSync } from "node:zlib";
 import { expect, test } from "vitest";
-import { readWhole } from "../../../../test/testkit/read-whole.ts";
+import { readWhole } from "../../../../test/testkit/components/read-whole.ts";
 import {
   arcHeader,
   arcRecord,
@@ -10,7 +10,7 @@ import {
   pageRecord,
   warcinfo,
   warcRecord,
-} from "../../../../test/testkit/warc-builder.ts";
+} from "../../../../test/testkit/samples/warc-builder.ts";
 
 const arcLine = (date: string, block: string) =>
   `http://a.example/ 10.0.0.1 ${date} text/html ${block.length}\n${block}\n`;

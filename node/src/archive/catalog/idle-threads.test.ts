@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { rm, writeFile } from "node:fs/promises";
 import { expect, test } from "vitest";
+import { watchThreads } from "../../../../test/testkit/components/watched-threads.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
-import { watchThreads } from "../../../../test/testkit/watched-threads.ts";
 import { type Commit, catalogFiles } from "./calls.ts";
 import { CaptureIndex } from "./capture-index.ts";
 

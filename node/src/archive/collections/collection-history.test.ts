@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { pino } from "pino";
 import { expect, test } from "vitest";
-import { editsInMemory } from "../../../../test/testkit/settings-in-memory.ts";
+import { editsInMemory } from "../../../../test/testkit/components/settings-in-memory.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
 import { NodeState } from "../../platform/lifecycle/node-state.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { editsInMemory } from "../../../../test/testkit/settings-in-memory.ts";
+import { editsInMemory } from "../../../../test/testkit/components/settings-in-memory.ts";
 import { NO_DESCRIPTION } from "../../contract/collection-settings.ts";
 import { DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
 import { Settings } from "../settings/settings.ts";

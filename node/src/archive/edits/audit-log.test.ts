@@ -2,7 +2,7 @@
 import { appendFile, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { configOf, startedArchive } from "../../../../test/testkit/archive-in-process.ts";
+import { configOf, startedArchive } from "../../../../test/testkit/components/archive-in-process.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { AuditLog, recordOfflineChange } from "./audit-log.ts";
 

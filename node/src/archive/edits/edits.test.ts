@@ -2,9 +2,9 @@
 import { generateKeyPairSync } from "node:crypto";
 import { appendFile, readFile, rm } from "node:fs/promises";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { configOf, startedArchive, storeFile } from "../../../../test/testkit/archive-in-process.ts";
+import { sampleFile } from "../../../../test/testkit/clients/uploads.ts";
+import { configOf, startedArchive, storeFile } from "../../../../test/testkit/components/archive-in-process.ts";
 import { type TempDir, tempDir } from "../../../../test/testkit/temp-dir.ts";
-import { sampleFile } from "../../../../test/testkit/uploads.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import { signSuccession } from "../../contract/succession.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { editsInMemory } from "../../../../test/testkit/settings-in-memory.ts";
+import { editsInMemory } from "../../../../test/testkit/components/settings-in-memory.ts";
 import { cleanTag, Tags } from "./tags.ts";
 
 const edits = () => editsInMemory();

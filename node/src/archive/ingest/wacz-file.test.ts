@@ -1,8 +1,8 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { ZIP_WITH_DISTANT_DIRECTORY } from "../../../../test/testkit/samples/wacz-builder.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
-import { ZIP_WITH_DISTANT_DIRECTORY } from "../../../../test/testkit/wacz-builder.ts";
 import { openWacz, toReadError } from "./wacz-file.ts";
 
 test("a volume error is not reported as an invalid package", () => {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { startWebsite } from "../../../../test/testkit/website.ts";
+import { startWebsite } from "../../../../test/testkit/servers/website.ts";
 import { Downloads } from "./download.ts";
 
 test.each([

@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { skipPauses } from "../../../../test/testkit/no-pauses.ts";
+import { skipPauses } from "../../../../test/testkit/clocks/no-pauses.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { NodeState } from "../../platform/lifecycle/node-state.ts";

@@ -2,7 +2,7 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { expect, test, vi } from "vitest";
-import { skipPauses } from "../../../../test/testkit/no-pauses.ts";
+import { skipPauses } from "../../../../test/testkit/clocks/no-pauses.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { NodeState } from "../../platform/lifecycle/node-state.ts";
 import type { FetchFile } from "../ingest/ingest-lines.ts";

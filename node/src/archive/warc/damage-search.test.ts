@@ -1,7 +1,7 @@
 /** Hostile files whose reading would take hours if each false record start caused a search of the bytes after it. */
 import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
-import { pageRecord } from "../../../../test/testkit/warc-builder.ts";
+import { pageRecord } from "../../../../test/testkit/samples/warc-builder.ts";
 import { memorySource } from "./byte-source.ts";
 import { readArchive } from "./record-reader.ts";
 

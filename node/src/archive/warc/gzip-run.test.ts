@@ -1,7 +1,7 @@
 import { gzipSync } from "node:zlib";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { pageRecord } from "../../../../test/testkit/warc-builder.ts";
+import { pageRecord } from "../../../../test/testkit/samples/warc-builder.ts";
 import { memorySource, SourceWindow } from "./byte-source.ts";
 import { gzipCodec } from "./gzip-members.ts";
 import { openGzipRun } from "./gzip-run.ts";

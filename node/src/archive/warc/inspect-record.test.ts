@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { httpResponse } from "../../../../test/testkit/warc-builder.ts";
+import { httpResponse } from "../../../../test/testkit/samples/warc-builder.ts";
 import { toBase32 } from "./digest.ts";
 import { inspectRecord } from "./inspect-record.ts";
 import type { ArchiveRecord, HeaderField, InspectedRecord } from "./record.ts";

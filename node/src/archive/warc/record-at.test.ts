@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { gzipSync, zstdCompressSync } from "node:zlib";
 import { expect, test } from "vitest";
-import { pageRecord } from "../../../../test/testkit/warc-builder.ts";
+import { pageRecord } from "../../../../test/testkit/samples/warc-builder.ts";
 import { memorySource, STREAM_BYTES } from "./byte-source.ts";
 import { ONE_RECORD } from "./members.ts";
 import type { ArchiveRecord, ByteSource } from "./record.ts";

@@ -10,7 +10,7 @@ import {
   warcinfo,
   warcRecord,
   zstdEach,
-} from "../../../../test/testkit/warc-builder.ts";
+} from "../../../../test/testkit/samples/warc-builder.ts";
 import { SHORT_BYTES } from "./block-length.ts";
 import { memorySource } from "./byte-source.ts";
 import { WarcError } from "./errors.ts";

@@ -1,8 +1,8 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { startWebsite } from "../../../../test/testkit/servers/website.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
-import { startWebsite } from "../../../../test/testkit/website.ts";
 import type { Ending } from "./requests.ts";
 import { Restores, type RestoresParts } from "./restores.ts";
 

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { SAMPLE_COPY_MAP } from "../../../../test/testkit/sample-copy-map.ts";
+import { SAMPLE_COPY_MAP } from "../../../../test/testkit/components/sample-copy-map.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import type { CopyState } from "../../contract/copy-map.ts";
 import { createLogger } from "../../platform/observability/logging.ts";

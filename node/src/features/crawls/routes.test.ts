@@ -2,7 +2,7 @@
 
 import fastify from "fastify";
 import { expect, test } from "vitest";
-import { crawlLifecycle } from "../../../../test/testkit/crawl-lifecycle.ts";
+import { crawlLifecycle } from "../../../../test/testkit/components/crawl-lifecycle.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { AccessPolicy } from "../../archive/access.ts";
 import { grantsOf } from "../../archive/caller.ts";

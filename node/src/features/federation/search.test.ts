@@ -1,7 +1,7 @@
 /** Who may search a private node, and how a peer's request becomes a query of the index. */
 import { hash } from "node:crypto";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { localServices, onePageResponse } from "../../../../test/testkit/one-page-archives.ts";
+import { localServices, onePageResponse } from "../../../../test/testkit/search/one-page-archives.ts";
 import { AccessPolicy } from "../../archive/access.ts";
 import type { LeafSearchService } from "../../archive/archive.ts";
 import { createLogger } from "../../platform/observability/logging.ts";

@@ -1,6 +1,6 @@
 import Value from "typebox/value";
 import { expect, test } from "vitest";
-import { type DescribedMember, describedGroup, memberId } from "../../../../test/testkit/described-group.ts";
+import { type DescribedMember, describedGroup, memberId } from "../../../../test/testkit/components/described-group.ts";
 import { GroupViewSchema } from "../../contract/group-view.ts";
 import { groupProblems } from "./task-items.ts";
 import { approvalsOf, groupViewOf, keptStatesOf } from "./view.ts";

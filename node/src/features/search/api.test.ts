@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { federationOf, type PeerHandler, SELF } from "../../../../test/testkit/federation-in-process.ts";
-import { failingPeer, localServices, onePageResponse } from "../../../../test/testkit/one-page-archives.ts";
-import { withReader } from "../../../../test/testkit/readers.ts";
+import { withReader } from "../../../../test/testkit/components/readers.ts";
+import { federationOf, type PeerHandler, SELF } from "../../../../test/testkit/search/federation-in-process.ts";
+import { failingPeer, localServices, onePageResponse } from "../../../../test/testkit/search/one-page-archives.ts";
 import { AccessPolicy } from "../../archive/access.ts";
 import { ANONYMOUS } from "../../archive/caller.ts";
 import { createLogger } from "../../platform/observability/logging.ts";

@@ -1,6 +1,7 @@
 /** Counts and downloads of searches over two real indexes that hold copies of each other's pages. */
 
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { withReader } from "../../../../test/testkit/components/readers.ts";
 import {
   type FederationOptions,
   federatedRequest,
@@ -9,9 +10,8 @@ import {
   leafProfile,
   type PeerHandler,
   SELF,
-} from "../../../../test/testkit/federation-in-process.ts";
-import { type FullTextArchive, temporaryFullTextArchive } from "../../../../test/testkit/full-text-archive.ts";
-import { withReader } from "../../../../test/testkit/readers.ts";
+} from "../../../../test/testkit/search/federation-in-process.ts";
+import { type FullTextArchive, temporaryFullTextArchive } from "../../../../test/testkit/search/full-text-archive.ts";
 import { AccessPolicy } from "../../archive/access.ts";
 import type { FederatedResponse } from "../../archive/archive.ts";
 import { ANONYMOUS } from "../../archive/caller.ts";

@@ -1,7 +1,12 @@
 import { expect, test } from "vitest";
-import { configOf, localWebApp, startedArchive, storeFile } from "../../../../test/testkit/archive-in-process.ts";
+import { sampleFile } from "../../../../test/testkit/clients/uploads.ts";
+import {
+  configOf,
+  localWebApp,
+  startedArchive,
+  storeFile,
+} from "../../../../test/testkit/components/archive-in-process.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
-import { sampleFile } from "../../../../test/testkit/uploads.ts";
 import { waitUntil } from "../../../../test/testkit/wait-until.ts";
 import { AccessPolicy } from "../../archive/access.ts";
 

@@ -1,9 +1,14 @@
 /** The results page of a federated search. For a single archive, see `test/node/web/console.test.ts`. */
 
 import { expect, test } from "vitest";
-import { type FederationOptions, federationOf, SELF } from "../../../../test/testkit/federation-in-process.ts";
-import { failingPeer, fastPeer, localServices, onePageResponse } from "../../../../test/testkit/one-page-archives.ts";
-import { withReader } from "../../../../test/testkit/readers.ts";
+import { withReader } from "../../../../test/testkit/components/readers.ts";
+import { type FederationOptions, federationOf, SELF } from "../../../../test/testkit/search/federation-in-process.ts";
+import {
+  failingPeer,
+  fastPeer,
+  localServices,
+  onePageResponse,
+} from "../../../../test/testkit/search/one-page-archives.ts";
 import { AccessPolicy } from "../../archive/access.ts";
 import { ANONYMOUS } from "../../archive/caller.ts";
 import { createLogger } from "../../platform/observability/logging.ts";

@@ -7,7 +7,7 @@ import {
   PEER,
   problemsOf,
   statusPageOf,
-} from "../../../../test/testkit/described-archive.ts";
+} from "../../../../test/testkit/components/described-archive.ts";
 import type { MissingReason } from "../../contract/federation-reports.ts";
 import { NodeState } from "../../platform/lifecycle/node-state.ts";
 

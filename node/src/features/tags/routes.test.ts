@@ -1,7 +1,7 @@
 import { Registry } from "prom-client";
 import { expect, test } from "vitest";
-import { withReader } from "../../../../test/testkit/readers.ts";
-import { editsInMemory } from "../../../../test/testkit/settings-in-memory.ts";
+import { withReader } from "../../../../test/testkit/components/readers.ts";
+import { editsInMemory } from "../../../../test/testkit/components/settings-in-memory.ts";
 import { AccessPolicy } from "../../archive/access.ts";
 import { ANONYMOUS } from "../../archive/caller.ts";
 import { Tags } from "../../archive/edits/tags.ts";

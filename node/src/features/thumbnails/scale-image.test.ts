@@ -1,6 +1,6 @@
 import jpeg from "jpeg-js";
 import { expect, test } from "vitest";
-import { pngImage } from "../../../../test/testkit/png-image.ts";
+import { pngImage } from "../../../../test/testkit/samples/png-image.ts";
 import { thumbnailOf } from "./scale-image.ts";
 
 const SMALL = pngImage(16, 10);

@@ -1,6 +1,6 @@
 import { Registry } from "prom-client";
 import { expect, test } from "vitest";
-import { editsInMemory } from "../../../../test/testkit/settings-in-memory.ts";
+import { editsInMemory } from "../../../../test/testkit/components/settings-in-memory.ts";
 import { AccessPolicy } from "../../archive/access.ts";
 import { type Grants, grantsOf } from "../../archive/caller.ts";
 import { WithdrawnPages } from "../../archive/withdrawals/withdrawn-pages.ts";

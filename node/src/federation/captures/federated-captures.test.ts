@@ -1,6 +1,6 @@
 import { buffer } from "node:stream/consumers";
 import { expect, test } from "vitest";
-import { nothingWithheld } from "../../../../test/testkit/federation-in-process.ts";
+import { nothingWithheld } from "../../../../test/testkit/search/federation-in-process.ts";
 import type { CaptureListService, ListedCapture, RawCapture, View } from "../../archive/archive.ts";
 import { ReplayError } from "../../replay/errors.ts";
 import type { KnownPeer } from "../peers/peer-calls.ts";

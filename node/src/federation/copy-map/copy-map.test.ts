@@ -1,6 +1,10 @@
 import { copyFile, rm, writeFile } from "node:fs/promises";
 import { expect, onTestFinished, test } from "vitest";
-import { hashOf, type MappedArchive, MappedArchives } from "../../../../test/testkit/copy-maps-in-process.ts";
+import {
+  hashOf,
+  type MappedArchive,
+  MappedArchives,
+} from "../../../../test/testkit/components/copy-maps-in-process.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import type { CopyMap } from "../../contract/copy-map.ts";
 import { DAY_MS } from "../../contract/time-units.ts";

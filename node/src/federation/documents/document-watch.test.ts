@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import { NetworkClock } from "../../../../test/testkit/network-clock.ts";
+import { NetworkClock } from "../../../../test/testkit/clocks/network-clock.ts";
 import { useBackgroundClock } from "../../platform/scheduling/background.ts";
 import type { PeerCalls } from "../peers/peer-calls.ts";
 import { DocumentTags, DocumentWaits, waitFor } from "./document-tags.ts";

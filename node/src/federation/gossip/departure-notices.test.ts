@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { recordSigner } from "../../../../test/testkit/signed-records.ts";
+import { recordSigner } from "../../../../test/testkit/federation/signed-records.ts";
 import { SYSTEM_CLOCK } from "./clock.ts";
 import { DepartureNotices, type DepartureNoticesParts } from "./departure-notices.ts";
 

@@ -1,8 +1,8 @@
 /** What the admin port reports about discovered nodes once they present a certificate. */
 import { X509Certificate } from "node:crypto";
 import { expect, test } from "vitest";
-import { testAuthority } from "../../../../test/testkit/certificate-authority.ts";
-import { recordSigner } from "../../../../test/testkit/signed-records.ts";
+import { recordSigner } from "../../../../test/testkit/federation/signed-records.ts";
+import { testAuthority } from "../../../../test/testkit/servers/certificate-authority.ts";
 import type { FederationDocument, TrustDocument } from "../../contract/documents.ts";
 import { PeerTable } from "../peers/peer-table.ts";
 import { Trust } from "../peers/trust.ts";

@@ -1,6 +1,6 @@
 /** Statements that are sent along with peer lists, and how this node handles them. */
 import { expect, test } from "vitest";
-import { recordSigner } from "../../../../test/testkit/signed-records.ts";
+import { recordSigner } from "../../../../test/testkit/federation/signed-records.ts";
 import { isSuspicionSigned, signSuspicion } from "../../protocol/suspicion.ts";
 import { PeerTable } from "../peers/peer-table.ts";
 import { Piggyback, type PiggybackParts } from "./piggyback.ts";

@@ -1,6 +1,6 @@
 /** A record relayed by a peer is accepted only if its owner signed it and it is newer than the known one. */
 import { expect, test } from "vitest";
-import { recordSigner } from "../../../../test/testkit/signed-records.ts";
+import { recordSigner } from "../../../../test/testkit/federation/signed-records.ts";
 import { checkPeerRecord } from "../../protocol/peer-record.ts";
 import { PeerTable } from "../peers/peer-table.ts";
 import { RelayedRecords } from "./relayed-records.ts";

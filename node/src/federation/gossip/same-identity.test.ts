@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { recordSigner } from "../../../../test/testkit/signed-records.ts";
+import { recordSigner } from "../../../../test/testkit/federation/signed-records.ts";
 import { checkPeerRecord } from "../../protocol/peer-record.ts";
 import { SameIdentity } from "./same-identity.ts";
 

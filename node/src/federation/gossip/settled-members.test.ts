@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { recordSigner } from "../../../../test/testkit/signed-records.ts";
+import { recordSigner } from "../../../../test/testkit/federation/signed-records.ts";
 import type { TrustDocument } from "../../contract/documents.ts";
 import { firstFederationDocument, firstTrustDocument } from "../identity/first-documents.ts";
 import { PeerTable } from "../peers/peer-table.ts";

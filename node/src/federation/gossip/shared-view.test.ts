@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { recordSigner } from "../../../../test/testkit/signed-records.ts";
+import { recordSigner } from "../../../../test/testkit/federation/signed-records.ts";
 import type { SignedPeerRecord } from "../../protocol/peer-record.ts";
 import { type PageQuery, SharedView } from "./shared-view.ts";
 import { GOSSIP_LIMITS } from "./timing.ts";

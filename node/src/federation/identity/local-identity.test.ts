@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { testAuthority } from "../../../../test/testkit/certificate-authority.ts";
+import { testAuthority } from "../../../../test/testkit/servers/certificate-authority.ts";
 import { readNodeKeys } from "./key-files.ts";
 import { ensureLocalIdentity } from "./local-identity.ts";
 

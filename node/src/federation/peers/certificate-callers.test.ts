@@ -1,8 +1,8 @@
 import { X509Certificate } from "node:crypto";
 import type { TLSSocket } from "node:tls";
 import { expect, test } from "vitest";
-import { testAuthority } from "../../../../test/testkit/certificate-authority.ts";
-import { recordSigner } from "../../../../test/testkit/signed-records.ts";
+import { recordSigner } from "../../../../test/testkit/federation/signed-records.ts";
+import { testAuthority } from "../../../../test/testkit/servers/certificate-authority.ts";
 import type { TrustDocument } from "../../contract/documents.ts";
 import { spkiDigest } from "../../platform/outgoing/spki.ts";
 import { CertificateCallers } from "./certificate-callers.ts";

@@ -1,6 +1,6 @@
 import { createPrivateKey, sign, X509Certificate } from "node:crypto";
 import { expect, test } from "vitest";
-import { testAuthority } from "../../../../test/testkit/certificate-authority.ts";
+import { testAuthority } from "../../../../test/testkit/servers/certificate-authority.ts";
 import { canonicalJson } from "../../contract/canonical-json.ts";
 import { DOMAINS } from "../../contract/domains.ts";
 import { spkiDigest } from "../../platform/outgoing/spki.ts";

@@ -1,6 +1,6 @@
 import { createPublicKey, generateKeyPairSync, type KeyObject } from "node:crypto";
 import { expect, test } from "vitest";
-import { recordSigner } from "../../../../test/testkit/signed-records.ts";
+import { recordSigner } from "../../../../test/testkit/federation/signed-records.ts";
 import { signDelegation } from "../../contract/delegation.ts";
 import { type SignedMove, toldMoves } from "../../contract/moves.ts";
 import { nodeIdOf } from "../../contract/node-id.ts";

@@ -1,6 +1,6 @@
 /** Requests are signed with the peer's time, and only the peer's own response to the request is accepted. */
 import { expect, test } from "vitest";
-import { recordSigner } from "../../../../test/testkit/signed-records.ts";
+import { recordSigner } from "../../../../test/testkit/federation/signed-records.ts";
 import { requestSigner, signResponse } from "../../protocol/message-signature.ts";
 import { signedCall } from "./outgoing-session.ts";
 

@@ -1,6 +1,6 @@
 /** Replay protection: a signed request is valid once, for one node, path and body, across all replicas. */
 import { expect, test } from "vitest";
-import { recordSigner } from "../../../../test/testkit/signed-records.ts";
+import { recordSigner } from "../../../../test/testkit/federation/signed-records.ts";
 import { signRequest } from "../../protocol/message-signature.ts";
 import { InMemoryStore } from "../coordination/in-memory-store.ts";
 import { firstTrustDocument } from "../identity/first-documents.ts";

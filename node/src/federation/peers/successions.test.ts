@@ -1,6 +1,6 @@
 import { generateKeyPairSync } from "node:crypto";
 import { expect, test } from "vitest";
-import { recordSigner } from "../../../../test/testkit/signed-records.ts";
+import { recordSigner } from "../../../../test/testkit/federation/signed-records.ts";
 import { signSuccession } from "../../contract/succession.ts";
 import { firstFederationDocument, firstTrustDocument } from "../identity/first-documents.ts";
 import { PeerTable } from "./peer-table.ts";

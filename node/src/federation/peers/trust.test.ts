@@ -1,6 +1,6 @@
 /** Admission by key, by certificate, or by both, as the trust document requires. */
 import { expect, test } from "vitest";
-import { testAuthority } from "../../../../test/testkit/certificate-authority.ts";
+import { testAuthority } from "../../../../test/testkit/servers/certificate-authority.ts";
 import type { TrustDocument } from "../../contract/documents.ts";
 import { firstTrustDocument } from "../identity/first-documents.ts";
 import { certificateDigest } from "./certificate-path.ts";

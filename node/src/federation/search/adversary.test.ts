@@ -3,8 +3,12 @@
  * anyone can run such a peer.
  */
 import { expect, test } from "vitest";
-import { federatedRequest, federationOf, type PeerHandler } from "../../../../test/testkit/federation-in-process.ts";
-import { localServices, onePageResponse } from "../../../../test/testkit/one-page-archives.ts";
+import {
+  federatedRequest,
+  federationOf,
+  type PeerHandler,
+} from "../../../../test/testkit/search/federation-in-process.ts";
+import { localServices, onePageResponse } from "../../../../test/testkit/search/one-page-archives.ts";
 import type { FederatedResponse } from "../../archive/archive.ts";
 import { surt } from "../../archive/captures/surt.ts";
 import type { SearchResultMessage } from "../../protocol/search-messages.ts";

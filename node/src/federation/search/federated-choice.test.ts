@@ -1,7 +1,11 @@
 /** Which peers are queried, how often, and which responses come from the cache. */
 import { expect, test } from "vitest";
-import { createFakeClock } from "../../../../test/testkit/fake-clock.ts";
-import { federatedRequest, federationOf, type PeerHandler } from "../../../../test/testkit/federation-in-process.ts";
+import { createFakeClock } from "../../../../test/testkit/clocks/fake-clock.ts";
+import {
+  federatedRequest,
+  federationOf,
+  type PeerHandler,
+} from "../../../../test/testkit/search/federation-in-process.ts";
 import {
   failingPeer,
   fastPeer,
@@ -9,7 +13,7 @@ import {
   never,
   onePageResponse,
   statuses,
-} from "../../../../test/testkit/one-page-archives.ts";
+} from "../../../../test/testkit/search/one-page-archives.ts";
 import { PeerError } from "../../platform/outgoing/errors.ts";
 import type { SearchResultMessage } from "../../protocol/search-messages.ts";
 

@@ -1,12 +1,12 @@
 /** Deadlines of a federated search, with a fake clock: whatever peers do, the response is ready on time. */
 import { expect, test } from "vitest";
-import { createFakeClock, type FakeClock } from "../../../../test/testkit/fake-clock.ts";
+import { createFakeClock, type FakeClock } from "../../../../test/testkit/clocks/fake-clock.ts";
 import {
   type FederationOptions,
   federatedRequest,
   federationOf,
   type PeerHandler,
-} from "../../../../test/testkit/federation-in-process.ts";
+} from "../../../../test/testkit/search/federation-in-process.ts";
 import {
   failingPeer,
   fastPeer,
@@ -14,7 +14,7 @@ import {
   never,
   onePageResponse,
   statuses,
-} from "../../../../test/testkit/one-page-archives.ts";
+} from "../../../../test/testkit/search/one-page-archives.ts";
 import type { FederatedResponse } from "../../archive/archive.ts";
 import { PeerError } from "../../platform/outgoing/errors.ts";
 

@@ -1,9 +1,9 @@
 /** Deadlines of a local-only search. */
 import { Registry } from "prom-client";
 import { expect, test } from "vitest";
-import { createFakeClock } from "../../../../test/testkit/fake-clock.ts";
-import { federatedRequest, federationOf } from "../../../../test/testkit/federation-in-process.ts";
-import { localServices } from "../../../../test/testkit/one-page-archives.ts";
+import { createFakeClock } from "../../../../test/testkit/clocks/fake-clock.ts";
+import { federatedRequest, federationOf } from "../../../../test/testkit/search/federation-in-process.ts";
+import { localServices } from "../../../../test/testkit/search/one-page-archives.ts";
 import { createLocalSearch } from "../../search/local-search.ts";
 import { createSearchMetrics } from "../../search/metrics.ts";
 import type { MatchResult } from "../../search/query/index-query.ts";

@@ -6,9 +6,9 @@ import {
   leafPeer,
   type PeerHandler,
   SELF,
-} from "../../../../test/testkit/federation-in-process.ts";
-import { type IndexInProcess, openIndexInProcess } from "../../../../test/testkit/index-in-process.ts";
-import { statuses } from "../../../../test/testkit/one-page-archives.ts";
+} from "../../../../test/testkit/search/federation-in-process.ts";
+import { type IndexInProcess, openIndexInProcess } from "../../../../test/testkit/search/index-in-process.ts";
+import { statuses } from "../../../../test/testkit/search/one-page-archives.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import type { FederatedHit, FederatedRequest, FederatedSearchService } from "../../archive/archive.ts";
 import { surt } from "../../archive/captures/surt.ts";

@@ -1,9 +1,9 @@
 /** Hedged requests, and the concurrency limit for each peer. */
 import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { createFakeClock } from "../../../../test/testkit/fake-clock.ts";
-import { nothingWithheld } from "../../../../test/testkit/federation-in-process.ts";
-import { never, onePageResponse } from "../../../../test/testkit/one-page-archives.ts";
+import { createFakeClock } from "../../../../test/testkit/clocks/fake-clock.ts";
+import { nothingWithheld } from "../../../../test/testkit/search/federation-in-process.ts";
+import { never, onePageResponse } from "../../../../test/testkit/search/one-page-archives.ts";
 import { Deadline } from "../../platform/lifecycle/deadline.ts";
 import type { KnownPeer, PeerCalls } from "../peers/peer-calls.ts";
 import { PeerClient } from "./peer-client.ts";

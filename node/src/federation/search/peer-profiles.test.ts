@@ -1,13 +1,18 @@
 /** Peer selection by summaries, and the handling of wrong summaries. */
 import { expect, test } from "vitest";
-import { createFakeClock } from "../../../../test/testkit/fake-clock.ts";
+import { createFakeClock } from "../../../../test/testkit/clocks/fake-clock.ts";
 import {
   type FederationOptions,
   federatedRequest,
   federationOf,
   type PeerHandler,
-} from "../../../../test/testkit/federation-in-process.ts";
-import { fastPeer, localServices, onePageResponse, statuses } from "../../../../test/testkit/one-page-archives.ts";
+} from "../../../../test/testkit/search/federation-in-process.ts";
+import {
+  fastPeer,
+  localServices,
+  onePageResponse,
+  statuses,
+} from "../../../../test/testkit/search/one-page-archives.ts";
 import { packSample } from "../../protocol/document-samples.ts";
 import { hostFilterOf } from "../../protocol/host-filter.ts";
 import { INVENTORY } from "../../protocol/inventory.ts";

@@ -9,10 +9,10 @@ import {
   federationOf,
   leafPeer,
   type PeerHandler,
-} from "../../../../test/testkit/federation-in-process.ts";
-import { NOTHING_INDEXED } from "../../../../test/testkit/idle-thread.ts";
-import { type IndexInProcess, openIndexInProcess } from "../../../../test/testkit/index-in-process.ts";
-import { statuses } from "../../../../test/testkit/one-page-archives.ts";
+} from "../../../../test/testkit/search/federation-in-process.ts";
+import { NOTHING_INDEXED } from "../../../../test/testkit/search/idle-thread.ts";
+import { type IndexInProcess, openIndexInProcess } from "../../../../test/testkit/search/index-in-process.ts";
+import { statuses } from "../../../../test/testkit/search/one-page-archives.ts";
 import { type TempDir, tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { waitUntil } from "../../../../test/testkit/wait-until.ts";
 import { surt } from "../../archive/captures/surt.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { federatedRequest, federationOf } from "../../../../test/testkit/federation-in-process.ts";
-import { fastPeer, localServices } from "../../../../test/testkit/one-page-archives.ts";
+import { federatedRequest, federationOf } from "../../../../test/testkit/search/federation-in-process.ts";
+import { fastPeer, localServices } from "../../../../test/testkit/search/one-page-archives.ts";
 import type { Withheld } from "../../archive/withdrawals/withheld.ts";
 import type { SearchResponseMessage } from "../../protocol/search-messages.ts";
 

@@ -2,7 +2,7 @@
 
 import { generateKeyPairSync } from "node:crypto";
 import { expect, test } from "vitest";
-import { editsInMemory } from "../../../../test/testkit/settings-in-memory.ts";
+import { editsInMemory } from "../../../../test/testkit/components/settings-in-memory.ts";
 import { signWithdrawalRequest, type WithdrawalRequest } from "../../protocol/withdrawal-request.ts";
 import { ReceivedRequests } from "./received-requests.ts";
 

@@ -1,6 +1,6 @@
 import { Socket } from "node:net";
 import { afterEach, expect, test, vi } from "vitest";
-import { HOSTILE_DNS_RESULTS, HOSTILE_ENDPOINTS } from "../../../../test/testkit/hostile-endpoints.ts";
+import { HOSTILE_DNS_RESULTS, HOSTILE_ENDPOINTS } from "../../../../test/testkit/federation/hostile-endpoints.ts";
 import { type AddressRule, forbidden } from "./address-filter.ts";
 import { PeerError } from "./errors.ts";
 import { dial, type Lookup } from "./tls-dialler.ts";

@@ -4,7 +4,7 @@ import { createServer as createPlainServer, type RequestListener, type Server } 
 import { Agent, createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { testAuthority } from "../../../../test/testkit/certificate-authority.ts";
+import { testAuthority } from "../../../../test/testkit/servers/certificate-authority.ts";
 import { fetchWith } from "../../cli/server-client.ts";
 import { Channel, type OutgoingRequest } from "./channel.ts";
 import { planConnection } from "./connection-plan.ts";

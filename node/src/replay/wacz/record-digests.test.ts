@@ -1,7 +1,7 @@
 import { createHash, randomBytes } from "node:crypto";
 import { buffer } from "node:stream/consumers";
 import { expect, test } from "vitest";
-import { captureOf } from "../../../../test/testkit/memory-captures.ts";
+import { captureOf } from "../../../../test/testkit/components/memory-captures.ts";
 import { StorageError } from "../../archive/storage/errors.ts";
 import { memorySource } from "../../archive/warc/byte-source.ts";
 import { KeptDigests } from "./kept-digests.ts";

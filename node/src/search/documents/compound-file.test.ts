@@ -1,6 +1,6 @@
 import CFB from "cfb";
 import { expect, test, vi } from "vitest";
-import { compoundFile } from "../../../../test/testkit/compound-files.ts";
+import { compoundFile } from "../../../../test/testkit/samples/compound-files.ts";
 import { openCompoundFile, writeCompoundFile } from "./compound-file.ts";
 
 const bytesOf = (length: number): Buffer => Buffer.alloc(length, "a pattern of 23 letters");

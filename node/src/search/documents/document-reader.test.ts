@@ -1,8 +1,8 @@
 /** Malicious documents, read in the real thread. */
 import { deflateSync } from "node:zlib";
 import { afterAll, expect, test } from "vitest";
-import { packaged, rtfWithObject, sampleStreams } from "../../../../test/testkit/compound-files.ts";
-import { pdfFile } from "../../../../test/testkit/document-builder.ts";
+import { packaged, rtfWithObject, sampleStreams } from "../../../../test/testkit/samples/compound-files.ts";
+import { pdfFile } from "../../../../test/testkit/samples/document-builder.ts";
 import { writeCompoundFile } from "./compound-file.ts";
 import { createDocumentReader, DOCUMENT_LIMITS } from "./document-reader.ts";
 

@@ -3,8 +3,8 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { deflateSync } from "node:zlib";
 import { expect, test } from "vitest";
-import { officeFile, pdfFile } from "../../../../test/testkit/document-builder.ts";
-import { openFullTextArchive } from "../../../../test/testkit/full-text-archive.ts";
+import { officeFile, pdfFile } from "../../../../test/testkit/samples/document-builder.ts";
+import { openFullTextArchive } from "../../../../test/testkit/search/full-text-archive.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 
 const DEADLINE_MS = 180_000;

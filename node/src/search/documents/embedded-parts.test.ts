@@ -7,9 +7,9 @@ import {
   rtfWithObject,
   sampleStreams,
   sized,
-} from "../../../../test/testkit/compound-files.ts";
-import { officeFile, pdfFile } from "../../../../test/testkit/document-builder.ts";
-import { officeSample } from "../../../../test/testkit/office-samples.ts";
+} from "../../../../test/testkit/samples/compound-files.ts";
+import { officeFile, pdfFile } from "../../../../test/testkit/samples/document-builder.ts";
+import { officeSample } from "../../../../test/testkit/samples/office-samples.ts";
 import { readDocument } from "./read-document.ts";
 
 async function read(file: Uint8Array, bodyChars = 100_000) {

@@ -2,11 +2,11 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { officeFile, pdfFile } from "../../../../test/testkit/document-builder.ts";
-import { fixturePath } from "../../../../test/testkit/fixtures.ts";
-import { officeSample } from "../../../../test/testkit/office-samples.ts";
+import { officeFile, pdfFile } from "../../../../test/testkit/samples/document-builder.ts";
+import { fixturePath } from "../../../../test/testkit/samples/fixtures.ts";
+import { officeSample } from "../../../../test/testkit/samples/office-samples.ts";
+import { ZIP_WITH_DISTANT_DIRECTORY } from "../../../../test/testkit/samples/wacz-builder.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
-import { ZIP_WITH_DISTANT_DIRECTORY } from "../../../../test/testkit/wacz-builder.ts";
 import { memorySource } from "../../archive/warc/byte-source.ts";
 import { decodeContent, openPayload } from "../../archive/warc/payload.ts";
 import { readArchive } from "../../archive/warc/record-reader.ts";

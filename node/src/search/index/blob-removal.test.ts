@@ -1,7 +1,7 @@
 import { DatabaseSync } from "node:sqlite";
 import { expect, test } from "vitest";
-import { type FullTextArchive, openFullTextArchive } from "../../../../test/testkit/full-text-archive.ts";
-import { type ListedCapture, listBlob } from "../../../../test/testkit/listed-captures.ts";
+import { type FullTextArchive, openFullTextArchive } from "../../../../test/testkit/search/full-text-archive.ts";
+import { type ListedCapture, listBlob } from "../../../../test/testkit/search/listed-captures.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 
 const html = (title: string, body: string): string => `<html lang="en"><title>${title}</title><p>${body}</p></html>`;

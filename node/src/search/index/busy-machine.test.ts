@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { pdfFile } from "../../../../test/testkit/document-builder.ts";
-import { IDLE_THREAD } from "../../../../test/testkit/idle-thread.ts";
+import { pdfFile } from "../../../../test/testkit/samples/document-builder.ts";
+import { IDLE_THREAD } from "../../../../test/testkit/search/idle-thread.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { ThreadError } from "../../platform/threads/errors.ts";
 import { createDocumentReader } from "../documents/document-reader.ts";

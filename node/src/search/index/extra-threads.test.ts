@@ -1,7 +1,7 @@
 /** Extra threads change how long indexing takes, and nothing else. */
 import { expect, test } from "vitest";
 import { htmlOf, makePage } from "../../../../test/bench/synthetic-pages.ts";
-import { IDLE_THREAD } from "../../../../test/testkit/idle-thread.ts";
+import { IDLE_THREAD } from "../../../../test/testkit/search/idle-thread.ts";
 import { waitUntil } from "../../../../test/testkit/wait-until.ts";
 import { followBlobs } from "./follow-blobs.ts";
 import { IndexWriter } from "./index-writer.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { IDLE_THREAD as THREAD } from "../../../../test/testkit/idle-thread.ts";
+import { IDLE_THREAD as THREAD } from "../../../../test/testkit/search/idle-thread.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { StorageError } from "../../archive/storage/errors.ts";
 import { removeWithdrawn } from "./commits.ts";

@@ -3,11 +3,11 @@ import { existsSync } from "node:fs";
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { openIndexInProcess } from "../../../../test/testkit/index-in-process.ts";
-import { listBlob, loadingMarker, POISON } from "../../../../test/testkit/listed-captures.ts";
+import { watchThreads } from "../../../../test/testkit/components/watched-threads.ts";
+import { openIndexInProcess } from "../../../../test/testkit/search/index-in-process.ts";
+import { listBlob, loadingMarker, POISON } from "../../../../test/testkit/search/listed-captures.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { waitUntil } from "../../../../test/testkit/wait-until.ts";
-import { watchThreads } from "../../../../test/testkit/watched-threads.ts";
 import { backoffMs } from "../../platform/scheduling/backoff.ts";
 import { IndexWriter } from "./index-writer.ts";
 import { Indexer, type IndexerEvent, type IndexerOptions, RESTART } from "./indexer.ts";
@@ -47,7 +47,7 @@ async function startIndexer(
   const indexer: Indexer = new Indexer(
     {
       file: databaseIn(dir),
-      sourceModule: new URL("../../../../test/testkit/listed-captures.ts", import.meta.url).href,
+      sourceModule: new URL("../../../../test/testkit/search/listed-captures.ts", import.meta.url).href,
       sourceOptions: { list: listIn(dir) },
       pollMs: 200,
       program: "1.0",

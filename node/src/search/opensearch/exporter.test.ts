@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { pageEntry } from "../../../../test/testkit/page-entry.ts";
+import { pageEntry } from "../../../../test/testkit/search/page-entry.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { Ledger } from "../index/ledger.ts";
 import { Exporter, type ExporterDeps } from "./exporter.ts";

@@ -5,7 +5,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { randomNumbers } from "../../../../test/bench/synthetic-pages.ts";
-import { pageEntry } from "../../../../test/testkit/page-entry.ts";
+import { pageEntry } from "../../../../test/testkit/search/page-entry.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { countOf, sampleOf } from "../../protocol/document-samples.ts";
 import { IndexWriter } from "../index/index-writer.ts";

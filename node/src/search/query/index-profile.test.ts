@@ -1,9 +1,9 @@
 /** The summary for peers covers everything that they may see, and nothing else. */
 
 import { expect, test } from "vitest";
-import { hiddenKeys } from "../../../../test/testkit/hidden-keys.ts";
-import { type IndexInProcess, openIndexInProcess } from "../../../../test/testkit/index-in-process.ts";
-import { pageEntry } from "../../../../test/testkit/page-entry.ts";
+import { hiddenKeys } from "../../../../test/testkit/search/hidden-keys.ts";
+import { type IndexInProcess, openIndexInProcess } from "../../../../test/testkit/search/index-in-process.ts";
+import { pageEntry } from "../../../../test/testkit/search/page-entry.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { mayHold } from "../../protocol/host-filter.ts";
 import { readProfile } from "../../protocol/profile.ts";

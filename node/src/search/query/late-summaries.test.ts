@@ -1,8 +1,8 @@
 /** Profiles and inventories for which the time ran out. */
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { openIndexInProcess } from "../../../../test/testkit/index-in-process.ts";
-import { pageEntry } from "../../../../test/testkit/page-entry.ts";
+import { openIndexInProcess } from "../../../../test/testkit/search/index-in-process.ts";
+import { pageEntry } from "../../../../test/testkit/search/page-entry.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { openReader } from "../index/schema.ts";
 import { Matcher } from "./matcher.ts";

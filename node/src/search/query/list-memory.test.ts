@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { commonWords, fillDenseIndex } from "../../../../test/testkit/dense-index.ts";
+import { commonWords, fillDenseIndex } from "../../../../test/testkit/search/dense-index.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { openWriter } from "../index/schema.ts";
 import { TermLists, termStatements } from "./term-lists.ts";

@@ -2,8 +2,8 @@
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type IndexInProcess, openIndexInProcess } from "../../../../test/testkit/index-in-process.ts";
-import { pageEntry } from "../../../../test/testkit/page-entry.ts";
+import { type IndexInProcess, openIndexInProcess } from "../../../../test/testkit/search/index-in-process.ts";
+import { pageEntry } from "../../../../test/testkit/search/page-entry.ts";
 import { type TempDir, tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { analyse } from "../text/analyzer.ts";
 import { urlWords } from "../text/url-words.ts";

@@ -3,7 +3,7 @@
  * thread, so that load on the machine does not matter.
  */
 import { expect, test } from "vitest";
-import { commonWords, fillDenseIndex } from "../../../../test/testkit/dense-index.ts";
+import { commonWords, fillDenseIndex } from "../../../../test/testkit/search/dense-index.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { openReader, openWriter } from "../index/schema.ts";
 import { threadCpuMs } from "../index/thread-time.ts";

@@ -1,6 +1,6 @@
 import { DatabaseSync } from "node:sqlite";
 import { expect, test } from "vitest";
-import { hiddenKeys } from "../../../../test/testkit/hidden-keys.ts";
+import { hiddenKeys } from "../../../../test/testkit/search/hidden-keys.ts";
 import { hiddenCaptures } from "../../archive/withdrawals/hidden-captures.ts";
 import { CaptureYears } from "./capture-years.ts";
 import type { DocColumns } from "./doc-columns.ts";

@@ -1,8 +1,8 @@
 /** U+FDFA and U+FDFB are single letters that stand for several words. */
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { openIndexInProcess } from "../../../../test/testkit/index-in-process.ts";
-import { pageEntry } from "../../../../test/testkit/page-entry.ts";
+import { openIndexInProcess } from "../../../../test/testkit/search/index-in-process.ts";
+import { pageEntry } from "../../../../test/testkit/search/page-entry.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import type { BatchEntry } from "../index/index-writer.ts";
 import { Vocabulary } from "../index/vocabulary.ts";

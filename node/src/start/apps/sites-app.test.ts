@@ -1,11 +1,16 @@
 /** How the listener for local readers responds to pages of other origins, and on the hosts of archived sites. */
 
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { configOf, localWebApp, startedArchive, storeFile } from "../../../../test/testkit/archive-in-process.ts";
-import { type NodeClient, nodeClient } from "../../../../test/testkit/node-client.ts";
-import { withReader } from "../../../../test/testkit/readers.ts";
+import { type NodeClient, nodeClient } from "../../../../test/testkit/clients/node-client.ts";
+import {
+  configOf,
+  localWebApp,
+  startedArchive,
+  storeFile,
+} from "../../../../test/testkit/components/archive-in-process.ts";
+import { withReader } from "../../../../test/testkit/components/readers.ts";
+import { gzipEach, pageRecord } from "../../../../test/testkit/samples/warc-builder.ts";
 import { type TempDir, tempDir } from "../../../../test/testkit/temp-dir.ts";
-import { gzipEach, pageRecord } from "../../../../test/testkit/warc-builder.ts";
 import { AccessPolicy } from "../../archive/access.ts";
 import { ANONYMOUS } from "../../archive/caller.ts";
 import type { CdxService } from "../../archive/services/cdx-service.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { hiddenKeys } from "../../../../test/testkit/hidden-keys.ts";
-import { captureOf, memoryCaptures } from "../../../../test/testkit/memory-captures.ts";
+import { captureOf, memoryCaptures } from "../../../../test/testkit/components/memory-captures.ts";
+import { hiddenKeys } from "../../../../test/testkit/search/hidden-keys.ts";
 import type { CaptureIndex } from "../../archive/catalog/capture-index.ts";
 import type { CaptureTimesInput } from "../../archive/catalog/capture-times.ts";
 import { hiddenCaptures, hidingOf } from "../../archive/withdrawals/hidden-captures.ts";

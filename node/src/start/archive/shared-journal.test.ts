@@ -2,9 +2,9 @@
 import { cp } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { configOf, startedArchive, storeFile } from "../../../../test/testkit/archive-in-process.ts";
+import { sampleFile } from "../../../../test/testkit/clients/uploads.ts";
+import { configOf, startedArchive, storeFile } from "../../../../test/testkit/components/archive-in-process.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
-import { sampleFile } from "../../../../test/testkit/uploads.ts";
 import type { FetchFile } from "../../archive/services/journal-service.ts";
 
 const { bytes, sha256: hash } = sampleFile({ name: "page", pages: 1 });

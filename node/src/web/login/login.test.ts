@@ -6,17 +6,17 @@
 import { once } from "node:events";
 import { type IncomingMessage, request } from "node:http";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { type NodeClient, type NodeResponse, nodeClient } from "../../../../test/testkit/clients/node-client.ts";
+import { sha256Of } from "../../../../test/testkit/clients/uploads.ts";
 import {
   CALLERS,
   configOf,
   localWebApp,
   startedArchive,
   storeFile,
-} from "../../../../test/testkit/archive-in-process.ts";
-import { type NodeClient, type NodeResponse, nodeClient } from "../../../../test/testkit/node-client.ts";
+} from "../../../../test/testkit/components/archive-in-process.ts";
+import { gzipEach, pageRecord } from "../../../../test/testkit/samples/warc-builder.ts";
 import { type TempDir, tempDir } from "../../../../test/testkit/temp-dir.ts";
-import { sha256Of } from "../../../../test/testkit/uploads.ts";
-import { gzipEach, pageRecord } from "../../../../test/testkit/warc-builder.ts";
 import { grantsOf, type Role } from "../../archive/caller.ts";
 import { Logins } from "./logins.ts";
 import type { Person } from "./person.ts";

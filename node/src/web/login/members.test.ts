@@ -1,7 +1,7 @@
 /** Logins on the members of an archive: the primary, and a read replica that follows its journal. */
 import { Registry } from "prom-client";
 import { expect, test } from "vitest";
-import { configOf, startedArchive } from "../../../../test/testkit/archive-in-process.ts";
+import { configOf, startedArchive } from "../../../../test/testkit/components/archive-in-process.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import type { ArchiveServices } from "../../archive/archive.ts";
 import { grantsOf } from "../../archive/caller.ts";

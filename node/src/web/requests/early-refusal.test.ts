@@ -6,7 +6,7 @@ import { PassThrough, pipeline } from "node:stream";
 import { promisify } from "node:util";
 import { Registry } from "prom-client";
 import { expect, test } from "vitest";
-import { testAuthority } from "../../../../test/testkit/certificate-authority.ts";
+import { testAuthority } from "../../../../test/testkit/servers/certificate-authority.ts";
 import { createLogger } from "../../platform/observability/logging.ts";
 import { MemberConnection } from "../../platform/outgoing/member-connection.ts";
 import { createApp } from "../app.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { withReader } from "../../../../test/testkit/readers.ts";
+import { withReader } from "../../../../test/testkit/components/readers.ts";
 import type { AccessPolicy } from "../../archive/access.ts";
 import { ANONYMOUS } from "../../archive/caller.ts";
 import { searchOf } from "./search-request.ts";

@@ -1,9 +1,14 @@
 /** Which capture a request gets, with rewritten addresses, on the host of a site, and by Memento. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { configOf, localWebApp, startedArchive, storeFile } from "../../../../test/testkit/archive-in-process.ts";
-import { type NodeClient, nodeClient } from "../../../../test/testkit/node-client.ts";
+import { type NodeClient, nodeClient } from "../../../../test/testkit/clients/node-client.ts";
+import {
+  configOf,
+  localWebApp,
+  startedArchive,
+  storeFile,
+} from "../../../../test/testkit/components/archive-in-process.ts";
+import { gzipEach, httpResponse, warcRecord } from "../../../../test/testkit/samples/warc-builder.ts";
 import { type TempDir, tempDir } from "../../../../test/testkit/temp-dir.ts";
-import { gzipEach, httpResponse, warcRecord } from "../../../../test/testkit/warc-builder.ts";
 import { UntrustedSlots } from "../limits/untrusted-slots.ts";
 
 const SITE = "https://town.example/";

@@ -7,10 +7,15 @@ import { get, type IncomingMessage } from "node:http";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { configOf, localWebApp, startedArchive, storeFile } from "../../../../test/testkit/archive-in-process.ts";
+import {
+  configOf,
+  localWebApp,
+  startedArchive,
+  storeFile,
+} from "../../../../test/testkit/components/archive-in-process.ts";
+import { gzipEach, httpResponse, warcRecord } from "../../../../test/testkit/samples/warc-builder.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { waitUntil } from "../../../../test/testkit/wait-until.ts";
-import { gzipEach, httpResponse, warcRecord } from "../../../../test/testkit/warc-builder.ts";
 
 const NGINX = "/usr/sbin/nginx";
 const SITE = "https://town.example/";

@@ -2,7 +2,7 @@ import { duplexPair } from "node:stream";
 import Fastify from "fastify";
 import { pino } from "pino";
 import { expect, test } from "vitest";
-import { testAuthority } from "../../../../test/testkit/certificate-authority.ts";
+import { testAuthority } from "../../../../test/testkit/servers/certificate-authority.ts";
 import { InnerConnections, type InnerLimit } from "./inner-connections.ts";
 
 test("over the limit, the address with the most connections loses one, and nobody is refused", async () => {

@@ -1,13 +1,13 @@
 import type { ArchiveDefaults, ArchiveNodeSpec } from "@archivestream/crds";
 import { expect, test } from "vitest";
-import { type ArchiveNodeParts, archiveNode } from "../../../../test/testkit/archive-node-builder.ts";
+import { type ArchiveNodeParts, archiveNode } from "../../../../test/testkit/operator/archive-node-builder.ts";
 import {
   condition,
   NEW_NODE_FACTS,
   nodeFacts,
   RUNNING,
   statusOf,
-} from "../../../../test/testkit/archive-node-status.ts";
+} from "../../../../test/testkit/operator/archive-node-status.ts";
 import { withDefaults, withoutRemovedRoles } from "./defaults.ts";
 
 const STAFF = { role: "administrator", group: "staff" } as const;

@@ -2,8 +2,8 @@
 import { createHash } from "node:crypto";
 import { fromStoredText } from "@archivestream/node/contract";
 import { expect, test } from "vitest";
-import { archiveNode } from "../../../../test/testkit/archive-node-builder.ts";
-import { SETTINGS } from "../../../../test/testkit/archive-node-status.ts";
+import { archiveNode } from "../../../../test/testkit/operator/archive-node-builder.ts";
+import { SETTINGS } from "../../../../test/testkit/operator/archive-node-status.ts";
 import type { NodeFederation } from "../../documents/federation-content.ts";
 import { trustTextIn } from "../../documents/trust/stored-document.ts";
 import { DocumentIssuer } from "./documents.ts";

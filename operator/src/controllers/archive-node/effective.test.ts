@@ -1,7 +1,7 @@
 /** The operator's settings apply where an ArchiveNode specifies nothing. */
 import { expect, test } from "vitest";
-import { type ArchiveNodeParts, archiveNode } from "../../../../test/testkit/archive-node-builder.ts";
-import { SETTINGS } from "../../../../test/testkit/archive-node-status.ts";
+import { type ArchiveNodeParts, archiveNode } from "../../../../test/testkit/operator/archive-node-builder.ts";
+import { SETTINGS } from "../../../../test/testkit/operator/archive-node-status.ts";
 import { effectiveNode } from "./effective.ts";
 import { podTemplate } from "./resources/pod-template.ts";
 import { serviceMonitor } from "./resources/services.ts";

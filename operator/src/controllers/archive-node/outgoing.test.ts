@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { archiveNode } from "../../../../test/testkit/archive-node-builder.ts";
-import { SETTINGS } from "../../../../test/testkit/archive-node-status.ts";
+import { archiveNode } from "../../../../test/testkit/operator/archive-node-builder.ts";
+import { SETTINGS } from "../../../../test/testkit/operator/archive-node-status.ts";
 import { type EffectiveNode, effectiveNode } from "./effective.ts";
 import type { OutgoingDefaults } from "./outgoing.ts";
 import { networkPolicy } from "./resources/network-policy.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { type ArchiveNodeParts, archiveNode } from "../../../../test/testkit/archive-node-builder.ts";
-import { NEW_NODE_FACTS, SETTINGS } from "../../../../test/testkit/archive-node-status.ts";
+import { type ArchiveNodeParts, archiveNode } from "../../../../test/testkit/operator/archive-node-builder.ts";
+import { NEW_NODE_FACTS, SETTINGS } from "../../../../test/testkit/operator/archive-node-status.ts";
 import type { Child } from "../../cluster/ownership.ts";
 import { DocumentIssuer } from "./documents.ts";
 import { effectiveNode } from "./effective.ts";

@@ -10,9 +10,9 @@ import { DONE, TerminalError } from "@archivestream/kube-runtime/runtime/reconci
 import { Topic } from "@archivestream/kube-runtime/runtime/topic.ts";
 import type { SettingsDocument } from "@archivestream/node/contract";
 import { expect, test } from "vitest";
-import { type ArchiveNodeParts, archiveNode } from "../../../../test/testkit/archive-node-builder.ts";
-import { nodeFacts, SETTINGS, statusOf } from "../../../../test/testkit/archive-node-status.ts";
-import { createFakeClock } from "../../../../test/testkit/fake-clock.ts";
+import { createFakeClock } from "../../../../test/testkit/clocks/fake-clock.ts";
+import { type ArchiveNodeParts, archiveNode } from "../../../../test/testkit/operator/archive-node-builder.ts";
+import { nodeFacts, SETTINGS, statusOf } from "../../../../test/testkit/operator/archive-node-status.ts";
 import { createCaches } from "../../cluster/caches.ts";
 import type { KnownKind } from "../../cluster/resource-types.ts";
 import { CollectionIndex } from "../../model/collection-index.ts";

@@ -1,6 +1,6 @@
 import { TerminalError } from "@archivestream/kube-runtime/runtime/reconciler.ts";
 import { expect, test } from "vitest";
-import { NOW, RUNNING } from "../../../../test/testkit/archive-node-status.ts";
+import { NOW, RUNNING } from "../../../../test/testkit/operator/archive-node-status.ts";
 import { requeueMs } from "./requeue.ts";
 import type { Blocked } from "./status/blocked.ts";
 

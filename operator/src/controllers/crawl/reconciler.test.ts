@@ -1,7 +1,7 @@
 import type { Crawl, CrawlStatus } from "@archivestream/crds";
 import type { AdminCrawl } from "@archivestream/node/contract";
 import { expect, test } from "vitest";
-import { createFakeClock } from "../../../../test/testkit/fake-clock.ts";
+import { createFakeClock } from "../../../../test/testkit/clocks/fake-clock.ts";
 import { createCrawlReconciler } from "./reconciler.ts";
 
 const KEY = { namespace: "a", name: "site" };

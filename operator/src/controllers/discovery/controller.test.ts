@@ -1,6 +1,6 @@
 /** Which stored peers the discovery of peers deletes or changes. */
 import { expect, test } from "vitest";
-import { createFakeClock } from "../../../../test/testkit/fake-clock.ts";
+import { createFakeClock } from "../../../../test/testkit/clocks/fake-clock.ts";
 import { FactBoard } from "../../model/facts.ts";
 import type { FederationReports } from "../../model/federation-facts.ts";
 import type { ControllerContext } from "../../wiring/wiring.ts";

@@ -1,7 +1,7 @@
 /** The FederationPeers of members follow the report, give way to users, and grant nothing. */
 import type { ArchiveNode, FederationPeer } from "@archivestream/crds";
 import { expect, test } from "vitest";
-import { healthyGroup } from "../../../../test/testkit/simulated-groups.ts";
+import { healthyGroup } from "../../../../test/testkit/operator/simulated-groups.ts";
 import { nodeFederation } from "../../documents/federation-content.ts";
 import { byPrecedence, isApproved, peersOf, resolvePeer } from "../../model/resolved-peers.ts";
 import { planMembers } from "./plan.ts";

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import { type ConnectionOptions, connect, createServer, type TLSSocket, type TlsOptions } from "node:tls";
 import { expect, test } from "vitest";
-import { testAuthority } from "../../../../test/testkit/certificate-authority.ts";
+import { testAuthority } from "../../../../test/testkit/servers/certificate-authority.ts";
 import {
   certificatePeriod,
   issueClient,

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { createFakeClock } from "../../../../test/testkit/fake-clock.ts";
+import { createFakeClock } from "../../../../test/testkit/clocks/fake-clock.ts";
 import { makeAuthority, periodFrom } from "./certificates.ts";
 import { OtherAuthorities } from "./other-authorities.ts";
 

@@ -5,7 +5,7 @@ import { keyText, type ObjectKey } from "@archivestream/kube-runtime/client/obje
 import type { SecretObject } from "@archivestream/kube-runtime/client/secret-object.ts";
 import { KEY_FILES } from "@archivestream/node/contract";
 import { expect, test } from "vitest";
-import { createFakeClock } from "../../../../test/testkit/fake-clock.ts";
+import { createFakeClock } from "../../../../test/testkit/clocks/fake-clock.ts";
 import type { IdentityFact } from "../../model/facts.ts";
 import { decode, IDENTITY_FILES, readIdentity, type SecretData } from "./identity-key.ts";
 import { type OperatorAuthority, readAuthority, renewAuthority } from "./operator-ca.ts";

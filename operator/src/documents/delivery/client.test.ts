@@ -5,8 +5,12 @@ import { type AddressInfo, createServer as createTcpServer } from "node:net";
 import type { TLSSocket } from "node:tls";
 import { ADMIN_CLIENT_NAME, ADMIN_PATHS } from "@archivestream/node/contract";
 import { afterEach, beforeAll, expect, test } from "vitest";
-import { POD_STATUS } from "../../../../test/testkit/archive-node-status.ts";
-import { type IssuedPair, type TestAuthority, testAuthority } from "../../../../test/testkit/certificate-authority.ts";
+import { POD_STATUS } from "../../../../test/testkit/operator/archive-node-status.ts";
+import {
+  type IssuedPair,
+  type TestAuthority,
+  testAuthority,
+} from "../../../../test/testkit/servers/certificate-authority.ts";
 import { AdminClient, type AdminTarget } from "./client.ts";
 import { AdminError } from "./errors.ts";
 

@@ -1,7 +1,7 @@
 /** Never more calls than allowed in any stretch of time, none lost, in order. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { createFakeClock } from "../../../../test/testkit/fake-clock.ts";
+import { createFakeClock } from "../../../../test/testkit/clocks/fake-clock.ts";
 import { Pace } from "./schedule.ts";
 
 const NEVER = new AbortController().signal;

@@ -1,6 +1,6 @@
 /** Which pods are polled, and at which address. */
 import { expect, test } from "vitest";
-import { archiveNode } from "../../../../test/testkit/archive-node-builder.ts";
+import { archiveNode } from "../../../../test/testkit/operator/archive-node-builder.ts";
 import type { PodObject } from "../../cluster/workload-objects.ts";
 import { polledPods } from "./polled-pod.ts";
 

@@ -1,8 +1,8 @@
 /** When pods are polled, which documents they get, and which facts result. */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
-import { POD_STATUS } from "../../../../test/testkit/archive-node-status.ts";
-import { createFakeClock } from "../../../../test/testkit/fake-clock.ts";
+import { createFakeClock } from "../../../../test/testkit/clocks/fake-clock.ts";
+import { POD_STATUS } from "../../../../test/testkit/operator/archive-node-status.ts";
 import { FactBoard } from "../../model/facts.ts";
 import type { PushOutcome, ReportResponse, StatusResponse } from "./client.ts";
 import { AdminError } from "./errors.ts";

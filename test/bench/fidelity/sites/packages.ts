@@ -8,7 +8,7 @@ import { existsSync } from "node:fs";
 import { chmod, mkdir, mkdtemp, readdir, readlink, rename, rm, symlink, writeFile } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
 import { promisify } from "node:util";
-import { CACHE } from "../../../cluster/cache-folder.mjs";
+import { CACHE } from "../../../../tools/cluster/cache-folder.mjs";
 
 const SITES_CACHE = join(CACHE, "fidelity-sites");
 const COMMAND_MS = 1_200_000;

@@ -1,5 +1,5 @@
 /** Tiles of an endless landscape with contour lines, for maps and zoomable images. */
-import { pngImage } from "../../../testkit/png-image.ts";
+import { pngImage } from "../../../testkit/samples/png-image.ts";
 
 export const TILE_PIXELS = 256;
 

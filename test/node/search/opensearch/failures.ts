@@ -1,12 +1,12 @@
 /** A real OpenSearch that is read-only, overloaded or red. Nothing that the node has acknowledged may be lost. */
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { exportedPackage } from "../../../testkit/exported-package.ts";
+import { exportedPackage } from "../../../testkit/clients/exported-package.ts";
+import { sampleFile, sha256Of } from "../../../testkit/clients/uploads.ts";
 import { freePort } from "../../../testkit/free-port.ts";
-import { temporaryFullTextArchive } from "../../../testkit/full-text-archive.ts";
-import { openSearchGate } from "../../../testkit/opensearch-gate.ts";
-import { sampleFile, sha256Of } from "../../../testkit/uploads.ts";
-import { httpResponse, warcRecord } from "../../../testkit/warc-builder.ts";
+import { httpResponse, warcRecord } from "../../../testkit/samples/warc-builder.ts";
+import { temporaryFullTextArchive } from "../../../testkit/search/full-text-archive.ts";
+import { openSearchGate } from "../../../testkit/servers/opensearch-gate.ts";
 import { indexesOf, type OpenSearchUnderTest, PATIENTLY, searchingNode, throughGate } from "./searching-node.ts";
 
 export function failureCases({ server, newIndex }: OpenSearchUnderTest): void {

@@ -1,11 +1,11 @@
 /** From the embedded index to OpenSearch and back, with a node that is killed on the way. */
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { membersWithBucket } from "../../../testkit/members-with-bucket.ts";
-import { runNodeCommand } from "../../../testkit/node-command.ts";
-import { openSearchGate } from "../../../testkit/opensearch-gate.ts";
-import { S3_PROGRAM } from "../../../testkit/s3-service.ts";
-import { sampleFile } from "../../../testkit/uploads.ts";
+import { runNodeCommand } from "../../../testkit/clients/node-command.ts";
+import { sampleFile } from "../../../testkit/clients/uploads.ts";
+import { membersWithBucket } from "../../../testkit/nodes/members-with-bucket.ts";
+import { openSearchGate } from "../../../testkit/servers/opensearch-gate.ts";
+import { S3_PROGRAM } from "../../../testkit/servers/s3-service.ts";
 import {
   IS_FULL,
   indexesOf,

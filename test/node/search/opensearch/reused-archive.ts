@@ -1,6 +1,6 @@
 /** One archive for many tests in turn, because starting its threads takes much more processor time than a test. */
 import type { Rules } from "../../../compliance/full-text-index.ts";
-import type { FullTextArchive } from "../../../testkit/full-text-archive.ts";
+import type { FullTextArchive } from "../../../testkit/search/full-text-archive.ts";
 
 export interface ReusedArchive extends AsyncDisposable {
   /** Its files are numbered from 1, as in a new archive. Disposing of it withdraws them. */

@@ -8,8 +8,8 @@ import { Probe } from "../../../../node/src/search/opensearch/probe.ts";
 import type { CollectionScope, ListedMatch } from "../../../../node/src/search/query/index-query.ts";
 import { parseQuery } from "../../../../node/src/search/query-parser.ts";
 import { htmlOf, makePage, wordOf } from "../../../bench/synthetic-pages.ts";
-import { type FullTextArchive, temporaryFullTextArchive } from "../../../testkit/full-text-archive.ts";
-import { hiddenKeys } from "../../../testkit/hidden-keys.ts";
+import { type FullTextArchive, temporaryFullTextArchive } from "../../../testkit/search/full-text-archive.ts";
+import { hiddenKeys } from "../../../testkit/search/hidden-keys.ts";
 import type { OpenSearchUnderTest } from "./searching-node.ts";
 
 /** More than a sample of documents holds. */

@@ -5,12 +5,12 @@ import { join } from "node:path";
 import { expect } from "vitest";
 import type { OpenSearchConfig } from "../../../../node/src/contract/opensearch.ts";
 import { dataFiles } from "../../../../node/src/platform/config/data-files.ts";
-import { startArchiveNode } from "../../../testkit/archive-node-process.ts";
-import { configuredNode } from "../../../testkit/node-config.ts";
-import type { OpenSearchGate } from "../../../testkit/opensearch-gate.ts";
-import type { OpenSearchServer } from "../../../testkit/opensearch-server.ts";
+import { NodeArchive, type SampleFile } from "../../../testkit/clients/uploads.ts";
+import { startArchiveNode } from "../../../testkit/nodes/archive-node-process.ts";
+import { configuredNode } from "../../../testkit/nodes/node-config.ts";
+import type { OpenSearchGate } from "../../../testkit/servers/opensearch-gate.ts";
+import type { OpenSearchServer } from "../../../testkit/servers/opensearch-server.ts";
 import { tempDir } from "../../../testkit/temp-dir.ts";
-import { NodeArchive, type SampleFile } from "../../../testkit/uploads.ts";
 
 export interface OpenSearchUnderTest {
   readonly server: () => OpenSearchServer;

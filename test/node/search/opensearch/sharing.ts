@@ -5,11 +5,11 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { ensureLocalIdentity, localNodeId } from "../../../../node/src/federation/identity/local-identity.ts";
 import { dataFiles } from "../../../../node/src/platform/config/data-files.ts";
-import { archiveMembers } from "../../../testkit/archive-members.ts";
-import { temporaryFullTextArchive } from "../../../testkit/full-text-archive.ts";
-import { openSearchGate } from "../../../testkit/opensearch-gate.ts";
+import { NodeArchive, sampleFile } from "../../../testkit/clients/uploads.ts";
+import { archiveMembers } from "../../../testkit/nodes/archive-members.ts";
+import { temporaryFullTextArchive } from "../../../testkit/search/full-text-archive.ts";
+import { openSearchGate } from "../../../testkit/servers/opensearch-gate.ts";
 import { tempDir } from "../../../testkit/temp-dir.ts";
-import { NodeArchive, sampleFile } from "../../../testkit/uploads.ts";
 import {
   IS_FULL,
   type OpenSearchUnderTest,

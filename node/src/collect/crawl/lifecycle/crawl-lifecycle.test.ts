@@ -3,7 +3,7 @@
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { crawlLifecycle, MemoryJournal } from "../../../../../test/testkit/crawl-lifecycle.ts";
+import { crawlLifecycle, MemoryJournal } from "../../../../../test/testkit/components/crawl-lifecycle.ts";
 import { type TempDir, tempDir } from "../../../../../test/testkit/temp-dir.ts";
 import { type CrawlConfig, DEFAULT_CRAWL_LIMITS, DEFAULT_POLITENESS } from "../../../contract/settings/crawls.ts";
 import { BrowserLimit } from "../../browser/browser-limit.ts";

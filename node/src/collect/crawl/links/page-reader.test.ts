@@ -7,7 +7,7 @@ import { HEAP_MB } from "../lifecycle/crawl-poller.ts";
 
 test("the heaviest pages fit into the memory of the thread together", { tags: "full", timeout: 120_000 }, async () => {
   await using folder = await tempDir("heavy-pages");
-  const worker = new Worker(new URL("../../../../../test/testkit/heavy-pages.worker.ts", import.meta.url), {
+  const worker = new Worker(new URL("../../../../../test/testkit/search/heavy-pages.worker.ts", import.meta.url), {
     workerData: { folder: folder.path },
     resourceLimits: { maxOldGenerationSizeMb: HEAP_MB },
   });

@@ -1,6 +1,6 @@
 import { createPublicKey, generateKeyPairSync } from "node:crypto";
 import { expect, onTestFinished, test } from "vitest";
-import { NetworkClock } from "../../../../../test/testkit/network-clock.ts";
+import { NetworkClock } from "../../../../../test/testkit/clocks/network-clock.ts";
 import { tempDir } from "../../../../../test/testkit/temp-dir.ts";
 import { type Edit, Edits } from "../../../archive/edits/edits.ts";
 import { signDelegation } from "../../../contract/delegation.ts";

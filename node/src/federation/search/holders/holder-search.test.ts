@@ -9,10 +9,10 @@ import {
   federationOf,
   leafPeer,
   type PeerHandler,
-} from "../../../../../test/testkit/federation-in-process.ts";
-import { type IndexInProcess, openIndexInProcess } from "../../../../../test/testkit/index-in-process.ts";
-import { statuses } from "../../../../../test/testkit/one-page-archives.ts";
-import { pageEntry } from "../../../../../test/testkit/page-entry.ts";
+} from "../../../../../test/testkit/search/federation-in-process.ts";
+import { type IndexInProcess, openIndexInProcess } from "../../../../../test/testkit/search/index-in-process.ts";
+import { statuses } from "../../../../../test/testkit/search/one-page-archives.ts";
+import { pageEntry } from "../../../../../test/testkit/search/page-entry.ts";
 import { randomFrom } from "../../../../../test/testkit/seeded-random.ts";
 import { tempDir } from "../../../../../test/testkit/temp-dir.ts";
 import type { FederatedRequest, FederatedResponse } from "../../../archive/archive.ts";

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { canMount, smallVolume } from "../../../../../test/testkit/small-volume.ts";
+import { canMount, smallVolume } from "../../../../../test/testkit/volumes/small-volume.ts";
 import { partPath } from "../../../archive/storage/part-file.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import { signPieceList } from "../../../protocol/piece-list.ts";

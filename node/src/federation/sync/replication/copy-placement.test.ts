@@ -2,7 +2,7 @@
 
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { noEvidence } from "../../../../../test/testkit/no-evidence.ts";
+import { noEvidence } from "../../../../../test/testkit/components/no-evidence.ts";
 import { tempDir } from "../../../../../test/testkit/temp-dir.ts";
 import type { ReportedTarget } from "../report.ts";
 import { TargetFiles } from "../target/target-files.ts";

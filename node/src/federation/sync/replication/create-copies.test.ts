@@ -2,7 +2,7 @@
 
 import { createHash, generateKeyPairSync } from "node:crypto";
 import { afterEach, expect, test } from "vitest";
-import { noEvidence } from "../../../../../test/testkit/no-evidence.ts";
+import { noEvidence } from "../../../../../test/testkit/components/no-evidence.ts";
 import { tempDir } from "../../../../../test/testkit/temp-dir.ts";
 import type { NewEdit } from "../../../archive/edits/edits.ts";
 import { type AuditChallenge, auditDigest } from "../../../protocol/audit.ts";

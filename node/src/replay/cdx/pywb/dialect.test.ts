@@ -1,8 +1,8 @@
 import { text } from "node:stream/consumers";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { hiddenKeys } from "../../../../../test/testkit/hidden-keys.ts";
-import { captureOf, memoryCaptures } from "../../../../../test/testkit/memory-captures.ts";
+import { captureOf, memoryCaptures } from "../../../../../test/testkit/components/memory-captures.ts";
+import { hiddenKeys } from "../../../../../test/testkit/search/hidden-keys.ts";
 import type { AccessScope } from "../../../archive/catalog/access.ts";
 import type { CaptureRange, StoredCapture } from "../../../archive/catalog/stored-capture.ts";
 import { hidingOf } from "../../../archive/withdrawals/hidden-captures.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { captureOf } from "../../../../../test/testkit/memory-captures.ts";
+import { captureOf } from "../../../../../test/testkit/components/memory-captures.ts";
 import { createFilters } from "./filters.ts";
 
 const ROW = {

@@ -2,7 +2,7 @@
 import { text } from "node:stream/consumers";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { captureOf, memoryCaptures } from "../../../../../test/testkit/memory-captures.ts";
+import { captureOf, memoryCaptures } from "../../../../../test/testkit/components/memory-captures.ts";
 import type { StoredCapture } from "../../../archive/catalog/stored-capture.ts";
 import { createCdxService } from "./dialect.ts";
 

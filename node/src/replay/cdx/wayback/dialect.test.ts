@@ -1,6 +1,6 @@
 import { text } from "node:stream/consumers";
 import { describe, expect, test } from "vitest";
-import { captureOf, memoryCaptures } from "../../../../../test/testkit/memory-captures.ts";
+import { captureOf, memoryCaptures } from "../../../../../test/testkit/components/memory-captures.ts";
 import type { StoredCapture } from "../../../archive/catalog/stored-capture.ts";
 import { openScope } from "../joined-captures.ts";
 import { waybackResponse } from "./dialect.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { createFakeClock } from "../../../../../test/testkit/fake-clock.ts";
+import { createFakeClock } from "../../../../../test/testkit/clocks/fake-clock.ts";
 import { CONTEST_RETRY_MS, ContestedFields, changedBy } from "./contested-fields.ts";
 
 const SIGNAL = new AbortController().signal;

@@ -1,8 +1,8 @@
 import type { ArchiveCollectionSpec, ArchiveNodeSpec } from "@archivestream/crds";
 import type { SettingsDocument } from "@archivestream/node/contract";
 import { expect, test } from "vitest";
-import { archiveNode } from "../../../../../test/testkit/archive-node-builder.ts";
-import { condition, SETTINGS, statusOf } from "../../../../../test/testkit/archive-node-status.ts";
+import { archiveNode } from "../../../../../test/testkit/operator/archive-node-builder.ts";
+import { condition, SETTINGS, statusOf } from "../../../../../test/testkit/operator/archive-node-status.ts";
 import { effectiveNode } from "../effective.ts";
 import { nodeConfig } from "../resources/node-config.ts";
 import { withLastCollections } from "../settings/default-collections.ts";

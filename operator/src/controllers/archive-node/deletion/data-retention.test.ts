@@ -3,8 +3,8 @@ import type { ArchiveNode } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { ObjectCache } from "@archivestream/kube-runtime/runtime/cache.ts";
 import { expect, test } from "vitest";
-import { archiveNode } from "../../../../../test/testkit/archive-node-builder.ts";
-import { createFakeClock } from "../../../../../test/testkit/fake-clock.ts";
+import { createFakeClock } from "../../../../../test/testkit/clocks/fake-clock.ts";
+import { archiveNode } from "../../../../../test/testkit/operator/archive-node-builder.ts";
 import { DataRetention } from "./data-retention.ts";
 
 const KEY = { namespace: "archives", name: "alpha" };

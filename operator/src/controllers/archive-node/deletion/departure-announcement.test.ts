@@ -3,7 +3,7 @@ import { KubeError } from "@archivestream/kube-runtime/client/api-errors.ts";
 import type { KubeClient } from "@archivestream/kube-runtime/client/client.ts";
 import { systemClock } from "@archivestream/kube-runtime/client/clock.ts";
 import { expect, test } from "vitest";
-import { archiveNode } from "../../../../../test/testkit/archive-node-builder.ts";
+import { archiveNode } from "../../../../../test/testkit/operator/archive-node-builder.ts";
 import {
   announceDeparture,
   type DepartureAnnouncementDeps,

@@ -2,8 +2,8 @@
 import { ANNOTATIONS, type ArchiveNodeSpec } from "@archivestream/crds";
 import type { AdminStatus } from "@archivestream/node/contract";
 import { expect, test } from "vitest";
-import { archiveNode } from "../../../../../test/testkit/archive-node-builder.ts";
-import { NOW, POD, POD_STATUS, RUNNING, SETTINGS } from "../../../../../test/testkit/archive-node-status.ts";
+import { archiveNode } from "../../../../../test/testkit/operator/archive-node-builder.ts";
+import { NOW, POD, POD_STATUS, RUNNING, SETTINGS } from "../../../../../test/testkit/operator/archive-node-status.ts";
 import type { PodReport } from "../../../model/facts.ts";
 import type { PrimaryRecord } from "../../../model/primary-record.ts";
 import { effectiveNode } from "../effective.ts";

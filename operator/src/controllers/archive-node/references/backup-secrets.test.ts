@@ -1,6 +1,6 @@
 import type { ArchiveNodeSpec } from "@archivestream/crds";
 import { expect, test } from "vitest";
-import { archiveNode } from "../../../../../test/testkit/archive-node-builder.ts";
+import { archiveNode } from "../../../../../test/testkit/operator/archive-node-builder.ts";
 import { BackupSecrets } from "./backup-secrets.ts";
 
 const encode = (text: string) => Buffer.from(text).toString("base64");

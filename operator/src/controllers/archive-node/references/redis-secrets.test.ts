@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { archiveNode } from "../../../../../test/testkit/archive-node-builder.ts";
+import { archiveNode } from "../../../../../test/testkit/operator/archive-node-builder.ts";
 import { RedisSecrets } from "./redis-secrets.ts";
 
 const SIGNAL = new AbortController().signal;

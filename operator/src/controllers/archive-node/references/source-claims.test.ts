@@ -1,7 +1,7 @@
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { expect, test } from "vitest";
-import { archiveNode } from "../../../../../test/testkit/archive-node-builder.ts";
-import { SETTINGS } from "../../../../../test/testkit/archive-node-status.ts";
+import { archiveNode } from "../../../../../test/testkit/operator/archive-node-builder.ts";
+import { SETTINGS } from "../../../../../test/testkit/operator/archive-node-status.ts";
 import { effectiveNode } from "../effective.ts";
 import { missingClaims, withoutSourcesOn } from "./source-claims.ts";
 

@@ -1,7 +1,7 @@
 /** The browser pod of an archive: when there is one, what is in it, and whom it reaches. */
 import { expect, test } from "vitest";
-import { type ArchiveNodeParts, archiveNode } from "../../../../../test/testkit/archive-node-builder.ts";
-import { NODE_ID, SETTINGS } from "../../../../../test/testkit/archive-node-status.ts";
+import { type ArchiveNodeParts, archiveNode } from "../../../../../test/testkit/operator/archive-node-builder.ts";
+import { NODE_ID, SETTINGS } from "../../../../../test/testkit/operator/archive-node-status.ts";
 import { effectiveNode } from "../effective.ts";
 import { browserEnvironment, browserNetworkPolicy, browserService, browserStatefulSet, hasBrowser } from "./browser.ts";
 import { networkPolicy } from "./network-policy.ts";

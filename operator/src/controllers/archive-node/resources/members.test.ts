@@ -1,7 +1,7 @@
 /** What makes several pods one archive: each knows its name, and who takes the files. */
 import { expect, test } from "vitest";
-import { type ArchiveNodeParts, archiveNode } from "../../../../../test/testkit/archive-node-builder.ts";
-import { SETTINGS } from "../../../../../test/testkit/archive-node-status.ts";
+import { type ArchiveNodeParts, archiveNode } from "../../../../../test/testkit/operator/archive-node-builder.ts";
+import { SETTINGS } from "../../../../../test/testkit/operator/archive-node-status.ts";
 import { effectiveNode } from "../effective.ts";
 import { nodeConfig } from "./node-config.ts";
 import { podTemplate } from "./pod-template.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { archiveNode } from "../../../../../test/testkit/archive-node-builder.ts";
-import { NEW_NODE_FACTS, SETTINGS } from "../../../../../test/testkit/archive-node-status.ts";
+import { archiveNode } from "../../../../../test/testkit/operator/archive-node-builder.ts";
+import { NEW_NODE_FACTS, SETTINGS } from "../../../../../test/testkit/operator/archive-node-status.ts";
 import { DocumentIssuer } from "../documents.ts";
 import { type EffectiveNode, effectiveNode } from "../effective.ts";
 import { plan } from "../plan.ts";

@@ -1,7 +1,7 @@
 /** Whom the NetworkPolicy of an archive admits on the ports of Istio. */
 import { expect, test } from "vitest";
-import { type ArchiveNodeParts, archiveNode } from "../../../../../test/testkit/archive-node-builder.ts";
-import { SETTINGS } from "../../../../../test/testkit/archive-node-status.ts";
+import { type ArchiveNodeParts, archiveNode } from "../../../../../test/testkit/operator/archive-node-builder.ts";
+import { SETTINGS } from "../../../../../test/testkit/operator/archive-node-status.ts";
 import { effectiveNode } from "../effective.ts";
 import { networkPolicy } from "./network-policy.ts";
 

@@ -1,8 +1,8 @@
 /** Which changes of a spec that cannot be applied take effect all the same. */
 import type { CollectionConfig, NodeConfig } from "@archivestream/node/contract";
 import { expect, test } from "vitest";
-import { archiveNode } from "../../../../../test/testkit/archive-node-builder.ts";
-import { SETTINGS } from "../../../../../test/testkit/archive-node-status.ts";
+import { archiveNode } from "../../../../../test/testkit/operator/archive-node-builder.ts";
+import { SETTINGS } from "../../../../../test/testkit/operator/archive-node-status.ts";
 import { effectiveNode } from "../effective.ts";
 import { nodeConfig } from "../resources/node-config.ts";
 import { restrictedConfig } from "./restricted-config.ts";

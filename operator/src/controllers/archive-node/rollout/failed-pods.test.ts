@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { RUNNING } from "../../../../../test/testkit/archive-node-status.ts";
+import { RUNNING } from "../../../../../test/testkit/operator/archive-node-status.ts";
 import type { ObservedPod, ObservedState, ObservedStatefulSet } from "../observed.ts";
 import { podToReplace } from "./failed-pods.ts";
 

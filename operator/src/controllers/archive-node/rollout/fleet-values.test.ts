@@ -1,7 +1,7 @@
 import { documentDigest } from "@archivestream/kube-runtime/client/digest.ts";
 import { expect, test } from "vitest";
-import { archiveNode } from "../../../../../test/testkit/archive-node-builder.ts";
-import { RUNNING, SETTINGS, statusOf } from "../../../../../test/testkit/archive-node-status.ts";
+import { archiveNode } from "../../../../../test/testkit/operator/archive-node-builder.ts";
+import { RUNNING, SETTINGS, statusOf } from "../../../../../test/testkit/operator/archive-node-status.ts";
 import { effectiveImage } from "../effective.ts";
 import { adopted, fleetValuesOf, isReturn, storedRecord, usedParts, withRunningImage } from "./fleet-values.ts";
 

@@ -1,8 +1,8 @@
 import type { ArchiveNode, ArchiveNodeSpec } from "@archivestream/crds";
 import { Topic } from "@archivestream/kube-runtime/runtime/topic.ts";
 import { expect, test } from "vitest";
-import { archiveNode } from "../../../../../test/testkit/archive-node-builder.ts";
-import { NOW, SETTINGS } from "../../../../../test/testkit/archive-node-status.ts";
+import { archiveNode } from "../../../../../test/testkit/operator/archive-node-builder.ts";
+import { NOW, SETTINGS } from "../../../../../test/testkit/operator/archive-node-status.ts";
 import { fleetValuesOf } from "./fleet-values.ts";
 import { Rollouts } from "./rollouts.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { archiveNode } from "../../../../../test/testkit/archive-node-builder.ts";
+import { archiveNode } from "../../../../../test/testkit/operator/archive-node-builder.ts";
 import {
   NOW,
   POD,
@@ -7,7 +7,7 @@ import {
   SETTINGS,
   type StatusParts,
   statusOf,
-} from "../../../../../test/testkit/archive-node-status.ts";
+} from "../../../../../test/testkit/operator/archive-node-status.ts";
 import { wholeSeconds } from "../../../model/kstatus.ts";
 import { effectiveNode } from "../effective.ts";
 import { nextVerification } from "./verification.ts";

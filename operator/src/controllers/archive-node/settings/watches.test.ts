@@ -1,7 +1,7 @@
 import type { SettingsDocument } from "@archivestream/node/contract";
 import { expect, test } from "vitest";
-import { archiveNode } from "../../../../../test/testkit/archive-node-builder.ts";
-import { SETTINGS } from "../../../../../test/testkit/archive-node-status.ts";
+import { archiveNode } from "../../../../../test/testkit/operator/archive-node-builder.ts";
+import { SETTINGS } from "../../../../../test/testkit/operator/archive-node-status.ts";
 import { type EffectiveNode, effectiveNode } from "../effective.ts";
 import { invalidEntriesMessage } from "../status/blocked.ts";
 import { entriesOf } from "./entries.ts";

@@ -7,7 +7,7 @@ import {
   RUNNING,
   type StatusParts,
   statusOf,
-} from "../../../../../test/testkit/archive-node-status.ts";
+} from "../../../../../test/testkit/operator/archive-node-status.ts";
 import type { LeavingPod } from "../observed.ts";
 import { transitionNotes } from "./transitions.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { condition, nodeFacts, statusOf } from "../../../../../test/testkit/archive-node-status.ts";
+import { condition, nodeFacts, statusOf } from "../../../../../test/testkit/operator/archive-node-status.ts";
 
 const spec = { storage: { objectStore: { endpoint: "https://s3.example", bucket: "warcs" } } };
 

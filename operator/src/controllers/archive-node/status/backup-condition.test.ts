@@ -1,6 +1,6 @@
 import type { AdminStatus } from "@archivestream/node/contract";
 import { expect, test } from "vitest";
-import { condition, nodeFacts, statusOf } from "../../../../../test/testkit/archive-node-status.ts";
+import { condition, nodeFacts, statusOf } from "../../../../../test/testkit/operator/archive-node-status.ts";
 
 const spec = { backup: { destinationRef: { name: "bucket" } } };
 const lastSuccess = "2026-11-23T00:00:00Z";

@@ -1,8 +1,8 @@
 import type { ArchiveNodeStatus } from "@archivestream/crds";
 import type { AdminCrawl } from "@archivestream/node/contract";
 import { expect, test } from "vitest";
-import { archiveNode } from "../../../../../test/testkit/archive-node-builder.ts";
-import { RUNNING, SETTINGS } from "../../../../../test/testkit/archive-node-status.ts";
+import { archiveNode } from "../../../../../test/testkit/operator/archive-node-builder.ts";
+import { RUNNING, SETTINGS } from "../../../../../test/testkit/operator/archive-node-status.ts";
 import { effectiveNode } from "../effective.ts";
 import { crawlNotes, crawlResultsOf } from "./crawl-results.ts";
 

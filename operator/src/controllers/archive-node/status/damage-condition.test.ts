@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { condition, nodeFacts, POD, statusOf } from "../../../../../test/testkit/archive-node-status.ts";
+import { condition, nodeFacts, POD, statusOf } from "../../../../../test/testkit/operator/archive-node-status.ts";
 
 const damaged = { files: 3, example: "ab".repeat(32) };
 

@@ -1,6 +1,6 @@
 /** The condition `ProblemFree`, with pods of this release and of older ones. */
 import { expect, test } from "vitest";
-import { condition, nodeFacts, statusOf } from "../../../../../test/testkit/archive-node-status.ts";
+import { condition, nodeFacts, statusOf } from "../../../../../test/testkit/operator/archive-node-status.ts";
 import { transitionNotes } from "./transitions.ts";
 
 const HIDDEN = { code: "collection-undeclared", severity: "error", message: "some files are not visible" };

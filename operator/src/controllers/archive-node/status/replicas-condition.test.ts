@@ -8,7 +8,7 @@ import {
   POD_STATUS,
   RUNNING,
   statusOf,
-} from "../../../../../test/testkit/archive-node-status.ts";
+} from "../../../../../test/testkit/operator/archive-node-status.ts";
 import type { ObservedPod } from "../observed.ts";
 
 const NAMES = ["alpha-0", "alpha-1", "alpha-2"];

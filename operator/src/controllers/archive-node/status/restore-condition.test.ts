@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { archiveNode } from "../../../../../test/testkit/archive-node-builder.ts";
+import { archiveNode } from "../../../../../test/testkit/operator/archive-node-builder.ts";
 import { restoreCondition } from "./restore-condition.ts";
 
 const node = archiveNode({ name: "heir", spec: { restoreFrom: { peerRef: { name: "ancestor" } } } });

@@ -1,6 +1,6 @@
 import type { SourceReport } from "@archivestream/node/contract";
 import { expect, test } from "vitest";
-import { condition, nodeFacts, statusOf } from "../../../../../test/testkit/archive-node-status.ts";
+import { condition, nodeFacts, statusOf } from "../../../../../test/testkit/operator/archive-node-status.ts";
 import { transitionNotes } from "./transitions.ts";
 
 const IDLE: SourceReport = {

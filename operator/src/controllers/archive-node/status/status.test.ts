@@ -10,7 +10,7 @@ import {
   RUNNING,
   type StatusParts,
   statusOf,
-} from "../../../../../test/testkit/archive-node-status.ts";
+} from "../../../../../test/testkit/operator/archive-node-status.ts";
 import type { ObservedState } from "../observed.ts";
 
 test("a node whose pods are healthy and up to date is ready and not reconciling", () => {

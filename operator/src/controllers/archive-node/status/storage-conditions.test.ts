@@ -1,7 +1,7 @@
 /** What the status reports about the volumes of an ArchiveNode. */
 import { expect, test } from "vitest";
-import type { ArchiveNodeParts } from "../../../../../test/testkit/archive-node-builder.ts";
-import { condition, statusOf } from "../../../../../test/testkit/archive-node-status.ts";
+import type { ArchiveNodeParts } from "../../../../../test/testkit/operator/archive-node-builder.ts";
+import { condition, statusOf } from "../../../../../test/testkit/operator/archive-node-status.ts";
 import { transitionNotes } from "./transitions.ts";
 
 const UNBOUND = {

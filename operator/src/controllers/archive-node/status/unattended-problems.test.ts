@@ -1,7 +1,7 @@
 /** Problems that stop no pod show in the conditions and Events. */
 import type { ArchiveNodeSpec } from "@archivestream/crds";
 import { expect, test } from "vitest";
-import { condition, nodeFacts, POD, statusOf } from "../../../../../test/testkit/archive-node-status.ts";
+import { condition, nodeFacts, POD, statusOf } from "../../../../../test/testkit/operator/archive-node-status.ts";
 import { transitionNotes } from "./transitions.ts";
 
 const schedule = "0 3 31 2 *";

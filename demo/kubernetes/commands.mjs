@@ -1,0 +1,55 @@
+/** The demo's steps as shell commands, for users who want to repeat them. Node 20, no dependencies. */
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { BIN, CACHE } from "../../tools/cluster/cache-folder.mjs";
+import { filesOf, MIRRORED, NAMESPACE, OWNED, searchPath, tokenArguments, uploadPath } from "./archives.mjs";
+import { KINDS } from "./health.mjs";
+
+const FILES = join(CACHE, "demo-files");
+
+/** @typedef {import("./archives.mjs").Archive} Archive */
+
+/** @param {string[]} words */
+export const shellLine = (...words) =>
+  words.map((word) => (/^[\w./:=,-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`)).join(" ");
+
+/** @param {{kubeconfig: string}} cluster */
+export const exportCommand = ({ kubeconfig }) =>
+  `export KUBECONFIG=${shellLine(kubeconfig)} PATH=${shellLine(BIN)}:"$PATH"`;
+
+/** @param {Archive} archive */
+export const tokenCommand = ({ name }) => shellLine("kubectl", "-n", NAMESPACE, ...tokenArguments(name));
+
+/** @param {Archive} archive */
+const curlAsAdmin = (archive) => `curl -fsS -H "Authorization: Bearer $(${tokenCommand(archive)})"`;
+
+/** @type {(archive: Archive, collection: string) => string[]} */
+const writeUploads = (archive, collection) =>
+  filesOf(collection).map(({ name, bytes }) => {
+    const path = join(FILES, name);
+    writeFileSync(path, bytes);
+    const url = archive.url + uploadPath(collection, name);
+    return `${curlAsAdmin(archive)} -X POST -H 'Content-Type: application/gzip' -T ${shellLine(path, url)}`;
+  });
+
+/**
+ * Also writes the WARC files that the commands upload.
+ *
+ * @param {{cluster: {kubeconfig: string}, helm: string[], manifest: string, archives: Archive[]}} demo
+ */
+export function writeCommands({ cluster, helm, manifest, archives }) {
+  mkdirSync(FILES, { recursive: true });
+  const [library] = archives;
+  return [
+    "# Select the cluster, install the operator, and create the archives.",
+    exportCommand(cluster),
+    shellLine("helm", ...helm),
+    shellLine("kubectl", "-n", NAMESPACE, "apply", "-f", manifest),
+    `kubectl -n ${NAMESPACE} wait ${KINDS} --all --for=condition=Ready --timeout=3m`,
+    "# Upload the sample sites.",
+    ...archives.flatMap((archive) => OWNED[archive.name].flatMap((collection) => writeUploads(archive, collection))),
+    "# Search both archives, and count the copies.",
+    `curl -fsS ${shellLine(library.url + searchPath("flood"))} | jq -c '.hits[] | {title, url, sourceNames}'`,
+    `${curlAsAdmin(library)} ${library.url}/api/v1/collections/${MIRRORED}/copies | jq .summary`,
+  ].join("\n");
+}

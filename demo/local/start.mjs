@@ -1,0 +1,49 @@
+/** `npm start`: installs and builds what the sample archives need, and runs `main.ts` on the installed Node. Node 20, no dependencies. */
+import { once } from "node:events";
+import { mkdirSync, realpathSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { keyOf } from "../../tools/cluster/once.mjs";
+import { END_WITH_PARENT, startChild } from "../../tools/scripts/children.mjs";
+import { logged } from "../../tools/scripts/command.mjs";
+import { installDependencies, node24Path, ROOT } from "../../tools/scripts/dependencies.mjs";
+import { alone, locked } from "../../tools/scripts/lock.mjs";
+import { runScript } from "../../tools/scripts/script.mjs";
+import { PlainError, step } from "../../tools/scripts/steps.mjs";
+
+const USAGE = `usage: npm start [-- --data DIR]
+
+Runs a group of three archives with sample sites on this machine, until Ctrl-C.
+Their data is kept in DIR. Default: the folder sample-archives of the project.`;
+
+/** @param {string[]} args */
+function dataFolder(args) {
+  const named = /^--data[=\0]([^\0]+)$/.exec(args.join("\0"))?.[1];
+  if (args.length > 0 && named === undefined) throw new PlainError(USAGE);
+  // npm runs scripts in the project's folder, and keeps the user's in INIT_CWD.
+  const folder = resolve(process.env.INIT_CWD ?? "", named ?? join(ROOT, "sample-archives"));
+  try {
+    mkdirSync(folder, { recursive: true, mode: 0o700 });
+  } catch (error) {
+    throw new PlainError(`${folder} cannot be created (${error.code}). Choose another folder: npm start -- --data DIR`);
+  }
+  return realpathSync(folder);
+}
+
+/** @param {string} folder */
+async function run(folder) {
+  await installDependencies();
+  const build = () => logged("build-node", node24Path(), [join(ROOT, "build/programs.mjs"), "node"]);
+  await step("build the program", () => locked("bundle of the node", build));
+  const args = [END_WITH_PARENT, join(ROOT, "demo/local/main.ts"), folder];
+  const [code] = await once(startChild(node24Path(), args, { stdio: ["pipe", "inherit", "inherit"] }), "exit");
+  return code ?? 1;
+}
+
+await runScript(
+  async () => {
+    if (process.argv.includes("--help")) return void process.stdout.write(`${USAGE}\n`);
+    const folder = dataFolder(process.argv.slice(2));
+    return await alone("npm start", () => run(folder), keyOf([], folder));
+  },
+  { whenStopped: "The archives keep their data. Run the same command to continue." },
+);

@@ -1,0 +1,32 @@
+/** Sets the rules of a collection that is not in the configuration, and checks who can read it. */
+import { expect } from "vitest";
+import type { CollectionRules } from "../../../node/src/contract/collection-rules.ts";
+import { RETURNED_EDITS_PATH } from "../../../node/src/contract/primary-assignment.ts";
+import type { TestNode } from "../nodes/test-node.ts";
+import { nodeClient } from "./node-client.ts";
+import type { NodeArchive } from "./uploads.ts";
+
+/** Makes a collection, or restricts it, without a browser. */
+export async function makeCollection(at: NodeArchive, name: string, access: CollectionRules["access"]): Promise<void> {
+  await returnCollection(at, name, { access, embargoSeconds: 0, exclude: [] });
+}
+
+/** Hands in the stored value of a collection, as a former primary does after a promotion. */
+export async function returnCollection(at: NodeArchive, name: string, value: CollectionRules): Promise<void> {
+  const edit = {
+    kind: "collection",
+    key: name,
+    value,
+    collection: name,
+    author: "",
+    editedAt: new Date().toISOString(),
+  };
+  expect((await at.send("POST", RETURNED_EDITS_PATH, [edit])).status).toBe(204);
+}
+
+/** The collections that a reader without a token sees. */
+export async function publicCollections({ url, caPem }: TestNode): Promise<readonly string[]> {
+  await using client = nodeClient(url, { ca: caPem });
+  const { json } = await client.call("/api/v1/collections");
+  return (json as { readonly collections: readonly { readonly name: string }[] }).collections.map(({ name }) => name);
+}
