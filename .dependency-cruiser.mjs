@@ -49,13 +49,13 @@ export default {
       "crds-alone",
       "the API contract imports nothing of ours",
       { path: "^crds/src" },
-      { path: "^(kube-runtime|node|operator|charts|test)/" },
+      { path: "^(kube-runtime|node|operator|charts|demo|tools|test)/" },
     ),
     forbid(
       "contract-alone",
       "the node contract imports nothing of ours",
       { path: "^node/src/contract", pathNot: TESTS },
-      { path: "^(crds|kube-runtime|operator|test|node/src/(?!contract))" },
+      { path: "^(crds|kube-runtime|operator|demo|tools|test|node/src/(?!contract))" },
     ),
     forbid(
       "client-alone",
@@ -80,6 +80,12 @@ export default {
       "the node runs without the operator",
       { path: "^node/" },
       { path: "^(operator|kube-runtime)/" },
+    ),
+    forbid(
+      "scripts-without-tests",
+      "the demos, the tools and the build import nothing from test/",
+      { path: "^(build|demo|tools)/", pathNot: TESTS },
+      { path: "^test/" },
     ),
     ...layerRules("node", NODE_LAYERS, node),
     ...layerRules("operator", OPERATOR_LAYERS, operator),
@@ -143,7 +149,7 @@ export default {
       "kube-runtime-alone",
       "kube-runtime knows no kind of ours",
       { path: "^kube-runtime/", pathNot: TESTS },
-      { path: "^(crds|node|operator|charts|test)/" },
+      { path: "^(crds|node|operator|charts|demo|tools|test)/" },
     ),
     forbid(
       "kube-client-alone",
@@ -248,7 +254,10 @@ export default {
       "no-vague-names",
       "name a file for its job",
       {},
-      { path: "^(crds|kube-runtime|node|operator|charts|test)/.*(util|helper|common|misc)", pathNot: "node_modules" },
+      {
+        path: "^(crds|kube-runtime|node|operator|charts|demo|tools|test)/.*(util|helper|common|misc)",
+        pathNot: "node_modules",
+      },
     ),
   ],
   options: {

@@ -2,11 +2,11 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { messageOf } from "../../node/src/contract/coded-error.ts";
-import { waitUntil } from "../../test/testkit/wait-until.ts";
 import { areChildrenEnding, endChildren } from "../../tools/scripts/children.mjs";
 import { step } from "../../tools/scripts/steps.mjs";
 import { type Archive, startArchive } from "./archive-process.ts";
 import { GROUP, LIBRARY, MUSEUM, QUERY, UNIVERSITY } from "./archives.ts";
+import { poll } from "./poll.ts";
 import { collectionsIn, fill, findsAllCollections, formGroup, keepCopies, search, updateAddress } from "./set-up.ts";
 
 type Archives = readonly [library: Archive, university: Archive, museum: Archive];
@@ -40,7 +40,7 @@ async function searchAt(archive: Archive): Promise<string> {
     return { ...result, missing: result.peers.filter(({ status }) => !ACCOUNTED_FOR.has(status)).length };
   };
   const complete = () => attempt().then((result) => result.missing === 0 && result);
-  const { total, hits, missing } = await waitUntil("its peers", complete, ANSWERS).catch(attempt);
+  const { total, hits, missing } = await poll("its peers", complete, ANSWERS).catch(attempt);
   if (missing > 0)
     process.stdout.write(`${archive.title} got no answer from ${missing} of its peers: see ${archive.webUrl}/state\n`);
   return `${total} pages in ${collectionsIn(hits).size} collections`;

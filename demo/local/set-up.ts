@@ -3,11 +3,11 @@
  * repeated after an interruption.
  */
 
-import { waitUntil } from "../../test/testkit/wait-until.ts";
 import { COLLECTIONS, DATES } from "../samples/sites.mjs";
 import { sampleWarcFiles } from "../samples/warc-files.mjs";
 import { type Archive, command, post } from "./archive-process.ts";
 import { GROUP, QUERY } from "./archives.ts";
+import { poll } from "./poll.ts";
 
 const WAIT = { deadlineMs: 180_000, everyMs: 250 };
 const SPACE_BYTES = 100 * 2 ** 20;
@@ -39,7 +39,7 @@ export async function fill(archive: Archive): Promise<number> {
     const { total, indexing = [] } = await search(archive, "local");
     return total > 0 && indexing.length === 0;
   };
-  await waitUntil(`${archive.title} to index its files`, isSearchable, WAIT);
+  await poll(`${archive.title} to index its files`, isSearchable, WAIT);
   return (await command(archive, "site-list", { collection, offset: 0, limit: 100 })).sites.length;
 }
 
@@ -65,7 +65,7 @@ export async function findsAllCollections(archive: Archive): Promise<void> {
     const found = collectionsIn((await search(archive)).hits);
     return Object.keys(COLLECTIONS).every((name) => found.has(name));
   };
-  await waitUntil(`${archive.title} to find the pages of its peers`, isComplete, WAIT);
+  await poll(`${archive.title} to find the pages of its peers`, isComplete, WAIT);
 }
 
 /** Members cannot find the founder if all have other ports than at the last start. It passes their new addresses on. */
@@ -85,5 +85,5 @@ export async function keepCopies(owner: Archive, all: readonly Archive[]): Promi
       ({ status }) => status.name === `${name}-${nodeId.slice(0, 8)}` && status.files >= DATES.length,
     );
   const isKept = async () => (await Promise.all(all.map(hasCopy))).filter(Boolean).length >= copies - 1;
-  await waitUntil(`the group to copy "${name}"`, isKept, WAIT);
+  await poll(`the group to copy "${name}"`, isKept, WAIT);
 }

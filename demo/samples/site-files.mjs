@@ -15,7 +15,7 @@ const nameOf = (site) => site.host.split(".")[0];
 export const yearOf = (date) => date.slice(0, 4);
 
 /**
- * The screenshot of a front page, which `take-thumbnails.mjs` writes.
+ * The screenshot of a front page, which `test/docs/screenshots/take-thumbnails.mjs` writes.
  *
  * @param {Site} site
  * @param {string} date

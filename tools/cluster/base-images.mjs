@@ -102,10 +102,7 @@ export const packBrowserBase = (archive) => packDebianBase(archive, browserPacka
 async function provideBase(containers, { name, pack, inputs = [], ...progress }) {
   if (!containers.offline) return { image: PUBLISHED_BASE, key: PUBLISHED_BASE };
   const image = `localhost/archivestream/${name}:24`;
-  const key = keyOf(
-    [fileURLToPath(import.meta.url), join(dirname(node24Path()), "../../test/package.json")],
-    ...inputs,
-  );
+  const key = keyOf([fileURLToPath(import.meta.url), join(dirname(node24Path()), "../package.json")], ...inputs);
   const make = async () => {
     const archive = join(CACHE, `${name}.tar`);
     await pack(archive);

@@ -11,7 +11,7 @@ import { installCommit, releasedFolder, UNBUNDLED } from "./released-program.mjs
 
 const PROGRAMS = ["node", "operator"];
 const MAKE_CONTEXT = "(await import(process.env.SCRIPT)).makeContext(process.env.NAME, process.env.TO);";
-/** Commits that have the first script also write the Dockerfile into the context. */
+/** Paths in the released commits. Those that have the first script also write the Dockerfile into the context. */
 const CONTEXT_SCRIPTS = ["./build/image-files.mjs", "./test/cluster/images.mjs"];
 
 const contextOf = (commit, folder, name) => (UNBUNDLED.has(commit) ? folder : join(folder, name));

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 
 /** Code spans that look like a path below one of our top-level folders. `{a,b}` and `*` are for readers, not for us. */
-const PATH_SPAN = /`((?:build|crds|kube-runtime|kubectl|node|operator|charts|pulumi|test)\/[^`\s{}*]*)`/g;
+const PATH_SPAN = /`((?:build|crds|kube-runtime|kubectl|node|operator|charts|pulumi|demo|tools|test)\/[^`\s{}*]*)`/g;
 
 /** @returns {string[]} every path named in `text` that does not exist below `root` */
 export function missingMapPaths(text, root) {

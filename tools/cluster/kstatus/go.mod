@@ -1,4 +1,4 @@
-module archivestream.io/test/kstatus
+module archivestream.io/tools/cluster/kstatus
 
 go 1.26.0
 

@@ -1,4 +1,4 @@
-module archivestream.io/test/cluster/kube
+module archivestream.io/tools/cluster/kube
 
 go 1.26.0
 

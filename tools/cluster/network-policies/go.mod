@@ -1,4 +1,4 @@
-module archivestream.io/test/network-policies
+module archivestream.io/tools/cluster/network-policies
 
 go 1.26.0
 

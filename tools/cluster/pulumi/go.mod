@@ -1,4 +1,4 @@
-module archivestream.io/test/pulumi
+module archivestream.io/tools/cluster/pulumi
 
 go 1.26.0
 

@@ -1,9 +1,9 @@
-/** Replaces the screenshots in `thumbnails`. Run it with Node 24 and Chromium after a sample site has changed. */
+/** Replaces the files in `demo/samples/thumbnails`. Run it with Node 24 and Chromium after a sample site has changed. */
 import { fileURLToPath } from "node:url";
-import { openBrowser } from "../../test/testkit/clients/browser.ts";
-import { downloadManual, manualCapture } from "./npm-manual.mjs";
-import { COLLECTIONS, DATES } from "./sites.mjs";
-import { sampleCaptures } from "./warc-files.mjs";
+import { downloadManual, manualCapture } from "../../../demo/samples/npm-manual.mjs";
+import { COLLECTIONS, DATES } from "../../../demo/samples/sites.mjs";
+import { sampleCaptures } from "../../../demo/samples/warc-files.mjs";
+import { openBrowser } from "../../testkit/clients/browser.ts";
 
 await using browser = await openBrowser();
 // An archive's thumbnails have 560 × 350 pixels.
