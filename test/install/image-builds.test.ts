@@ -110,7 +110,7 @@ test("the browser's image has a Chromium, with which the systemd unit crawls", L
     boot,
   );
   onTestFailed(async () => {
-    process.stderr.write(await host.podman("exec", "server", "journalctl", "--lines=50"));
+    console.error(await host.podman("exec", "server", "journalctl", "--lines=50"));
   });
   await host.podman("exec", "-d", "server", "node", "-e", SITE);
   await waitUntil("the site", () => host.curl("http://127.0.0.1:9000/"), WAIT);

@@ -7,14 +7,16 @@
  */
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { shown } from "../../tools/scripts/command.mjs";
 import { installDependencies, ROOT, toolEnv } from "../../tools/scripts/dependencies.mjs";
 import { alone } from "../../tools/scripts/lock.mjs";
 import { runScript } from "../../tools/scripts/script.mjs";
 import { formatDuration, PlainError, startBeside } from "../../tools/scripts/steps.mjs";
 import { affectedTestsIn, changedFiles } from "./changed-files.mjs";
+import { runChecks } from "./checks.mjs";
 import { missingApiServer, missingChromium } from "./optional-tools.mjs";
 import { prepareSystemTests, releaseCluster } from "./preparation.mjs";
+import { COUNTS_CHILDREN, usedProcessorMs } from "./processor-time.mjs";
+import { withStatus } from "./progress.mjs";
 import { filesByProject, runProject } from "./projects.mjs";
 import { readLines, reportsOf } from "./reports.mjs";
 import { SUITES } from "./suites.mjs";
@@ -33,7 +35,7 @@ const WORKERS_PER_LANE = 8;
 
 /**
  * @typedef {object} Plan
- * @property {string[] | undefined} check arguments of `check.mjs`; `undefined`: it does not run
+ * @property {string[] | undefined} check argument of `runChecks`; `undefined`: no check runs
  * @property {Map<string, string[]>} files of each project that runs
  */
 
@@ -61,7 +63,7 @@ async function plan(env) {
 /** Rejects at the deadline. The work itself ends with this process. */
 function within(signal, work) {
   return new Promise((resolve, reject) => {
-    const late = () => reject(new PlainError("Timed out while preparing the tests."));
+    const late = () => reject(new PlainError("Timed out."));
     if (signal.aborted) late();
     signal.addEventListener("abort", late);
     work.then(resolve, reject);
@@ -100,9 +102,8 @@ async function runAll({ check, files }, env, signal) {
   const parts = [];
   const lacking = (missing) => ({ missing: missing === undefined ? [] : [missing] });
   if (check !== undefined) {
-    process.stdout.write("\n--- npm run check\n");
-    const run = () => shown("node", ["test/run/check.mjs", ...check], { cwd: ROOT, env, signal });
-    parts.push(await part("npm run check", async () => ({ failed: (await run()) === 0 ? 0 : 1 })));
+    const run = () => withStatus(() => "checks", within(signal, runChecks(check)));
+    parts.push(await part("npm run check", run));
   }
   const browser = await part("Chromium", async () =>
     lacking(files.has("node") ? await missingChromium(env) : undefined),
@@ -113,7 +114,8 @@ async function runAll({ check, files }, env, signal) {
   const runLane = async (lane, number) => {
     const laneEnv = { ...env, ...browserEnv, ARCHIVE_TEST_FIRST_WORKER: String(number * WORKERS_PER_LANE) };
     for (const project of lane.filter((name) => files.has(name))) {
-      const ready = await part(`ready for ${project}`, async () => lacking(await within(signal, untilReady(project))));
+      const prepared = withStatus(() => `preparing ${project}`, within(signal, untilReady(project)));
+      const ready = await part(`ready for ${project}`, async () => lacking(await prepared));
       parts.push(ready);
       if (ready.missing.length > 0) continue;
       parts.push(
@@ -155,7 +157,7 @@ async function main() {
     ...(SUITE === SUITES.full ? { ARCHIVE_TEST_FULL: "1" } : {}),
   };
   const parts = await runAll(await plan(env), env, signal);
-  const total = totalOf(parts, Math.round(performance.now() - start));
+  const total = totalOf(parts, Math.round(performance.now() - start), COUNTS_CHILDREN ? usedProcessorMs() : undefined);
   writeFileSync(join(REPORTS, "total.json"), JSON.stringify(total, undefined, 1));
   process.stdout.write(`${closingLines(total, readLines(FAILURES), REPORTS)}\n`);
   const mayRunNone = OPTIONS.has("--changed");

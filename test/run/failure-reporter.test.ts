@@ -5,6 +5,7 @@ import { expect, test } from "vitest";
 import { succeeds } from "../../tools/scripts/command.mjs";
 import { ROOT, toolEnv } from "../../tools/scripts/dependencies.mjs";
 import { tempDir } from "../testkit/temp-dir.ts";
+import { failuresInLog } from "./failure-reporter.mjs";
 
 const IMPORTS = `import { existsSync, writeFileSync } from "node:fs";
 import { expect, test } from "${ROOT}node_modules/vitest/dist/index.js";
@@ -15,12 +16,14 @@ async function run(code: string) {
   const file = join(folder.path, "failures.ndjson");
   await writeFile(join(folder.path, "some.test.ts"), IMPORTS + code);
   const reporter = `--reporter=${ROOT}test/run/failure-reporter.mjs`;
-  const hasPassed = await succeeds("vitest", ["run", "--retry=1", "--root", folder.path, reporter], {
+  const args = ["run", "--retry=1", "--root", folder.path, reporter, "--reporter=default"];
+  const hasPassed = await succeeds("sh", ["-c", 'vitest "$@" >log 2>&1', "sh", ...args], {
     cwd: folder.path,
     env: { ...toolEnv(), ARCHIVE_TEST_FAILURES: file },
   });
   const lines = (await readFile(file, "utf8")).trim().split("\n");
-  return { hasPassed, failures: lines.map((line) => JSON.parse(line) as unknown) };
+  const printed = failuresInLog(await readFile(join(folder.path, "log"), "utf8"));
+  return { hasPassed, printed, failures: lines.map((line) => JSON.parse(line) as unknown) };
 }
 
 test("a test that passes on retry is reported with its first failure", async () => {
@@ -42,7 +45,8 @@ test("a test that passes on retry is reported with its first failure", async () 
 });
 
 test("failed tests and errors outside of tests are reported", async () => {
-  const { hasPassed, failures } = await run(`test("fails", () => expect(1).toBe(2));
+  const { hasPassed, failures, printed } = await run(`console.log("seed", 6 * 7);
+    test("fails", () => expect(1).toBe(2));
     test("leaves an error behind", async () => {
       Promise.reject(new Error("left behind"));
       await new Promise((resolve) => setImmediate(resolve));
@@ -52,4 +56,9 @@ test("failed tests and errors outside of tests are reported", async () => {
     { outcome: "failed", name: "some.test.ts: fails" },
     { outcome: "uncaught error", name: "some.test.ts", reason: "left behind" },
   ]);
+  expect(printed).toMatch(/^Console output of some.test.ts:\nseed 42\n.*- 2\n\+ 1\n.*some.test.ts:4:.*left behind/s);
+});
+
+test("after a crash, the end of the log is printed", () => {
+  expect(failuresInLog(`first\n${"passed\n".repeat(500)}out of memory\n`)).toMatch(/^passed.*out of memory$/s);
 });

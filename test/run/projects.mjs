@@ -1,13 +1,15 @@
 /** Runs vitest projects and counts their results. Node 20, no dependencies. */
-import { appendFileSync, existsSync, readFileSync } from "node:fs";
+import { appendFileSync, closeSync, existsSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { output, shown } from "../../tools/scripts/command.mjs";
 import { ROOT } from "../../tools/scripts/dependencies.mjs";
-import { PlainError } from "../../tools/scripts/steps.mjs";
+import { formatDuration, PlainError } from "../../tools/scripts/steps.mjs";
+import { failuresInLog } from "./failure-reporter.mjs";
 import { CLOSED_NETWORK, missingClosedNetwork } from "./optional-tools.mjs";
+import { print, withStatus } from "./progress.mjs";
 import { readLines, reportsOf } from "./reports.mjs";
 import { mayHaveTests, SUITES, suiteOf } from "./suites.mjs";
-import { counts } from "./summary.mjs";
+import { counts, countsLine } from "./summary.mjs";
 
 const [PROJECTS] = SUITES.full.lanes;
 /**
@@ -17,7 +19,7 @@ const [PROJECTS] = SUITES.full.lanes;
 const RETRIED_BY_TEST = ["e2e"];
 const MAX_RETRIED_FILES = 6;
 /** These are deterministic, so a failure is a finding even if it does not repeat. */
-const NEVER_RETRIED = /^test\/(fuzz|simulation)\//;
+const NEVER_RETRIED = /^test\/(fuzz|simulation)\/|\.sim\.test\.ts$/;
 
 /**
  * @typedef {import("./summary.mjs").Counts} Counts
@@ -51,7 +53,6 @@ export async function filesByProject(suite, names, env) {
  * @returns {Promise<Counts>}
  */
 export async function runProject(project, options) {
-  process.stdout.write(`\n--- tests: ${project}\n`);
   const run = options.suite === SUITES.standard || RETRIED_BY_TEST.includes(project) ? runVitest : runAndRetryFiles;
   if (project !== "node") return await run(project, options);
   const missing = await missingClosedNetwork();
@@ -70,7 +71,7 @@ async function runAndRetryFiles(project, options, before = []) {
   const files = failed.map(({ path }) => path);
   if (files.length === 0 || files.length > MAX_RETRIED_FILES || options.signal.aborted) return first;
   if (files.some((path) => NEVER_RETRIED.test(path))) return first;
-  process.stdout.write(`\n--- tests: ${project}, second run of ${files.join(", ")}\n`);
+  print(`Second run of ${files.join(", ")}`);
   const second = await runVitest(project, { ...options, files, reportName: `${project}-retry` }, before);
   if (second.failed === 0) {
     const note = { outcome: "passed on retry", name: files.join(", "), reason: "in a second run of the whole file" };
@@ -88,15 +89,25 @@ async function runAndRetryFiles(project, options, before = []) {
 async function runVitest(project, { suite, env, signal, files, reportName = project }, before = []) {
   const report = join(reportsOf(suite.name), `${reportName}.json`);
   const times = join(reportsOf(suite.name), `${reportName}-times.ndjson`);
+  const log = join(reportsOf(suite.name), `${reportName}.log`);
   const retries = RETRIED_BY_TEST.includes(project) ? ["--retry=1"] : [];
   const noting = `--reporter=${join(ROOT, "test/run/failure-reporter.mjs")}`;
-  const reporters = ["--reporter=default", noting, "--reporter=json", `--outputFile.json=${report}`];
+  const reporters = [noting, "--reporter=default", "--reporter=json", `--outputFile.json=${report}`];
   // The tag's own `skip` is not enough: `runIf` and `skipIf` override it.
   const tags = suite.tags === undefined ? [] : [`--tags-filter=${suite.tags}`];
   const args = ["run", "--project", project, "--passWithNoTests", ...tags, ...retries, ...reporters, ...files];
   const [program, ...all] = [...before, "vitest", ...args];
-  const code = await shown(program, all, { cwd: ROOT, env: { ...env, ARCHIVE_TEST_TIMES: times }, signal });
-  return countTests(readReport(report)?.testResults ?? [], code, suite, readLines(times));
+  const start = performance.now();
+  const to = openSync(log, "a");
+  const code = await withStatus(
+    () => `${reportName} ${readLines(times).length} of ${files.length} files`,
+    shown(program, all, { cwd: ROOT, env: { ...env, ARCHIVE_TEST_TIMES: times }, signal, to }),
+  ).finally(() => closeSync(to));
+  if (code !== 0) print(`\n${failuresInLog(readFileSync(log, "utf8"))}\n\nThe full output is in ${log}`);
+  const found = countTests(readReport(report)?.testResults ?? [], code, suite, readLines(times));
+  const took = formatDuration(performance.now() - start);
+  print(`${found.failed === 0 ? "ok" : "FAILED"} tests: ${reportName} (${countsLine(found)})  ${took}`);
+  return found;
 }
 
 function readReport(path) {
@@ -124,15 +135,15 @@ function countTests(files, exitCode, suite, times) {
   const tests = files.flatMap((file) =>
     file.assertionResults.map((one) => ({ ...one, name: `${pathOf(file)}: ${one.fullName}` })),
   );
-  const withStatus = (status) => tests.filter((one) => one.status === status).length;
+  const countOf = (status) => tests.filter((one) => one.status === status).length;
   const notRun = tests.filter((one) => !["passed", "failed"].includes(one.status));
   const skippedNames = notRun
     .filter((one) => suite === SUITES.full || suiteOf(one.tags) === suite.name)
     .map((one) => one.name);
   return counts({
-    passed: withStatus("passed"),
+    passed: countOf("passed"),
     // A file that cannot be loaded, an error between tests, or a missing report is not attributed to any test.
-    failed: Math.max(withStatus("failed"), exitCode === 0 ? 0 : 1),
+    failed: Math.max(countOf("failed"), exitCode === 0 ? 0 : 1),
     skipped: skippedNames.length,
     skippedNames,
     files: files.map((file) => ({

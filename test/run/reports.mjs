@@ -15,5 +15,6 @@ export const reportsOf = (suite) => join(CACHE, "test-reports", suite);
  */
 export function readLines(path) {
   const lines = existsSync(path) ? readFileSync(path, "utf8").split("\n") : [];
-  return lines.filter((line) => line !== "").map((line) => JSON.parse(line));
+  // The last one is empty, or is still being written.
+  return lines.slice(0, -1).map((line) => JSON.parse(line));
 }

@@ -19,19 +19,25 @@ export const SUITES = {
     name: "standard",
     command: "npm test",
     tags: process.platform === "linux" ? "!system && !full" : "!system && !full && !linux",
-    lanes: [["node"], ["integration", "unit"]],
+    lanes: [
+      ["node", "simulation"],
+      ["integration", "unit"],
+    ],
   },
   system: {
     name: "system",
     command: "npm run test:system",
     tags: "system && !full",
-    lanes: [["node"], ["unit", "integration", "e2e"]],
+    lanes: [
+      ["simulation", "node"],
+      ["unit", "integration", "e2e"],
+    ],
   },
   full: {
     name: "full",
     command: "npm run test:full",
     tags: undefined,
-    lanes: [["unit", "node", "integration", "e2e"]],
+    lanes: [["unit", "simulation", "node", "integration", "e2e"]],
   },
 };
 

@@ -1,10 +1,9 @@
 /** The summary of a test run. Pure. */
 import { formatDuration } from "../../tools/scripts/steps.mjs";
 
-const SLOWEST_FILES = 10;
+const SLOWEST_FILES = 3;
 const LISTED_FAILURES = 30;
-/** A part that ran no test and was done at once is not worth a line. */
-const WORTH_MS = 1_000;
+const LISTED_SKIPS = 2;
 
 /** In the names of tests that need the fixture files. */
 const NEEDS_FIXTURES = /fixture/i;
@@ -37,8 +36,12 @@ export const counts = (some = {}) => ({
  * @typedef {{outcome: string, name: string, reason: string, place?: string}} Failure of the first try
  */
 
-/** @param {Part[]} parts */
-export function totalOf(parts, durationMs) {
+/**
+ * @param {Part[]} parts
+ * @param {number} durationMs
+ * @param {number} [processorMs] of all processes, where the system reports it
+ */
+export function totalOf(parts, durationMs, processorMs) {
   const sum = (name) => parts.reduce((count, one) => count + one[name], 0);
   const skippedNames = parts.flatMap((one) => one.skippedNames);
   return {
@@ -48,6 +51,7 @@ export function totalOf(parts, durationMs) {
     skippedNames,
     missing: parts.flatMap((one) => one.missing),
     durationMs,
+    processorMs,
     parts,
   };
 }
@@ -74,17 +78,15 @@ function slowestFiles(parts) {
 }
 
 function skippedLines({ skippedNames, missing }) {
-  const paths = [...new Set(skippedNames.map((name) => name.split(": ")[0]))];
   const fixtures = {
     skipped: "the tests with archive files of other tools",
     remedy: "Set ARCHIVE_FIXTURES to a folder with them: see docs/internals/tests.md.",
   };
   const causes = skippedNames.some((name) => NEEDS_FIXTURES.test(name)) ? [...missing, fixtures] : missing;
   return [
-    ...paths.map((path) => {
-      const names = skippedNames.filter((name) => name.startsWith(`${path}: `));
-      return `skipped: ${names.length === 1 ? names[0] : `${path}: ${names.length} tests`}`;
-    }),
+    ...(skippedNames.length > LISTED_SKIPS
+      ? [`skipped: ${skippedNames.length} tests, which total.json among the reports lists`]
+      : skippedNames.map((name) => `skipped: ${name}`)),
     ...causes.map(({ skipped, remedy }) => `Not run: ${skipped}.\n  ${remedy}`),
   ];
 }
@@ -117,15 +119,15 @@ export function failedLines({ parts }, failures) {
  */
 export function closingLines(total, failures, reports) {
   const slowest = slowestFiles(total.parts);
+  const failed = failedLines(total, failures);
+  const used = total.processorMs === undefined ? "" : `, with ${formatDuration(total.processorMs)} of processor time`;
   return [
-    ...(slowest.length === 0 ? [] : ["", "Most expensive test files (processor time, elapsed time):", ...slowest]),
     "",
+    ...(slowest.length === 0 ? [] : ["Most expensive test files (processor time, elapsed time):", ...slowest]),
     ...skippedLines(total),
-    ...(failures.length === 0 ? [] : ["", ...failures.slice(0, LISTED_FAILURES).map(failureLines)]),
-    "",
-    ...total.parts.filter((one) => one.files.length > 0 || one.failed > 0 || one.durationMs > WORTH_MS).map(partLine),
-    "",
-    `Reports: ${reports}. In ${formatDuration(total.durationMs)}:`,
+    ...(failed === "" ? [] : ["", failed, ""]),
+    `Reports and logs: ${reports}`,
+    `In ${formatDuration(total.durationMs)}${used}:`,
     countsLine(total),
   ].join("\n");
 }

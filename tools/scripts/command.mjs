@@ -35,9 +35,12 @@ export async function logged(name, program, args, { cwd, env } = {}) {
 /** Grace period after a program is asked to exit. */
 const GRACE_MS = 20_000;
 
-/** Runs a program with inherited output; resolves with its exit code. `signal` terminates it and its descendants. */
-export async function shown(program, args, { cwd, env, signal } = {}) {
-  const stdio = ["ignore", "inherit", "inherit"];
+/**
+ * Runs a program and resolves with its exit code. Its output is inherited, or goes to the file descriptor `to`. `signal` terminates
+ * it and its descendants.
+ */
+export async function shown(program, args, { cwd, env, signal, to = "inherit" } = {}) {
+  const stdio = ["ignore", to, to];
   const child = startChild(program, args, { cwd, env: { ...process.env, ...env }, stdio });
   let kill;
   const stop = () => {

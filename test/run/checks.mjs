@@ -1,0 +1,110 @@
+/**
+ * The checks of format, lint, types, layers, unused code, generated files, and paths in the documentation. All of them run even
+ * after a failure, so one run shows every problem. Node 20, no dependencies.
+ */
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { output } from "../../tools/scripts/command.mjs";
+import { ROOT, toolEnv } from "../../tools/scripts/dependencies.mjs";
+import { missingLinks, missingMapPaths } from "../../tools/scripts/map-paths.mjs";
+import { PlainError, startBeside, step } from "../../tools/scripts/steps.mjs";
+import { generatedFilesAreCurrent } from "./generated-files.mjs";
+import { cruise, LAYERED_FOLDERS, plantedViolationsFire } from "./planted-violations.mjs";
+
+/** dependency-cruiser succeeds even if it finds no files; far fewer than this means that it is misconfigured. */
+const FEWEST_MODULES = 60;
+
+function tool(program, args) {
+  return async () => {
+    // Most tools report on standard output, and a failure quotes only standard error.
+    await output("sh", ["-c", '"$@" >&2', "sh", program, ...args], { cwd: ROOT, env: toolEnv() }).catch(
+      ({ message }) => {
+        throw new PlainError(message.replace(/.*/, `${program} reported problems:`));
+      },
+    );
+  };
+}
+
+async function layersHold() {
+  const { summary, modules } = await cruise(ROOT, toolEnv());
+  if (summary.violations.length > 0) {
+    const found = summary.violations.map(({ rule, from, to }) => `${rule.name}: ${from} -> ${to}`);
+    throw new PlainError(`dependency-cruiser reported violations:\n${found.join("\n")}`);
+  }
+  const count = modules.filter((one) => LAYERED_FOLDERS.some((folder) => one.source.startsWith(`${folder}/`))).length;
+  if (count < FEWEST_MODULES)
+    throw new PlainError(`dependency-cruiser checked only ${count} files, fewer than ${FEWEST_MODULES}.`);
+  return `${count} files`;
+}
+
+/** How code names a page of the manual. */
+const PAGE_IN_CODE = "docs/[a-z]+/[a-z/-]+[.]md";
+/** Pages whose code spans name files and folders. */
+const MAPS = ["architecture", "main-paths", "find-code", "add-a-feature"].map((page) => `docs/internals/${page}.md`);
+
+async function documentationIsRight() {
+  const read = (path) => readFileSync(join(ROOT, path), "utf8");
+  const listed = await output("git", ["ls-files", "--cached", "--others", "--exclude-standard", "*.md"], { cwd: ROOT });
+  const pages = listed.split("\n").filter((path) => existsSync(join(ROOT, path)));
+  // Also those that the product prints.
+  const named = await output("git", ["grep", "-hoE", PAGE_IN_CODE, "--", "*.ts", "*.mjs", "*.yaml"], { cwd: ROOT });
+  const missing = [
+    ...named.split("\n").filter((path) => !existsSync(join(ROOT, path))),
+    ...MAPS.flatMap((page) => missingMapPaths(read(page), ROOT).map((path) => `${page} -> ${path}`)),
+    ...pages.flatMap((path) => missingLinks(read(path), path, ROOT)),
+  ];
+  if (missing.length > 0) throw new PlainError(`Broken references in the documentation:\n${missing.join("\n")}`);
+  return `${pages.length} pages`;
+}
+
+const ANYTHING = /./;
+const CODE = /\.(ts|mjs|js|json|jsonc)$/;
+
+/** Each with the files that it checks. The slowest come first. */
+const CHECKS = [
+  ["typed lint", CODE, tool("oxlint", ["--type-aware"])],
+  ["types", CODE, tool("tsc", ["-p", "tsconfig.json"])],
+  ["types of browser scripts", CODE, tool("tsc", ["-b", "node/script-types"])],
+  ["layers", CODE, layersHold],
+  [
+    "planted violations fire",
+    /^\.dependency-cruiser|^biome|planted-violations/,
+    () => plantedViolationsFire(ROOT, toolEnv()),
+  ],
+  ["unused code", CODE, tool("knip", ["--cache"])],
+  ["format and lint", ANYTHING, tool("biome", ["check", "--error-on-warnings", "."])],
+  ["documentation", ANYTHING, documentationIsRight],
+];
+/** Comes before the others, which read what it may write. */
+const GENERATED = [
+  "generated files",
+  /^(crds|charts|docs|node|operator|test\/docs)\//,
+  () => generatedFilesAreCurrent(ROOT, toolEnv()),
+];
+
+/** @returns {Promise<string[]>} names of those that failed */
+async function run(checks) {
+  const failed = [];
+  for (let next = checks.shift(); next !== undefined; next = checks.shift()) {
+    const [name, , check] = next;
+    await step(`check: ${name}`, check).catch((error) => {
+      process.stderr.write(`${error.message}\n`);
+      failed.push(name);
+    });
+  }
+  return failed;
+}
+
+/**
+ * @param {string[]} changed only checks that these files affect run; all of them if it is empty
+ * @throws {PlainError} some failed, and have printed why
+ */
+export async function runChecks(changed) {
+  const isConcerned = ([, concerns]) => changed.length === 0 || changed.some((path) => concerns.test(path));
+  const failed = await startBeside(() => run([GENERATED].filter(isConcerned)));
+  // Two at a time: some of them use only one core.
+  const checks = CHECKS.filter(isConcerned);
+  const lanes = await Promise.all([startBeside(() => run(checks)), startBeside(() => run(checks))]);
+  failed.push(...lanes.flat());
+  if (failed.length > 0) throw new PlainError(`Failed checks: ${failed.join(", ")}`);
+}
