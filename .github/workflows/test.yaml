@@ -1,7 +1,10 @@
-# Runs `npm test` and `npm run test:system` for pull requests. The release workflow replaces the latter with `test:full`.
+# Runs `npm test` and `npm run test:system` for pull requests and pushes to main.
+# The release workflow replaces the latter with `test:full`.
 # Untested: it passes actionlint, but has not run on GitHub.
 name: test
 on:
+  push:
+    branches: [main]
   pull_request:
   workflow_call:
     inputs:

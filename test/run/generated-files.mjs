@@ -1,4 +1,4 @@
-/** Checks that the committed generated files are up to date. */
+/** Checks that the committed generated files are up to date, and marked in `.gitattributes`. */
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -22,14 +22,22 @@ function snapshot(root) {
   return hashes;
 }
 
-/** @throws {PlainError} a file changed; it now has its new content, to be reviewed and committed */
+async function checkMarked(root, paths) {
+  const lines = (await output("git", ["check-attr", "linguist-generated", "--", ...paths], { cwd: root })).split("\n");
+  const unmarked = paths.filter((path) => !lines.includes(`${path}: linguist-generated: set`));
+  if (unmarked.length > 0)
+    throw new PlainError(`Mark these files as generated in .gitattributes: ${unmarked.join(", ")}`);
+}
+
+/** @throws {PlainError} a file is not marked, or it changed and now has its new content, to be reviewed and committed */
 export async function generatedFilesAreCurrent(root, env) {
   if (!existsSync(join(root, GENERATOR))) throw new PlainError(`${GENERATOR} does not exist.`);
   const before = snapshot(root);
-  await output("node", [GENERATOR], { cwd: root, env });
+  const written = await output("node", [GENERATOR], { cwd: root, env });
   const after = snapshot(root);
   const changed = [...after]
     .filter(([path, hash]) => before.get(path) !== hash)
     .map(([path]) => path.slice(root.length));
   if (changed.length > 0) throw new PlainError(`Regenerated outdated files; commit them: ${changed.join(", ")}`);
+  await checkMarked(root, written.trim().split("\n"));
 }
