@@ -81,6 +81,22 @@ spec:
           type: string
           jsonPath: .status.conditions[?(@.type=="Ready")].reason
           priority: 1
+        - name: Size
+          type: string
+          jsonPath: .status.storage.files
+          description: Size of its files, rounded.
+        - name: LastBackup
+          type: date
+          jsonPath: .status.backup.lastSuccessTime
+          description: Age of the last backup that succeeded.
+        - name: Wave
+          type: string
+          jsonPath: .status.rollout.wave
+          priority: 1
+        - name: Rollout
+          type: string
+          jsonPath: .status.rollout.state
+          priority: 1
       schema:
         openAPIV3Schema:
           type: object
@@ -118,6 +134,10 @@ spec:
                   maxLength: 32
                   pattern: ^(0|[1-9][0-9]*)\.(0|[1-9][0-9]*)\.(0|[1-9][0-9]*)(-[0-9A-Za-z.-]+)?$
                   description: "Release of the node program; `image` overrides. Absent: The operator's own release."
+                  x-kubernetes-validations:
+                    - rule: self.matches(r'^(0|[1-9][0-9]*)\.(0|[1-9][0-9]*)\.(0|[1-9][0-9]*)(-[0-9A-Za-z.-]+)?$')
+                      message: must be a version such as 1.2.3, without v
+                      reason: FieldValueInvalid
                 image:
                   type: object
                   description: "Image of the node program. Absent: The image this operator was released with."
@@ -133,6 +153,10 @@ spec:
                       maxLength: 71
                       pattern: ^sha256:[0-9a-f]{64}$
                       description: Image digest. Preferred over a tag, because it is immutable.
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^sha256:[0-9a-f]{64}$')
+                          message: "must be sha256: and 64 hexadecimal digits in lower case"
+                          reason: FieldValueInvalid
                     tag:
                       type: string
                       maxLength: 128
@@ -165,6 +189,10 @@ spec:
                             maxLength: 253
                             pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                             description: Secret, in this namespace.
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                                message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                                reason: FieldValueInvalid
                   x-kubernetes-validations:
                     - rule: "!(has(self.digest) && has(self.tag))"
                       message: "image must not have both a tag and a digest: remove image.tag (or image.digest)"
@@ -188,6 +216,10 @@ spec:
                       maxLength: 32
                       pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
                       description: "Size of each cache replica's volume, of the class `storage.className`; less than `512Mi` counts as `512Mi`. Four fifths of it hold the indexes and recently read files. A larger size expands existing volumes, a smaller one applies to new volumes. Absent: `storage.size`."
+                      x-kubernetes-validations:
+                        - rule: type(self) in [int] || !(self.endsWith('B') || self.endsWith('b') || self.endsWith('K') || self.endsWith('g') || self.endsWith('gi') || self.endsWith('mi'))
+                          message: "must be a number with an optional unit, such as 20Gi or 500M: k, M, G, T or Ki, Mi, Gi, Ti, without B"
+                          reason: FieldValueInvalid
                 capabilities:
                   type: array
                   minItems: 1
@@ -210,7 +242,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
-                  description: "Named sets of WARC files: the unit of sync and of access. The first one receives uploads that specify no collection. Absent: One collection `default` with `Public` access."
+                  description: "Named sets of WARC files: the unit of sync and of access. The first one receives uploads that specify no collection. Absent: One collection `default` with `Public` access. With `allowInCollections`: none."
                   items:
                     type: object
                     required:
@@ -237,13 +269,17 @@ spec:
                           - Federation
                           - Private
                         maxLength: 10
-                        description: "Who may read: `Public` anyone, `Federation` trusted peers and holders of the access token, `Private` holders of the access token only."
+                        description: "Who may read: `Public` anyone, `Federation` trusted peers and users with a role in it, `Private` only those users. Reading rooms apply to both, and the access token has all roles."
                       embargo:
                         type: string
                         minLength: 2
                         maxLength: 32
-                        pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                        pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
                         description: "Captures younger than this are not shown. Whole files then need the access token. Absent: None."
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
+                            message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
+                            reason: FieldValueInvalid
                       networks:
                         type: array
                         maxItems: 64
@@ -254,6 +290,10 @@ spec:
                           maxLength: 64
                           pattern: ^([0-9.]+/([12]?[0-9]|3[0-2])|[0-9a-fA-F:]+/([0-9]{1,2}|1[01][0-9]|12[0-8]))$
                           description: Network, such as `192.0.2.0/24`.
+                          x-kubernetes-validations:
+                            - rule: self.contains('/')
+                              message: must be an address with a prefix length, such as 192.0.2.0/24 or 192.0.2.7/32
+                              reason: FieldValueInvalid
                       exclude:
                         type: array
                         maxItems: 1000
@@ -364,9 +404,40 @@ spec:
                           - rule: (!has(self.minCopies) || !has(self.targetCopies) || self.minCopies <= self.targetCopies) && (!has(self.targetCopies) || !has(self.maxCopies) || self.targetCopies <= self.maxCopies) && (!has(self.minCopies) || !has(self.maxCopies) || self.minCopies <= self.maxCopies)
                             message: "collections[].copies.minCopies, targetCopies and maxCopies must not decrease in this order: change one of them"
                             reason: FieldValueInvalid
+                      group:
+                        type: string
+                        minLength: 1
+                        maxLength: 63
+                        pattern: ^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$
+                        description: "Name of a group that the archive is in, usually that of its FederationGroup. Members of the group keep the copies that `copies` asks for. Absent: None."
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$')
+                            message: must be a name of lower-case letters, digits, - and _, with a letter or digit at both ends
+                            reason: FieldValueInvalid
+                      quota:
+                        x-kubernetes-int-or-string: true
+                        anyOf:
+                          - type: integer
+                          - type: string
+                        maxLength: 32
+                        pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
+                        description: "Space that its files may take. At this size the collection accepts no more; others continue. Absent: No limit."
+                        x-kubernetes-validations:
+                          - rule: type(self) in [int] || !(self.endsWith('B') || self.endsWith('b') || self.endsWith('K') || self.endsWith('g') || self.endsWith('gi') || self.endsWith('mi'))
+                            message: "must be a number with an optional unit, such as 20Gi or 500M: k, M, G, T or Ki, Mi, Gi, Ti, without B"
+                            reason: FieldValueInvalid
+                          - rule: type(self) in [int] || !(self.endsWith('n') || self.endsWith('u') || self.endsWith('m'))
+                            message: "collections[].quota is a number of bytes, and the suffixes n, u and m mean fractions of a byte: use M or Mi for megabytes"
+                            reason: FieldValueInvalid
                       fullText:
                         type: boolean
                         description: "`false`: the text of its pages is not indexed or searched. Captures are still found by URL. If it is switched on later, the missing text is indexed then. Absent: `true`."
+                      publicName:
+                        type: string
+                        minLength: 1
+                        maxLength: 63
+                        pattern: ^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$
+                        description: "Another name for readers, which the links of its pages use. Its own name and former public names keep working. A name that is in use or reserved has no effect, and is reported. Absent: None."
                       aliases:
                         type: array
                         maxItems: 32
@@ -386,7 +457,7 @@ spec:
                         description: "Whether a link with `2014` in place of a timestamp shows the capture nearest to the start of that year, or to its end, as in pywb. Absent: `Start`."
                       description:
                         type: object
-                        description: "Applies until a description is saved in the browser. Absent: None."
+                        description: "A field that is changed in the browser is reported, and applies again when it changes here. Absent: None."
                         properties:
                           title:
                             type: string
@@ -453,20 +524,34 @@ spec:
                         maxLength: 63
                         pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                         description: Name of the source, used in metrics and conditions.
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                            message: must be a name of lower-case letters, digits and -, with a letter or digit at both ends
+                            reason: FieldValueInvalid
                       collection:
                         type: string
                         minLength: 1
                         maxLength: 63
-                        description: "Collection that receives the files. Absent: The first collection."
+                        description: "Collection that receives the files. Absent: The collection that is first when the item is added. Reordering `spec.collections` does not change it."
                       schedule:
                         type: string
                         minLength: 6
                         maxLength: 128
                         pattern: ^(@[a-z]+|[-0-9A-Za-z*/,?#]+( +[-0-9A-Za-z*/,?#]+){4})$
-                        description: "When to poll for new files, in UTC. Absent: Every five minutes."
+                        description: "When to poll for new files, in `timeZone`. Absent: Every five minutes."
                         x-kubernetes-validations:
                           - rule: self.matches('^(@(hourly|daily|midnight|weekly|monthly|yearly|annually)|(?i:([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L))(,([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L)))*))$')
                             message: ingest[].schedule must have minute (0-59), hour (0-23), day of month (1-31), month (1-12) and day of week (0-7), as in 30 2 * * *, or one of @hourly @daily @weekly @monthly @yearly
+                            reason: FieldValueInvalid
+                      timeZone:
+                        type: string
+                        minLength: 1
+                        maxLength: 64
+                        pattern: ^[A-Za-z0-9_+/-]+$
+                        description: "IANA name, such as `Europe/Berlin`, for `schedule`. Absent: UTC."
+                        x-kubernetes-validations:
+                          - rule: self != 'Local' && timestamp('2026-01-01T00:00:00Z').getHours(self) >= 0
+                            message: ingest[].timeZone must be an IANA time zone name, such as Europe/Berlin or UTC
                             reason: FieldValueInvalid
                       inPlace:
                         type: boolean
@@ -487,12 +572,20 @@ spec:
                             minLength: 10
                             pattern: ^https?://[^\s]+$
                             description: URL of the S3 service that holds the files.
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^https?://[^\s]+$')
+                                message: must be a URL that begins with https:// or http:// and has no spaces
+                                reason: FieldValueInvalid
                           bucket:
                             type: string
                             minLength: 3
                             maxLength: 63
                             pattern: ^[a-z0-9][-.a-z0-9]*[a-z0-9]$
                             description: Name of the bucket.
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^[a-z0-9][-.a-z0-9]*[a-z0-9]$')
+                                message: "must be the name of a bucket, without s3:// or a path: lower-case letters, digits, - and ."
+                                reason: FieldValueInvalid
                           prefix:
                             type: string
                             maxLength: 512
@@ -521,6 +614,10 @@ spec:
                                 maxLength: 253
                                 pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                                 description: Name of the object, in this namespace.
+                                x-kubernetes-validations:
+                                  - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                                    message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                                    reason: FieldValueInvalid
                       azure:
                         type: object
                         required:
@@ -534,6 +631,10 @@ spec:
                             minLength: 10
                             pattern: ^https?://[^\s]+$
                             description: URL of the storage account, such as `https://NAME.blob.core.windows.net`.
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^https?://[^\s]+$')
+                                message: must be a URL that begins with https:// or http:// and has no spaces
+                                reason: FieldValueInvalid
                           bucket:
                             type: string
                             minLength: 3
@@ -557,6 +658,10 @@ spec:
                                 maxLength: 253
                                 pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                                 description: Name of the object, in this namespace.
+                                x-kubernetes-validations:
+                                  - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                                    message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                                    reason: FieldValueInvalid
                       volume:
                         type: object
                         required:
@@ -569,6 +674,10 @@ spec:
                             maxLength: 253
                             pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                             description: PersistentVolumeClaim.
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                                message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                                reason: FieldValueInvalid
                           path:
                             type: string
                             maxLength: 1024
@@ -585,6 +694,10 @@ spec:
                             minLength: 10
                             pattern: ^https?://[^\s]+$
                             description: URL of its `webdata` endpoint.
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^https?://[^\s]+$')
+                                message: must be a URL that begins with https:// or http:// and has no spaces
+                                reason: FieldValueInvalid
                           sourceCollection:
                             type: string
                             maxLength: 253
@@ -602,6 +715,10 @@ spec:
                                 maxLength: 253
                                 pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                                 description: Name of the object, in this namespace.
+                                x-kubernetes-validations:
+                                  - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                                    message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                                    reason: FieldValueInvalid
                       http:
                         type: object
                         required:
@@ -620,6 +737,10 @@ spec:
                               minLength: 10
                               pattern: ^https?://[^\s]+$
                               description: URL.
+                              x-kubernetes-validations:
+                                - rule: self.startsWith('https://') || self.startsWith('http://')
+                                  message: must be a URL that begins with https:// or http:// and has no spaces
+                                  reason: FieldValueInvalid
                     x-kubernetes-validations:
                       - rule: "[has(self.s3), has(self.volume), has(self.wasapi), has(self.http)].exists_one(one, one) || has(self.azure)"
                         message: "each item of ingest must have one source: set exactly one of s3, azure, volume, wasapi, http"
@@ -653,6 +774,10 @@ spec:
                         maxLength: 63
                         pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                         description: Name of the crawl.
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                            message: must be a name of lower-case letters, digits and -, with a letter or digit at both ends
+                            reason: FieldValueInvalid
                       seeds:
                         type: array
                         minItems: 1
@@ -665,11 +790,15 @@ spec:
                           minLength: 10
                           pattern: ^https?://[^\s]+$
                           description: URL.
+                          x-kubernetes-validations:
+                            - rule: self.startsWith('https://') || self.startsWith('http://')
+                              message: must be a URL that begins with https:// or http:// and has no spaces
+                              reason: FieldValueInvalid
                       collection:
                         type: string
                         minLength: 1
                         maxLength: 63
-                        description: "Collection that receives the files. Absent: The first collection."
+                        description: "Collection that receives the files. Absent: The collection that is first when the item is added. Reordering `spec.collections` does not change it."
                       scope:
                         type: string
                         enum:
@@ -703,12 +832,20 @@ spec:
                             maxLength: 32
                             pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
                             description: Bytes received.
+                            x-kubernetes-validations:
+                              - rule: type(self) in [int] || !(self.endsWith('B') || self.endsWith('b') || self.endsWith('K') || self.endsWith('g') || self.endsWith('gi') || self.endsWith('mi'))
+                                message: "must be a number with an optional unit, such as 20Gi or 500M: k, M, G, T or Ki, Mi, Gi, Ti, without B"
+                                reason: FieldValueInvalid
                           duration:
                             type: string
                             minLength: 2
                             maxLength: 32
-                            pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                            pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
                             description: Time since the start.
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
+                                message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
+                                reason: FieldValueInvalid
                       hostLimits:
                         type: object
                         description: "Nothing more is fetched from a host that reached one of these. Absent: None."
@@ -727,6 +864,10 @@ spec:
                             maxLength: 32
                             pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
                             description: Bytes received from a host.
+                            x-kubernetes-validations:
+                              - rule: type(self) in [int] || !(self.endsWith('B') || self.endsWith('b') || self.endsWith('K') || self.endsWith('g') || self.endsWith('gi') || self.endsWith('mi'))
+                                message: "must be a number with an optional unit, such as 20Gi or 500M: k, M, G, T or Ki, Mi, Gi, Ti, without B"
+                                reason: FieldValueInvalid
                       politeness:
                         type: object
                         description: "Rate limits per host. Absent: A delay of 1s, one request at a time."
@@ -735,8 +876,12 @@ spec:
                             type: string
                             minLength: 2
                             maxLength: 32
-                            pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                            pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
                             description: Pause between two requests to a host.
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
+                                message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
+                                reason: FieldValueInvalid
                           perHost:
                             type: integer
                             format: int32
@@ -776,6 +921,10 @@ spec:
                             maxLength: 253
                             pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                             description: Name of the object, in this namespace.
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                                message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                                reason: FieldValueInvalid
                       headers:
                         type: object
                         maxProperties: 16
@@ -795,15 +944,29 @@ spec:
                         pattern: ^[!-~]{1,200}$
                         maxLength: 200
                         description: "URL or e-mail address for site owners. It is added to the user agent. Absent: None."
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^[!-~]{1,200}$')
+                            message: must be a URL or an e-mail address in ASCII, without spaces
+                            reason: FieldValueInvalid
                       schedule:
                         type: string
                         minLength: 6
                         maxLength: 128
                         pattern: ^(@[a-z]+|[-0-9A-Za-z*/,?#]+( +[-0-9A-Za-z*/,?#]+){4})$
-                        description: "When to crawl, in UTC. Absent: Once, and again when the seeds, the scope, the depth, the collection, `browser`, `session` or `share` change."
+                        description: "When to crawl, in `timeZone`. Absent: Once, and again when the seeds, the scope, the depth, the collection, `browser`, `session` or `share` change."
                         x-kubernetes-validations:
                           - rule: self.matches('^(@(hourly|daily|midnight|weekly|monthly|yearly|annually)|(?i:([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L))(,([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L)))*))$')
                             message: crawl[].schedule must have minute (0-59), hour (0-23), day of month (1-31), month (1-12) and day of week (0-7), as in 30 2 * * *, or one of @hourly @daily @weekly @monthly @yearly
+                            reason: FieldValueInvalid
+                      timeZone:
+                        type: string
+                        minLength: 1
+                        maxLength: 64
+                        pattern: ^[A-Za-z0-9_+/-]+$
+                        description: "IANA name, such as `Europe/Berlin`, for `schedule`. Absent: UTC."
+                        x-kubernetes-validations:
+                          - rule: self != 'Local' && timestamp('2026-01-01T00:00:00Z').getHours(self) >= 0
+                            message: crawl[].timeZone must be an IANA time zone name, such as Europe/Berlin or UTC
                             reason: FieldValueInvalid
                       browser:
                         type: boolean
@@ -811,6 +974,17 @@ spec:
                       interact:
                         type: boolean
                         description: "With `browser`: try the search, menus, tabs and other controls of pages, to record what they load on first use. Absent: true."
+                      readOnlyPosts:
+                        type: array
+                        maxItems: 32
+                        x-kubernetes-list-type: set
+                        description: "URLs at which a POST only reads, so that controls may send it. Never passed to other archives. Absent: None."
+                        items:
+                          type: string
+                          minLength: 1
+                          maxLength: 512
+                          pattern: ^https?://
+                          description: With a final `/`, also all below it.
                       steps:
                         type: array
                         maxItems: 32
@@ -888,19 +1062,27 @@ spec:
                                 maxLength: 253
                                 pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                                 description: Name of the object, in this namespace.
+                                x-kubernetes-validations:
+                                  - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                                    message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                                    reason: FieldValueInvalid
                       session:
                         type: string
                         minLength: 1
                         maxLength: 63
                         pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                         description: "Login that was saved by `archive-node session` or on the archive's page `/crawls/sessions`. The crawl waits for it. Absent: The crawl is not logged in."
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                            message: must be a name of lower-case letters, digits and -, with a letter or digit at both ends
+                            reason: FieldValueInvalid
                       share:
                         type: string
                         enum:
                           - Local
                           - Federation
                         maxLength: 10
-                        description: "`Federation`: the sites are divided among the trusted peers that have the same crawl, that is, the same collection, seeds, scope, depth and schedule. Absent: `Local`: the node crawls all sites."
+                        description: "`Federation`: the sites are divided among the trusted peers that have the same crawl, that is, the same collection, seeds, scope, depth, schedule and time zone. Absent: `Local`: the node crawls all sites."
                 browser:
                   type: object
                   description: The pods in which Chromium opens pages for the archive. They have no secrets, and no network access except the connection from the archive.
@@ -929,11 +1111,15 @@ spec:
                       type: string
                       minLength: 2
                       maxLength: 32
-                      pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                      pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
                       description: "How long a pod keeps running after it was last needed. Absent: `5m`."
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
+                          message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
+                          reason: FieldValueInvalid
                     resources:
                       type: object
-                      description: "Resources of its container. Each crawl uses about 500 MB of memory while its browser runs. Absent: 100m CPU and 256Mi of memory requested, at most 2Gi of memory."
+                      description: "Resources of its container. Each crawl uses about 500 MB of memory while its browser runs. 1Gi of `ephemeral-storage` is requested unless an amount is given. Absent: 100m CPU and 256Mi of memory requested, at most 2Gi of memory."
                       properties:
                         requests:
                           type: object
@@ -947,6 +1133,10 @@ spec:
                             maxLength: 32
                             pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
                             description: Amount.
+                            x-kubernetes-validations:
+                              - rule: type(self) in [int] || !(self.endsWith('B') || self.endsWith('b') || self.endsWith('K') || self.endsWith('g') || self.endsWith('gi') || self.endsWith('mi'))
+                                message: "must be a number with an optional unit, such as 20Gi or 500M: k, M, G, T or Ki, Mi, Gi, Ti, without B"
+                                reason: FieldValueInvalid
                         limits:
                           type: object
                           maxProperties: 16
@@ -959,9 +1149,13 @@ spec:
                             maxLength: 32
                             pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
                             description: Amount.
+                            x-kubernetes-validations:
+                              - rule: type(self) in [int] || !(self.endsWith('B') || self.endsWith('b') || self.endsWith('K') || self.endsWith('g') || self.endsWith('gi') || self.endsWith('mi'))
+                                message: "must be a number with an optional unit, such as 20Gi or 500M: k, M, G, T or Ki, Mi, Gi, Ti, without B"
+                                reason: FieldValueInvalid
                 storage:
                   type: object
-                  description: "Where WARC files are kept. Absent: A volume of 10Gi of the default StorageClass."
+                  description: "Where WARC files are kept. Absent: See `size` and `className`."
                   properties:
                     size:
                       x-kubernetes-int-or-string: true
@@ -970,7 +1164,11 @@ spec:
                         - type: string
                       maxLength: 32
                       pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
-                      description: "Size of each pod's volume. It may grow, never shrink. Absent: `10Gi`."
+                      description: "Size of each pod's volume. It may grow, never shrink. Absent: The size at creation: the chart's `archiveDefaults.storage.size`, else `10Gi`."
+                      x-kubernetes-validations:
+                        - rule: type(self) in [int] || !(self.endsWith('B') || self.endsWith('b') || self.endsWith('K') || self.endsWith('g') || self.endsWith('gi') || self.endsWith('mi'))
+                          message: "must be a number with an optional unit, such as 20Gi or 500M: k, M, G, T or Ki, Mi, Gi, Ti, without B"
+                          reason: FieldValueInvalid
                     autoGrow:
                       type: object
                       required:
@@ -985,6 +1183,10 @@ spec:
                           maxLength: 32
                           pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
                           description: Largest size to grow to.
+                          x-kubernetes-validations:
+                            - rule: type(self) in [int] || !(self.endsWith('B') || self.endsWith('b') || self.endsWith('K') || self.endsWith('g') || self.endsWith('gi') || self.endsWith('mi'))
+                              message: "must be a number with an optional unit, such as 20Gi or 500M: k, M, G, T or Ki, Mi, Gi, Ti, without B"
+                              reason: FieldValueInvalid
                     claimMetadata:
                       type: object
                       description: Labels and annotations of the claims, also of existing ones. The operator's own cannot be changed.
@@ -1011,7 +1213,11 @@ spec:
                       minLength: 1
                       maxLength: 253
                       pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
-                      description: "StorageClass of the volumes. Immutable once set; existing volumes keep their class. Absent: The cluster's default class."
+                      description: "StorageClass of the volumes. Immutable once set; existing volumes keep their class. Absent: The class at creation: the chart's `archiveDefaults.storage.className`, else the cluster's default."
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                          message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                          reason: FieldValueInvalid
                     accessMode:
                       type: string
                       enum:
@@ -1040,12 +1246,20 @@ spec:
                           minLength: 10
                           pattern: ^https?://[^\s]+$
                           description: URL of the S3 service that holds the WARC files.
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^https?://[^\s]+$')
+                              message: must be a URL that begins with https:// or http:// and has no spaces
+                              reason: FieldValueInvalid
                         bucket:
                           type: string
                           minLength: 3
                           maxLength: 63
                           pattern: ^[a-z0-9][-.a-z0-9]*[a-z0-9]$
                           description: Name of the bucket.
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^[a-z0-9][-.a-z0-9]*[a-z0-9]$')
+                              message: "must be the name of a bucket, without s3:// or a path: lower-case letters, digits, - and ."
+                              reason: FieldValueInvalid
                         prefix:
                           type: string
                           maxLength: 512
@@ -1074,6 +1288,10 @@ spec:
                               maxLength: 253
                               pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                               description: Name of the object, in this namespace.
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                                  message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                                  reason: FieldValueInvalid
                         provider:
                           type: string
                           enum:
@@ -1103,6 +1321,10 @@ spec:
                             minLength: 10
                             pattern: ^https?://[^\s]+$
                             description: URL.
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^https?://[^\s]+$')
+                                message: must be a URL that begins with https:// or http:// and has no spaces
+                                reason: FieldValueInvalid
                         credentialsRef:
                           type: object
                           required:
@@ -1116,6 +1338,10 @@ spec:
                               maxLength: 253
                               pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                               description: Name of the object, in this namespace.
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                                  message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                                  reason: FieldValueInvalid
                         caRef:
                           type: object
                           required:
@@ -1129,12 +1355,20 @@ spec:
                               maxLength: 253
                               pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                               description: Secret, in this namespace.
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                                  message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                                  reason: FieldValueInvalid
                             key:
                               type: string
                               minLength: 1
                               maxLength: 253
                               pattern: ^[-._a-zA-Z0-9]+$
                               description: "Key inside it. Absent: `ca.crt`."
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[-._a-zA-Z0-9]+$')
+                                  message: must be a key of letters, digits, -, _ and .
+                                  reason: FieldValueInvalid
                         enabled:
                           type: boolean
                           description: "`true` copies the full text to OpenSearch while the archive keeps serving, and then switches searches to it. `false` returns to the embedded index. Absent: `false`: objects that named a cluster before this field existed do not migrate by themselves."
@@ -1179,12 +1413,20 @@ spec:
                               maxLength: 253
                               pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                               description: Secret, in this namespace.
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                                  message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                                  reason: FieldValueInvalid
                             key:
                               type: string
                               minLength: 1
                               maxLength: 253
                               pattern: ^[-._a-zA-Z0-9]+$
                               description: "Key inside it. Absent: `url`."
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[-._a-zA-Z0-9]+$')
+                                  message: must be a key of letters, digits, -, _ and .
+                                  reason: FieldValueInvalid
                         caRef:
                           type: object
                           required:
@@ -1198,15 +1440,23 @@ spec:
                               maxLength: 253
                               pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                               description: Secret, in this namespace.
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                                  message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                                  reason: FieldValueInvalid
                             key:
                               type: string
                               minLength: 1
                               maxLength: 253
                               pattern: ^[-._a-zA-Z0-9]+$
                               description: "Key inside it. Absent: `ca.crt`."
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[-._a-zA-Z0-9]+$')
+                                  message: must be a key of letters, digits, -, _ and .
+                                  reason: FieldValueInvalid
                 resources:
                   type: object
-                  description: "Resources of the node's container. While indexing, it uses about 500 MB of memory. Absent: 100m CPU and 512Mi of memory requested, no limit."
+                  description: "Resources of the node's container. While indexing, it uses about 500 MB of memory. Absent: The chart's `archiveDefaults.resources`, else 100m CPU and 512Mi of memory requested, no limit."
                   properties:
                     requests:
                       type: object
@@ -1220,6 +1470,10 @@ spec:
                         maxLength: 32
                         pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
                         description: Amount.
+                        x-kubernetes-validations:
+                          - rule: type(self) in [int] || !(self.endsWith('B') || self.endsWith('b') || self.endsWith('K') || self.endsWith('g') || self.endsWith('gi') || self.endsWith('mi'))
+                            message: "must be a number with an optional unit, such as 20Gi or 500M: k, M, G, T or Ki, Mi, Gi, Ti, without B"
+                            reason: FieldValueInvalid
                     limits:
                       type: object
                       maxProperties: 16
@@ -1232,6 +1486,10 @@ spec:
                         maxLength: 32
                         pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
                         description: Amount.
+                        x-kubernetes-validations:
+                          - rule: type(self) in [int] || !(self.endsWith('B') || self.endsWith('b') || self.endsWith('K') || self.endsWith('g') || self.endsWith('gi') || self.endsWith('mi'))
+                            message: "must be a number with an optional unit, such as 20Gi or 500M: k, M, G, T or Ki, Mi, Gi, Ti, without B"
+                            reason: FieldValueInvalid
                 scheduling:
                   type: object
                   description: Pod scheduling.
@@ -1304,6 +1562,10 @@ spec:
                           maxLength: 253
                           pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                           description: Name of the object, in this namespace.
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                              message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                              reason: FieldValueInvalid
                     rotation:
                       type: string
                       maxLength: 64
@@ -1325,6 +1587,10 @@ spec:
                           maxLength: 253
                           pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                           description: Name of the object, in this namespace.
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                              message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                              reason: FieldValueInvalid
                     certManager:
                       type: object
                       required:
@@ -1344,6 +1610,10 @@ spec:
                               maxLength: 253
                               pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                               description: Name of the issuer.
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                                  message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                                  reason: FieldValueInvalid
                             kind:
                               type: string
                               maxLength: 63
@@ -1396,6 +1666,10 @@ spec:
                             maxLength: 253
                             pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                             description: Secret, in this namespace.
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                                message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                                reason: FieldValueInvalid
                     caBundleRefs:
                       type: array
                       maxItems: 8
@@ -1415,6 +1689,10 @@ spec:
                             maxLength: 253
                             pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                             description: Secret or ConfigMap, in this namespace.
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                                message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                                reason: FieldValueInvalid
                           kind:
                             type: string
                             enum:
@@ -1428,6 +1706,10 @@ spec:
                             maxLength: 253
                             pattern: ^[-._a-zA-Z0-9]+$
                             description: "Key inside it, with PEM certificates or a SPIFFE bundle, as cert-manager, trust-manager and SPIRE write them. SPIRE's own default is `bundle.crt`. Absent: `ca.crt`."
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^[-._a-zA-Z0-9]+$')
+                                message: must be a key of letters, digits, -, _ and .
+                                reason: FieldValueInvalid
                     userEntries:
                       type: string
                       enum:
@@ -1450,8 +1732,12 @@ spec:
                       type: string
                       minLength: 2
                       maxLength: 32
-                      pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                      pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
                       description: "How long a pin that was replaced in a FederationPeer stays valid alongside the new one, so that the peer can change its key in that time; `0s` ends it at once. Absent: `24h`."
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
+                          message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
+                          reason: FieldValueInvalid
                 discovery:
                   type: object
                   description: "How peers that are discovered by gossip are handled. Absent: `Disabled`."
@@ -1492,10 +1778,13 @@ spec:
                       type: string
                       minLength: 2
                       maxLength: 32
-                      pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                      pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
                       description: "A discovered peer that no node reports any more is removed after this time; at least `1h`. Absent: `72h`."
                       x-kubernetes-validations:
-                        - rule: duration(self) >= duration('1h')
+                        - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
+                          message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
+                          reason: FieldValueInvalid
+                        - rule: "self.matches(r'^([0-9]{1,5}(h|m|s|ms)){1,4}$') ? duration(self) >= duration('1h') : !self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$') || (int('0' + self.find('[0-9]+y').replace('y', '')) * 366 + int('0' + self.find('[0-9]+w').replace('w', '')) * 7 + int('0' + self.find('[0-9]+d').replace('d', '')) * 1) * 86400 + duration('0' + self.find('([0-9]+[hms]+)+$')).getSeconds() >= duration('1h').getSeconds()"
                           message: discovery.ttl must be at least 1h
                           reason: FieldValueInvalid
                     admitSelector:
@@ -1563,6 +1852,10 @@ spec:
                         maxLength: 128
                         pattern: ^[0-9a-fA-F]{64}$
                         description: Node id.
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^[0-9a-fA-F]{64}$')
+                            message: "must be a node id: 64 hexadecimal digits"
+                            reason: FieldValueInvalid
                   x-kubernetes-validations:
                     - rule: "!has(self.mode) || self.mode != 'AutoAdmit' || has(self.admitSelector)"
                       message: "discovery.mode AutoAdmit needs a limit: set discovery.admitSelector, or use mode Propose"
@@ -1590,6 +1883,9 @@ spec:
                       pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
                       description: "Bytes per second for all relayed connections together; at least `64Ki`. Absent: `10Mi`."
                       x-kubernetes-validations:
+                        - rule: type(self) in [int] || !(self.endsWith('B') || self.endsWith('b') || self.endsWith('K') || self.endsWith('g') || self.endsWith('gi') || self.endsWith('mi'))
+                          message: "must be a number with an optional unit, such as 20Gi or 500M: k, M, G, T or Ki, Mi, Gi, Ti, without B"
+                          reason: FieldValueInvalid
                         - rule: "type(self) == int ? self >= 65536 : !isQuantity(self) || !quantity(self).isLessThan(quantity('64Ki'))"
                           message: relay.bandwidth must be at least 64Ki
                           reason: FieldValueInvalid
@@ -1645,6 +1941,20 @@ spec:
                           message: "endpoint.mtls.advertised points to a closed port: set endpoint.mtls.mode to Enabled, or remove it"
                           fieldPath: .advertised
                           reason: FieldValueInvalid
+                    trustedProxies:
+                      type: array
+                      maxItems: 64
+                      x-kubernetes-list-type: set
+                      description: "Networks of all proxies between readers and the pods, including the pods of the Gateway or Ingress controller. Only these may forward a client's address in `X-Forwarded-For`. Pods of earlier releases ignore it. A change restarts the pods. Absent: Only the nearest proxy, and only with a Service of type ClusterIP."
+                      items:
+                        type: string
+                        maxLength: 64
+                        pattern: ^([0-9.]+/([12]?[0-9]|3[0-2])|[0-9a-fA-F:]+/([0-9]{1,2}|1[01][0-9]|12[0-8]))$
+                        description: Network, such as `192.0.2.0/24`.
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^([0-9.]+/([12]?[0-9]|3[0-2])|[0-9a-fA-F:]+/([0-9]{1,2}|1[01][0-9]|12[0-8]))$')
+                            message: must be an address with a prefix length, such as 192.0.2.0/24 or 192.0.2.7/32
+                            reason: FieldValueInvalid
                     termination:
                       type: string
                       enum:
@@ -1702,6 +2012,10 @@ spec:
                             maxLength: 43
                             pattern: ^[0-9a-fA-F.:]+/[0-9]{1,3}$
                             description: Such as `192.0.2.0/24`.
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^[0-9a-fA-F.:]+/[0-9]{1,3}$')
+                                message: must be an address with a prefix length, such as 192.0.2.0/24
+                                reason: FieldValueInvalid
                       x-kubernetes-validations:
                         - rule: "!has(self.externalTrafficPolicy) || (has(self.type) && self.type != 'ClusterIP')"
                           message: "endpoint.service.externalTrafficPolicy needs external traffic: set endpoint.service.type to NodePort or LoadBalancer, or remove it"
@@ -1724,6 +2038,10 @@ spec:
                       maxLength: 260
                       pattern: ^https://[a-z0-9-]+(\.[a-z0-9-]+)+(:[0-9]{1,5})?/?$
                       description: "One more host name, on which pages of public collections run without rewritten addresses, such as `https://replay.example.org`. It must have the registered domain of `endpoint.publicURL`. An Ingress or Gateway must route it to port 8080 and preserve `Host`. A change restarts the pods. Absent: Without `archivedSites`, readers see pages with rewritten addresses."
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^https://[a-z0-9-]+(\.[a-z0-9-]+)+(:[0-9]{1,5})?/?$')
+                          message: must be https:// and a host name in lower case, without a path
+                          reason: FieldValueInvalid
                     archivedSites:
                       type: object
                       required:
@@ -1736,11 +2054,19 @@ spec:
                           maxLength: 260
                           pattern: ^https://\*\.[a-z0-9-]+(\.[a-z0-9-]+)*(:[0-9]{1,5})?$
                           description: "`https://*.DOMAIN`. An Ingress or Gateway with a wildcard certificate must route these names to port 8080 and preserve `Host`."
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^https://\*\.[a-z0-9-]+(\.[a-z0-9-]+)*(:[0-9]{1,5})?$')
+                              message: must be https://*. and a domain in lower case, such as https://*.sites.example.org
+                              reason: FieldValueInvalid
                         archive:
                           type: string
                           maxLength: 260
                           pattern: ^https://[^/?#@\s]+$
                           description: "URL of the archive's own pages: `https://HOST`. It must have a different registered domain, or archived scripts could set cookies for the archive."
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^https://[^/?#@\s]+$')
+                              message: must be https:// and a host, without a path
+                              reason: FieldValueInvalid
                     gateway:
                       type: object
                       required:
@@ -1767,18 +2093,30 @@ spec:
                                 maxLength: 253
                                 pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                                 description: Gateway.
+                                x-kubernetes-validations:
+                                  - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                                    message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                                    reason: FieldValueInvalid
                               namespace:
                                 type: string
                                 minLength: 1
                                 maxLength: 63
                                 pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                                 description: "Namespace of the Gateway. Its listeners must allow routes from this namespace. Absent: This namespace."
+                                x-kubernetes-validations:
+                                  - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                                    message: must be a name of lower-case letters, digits and -, with a letter or digit at both ends
+                                    reason: FieldValueInvalid
                               sectionName:
                                 type: string
                                 minLength: 1
                                 maxLength: 63
                                 pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                                 description: "Listener of the Gateway. A listener matches only one of the two routes. Absent: All listeners."
+                                x-kubernetes-validations:
+                                  - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                                    message: must be a name of lower-case letters, digits and -, with a letter or digit at both ends
+                                    reason: FieldValueInvalid
                               port:
                                 type: integer
                                 format: int32
@@ -1824,6 +2162,10 @@ spec:
                         maxLength: 260
                         pattern: ^[^,\s]+$
                         description: A domain with its subdomains, an address or a range, as in `NO_PROXY`.
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^[^,\s]+$')
+                            message: must be one domain, address or range, without commas or spaces
+                            reason: FieldValueInvalid
                     credentialsRef:
                       type: object
                       required:
@@ -1837,6 +2179,10 @@ spec:
                           maxLength: 253
                           pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                           description: Name of the object, in this namespace.
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                              message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                              reason: FieldValueInvalid
                   x-kubernetes-validations:
                     - rule: has(self.url) || (has(self.mode) && self.mode == 'Disabled')
                       message: "outgoingProxy needs a proxy: set outgoingProxy.url, or set outgoingProxy.mode to Disabled"
@@ -1854,6 +2200,10 @@ spec:
                       maxLength: 253
                       pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                       description: ConfigMap or Secret, in this namespace.
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                          message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                          reason: FieldValueInvalid
                     kind:
                       type: string
                       enum:
@@ -1867,12 +2217,16 @@ spec:
                       maxLength: 253
                       pattern: ^[-._a-zA-Z0-9]+$
                       description: "Key inside it, with at most 512 KiB of PEM certificates. Absent: `ca.crt`."
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[-._a-zA-Z0-9]+$')
+                          message: must be a key of letters, digits, -, _ and .
+                          reason: FieldValueInvalid
                 login:
                   type: object
                   required:
                     - issuer
                     - clientID
-                  description: "Logins with accounts of an OpenID Connect provider. Absent: Users log in with access tokens."
+                  description: "Logins with accounts of an OpenID Connect provider. Absent: The chart's `archiveDefaults.login`; without one, users log in with access tokens."
                   properties:
                     issuer:
                       type: string
@@ -1880,6 +2234,10 @@ spec:
                       maxLength: 2048
                       pattern: ^https://[^\s]+$
                       description: Issuer URL of the provider.
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^https://[^\s]+$')
+                          message: must be a URL that begins with https://
+                          reason: FieldValueInvalid
                     clientID:
                       type: string
                       minLength: 1
@@ -1915,6 +2273,10 @@ spec:
                             maxLength: 63
                             pattern: ^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$
                             description: "Only in this collection. Absent: In the whole archive."
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$')
+                                message: must be a name of lower-case letters, digits, - and _, with a letter or digit at both ends
+                                reason: FieldValueInvalid
                     secretRef:
                       type: object
                       required:
@@ -1928,6 +2290,10 @@ spec:
                           maxLength: 253
                           pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                           description: Name of the object, in this namespace.
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                              message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                              reason: FieldValueInvalid
                     label:
                       type: string
                       minLength: 1
@@ -1945,7 +2311,7 @@ spec:
                       description: "Claim that lists a user's groups or roles. Dots select a nested claim. Absent: `groups`."
                 notifications:
                   type: object
-                  description: "Notifications when a crawl ends, fails or is blocked, a backup fails, or a peer is unreachable for five minutes. Absent: None are sent."
+                  description: "Notifications when a crawl ends, fails or is blocked, a backup fails, or a peer is unreachable for five minutes. Absent: The chart's `archiveDefaults.notifications`, else none are sent."
                   properties:
                     webhook:
                       type: object
@@ -1966,6 +2332,10 @@ spec:
                               maxLength: 253
                               pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                               description: Name of the object, in this namespace.
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                                  message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                                  reason: FieldValueInvalid
                         format:
                           type: string
                           enum:
@@ -1996,12 +2366,20 @@ spec:
                               maxLength: 253
                               pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                               description: Name of the object, in this namespace.
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                                  message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                                  reason: FieldValueInvalid
                         from:
                           type: string
                           minLength: 3
                           maxLength: 320
                           pattern: ^[^\r\n]+@[^\r\n]+$
                           description: Address of the sender.
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^[^\r\n]+@[^\r\n]+$')
+                              message: must be an e-mail address
+                              reason: FieldValueInvalid
                         to:
                           type: array
                           minItems: 1
@@ -2014,6 +2392,10 @@ spec:
                             maxLength: 320
                             pattern: ^[^\r\n]+@[^\r\n]+$
                             description: Address.
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^[^\r\n]+@[^\r\n]+$')
+                                message: must be an e-mail address
+                                reason: FieldValueInvalid
                         heloName:
                           type: string
                           maxLength: 253
@@ -2056,41 +2438,69 @@ spec:
                       maxLength: 7
                       pattern: ^#[0-9a-fA-F]{6}$
                       description: "Such as `#8a1538`. Links and buttons use shades of it that have enough contrast. Absent: Administrators of the archive decide."
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^#[0-9a-fA-F]{6}$')
+                          message: "must be a colour such as #1f5f8b"
+                          reason: FieldValueInvalid
                     websiteURL:
                       type: string
                       maxLength: 2048
                       minLength: 10
                       pattern: ^https?://[^\s]+$
                       description: "The website of the institution. Absent: Administrators of the archive decide."
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^https?://[^\s]+$')
+                          message: must be a URL that begins with https:// or http:// and has no spaces
+                          reason: FieldValueInvalid
                     contactURL:
                       type: string
                       maxLength: 2048
                       pattern: ^(https?://|mailto:)[^\s]+$
                       description: "A contact page, or a `mailto:` address. Absent: Administrators of the archive decide."
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^(https?://|mailto:)[^\s]+$')
+                          message: "must be a URL that begins with https://, http:// or mailto:"
+                          reason: FieldValueInvalid
                     imprintURL:
                       type: string
                       maxLength: 2048
                       minLength: 10
                       pattern: ^https?://[^\s]+$
                       description: "The imprint or legal notice. Absent: Administrators of the archive decide."
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^https?://[^\s]+$')
+                          message: must be a URL that begins with https:// or http:// and has no spaces
+                          reason: FieldValueInvalid
                     privacyURL:
                       type: string
                       maxLength: 2048
                       minLength: 10
                       pattern: ^https?://[^\s]+$
                       description: "The privacy policy. Absent: Administrators of the archive decide."
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^https?://[^\s]+$')
+                          message: must be a URL that begins with https:// or http:// and has no spaces
+                          reason: FieldValueInvalid
                     accessibilityURL:
                       type: string
                       maxLength: 2048
                       minLength: 10
                       pattern: ^https?://[^\s]+$
                       description: "The accessibility statement. Absent: Administrators of the archive decide."
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^https?://[^\s]+$')
+                          message: must be a URL that begins with https:// or http:// and has no spaces
+                          reason: FieldValueInvalid
                     termsURL:
                       type: string
                       maxLength: 2048
                       minLength: 10
                       pattern: ^https?://[^\s]+$
                       description: "The terms of use. Absent: Administrators of the archive decide."
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^https?://[^\s]+$')
+                          message: must be a URL that begins with https:// or http:// and has no spaces
+                          reason: FieldValueInvalid
                     searchEngines:
                       type: string
                       enum:
@@ -2110,8 +2520,12 @@ spec:
                     cacheLifetime:
                       type: string
                       maxLength: 4
-                      pattern: ^[0-9]{1,3}[smh]$
+                      pattern: ^([0-9]{1,3}[smh]|[1-3]?[0-9]d|[0-5]w)$
                       description: "How long browsers and shared caches may reuse public archived pages, such as `30s`, `5m` or `1h`. Withdrawals reach them that much later. `0s` turns caching off. Absent: Administrators of the archive decide. It is `1m` until then."
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^([0-9]{1,3}[smh]|[1-3]?[0-9]d|[0-5]w)$')
+                          message: "must be a duration with one unit, such as 30s, 5m or 1d: at most 999 of s, m or h, 39d or 5w"
+                          reason: FieldValueInvalid
                 watches:
                   type: array
                   maxItems: 64
@@ -2130,11 +2544,19 @@ spec:
                         maxLength: 63
                         pattern: ^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$
                         description: Name of the watch. Notifications quote it.
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$')
+                            message: must be a name of lower-case letters, digits, - and _, with a letter or digit at both ends
+                            reason: FieldValueInvalid
                       url:
                         type: string
                         maxLength: 2048
                         pattern: ^https?://[^\s/?#@]+([/?#]\S*)?$
-                        description: "Address of a page. A notification is sent when its text changes. Absent: Set `query`."
+                        description: "Address of a page. A notification is sent when it changes. Absent: Set `query`."
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^https?://[^\s/?#@]+([/?#]\S*)?$')
+                            message: must be a URL that begins with https:// or http://, without a password
+                            reason: FieldValueInvalid
                       query:
                         type: string
                         minLength: 1
@@ -2151,6 +2573,10 @@ spec:
                           maxLength: 63
                           pattern: ^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$
                           description: Name of a collection.
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$')
+                              message: must be a name of lower-case letters, digits, - and _, with a letter or digit at both ends
+                              reason: FieldValueInvalid
                       destinations:
                         type: array
                         minItems: 1
@@ -2162,6 +2588,10 @@ spec:
                           maxLength: 63
                           pattern: ^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$
                           description: Name of a destination.
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$')
+                              message: must be a name of lower-case letters, digits, - and _, with a letter or digit at both ends
+                              reason: FieldValueInvalid
                       pauseMinutes:
                         type: integer
                         format: int32
@@ -2187,6 +2617,10 @@ spec:
                         maxLength: 253
                         pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                         description: PersistentVolumeClaim.
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                            message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                            reason: FieldValueInvalid
                     credentialsRefs:
                       type: array
                       maxItems: 16
@@ -2205,6 +2639,10 @@ spec:
                             maxLength: 253
                             pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                             description: Name of the object, in this namespace.
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                                message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                                reason: FieldValueInvalid
                     hosts:
                       type: array
                       maxItems: 64
@@ -2215,6 +2653,164 @@ spec:
                         maxLength: 260
                         pattern: ^([-a-z0-9._]+|\[[0-9a-f:]+\]):[1-9][0-9]{0,4}$
                         description: "`host:port` in lower case, such as `minio.storage.svc:9000`."
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^([-a-z0-9._]+|\[[0-9a-f:]+\]):[1-9][0-9]{0,4}$')
+                            message: must be a host in lower case with a port, such as files.example.org:443
+                            reason: FieldValueInvalid
+                allowInCollections:
+                  type: object
+                  required:
+                    - names
+                  description: "What the ArchiveCollections of this namespace may use at this archive. If one asks for more, its restrictions still apply, and only that part is left out. A change of the claims restarts the pods, which mount them. Absent: No ArchiveCollection applies."
+                  properties:
+                    names:
+                      type: array
+                      minItems: 1
+                      maxItems: 256
+                      x-kubernetes-list-type: set
+                      description: The collections and public names that such objects may declare. This includes existing ones with these names, such as those created in the browser.
+                      items:
+                        type: string
+                        minLength: 1
+                        maxLength: 63
+                        pattern: ^([a-z0-9][-_a-z0-9]*)?\*?$
+                        description: A name, a prefix such as `history-*`, or `*`.
+                    maxQuota:
+                      x-kubernetes-int-or-string: true
+                      anyOf:
+                        - type: integer
+                        - type: string
+                      maxLength: 32
+                      pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
+                      description: "Upper bound for the `quota` of each object, and the quota of one that has none. Absent: No limit."
+                      x-kubernetes-validations:
+                        - rule: type(self) in [int] || !(self.endsWith('B') || self.endsWith('b') || self.endsWith('K') || self.endsWith('g') || self.endsWith('gi') || self.endsWith('mi'))
+                          message: "must be a number with an optional unit, such as 20Gi or 500M: k, M, G, T or Ki, Mi, Gi, Ti, without B"
+                          reason: FieldValueInvalid
+                        - rule: type(self) in [int] || !(self.endsWith('n') || self.endsWith('u') || self.endsWith('m'))
+                          message: "allowInCollections.maxQuota is a number of bytes, and the suffixes n, u and m mean fractions of a byte: use M or Mi for megabytes"
+                          reason: FieldValueInvalid
+                    volumes:
+                      type: array
+                      maxItems: 64
+                      x-kubernetes-list-type: atomic
+                      description: "Folders that sources may read. Their claims are always mounted, read-only. Absent: None."
+                      items:
+                        type: object
+                        required:
+                          - claimName
+                        description: One folder, with its subfolders.
+                        properties:
+                          claimName:
+                            type: string
+                            minLength: 1
+                            maxLength: 253
+                            pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                            description: PersistentVolumeClaim.
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                                message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                                reason: FieldValueInvalid
+                          path:
+                            type: string
+                            maxLength: 1024
+                            description: "Folder inside the volume. Absent: Its root."
+                          collections:
+                            type: array
+                            minItems: 1
+                            maxItems: 256
+                            x-kubernetes-list-type: set
+                            description: "The collections that may use it. Absent: All of `names`."
+                            items:
+                              type: string
+                              minLength: 1
+                              maxLength: 63
+                              pattern: ^([a-z0-9][-_a-z0-9]*)?\*?$
+                              description: A name, a prefix such as `history-*`, or `*`.
+                    credentials:
+                      type: array
+                      maxItems: 64
+                      x-kubernetes-list-type: atomic
+                      description: "Secrets that sources may use. Absent: None."
+                      items:
+                        type: object
+                        required:
+                          - secretRef
+                        description: One Secret.
+                        properties:
+                          secretRef:
+                            type: object
+                            required:
+                              - name
+                            x-kubernetes-map-type: atomic
+                            description: Secret with the credentials of a bucket or a WASAPI service, and `host`, the only host that receives them.
+                            properties:
+                              name:
+                                type: string
+                                minLength: 1
+                                maxLength: 253
+                                pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                description: Name of the object, in this namespace.
+                                x-kubernetes-validations:
+                                  - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                                    message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                                    reason: FieldValueInvalid
+                          collections:
+                            type: array
+                            minItems: 1
+                            maxItems: 256
+                            x-kubernetes-list-type: set
+                            description: "The collections that may use it. Absent: All of `names`."
+                            items:
+                              type: string
+                              minLength: 1
+                              maxLength: 63
+                              pattern: ^([a-z0-9][-_a-z0-9]*)?\*?$
+                              description: A name, a prefix such as `history-*`, or `*`.
+                    hosts:
+                      type: array
+                      maxItems: 64
+                      x-kubernetes-list-type: set
+                      description: "Servers that may have an internal address or an unusual port. The NetworkPolicy opens their ports. Absent: Only public addresses."
+                      items:
+                        type: string
+                        maxLength: 260
+                        pattern: ^([-a-z0-9._]+|\[[0-9a-f:]+\]):[1-9][0-9]{0,4}$
+                        description: "`host:port` in lower case, such as `minio.storage.svc:9000`."
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^([-a-z0-9._]+|\[[0-9a-f:]+\]):[1-9][0-9]{0,4}$')
+                            message: must be a host in lower case with a port, such as files.example.org:443
+                            reason: FieldValueInvalid
+                    peers:
+                      type: array
+                      maxItems: 64
+                      x-kubernetes-list-type: set
+                      description: "FederationPeers that may be custodians, and so get the files of restricted collections. Absent: None."
+                      items:
+                        type: string
+                        minLength: 1
+                        maxLength: 253
+                        pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                        description: Name of a FederationPeer, or a node id.
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                            message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                            reason: FieldValueInvalid
+                    groups:
+                      type: array
+                      maxItems: 16
+                      x-kubernetes-list-type: set
+                      description: "Groups that may keep the collections, including restricted ones. Absent: None."
+                      items:
+                        type: string
+                        minLength: 1
+                        maxLength: 63
+                        pattern: ^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$
+                        description: The archive's name for a group.
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$')
+                            message: must be a name of lower-case letters, digits, - and _, with a letter or digit at both ends
+                            reason: FieldValueInvalid
                 allowInCrawls:
                   type: object
                   description: "What the Crawls of this namespace may use at this archive. A Crawl that needs more does not run here. Changes apply without a restart, also to running Crawls. Absent: No Crawl runs here."
@@ -2239,6 +2835,10 @@ spec:
                         maxLength: 64
                         pattern: ^([0-9.]+/([12]?[0-9]|3[0-2])|[0-9a-fA-F:]+/([0-9]{1,2}|1[01][0-9]|12[0-8]))$
                         description: Network, such as `192.0.2.0/24`.
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^([0-9.]+/([12]?[0-9]|3[0-2])|[0-9a-fA-F:]+/([0-9]{1,2}|1[01][0-9]|12[0-8]))$')
+                            message: must be an address with a prefix length, such as 192.0.2.0/24 or 192.0.2.7/32
+                            reason: FieldValueInvalid
                     sessions:
                       type: array
                       maxItems: 64
@@ -2250,6 +2850,10 @@ spec:
                         maxLength: 63
                         pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                         description: Name of a saved login.
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                            message: must be a name of lower-case letters, digits and -, with a letter or digit at both ends
+                            reason: FieldValueInvalid
                     peers:
                       type: array
                       maxItems: 64
@@ -2261,6 +2865,108 @@ spec:
                         maxLength: 253
                         pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                         description: Name of a FederationPeer.
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                            message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                            reason: FieldValueInvalid
+                    groups:
+                      type: array
+                      maxItems: 16
+                      x-kubernetes-list-type: set
+                      description: "Groups that Crawls may invite. Each approved member then sees the seeds, and adds files to the collection. Absent: None."
+                      items:
+                        type: string
+                        minLength: 1
+                        maxLength: 63
+                        pattern: ^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$
+                        description: The archive's name for a group.
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$')
+                            message: must be a name of lower-case letters, digits, - and _, with a letter or digit at both ends
+                            reason: FieldValueInvalid
+                    headers:
+                      type: array
+                      maxItems: 64
+                      x-kubernetes-list-type: set
+                      description: "Request headers that Crawls may set, to any value. With `contact`, they cannot set `From`. Absent: None."
+                      items:
+                        type: string
+                        maxLength: 64
+                        pattern: ^[A-Za-z0-9-]+$
+                        description: Name in either case, such as `Accept-Language`.
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^[A-Za-z0-9-]+$')
+                            message: "must be the name of a header: letters, digits and -"
+                            reason: FieldValueInvalid
+                    userAgents:
+                      type: array
+                      maxItems: 16
+                      x-kubernetes-list-type: set
+                      description: "User agents that Crawls may use. A user agent also selects the rules in robots.txt. `contact` is added to each. Absent: Only that of the archive."
+                      items:
+                        type: string
+                        minLength: 1
+                        maxLength: 500
+                        description: The whole user agent, or `*` for any.
+                    ignoreRobots:
+                      type: array
+                      maxItems: 1000
+                      x-kubernetes-list-type: set
+                      description: "Hosts whose robots.txt Crawls may ignore. Absent: None: it is obeyed everywhere."
+                      items:
+                        type: string
+                        minLength: 1
+                        maxLength: 260
+                        description: "`example.org`, `*.example.org` for all subdomains, or `*` for all hosts."
+                    proxies:
+                      type: array
+                      maxItems: 16
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
+                      description: "Proxies that Crawls may choose by name. A proxy with a private address must also be in `networks`. Names that the archive cannot resolve are left to the proxy, so it must refuse its own internal hosts. Absent: None."
+                      items:
+                        type: object
+                        required:
+                          - name
+                          - url
+                        description: One proxy.
+                        properties:
+                          name:
+                            type: string
+                            minLength: 1
+                            maxLength: 63
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                            description: Its name in `spec.proxy` of a Crawl.
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                                message: must be a name of lower-case letters, digits and -, with a letter or digit at both ends
+                                reason: FieldValueInvalid
+                          url:
+                            type: string
+                            maxLength: 280
+                            description: Such as `http://proxy.example.org:3128`.
+                            x-kubernetes-validations:
+                              - rule: self.matches('^https?://[^/?#@* ]+/?$')
+                                message: allowInCrawls.proxies[].url must consist of http:// or https://, a host, and optionally a port; put credentials into the Secret of credentialsRef
+                                reason: FieldValueInvalid
+                          credentialsRef:
+                            type: object
+                            required:
+                              - name
+                            x-kubernetes-map-type: atomic
+                            description: "Secret with `username` and `password` for the proxy. Changes apply without a restart. Absent: No credentials are sent."
+                            properties:
+                              name:
+                                type: string
+                                minLength: 1
+                                maxLength: 253
+                                pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                description: Name of the object, in this namespace.
+                                x-kubernetes-validations:
+                                  - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                                    message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                                    reason: FieldValueInvalid
                     maxBytes:
                       x-kubernetes-int-or-string: true
                       anyOf:
@@ -2269,17 +2975,29 @@ spec:
                       maxLength: 32
                       pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
                       description: "Upper bound for `limits.bytes` of each Crawl. Absent: None."
+                      x-kubernetes-validations:
+                        - rule: type(self) in [int] || !(self.endsWith('B') || self.endsWith('b') || self.endsWith('K') || self.endsWith('g') || self.endsWith('gi') || self.endsWith('mi'))
+                          message: "must be a number with an optional unit, such as 20Gi or 500M: k, M, G, T or Ki, Mi, Gi, Ti, without B"
+                          reason: FieldValueInvalid
                     minDelay:
                       type: string
                       minLength: 2
                       maxLength: 32
-                      pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                      pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
                       description: "Lower bound for `politeness.delay` of each Crawl. Absent: None."
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
+                          message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
+                          reason: FieldValueInvalid
                     contact:
                       type: string
                       pattern: ^[!-~]{1,200}$
                       maxLength: 200
                       description: "URL or e-mail address for site owners. It is added to the user agent of every Crawl. Absent: None."
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[!-~]{1,200}$')
+                          message: must be a URL or an e-mail address in ASCII, without spaces
+                          reason: FieldValueInvalid
                 search:
                   type: object
                   description: Limits and defaults of federated search.
@@ -2300,14 +3018,22 @@ spec:
                       type: string
                       minLength: 2
                       maxLength: 32
-                      pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                      pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
                       description: "Time after which partial results are returned, `50ms` to `10s`. Absent: `2s`."
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
+                          message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
+                          reason: FieldValueInvalid
                     cacheTtl:
                       type: string
                       minLength: 2
                       maxLength: 32
-                      pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                      pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
                       description: "How long complete results are cached. Absent: Results are not cached."
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
+                          message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
+                          reason: FieldValueInvalid
                 limits:
                   type: object
                   description: Bandwidth limits for transfers to and from peers. A change applies immediately, also to running transfers.
@@ -2335,7 +3061,10 @@ spec:
                           pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
                           description: "Bytes per second and pod outside of the windows, e.g. `10Mi`. Absent: No limit."
                           x-kubernetes-validations:
-                            - rule: "!string(self).matches('[num]$')"
+                            - rule: type(self) in [int] || !(self.endsWith('B') || self.endsWith('b') || self.endsWith('K') || self.endsWith('g') || self.endsWith('gi') || self.endsWith('mi'))
+                              message: "must be a number with an optional unit, such as 20Gi or 500M: k, M, G, T or Ki, Mi, Gi, Ti, without B"
+                              reason: FieldValueInvalid
+                            - rule: type(self) in [int] || !(self.endsWith('n') || self.endsWith('u') || self.endsWith('m'))
                               message: "limits.replication.bandwidth is a number of bytes, and the suffixes n, u and m mean fractions of a byte: use M or Mi for megabytes"
                               reason: FieldValueInvalid
                         windows:
@@ -2355,11 +3084,19 @@ spec:
                                 maxLength: 5
                                 pattern: ^([01][0-9]|2[0-3]):[0-5][0-9]$
                                 description: Start time, such as `22:00`.
+                                x-kubernetes-validations:
+                                  - rule: self.matches(r'^([01][0-9]|2[0-3]):[0-5][0-9]$')
+                                    message: must be a time of day from 00:00 to 23:59
+                                    reason: FieldValueInvalid
                               end:
                                 type: string
                                 maxLength: 5
                                 pattern: ^([01][0-9]|2[0-3]):[0-5][0-9]$
                                 description: End time; one that is earlier than the start means the next day.
+                                x-kubernetes-validations:
+                                  - rule: self.matches(r'^([01][0-9]|2[0-3]):[0-5][0-9]$')
+                                    message: must be a time of day from 00:00 to 23:59
+                                    reason: FieldValueInvalid
                               days:
                                 type: array
                                 minItems: 1
@@ -2387,7 +3124,10 @@ spec:
                                 pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
                                 description: "Bytes per second and pod while the window is open; if windows overlap, the lowest applies. Absent: The limit outside of the windows."
                                 x-kubernetes-validations:
-                                  - rule: "!string(self).matches('[num]$')"
+                                  - rule: type(self) in [int] || !(self.endsWith('B') || self.endsWith('b') || self.endsWith('K') || self.endsWith('g') || self.endsWith('gi') || self.endsWith('mi'))
+                                    message: "must be a number with an optional unit, such as 20Gi or 500M: k, M, G, T or Ki, Mi, Gi, Ti, without B"
+                                    reason: FieldValueInvalid
+                                  - rule: type(self) in [int] || !(self.endsWith('n') || self.endsWith('u') || self.endsWith('m'))
                                     message: "limits.replication.windows[].bandwidth is a number of bytes, and the suffixes n, u and m mean fractions of a byte: use M or Mi for megabytes"
                                     reason: FieldValueInvalid
                     repair:
@@ -2403,7 +3143,10 @@ spec:
                           pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
                           description: "Bytes per second and pod outside of the windows, e.g. `10Mi`. Absent: No limit."
                           x-kubernetes-validations:
-                            - rule: "!string(self).matches('[num]$')"
+                            - rule: type(self) in [int] || !(self.endsWith('B') || self.endsWith('b') || self.endsWith('K') || self.endsWith('g') || self.endsWith('gi') || self.endsWith('mi'))
+                              message: "must be a number with an optional unit, such as 20Gi or 500M: k, M, G, T or Ki, Mi, Gi, Ti, without B"
+                              reason: FieldValueInvalid
+                            - rule: type(self) in [int] || !(self.endsWith('n') || self.endsWith('u') || self.endsWith('m'))
                               message: "limits.repair.bandwidth is a number of bytes, and the suffixes n, u and m mean fractions of a byte: use M or Mi for megabytes"
                               reason: FieldValueInvalid
                         windows:
@@ -2423,11 +3166,19 @@ spec:
                                 maxLength: 5
                                 pattern: ^([01][0-9]|2[0-3]):[0-5][0-9]$
                                 description: Start time, such as `22:00`.
+                                x-kubernetes-validations:
+                                  - rule: self.matches(r'^([01][0-9]|2[0-3]):[0-5][0-9]$')
+                                    message: must be a time of day from 00:00 to 23:59
+                                    reason: FieldValueInvalid
                               end:
                                 type: string
                                 maxLength: 5
                                 pattern: ^([01][0-9]|2[0-3]):[0-5][0-9]$
                                 description: End time; one that is earlier than the start means the next day.
+                                x-kubernetes-validations:
+                                  - rule: self.matches(r'^([01][0-9]|2[0-3]):[0-5][0-9]$')
+                                    message: must be a time of day from 00:00 to 23:59
+                                    reason: FieldValueInvalid
                               days:
                                 type: array
                                 minItems: 1
@@ -2455,7 +3206,10 @@ spec:
                                 pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
                                 description: "Bytes per second and pod while the window is open; if windows overlap, the lowest applies. Absent: The limit outside of the windows."
                                 x-kubernetes-validations:
-                                  - rule: "!string(self).matches('[num]$')"
+                                  - rule: type(self) in [int] || !(self.endsWith('B') || self.endsWith('b') || self.endsWith('K') || self.endsWith('g') || self.endsWith('gi') || self.endsWith('mi'))
+                                    message: "must be a number with an optional unit, such as 20Gi or 500M: k, M, G, T or Ki, Mi, Gi, Ti, without B"
+                                    reason: FieldValueInvalid
+                                  - rule: type(self) in [int] || !(self.endsWith('n') || self.endsWith('u') || self.endsWith('m'))
                                     message: "limits.repair.windows[].bandwidth is a number of bytes, and the suffixes n, u and m mean fractions of a byte: use M or Mi for megabytes"
                                     reason: FieldValueInvalid
                     serve:
@@ -2471,7 +3225,10 @@ spec:
                           pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
                           description: "Bytes per second and pod outside of the windows, e.g. `10Mi`. Absent: No limit."
                           x-kubernetes-validations:
-                            - rule: "!string(self).matches('[num]$')"
+                            - rule: type(self) in [int] || !(self.endsWith('B') || self.endsWith('b') || self.endsWith('K') || self.endsWith('g') || self.endsWith('gi') || self.endsWith('mi'))
+                              message: "must be a number with an optional unit, such as 20Gi or 500M: k, M, G, T or Ki, Mi, Gi, Ti, without B"
+                              reason: FieldValueInvalid
+                            - rule: type(self) in [int] || !(self.endsWith('n') || self.endsWith('u') || self.endsWith('m'))
                               message: "limits.serve.bandwidth is a number of bytes, and the suffixes n, u and m mean fractions of a byte: use M or Mi for megabytes"
                               reason: FieldValueInvalid
                         windows:
@@ -2491,11 +3248,19 @@ spec:
                                 maxLength: 5
                                 pattern: ^([01][0-9]|2[0-3]):[0-5][0-9]$
                                 description: Start time, such as `22:00`.
+                                x-kubernetes-validations:
+                                  - rule: self.matches(r'^([01][0-9]|2[0-3]):[0-5][0-9]$')
+                                    message: must be a time of day from 00:00 to 23:59
+                                    reason: FieldValueInvalid
                               end:
                                 type: string
                                 maxLength: 5
                                 pattern: ^([01][0-9]|2[0-3]):[0-5][0-9]$
                                 description: End time; one that is earlier than the start means the next day.
+                                x-kubernetes-validations:
+                                  - rule: self.matches(r'^([01][0-9]|2[0-3]):[0-5][0-9]$')
+                                    message: must be a time of day from 00:00 to 23:59
+                                    reason: FieldValueInvalid
                               days:
                                 type: array
                                 minItems: 1
@@ -2523,22 +3288,35 @@ spec:
                                 pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
                                 description: "Bytes per second and pod while the window is open; if windows overlap, the lowest applies. Absent: The limit outside of the windows."
                                 x-kubernetes-validations:
-                                  - rule: "!string(self).matches('[num]$')"
+                                  - rule: type(self) in [int] || !(self.endsWith('B') || self.endsWith('b') || self.endsWith('K') || self.endsWith('g') || self.endsWith('gi') || self.endsWith('mi'))
+                                    message: "must be a number with an optional unit, such as 20Gi or 500M: k, M, G, T or Ki, Mi, Gi, Ti, without B"
+                                    reason: FieldValueInvalid
+                                  - rule: type(self) in [int] || !(self.endsWith('n') || self.endsWith('u') || self.endsWith('m'))
                                     message: "limits.serve.windows[].bandwidth is a number of bytes, and the suffixes n, u and m mean fractions of a byte: use M or Mi for megabytes"
                                     reason: FieldValueInvalid
                 backup:
                   type: object
-                  description: "Backups into a bucket, and restores from it. Absent: No backup."
+                  description: "Backups into a bucket, and restores from it. Without `destinationRef`, absent fields come from the chart's `archiveDefaults.backup`. Absent: The chart's `archiveDefaults.backup`, else no backup."
                   properties:
                     schedule:
                       type: string
                       minLength: 6
                       maxLength: 128
                       pattern: ^(@[a-z]+|[-0-9A-Za-z*/,?#]+( +[-0-9A-Za-z*/,?#]+){4})$
-                      description: "When to back up, in UTC. Absent: A day after the previous backup."
+                      description: "When to back up, in `timeZone`. Absent: A day after the previous backup."
                       x-kubernetes-validations:
                         - rule: self.matches('^(@(hourly|daily|midnight|weekly|monthly|yearly|annually)|(?i:([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L))(,([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L)))*))$')
                           message: backup.schedule must have minute (0-59), hour (0-23), day of month (1-31), month (1-12) and day of week (0-7), as in 30 2 * * *, or one of @hourly @daily @weekly @monthly @yearly
+                          reason: FieldValueInvalid
+                    timeZone:
+                      type: string
+                      minLength: 1
+                      maxLength: 64
+                      pattern: ^[A-Za-z0-9_+/-]+$
+                      description: "IANA name, such as `Europe/Berlin`, for `schedule`. Absent: UTC."
+                      x-kubernetes-validations:
+                        - rule: self != 'Local' && timestamp('2026-01-01T00:00:00Z').getHours(self) >= 0
+                          message: backup.timeZone must be an IANA time zone name, such as Europe/Berlin or UTC
                           reason: FieldValueInvalid
                     destinationRef:
                       type: object
@@ -2553,6 +3331,10 @@ spec:
                           maxLength: 253
                           pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                           description: Name of the object, in this namespace.
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                              message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                              reason: FieldValueInvalid
                     request:
                       type: string
                       minLength: 1
@@ -2576,12 +3358,20 @@ spec:
                           maxLength: 20
                           pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
                           description: "One of `status.backup.available` or `status.backup.uncontinued`. Absent: The default backup, usually the newest."
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$')
+                              message: must be a time such as 2026-01-31T02:30:00Z
+                              reason: FieldValueInvalid
                         archive:
                           type: string
                           minLength: 64
                           maxLength: 128
                           pattern: ^[0-9a-fA-F]{64}$
-                          description: "Node id of the archive that made the backup. Absent: The key `archive` of the Secret, else this archive, else the only one in the bucket."
+                          description: "Node id of the archive that made the backup. Absent: The key `archive` of the Secret, else this archive."
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^[0-9a-fA-F]{64}$')
+                              message: "must be a node id: 64 hexadecimal digits"
+                              reason: FieldValueInvalid
                     supersede:
                       type: array
                       maxItems: 64
@@ -2592,6 +3382,10 @@ spec:
                         maxLength: 20
                         pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
                         description: Name of a backup.
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$')
+                            message: must be a time such as 2026-01-31T02:30:00Z
+                            reason: FieldValueInvalid
                     includeInPlace:
                       type: boolean
                       description: "Also back up the files that stay at sources with `inPlace`. Absent: Backups list these files and their withdrawals, but do not contain them."
@@ -2609,17 +3403,12 @@ spec:
                           type: string
                           minLength: 2
                           maxLength: 32
-                          pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                          pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
                           description: Backups older than this are deleted.
-                  x-kubernetes-validations:
-                    - rule: "!has(self.schedule) || has(self.destinationRef)"
-                      message: "backup.schedule needs a destination: set backup.destinationRef too"
-                      fieldPath: .destinationRef
-                      reason: FieldValueRequired
-                    - rule: (!has(self.request) && !has(self.restore)) || has(self.destinationRef)
-                      message: "backup.request and backup.restore need a bucket: set backup.destinationRef too"
-                      fieldPath: .destinationRef
-                      reason: FieldValueRequired
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
+                              message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
+                              reason: FieldValueInvalid
                 restoreFrom:
                   type: object
                   description: "Restores a new node from a backup or a peer. Without `ifPresent`, it can be set only at creation. Absent: The node starts empty."
@@ -2629,7 +3418,7 @@ spec:
                       required:
                         - name
                       x-kubernetes-map-type: atomic
-                      description: Secret as in `backup.destinationRef`. If the bucket has backups of several archives, its key `archive` selects one by node id.
+                      description: Secret as in `backup.destinationRef`. To restore an archive of another name or namespace, put its node id into the key `archive`.
                       properties:
                         name:
                           type: string
@@ -2637,14 +3426,22 @@ spec:
                           maxLength: 253
                           pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                           description: Name of the object, in this namespace.
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                              message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                              reason: FieldValueInvalid
                     backup:
                       type: string
                       maxLength: 20
                       pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
                       description: "Name of the backup at `backupRef`. What later backups record as withdrawn stays withdrawn. Absent: The default backup, usually the newest."
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$')
+                          message: must be a time such as 2026-01-31T02:30:00Z
+                          reason: FieldValueInvalid
                     ifPresent:
                       type: boolean
-                      description: "`true` restores whenever the volume never had files, and starts empty if the bucket has no backup of an archive with this name or node id. A bucket that cannot be read stops the pod. With it, `restoreFrom` can be added later and stay in the manifest. Absent: `false`: a missing backup stops the pod."
+                      description: "`true` restores whenever the volume never had files, and starts empty if the bucket has no backup with this node id, or with this name and namespace. A bucket that cannot be read stops the pod. With it, `restoreFrom` can be added later and stay in the manifest. Absent: `false`: a missing backup stops the pod."
                     peerRef:
                       type: object
                       required:
@@ -2658,6 +3455,10 @@ spec:
                           maxLength: 253
                           pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                           description: Name of the object, in this namespace.
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                              message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                              reason: FieldValueInvalid
                   x-kubernetes-validations:
                     - rule: has(self.backupRef) != has(self.peerRef)
                       message: "restoreFrom must have exactly one source: set restoreFrom.backupRef or restoreFrom.peerRef, not both"
@@ -2670,6 +3471,21 @@ spec:
                       message: "restoreFrom.ifPresent looks for a backup in a bucket: set restoreFrom.backupRef, or remove it"
                       fieldPath: .ifPresent
                       reason: FieldValueInvalid
+                ignoreDefaults:
+                  type: array
+                  maxItems: 5
+                  x-kubernetes-list-type: set
+                  description: "Values of the chart's `archiveDefaults` that do not apply to this archive. Absent: Each applies, unless the spec has a value of its own."
+                  items:
+                    type: string
+                    enum:
+                      - resources
+                      - storage
+                      - backup
+                      - login
+                      - notifications
+                    maxLength: 13
+                    description: A value of the chart's `archiveDefaults`.
                 failover:
                   type: object
                   description: "When a read replica becomes the primary without `kubectl archive promote`. Has no effect with `storage.objectStore`: readers cannot be promoted. Absent: Automatically, after two minutes."
@@ -2685,8 +3501,12 @@ spec:
                       type: string
                       minLength: 2
                       maxLength: 32
-                      pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                      pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
                       description: "How long the replacement must have been unschedulable. Absent: `2m`."
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
+                          message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
+                          reason: FieldValueInvalid
                 updateStrategy:
                   type: object
                   description: "How pods are replaced: one at a time, the primary last. A rollout stops when a new pod does not become ready."
@@ -2703,7 +3523,7 @@ spec:
                       format: int32
                       minimum: 1
                       maximum: 32
-                      description: "Has no effect: pods are always replaced one at a time."
+                      description: "Deprecated, and has no effect: pods are always replaced one at a time, so that the others keep serving. Remove it."
                     minReadySeconds:
                       type: integer
                       format: int32
@@ -2741,6 +3561,10 @@ spec:
                       maxLength: 253
                       pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                       description: PriorityClass.
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                          message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                          reason: FieldValueInvalid
                     tolerations:
                       type: array
                       maxItems: 16
@@ -2801,6 +3625,10 @@ spec:
                       maxLength: 253
                       pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                       description: "ServiceAccount of the pods; no token is mounted, except for `webIdentity` and `azureIdentity`. Absent: The operator creates one with the name of the ArchiveNode."
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                          message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                          reason: FieldValueInvalid
                     webIdentity:
                       type: object
                       required:
@@ -2824,6 +3652,10 @@ spec:
                           minLength: 10
                           pattern: ^https?://[^\s]+$
                           description: "URL of the STS service, which is often that of the S3 service too. Absent: AWS STS in the region of the bucket."
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^https?://[^\s]+$')
+                              message: must be a URL that begins with https:// or http:// and has no spaces
+                              reason: FieldValueInvalid
                     azureIdentity:
                       type: object
                       required:
@@ -2883,12 +3715,20 @@ spec:
                                     maxLength: 253
                                     pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                                     description: Secret, in this namespace.
+                                    x-kubernetes-validations:
+                                      - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                                        message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                                        reason: FieldValueInvalid
                                   key:
                                     type: string
                                     minLength: 1
                                     maxLength: 253
                                     pattern: ^[-._a-zA-Z0-9]+$
                                     description: Key inside it.
+                                    x-kubernetes-validations:
+                                      - rule: self.matches(r'^[-._a-zA-Z0-9]+$')
+                                        message: must be a key of letters, digits, -, _ and .
+                                        reason: FieldValueInvalid
                               configMapKeyRef:
                                 type: object
                                 required:
@@ -2903,12 +3743,20 @@ spec:
                                     maxLength: 253
                                     pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                                     description: ConfigMap, in this namespace.
+                                    x-kubernetes-validations:
+                                      - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                                        message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                                        reason: FieldValueInvalid
                                   key:
                                     type: string
                                     minLength: 1
                                     maxLength: 253
                                     pattern: ^[-._a-zA-Z0-9]+$
                                     description: Key inside it.
+                                    x-kubernetes-validations:
+                                      - rule: self.matches(r'^[-._a-zA-Z0-9]+$')
+                                        message: must be a key of letters, digits, -, _ and .
+                                        reason: FieldValueInvalid
                             x-kubernetes-validations:
                               - rule: has(self.secretKeyRef) != has(self.configMapKeyRef)
                                 message: "podTemplate.env[].valueFrom must have exactly one source: set secretKeyRef or configMapKeyRef"
@@ -3192,6 +4040,10 @@ spec:
                                       maxLength: 253
                                       pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                                       description: Namespace.
+                                      x-kubernetes-validations:
+                                        - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                                          message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                                          reason: FieldValueInvalid
                                   namespaceSelector:
                                     type: object
                                     x-kubernetes-map-type: atomic
@@ -3332,6 +4184,10 @@ spec:
                                           maxLength: 253
                                           pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                                           description: Namespace.
+                                          x-kubernetes-validations:
+                                            - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                                              message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                                              reason: FieldValueInvalid
                                       namespaceSelector:
                                         type: object
                                         x-kubernetes-map-type: atomic
@@ -3463,6 +4319,10 @@ spec:
                                       maxLength: 253
                                       pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                                       description: Namespace.
+                                      x-kubernetes-validations:
+                                        - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                                          message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                                          reason: FieldValueInvalid
                                   namespaceSelector:
                                     type: object
                                     x-kubernetes-map-type: atomic
@@ -3603,6 +4463,10 @@ spec:
                                           maxLength: 253
                                           pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                                           description: Namespace.
+                                          x-kubernetes-validations:
+                                            - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                                              message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                                              reason: FieldValueInvalid
                                       namespaceSelector:
                                         type: object
                                         x-kubernetes-map-type: atomic
@@ -3659,6 +4523,10 @@ spec:
                       maxLength: 253
                       pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                       description: RuntimeClass of the pods, including the browser pod.
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                          message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                          reason: FieldValueInvalid
                     supplementalGroups:
                       type: array
                       maxItems: 32
@@ -3734,6 +4602,10 @@ spec:
                             maxLength: 63
                             pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                             description: Its name.
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                                message: must be a name of lower-case letters, digits and -, with a letter or digit at both ends
+                                reason: FieldValueInvalid
                           image:
                             type: string
                             minLength: 1
@@ -3806,12 +4678,20 @@ spec:
                                           maxLength: 253
                                           pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                                           description: Secret, in this namespace.
+                                          x-kubernetes-validations:
+                                            - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                                              message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                                              reason: FieldValueInvalid
                                         key:
                                           type: string
                                           minLength: 1
                                           maxLength: 253
                                           pattern: ^[-._a-zA-Z0-9]+$
                                           description: Key inside it.
+                                          x-kubernetes-validations:
+                                            - rule: self.matches(r'^[-._a-zA-Z0-9]+$')
+                                              message: must be a key of letters, digits, -, _ and .
+                                              reason: FieldValueInvalid
                                     configMapKeyRef:
                                       type: object
                                       required:
@@ -3826,12 +4706,20 @@ spec:
                                           maxLength: 253
                                           pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                                           description: ConfigMap, in this namespace.
+                                          x-kubernetes-validations:
+                                            - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                                              message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                                              reason: FieldValueInvalid
                                         key:
                                           type: string
                                           minLength: 1
                                           maxLength: 253
                                           pattern: ^[-._a-zA-Z0-9]+$
                                           description: Key inside it.
+                                          x-kubernetes-validations:
+                                            - rule: self.matches(r'^[-._a-zA-Z0-9]+$')
+                                              message: must be a key of letters, digits, -, _ and .
+                                              reason: FieldValueInvalid
                                   x-kubernetes-validations:
                                     - rule: has(self.secretKeyRef) != has(self.configMapKeyRef)
                                       message: "podTemplate.sidecars[].env[].valueFrom must have exactly one source: set secretKeyRef or configMapKeyRef"
@@ -3863,6 +4751,10 @@ spec:
                                   maxLength: 63
                                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                                   description: Its name.
+                                  x-kubernetes-validations:
+                                    - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                                      message: must be a name of lower-case letters, digits and -, with a letter or digit at both ends
+                                      reason: FieldValueInvalid
                           resources:
                             type: object
                             description: Its resources.
@@ -3879,6 +4771,10 @@ spec:
                                   maxLength: 32
                                   pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
                                   description: Amount.
+                                  x-kubernetes-validations:
+                                    - rule: type(self) in [int] || !(self.endsWith('B') || self.endsWith('b') || self.endsWith('K') || self.endsWith('g') || self.endsWith('gi') || self.endsWith('mi'))
+                                      message: "must be a number with an optional unit, such as 20Gi or 500M: k, M, G, T or Ki, Mi, Gi, Ti, without B"
+                                      reason: FieldValueInvalid
                               limits:
                                 type: object
                                 maxProperties: 16
@@ -3891,6 +4787,10 @@ spec:
                                   maxLength: 32
                                   pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
                                   description: Amount.
+                                  x-kubernetes-validations:
+                                    - rule: type(self) in [int] || !(self.endsWith('B') || self.endsWith('b') || self.endsWith('K') || self.endsWith('g') || self.endsWith('gi') || self.endsWith('mi'))
+                                      message: "must be a number with an optional unit, such as 20Gi or 500M: k, M, G, T or Ki, Mi, Gi, Ti, without B"
+                                      reason: FieldValueInvalid
                           securityContext:
                             type: object
                             description: It always runs without root, capabilities and privilege escalation.
@@ -3989,6 +4889,10 @@ spec:
                                 maxLength: 32
                                 pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
                                 description: Maximum size.
+                                x-kubernetes-validations:
+                                  - rule: type(self) in [int] || !(self.endsWith('B') || self.endsWith('b') || self.endsWith('K') || self.endsWith('g') || self.endsWith('gi') || self.endsWith('mi'))
+                                    message: "must be a number with an optional unit, such as 20Gi or 500M: k, M, G, T or Ki, Mi, Gi, Ti, without B"
+                                    reason: FieldValueInvalid
                           configMap:
                             type: object
                             required:
@@ -4001,6 +4905,10 @@ spec:
                                 maxLength: 253
                                 pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                                 description: ConfigMap, in this namespace.
+                                x-kubernetes-validations:
+                                  - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                                    message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                                    reason: FieldValueInvalid
                               items:
                                 type: array
                                 minItems: 1
@@ -4020,6 +4928,10 @@ spec:
                                       maxLength: 253
                                       pattern: ^[-._a-zA-Z0-9]+$
                                       description: Key.
+                                      x-kubernetes-validations:
+                                        - rule: self.matches(r'^[-._a-zA-Z0-9]+$')
+                                          message: must be a key of letters, digits, -, _ and .
+                                          reason: FieldValueInvalid
                                     path:
                                       type: string
                                       minLength: 1
@@ -4038,6 +4950,10 @@ spec:
                                 maxLength: 253
                                 pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                                 description: Secret, in this namespace.
+                                x-kubernetes-validations:
+                                  - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                                    message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                                    reason: FieldValueInvalid
                               items:
                                 type: array
                                 minItems: 1
@@ -4057,6 +4973,10 @@ spec:
                                       maxLength: 253
                                       pattern: ^[-._a-zA-Z0-9]+$
                                       description: Key.
+                                      x-kubernetes-validations:
+                                        - rule: self.matches(r'^[-._a-zA-Z0-9]+$')
+                                          message: must be a key of letters, digits, -, _ and .
+                                          reason: FieldValueInvalid
                                     path:
                                       type: string
                                       minLength: 1
@@ -4074,6 +4994,10 @@ spec:
                                 maxLength: 253
                                 pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                                 description: Claim, in this namespace.
+                                x-kubernetes-validations:
+                                  - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                                    message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                                    reason: FieldValueInvalid
                               readOnly:
                                 type: boolean
                                 description: "Whether it is read-only. Absent: `false`."
@@ -4089,6 +5013,10 @@ spec:
                                 maxLength: 253
                                 pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                                 description: Name of the driver.
+                                x-kubernetes-validations:
+                                  - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                                    message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                                    reason: FieldValueInvalid
                               volumeAttributes:
                                 type: object
                                 maxProperties: 16
@@ -4167,7 +5095,7 @@ spec:
                   description: "Minimum log level. Absent: `info`."
                 networkPolicy:
                   type: object
-                  description: The pods' NetworkPolicy. `Managed` allows ingress to ports 8443, 8080, 8081 and 9090 from anywhere, also to 8445 if `endpoint.mtls` opens it, and to 8444 from the operator. It allows egress to DNS, the configured services and proxies, ports 80, 443, 8443 and 8445, and the ports of configured peers. If the spec names a server as `SERVICE.NAMESPACE.svc`, egress to all pods of that namespace is allowed.
+                  description: The pods' NetworkPolicy. `Managed` allows ingress to ports 8443, 8080, 8081 and 9090 from anywhere, also to 8445 if `endpoint.mtls` opens it, and to 8444 from the operator. It allows egress to DNS, the configured services and proxies, ports 80, 443, 8443 and 8445, and the ports of configured peers. If the spec names a server as `SERVICE.NAMESPACE.svc`, egress to all pods of that namespace is allowed. Some ports of Istio are open within the cluster.
                   properties:
                     mode:
                       type: string
@@ -4525,8 +5453,12 @@ spec:
                       type: string
                       minLength: 2
                       maxLength: 32
-                      pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                      pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
                       description: "How often to scrape. Absent: Prometheus decides."
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
+                          message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
+                          reason: FieldValueInvalid
                     labels:
                       type: object
                       maxProperties: 64
@@ -4551,10 +5483,13 @@ spec:
                       type: string
                       minLength: 2
                       maxLength: 32
-                      pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                      pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
                       description: "How long deletion may wait for all peers to be notified of the departure; at most `10m`. The node gets a finalizer, which the operator removes. Absent: Peers are not notified."
                       x-kubernetes-validations:
-                        - rule: duration(self) <= duration('10m')
+                        - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
+                          message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
+                          reason: FieldValueInvalid
+                        - rule: "self.matches(r'^([0-9]{1,5}(h|m|s|ms)){1,4}$') ? duration(self) <= duration('10m') : !self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$') || (int('0' + self.find('[0-9]+y').replace('y', '')) * 366 + int('0' + self.find('[0-9]+w').replace('w', '')) * 7 + int('0' + self.find('[0-9]+d').replace('d', '')) * 1) * 86400 + duration('0' + self.find('([0-9]+[hms]+)+$')).getSeconds() <= duration('10m').getSeconds()"
                           message: deletion.announce must be at most 10m
                           reason: FieldValueInvalid
               x-kubernetes-validations:
@@ -4617,6 +5552,267 @@ spec:
                       type: string
                       maxLength: 253
                       description: The pod that accepts writes. Absent while no pod should run.
+                    resources:
+                      type: object
+                      description: Resources of the node's container. While indexing, it uses about 500 MB of memory.
+                      properties:
+                        requests:
+                          type: object
+                          maxProperties: 16
+                          description: Resource requests.
+                          additionalProperties:
+                            x-kubernetes-int-or-string: true
+                            anyOf:
+                              - type: integer
+                              - type: string
+                            maxLength: 32
+                            pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
+                            description: Amount.
+                        limits:
+                          type: object
+                          maxProperties: 16
+                          description: Resource limits.
+                          additionalProperties:
+                            x-kubernetes-int-or-string: true
+                            anyOf:
+                              - type: integer
+                              - type: string
+                            maxLength: 32
+                            pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
+                            description: Amount.
+                    storage:
+                      type: object
+                      description: Size and class of the volumes.
+                      properties:
+                        size:
+                          x-kubernetes-int-or-string: true
+                          anyOf:
+                            - type: integer
+                            - type: string
+                          maxLength: 32
+                          pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
+                          description: Size of each pod's volume. It may grow, never shrink.
+                        className:
+                          type: string
+                          minLength: 1
+                          maxLength: 253
+                          pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                          description: StorageClass of the volumes. Immutable once set; existing volumes keep their class.
+                    backup:
+                      type: object
+                      description: Destination, schedule and retention of backups.
+                      properties:
+                        schedule:
+                          type: string
+                          minLength: 6
+                          maxLength: 128
+                          pattern: ^(@[a-z]+|[-0-9A-Za-z*/,?#]+( +[-0-9A-Za-z*/,?#]+){4})$
+                          description: When to back up, in `timeZone`.
+                        timeZone:
+                          type: string
+                          minLength: 1
+                          maxLength: 64
+                          pattern: ^[A-Za-z0-9_+/-]+$
+                          description: IANA name, such as `Europe/Berlin`, for `schedule`.
+                        destinationRef:
+                          type: object
+                          required:
+                            - name
+                          x-kubernetes-map-type: atomic
+                          description: "Secret with `endpoint` (URL of the S3 service), `bucket`, `access-key-id` and `secret-access-key`, and optionally `prefix`, `region`, `addressing` (as in `storage.objectStore`), `session-token` and `ca.crt`. Without the two access keys, the role of `podTemplate.webIdentity` is used. For Azure Blob Storage: `provider` with the text `Azure`, `endpoint`, `bucket`, and `account-key` or `sas-token` unless `podTemplate.azureIdentity` is set."
+                          properties:
+                            name:
+                              type: string
+                              minLength: 1
+                              maxLength: 253
+                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                              description: Name of the object, in this namespace.
+                        includeInPlace:
+                          type: boolean
+                          description: Also back up the files that stay at sources with `inPlace`.
+                        retention:
+                          type: object
+                          description: Which backups are kept, besides the newest.
+                          properties:
+                            copies:
+                              type: integer
+                              format: int32
+                              minimum: 1
+                              maximum: 1000
+                              description: Number of most recent backups to keep.
+                            age:
+                              type: string
+                              minLength: 2
+                              maxLength: 32
+                              pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
+                              description: Backups older than this are deleted.
+                    login:
+                      type: object
+                      required:
+                        - issuer
+                        - clientID
+                      description: Logins with accounts of an OpenID Connect provider.
+                      properties:
+                        issuer:
+                          type: string
+                          minLength: 10
+                          maxLength: 2048
+                          pattern: ^https://[^\s]+$
+                          description: Issuer URL of the provider.
+                        clientID:
+                          type: string
+                          minLength: 1
+                          maxLength: 256
+                          description: Client id of this archive at the provider.
+                        roles:
+                          type: array
+                          maxItems: 256
+                          x-kubernetes-list-type: atomic
+                          description: Role assignments. Users without a role cannot log in.
+                          items:
+                            type: object
+                            required:
+                              - role
+                            description: A role, and who gets it.
+                            properties:
+                              role:
+                                type: string
+                                enum:
+                                  - reader
+                                  - contributor
+                                  - administrator
+                                maxLength: 13
+                                description: The role to grant.
+                              group:
+                                type: string
+                                minLength: 1
+                                maxLength: 256
+                                description: Name, path or id of a group at the provider.
+                              collection:
+                                type: string
+                                minLength: 1
+                                maxLength: 63
+                                pattern: ^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$
+                                description: Only in this collection.
+                        secretRef:
+                          type: object
+                          required:
+                            - name
+                          x-kubernetes-map-type: atomic
+                          description: Secret with `client-secret`, and optionally `ca.crt` if the provider's certificate is from a private CA. The secret is read at each login.
+                          properties:
+                            name:
+                              type: string
+                              minLength: 1
+                              maxLength: 253
+                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                              description: Name of the object, in this namespace.
+                        label:
+                          type: string
+                          minLength: 1
+                          maxLength: 64
+                          description: Name of the provider on the login page.
+                        scope:
+                          type: string
+                          maxLength: 512
+                          pattern: ^openid( .*)?$
+                          description: Scopes to request.
+                        groupsClaim:
+                          type: string
+                          minLength: 1
+                          maxLength: 128
+                          description: Claim that lists a user's groups or roles. Dots select a nested claim.
+                    notifications:
+                      type: object
+                      description: Notifications when a crawl ends, fails or is blocked, a backup fails, or a peer is unreachable for five minutes.
+                      properties:
+                        webhook:
+                          type: object
+                          required:
+                            - secretRef
+                          description: Sends each notification as JSON, by POST.
+                          properties:
+                            secretRef:
+                              type: object
+                              required:
+                                - name
+                              x-kubernetes-map-type: atomic
+                              description: Secret whose key `url` holds the URL of the webhook. Read for each notification. A port other than 443 and 80 needs a rule in `networkPolicy.extraEgress`.
+                              properties:
+                                name:
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 253
+                                  pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                  description: Name of the object, in this namespace.
+                            format:
+                              type: string
+                              enum:
+                                - JSON
+                                - Teams
+                                - Discord
+                                - Slack
+                              maxLength: 7
+                              description: Format of the requests.
+                        email:
+                          type: object
+                          required:
+                            - secretRef
+                            - from
+                            - to
+                          description: Sends each notification by e-mail.
+                          properties:
+                            secretRef:
+                              type: object
+                              required:
+                                - name
+                              x-kubernetes-map-type: atomic
+                              description: "Secret whose key `url` holds the URL of the mail server: `smtps://USER:PASSWORD@HOST`, or `smtp://` for STARTTLS. Read for each notification. A port other than 465 and 587 needs a rule in `networkPolicy.extraEgress`."
+                              properties:
+                                name:
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 253
+                                  pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                  description: Name of the object, in this namespace.
+                            from:
+                              type: string
+                              minLength: 3
+                              maxLength: 320
+                              pattern: ^[^\r\n]+@[^\r\n]+$
+                              description: Address of the sender.
+                            to:
+                              type: array
+                              minItems: 1
+                              maxItems: 16
+                              x-kubernetes-list-type: atomic
+                              description: Addresses of the recipients.
+                              items:
+                                type: string
+                                minLength: 3
+                                maxLength: 320
+                                pattern: ^[^\r\n]+@[^\r\n]+$
+                                description: Address.
+                            heloName:
+                              type: string
+                              maxLength: 253
+                              pattern: ^[A-Za-z0-9][-.A-Za-z0-9]*$
+                              description: Host name with which the pods greet the mail server (`EHLO`).
+                    fromDefaults:
+                      type: array
+                      maxItems: 8
+                      x-kubernetes-list-type: set
+                      description: Which of these come from the chart's `archiveDefaults`, wholly or in part.
+                      items:
+                        type: string
+                        enum:
+                          - resources
+                          - storage
+                          - backup
+                          - login
+                          - notifications
+                        maxLength: 13
+                        description: A value of the chart's `archiveDefaults`.
                 replicas:
                   type: integer
                   format: int32
@@ -4651,6 +5847,76 @@ spec:
                       minimum: 0
                       maximum: 2147483647
                       description: Pods that run the target.
+                rollout:
+                  type: object
+                  required:
+                    - state
+                  description: The archive's part in the rollout of the operator's images and defaults.
+                  properties:
+                    state:
+                      type: string
+                      enum:
+                        - Current
+                        - Waiting
+                        - Deferred
+                        - Updating
+                        - Observing
+                        - Failed
+                      maxLength: 9
+                      description: "`Current`: nothing is left to do. `Waiting`: it keeps its old values, for `reason`. `Deferred`: the same while it is hibernated or suspended. `Updating`: it is getting the new values. `Observing`: it serves with them, and the waiting time runs. `Failed`: it does not serve with them, which stops the rollout."
+                    wave:
+                      type: string
+                      maxLength: 63
+                      description: "Its wave; `others` if its label names none. Absent: The operator has no waves."
+                    reason:
+                      type: string
+                      maxLength: 64
+                      description: "Why it waits: a reason of the Reconciling condition."
+                    message:
+                      type: string
+                      maxLength: 1024
+                      description: What it waits for, or why it failed.
+                    values:
+                      type: string
+                      maxLength: 262144
+                      description: The operator's images and defaults that apply to the archive now, as JSON.
+                    verification:
+                      type: object
+                      required:
+                        - state
+                        - since
+                      description: "Whether the archive serves with the `values` that it got in its turn. Absent: It got them without a turn."
+                      properties:
+                        state:
+                          type: string
+                          enum:
+                            - Updating
+                            - Observing
+                            - Passed
+                            - Failed
+                          maxLength: 9
+                          description: "`Passed`: it served for the waiting time."
+                        since:
+                          type: string
+                          maxLength: 20
+                          pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
+                          format: date-time
+                          description: When it entered that state.
+                    previous:
+                      type: object
+                      required:
+                        - digest
+                        - image
+                      description: What the archive had before. A return to it is not paused, and has no waiting time.
+                      properties:
+                        digest:
+                          type: string
+                          maxLength: 64
+                          description: Digest of the values.
+                        image:
+                          type: string
+                          maxLength: 1024
+                          description: The default image.
                 nodeID:
                   type: string
                   minLength: 64
@@ -4873,18 +6139,6 @@ spec:
                         minimum: 0
                         maximum: 2147483647
                         description: Trusted archives that keep it, including this one and unreachable ones.
-                      files:
-                        type: integer
-                        format: int32
-                        minimum: 0
-                        maximum: 2147483647
-                        description: Its files.
-                      bytes:
-                        type: integer
-                        format: int64
-                        minimum: 0
-                        maximum: 9007199254740991
-                        description: Their size.
                       fewestCopies:
                         type: integer
                         format: int32
@@ -4898,6 +6152,18 @@ spec:
                         maximum: 2147483647
                         description: Files with fewer verified copies than `minCopies`, or with none.
                       bytesAtRisk:
+                        type: integer
+                        format: int64
+                        minimum: 0
+                        maximum: 9007199254740991
+                        description: Their size.
+                      files:
+                        type: integer
+                        format: int32
+                        minimum: 0
+                        maximum: 2147483647
+                        description: Its files.
+                      bytes:
                         type: integer
                         format: int64
                         minimum: 0
@@ -5127,6 +6393,14 @@ spec:
                     resizing:
                       type: boolean
                       description: Whether a volume is growing.
+                    files:
+                      x-kubernetes-int-or-string: true
+                      anyOf:
+                        - type: integer
+                        - type: string
+                      maxLength: 32
+                      pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
+                      description: Size of the files of all collections and the trash, rounded to two digits.
                 backup:
                   type: object
                   description: Backups and restores.
@@ -5281,6 +6555,12 @@ spec:
                           maxLength: 20
                           pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
                           description: The backup that is restored.
+                        archive:
+                          type: string
+                          minLength: 64
+                          maxLength: 128
+                          pattern: ^[0-9a-fA-F]{64}$
+                          description: Node id of the archive that made it.
                         missing:
                           type: integer
                           format: int32
@@ -5305,6 +6585,42 @@ spec:
                           minimum: 0
                           maximum: 2147483647
                           description: Files that could not be added.
+                restoredFrom:
+                  type: object
+                  required:
+                    - backup
+                    - archive
+                    - files
+                    - time
+                  description: The backup that `spec.restoreFrom.backupRef` restored last.
+                  properties:
+                    backup:
+                      type: string
+                      maxLength: 20
+                      pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
+                      description: Its name.
+                    archive:
+                      type: string
+                      minLength: 64
+                      maxLength: 128
+                      pattern: ^[0-9a-fA-F]{64}$
+                      description: Node id of the archive that made it.
+                    files:
+                      type: integer
+                      format: int32
+                      minimum: 0
+                      maximum: 2147483647
+                      description: Number of files in it.
+                    time:
+                      type: string
+                      maxLength: 20
+                      pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
+                      format: date-time
+                      description: When it was restored.
+                    name:
+                      type: string
+                      maxLength: 320
+                      description: Namespace and name of that archive, as far as the backup records them.
                 primary:
                   type: object
                   required:
@@ -5381,7 +6697,7 @@ spec:
                         type: string
                         minLength: 1
                         maxLength: 316
-                        description: One of Accepted, Ready, Reconciling, Stalled, Available, ReplicasSynced, Promoted, CertificateValid, TrustSynced, ConfigSynced, StorageReady, PeersReachable, ObjectStoreHealthy, RedisHealthy, OpenSearchHealthy, IndexMigrated, BackupHealthy, BackupRestored, FilesDamaged, SourcesAvailable, SourcesLoaded, CopiesSufficient, CopyingStopped, ConsentPending, IdentityNotExported, CrawlsFailed, Restored, DiscoveryLimited, Suspended.
+                        description: One of Accepted, Ready, Reconciling, Stalled, Available, ReplicasSynced, Promoted, CertificateValid, TrustSynced, ConfigSynced, StorageReady, PeersReachable, ObjectStoreHealthy, RedisHealthy, OpenSearchHealthy, IndexMigrated, BackupHealthy, BackupRestored, FilesDamaged, SourcesAvailable, SourcesLoaded, CopiesSufficient, CopyingStopped, ConsentPending, IdentityNotExported, CrawlsFailed, ProblemFree, Restored, DiscoveryLimited, Suspended.
                       status:
                         type: string
                         enum:

@@ -112,6 +112,10 @@ spec:
                         maxLength: 253
                         pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                         description: Its name, in this namespace.
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                            message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                            reason: FieldValueInvalid
                       capacity:
                         type: integer
                         format: int32
@@ -196,6 +200,10 @@ spec:
                     minLength: 10
                     pattern: ^https?://[^\s]+$
                     description: URL.
+                    x-kubernetes-validations:
+                      - rule: self.startsWith('https://') || self.startsWith('http://')
+                        message: must be a URL that begins with https:// or http:// and has no spaces
+                        reason: FieldValueInvalid
                 seedsRefs:
                   type: array
                   minItems: 1
@@ -215,6 +223,10 @@ spec:
                         maxLength: 253
                         pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                         description: Name of the object, in this namespace.
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                            message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                            reason: FieldValueInvalid
                 scope:
                   type: string
                   enum:
@@ -258,12 +270,20 @@ spec:
                       maxLength: 32
                       pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
                       description: Bytes received.
+                      x-kubernetes-validations:
+                        - rule: type(self) in [int] || !(self.endsWith('B') || self.endsWith('b') || self.endsWith('K') || self.endsWith('g') || self.endsWith('gi') || self.endsWith('mi'))
+                          message: "must be a number with an optional unit, such as 20Gi or 500M: k, M, G, T or Ki, Mi, Gi, Ti, without B"
+                          reason: FieldValueInvalid
                     duration:
                       type: string
                       minLength: 2
                       maxLength: 32
-                      pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                      pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
                       description: Time since the start.
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
+                          message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
+                          reason: FieldValueInvalid
                 hostLimits:
                   type: object
                   description: "Nothing more is fetched from a host that reached one of these. Absent: None."
@@ -282,6 +302,10 @@ spec:
                       maxLength: 32
                       pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
                       description: Bytes received from a host.
+                      x-kubernetes-validations:
+                        - rule: type(self) in [int] || !(self.endsWith('B') || self.endsWith('b') || self.endsWith('K') || self.endsWith('g') || self.endsWith('gi') || self.endsWith('mi'))
+                          message: "must be a number with an optional unit, such as 20Gi or 500M: k, M, G, T or Ki, Mi, Gi, Ti, without B"
+                          reason: FieldValueInvalid
                 politeness:
                   type: object
                   description: "Rate limits per host. Absent: A delay of 1s, one request at a time."
@@ -290,8 +314,12 @@ spec:
                       type: string
                       minLength: 2
                       maxLength: 32
-                      pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                      pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
                       description: Pause between two requests to a host.
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
+                          message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
+                          reason: FieldValueInvalid
                     perHost:
                       type: integer
                       format: int32
@@ -303,10 +331,20 @@ spec:
                   minLength: 6
                   maxLength: 128
                   pattern: ^(@[a-z]+|[-0-9A-Za-z*/,?#]+( +[-0-9A-Za-z*/,?#]+){4})$
-                  description: "When to crawl, in UTC. Absent: Once. A crawl at one archive starts again when its seeds, scope, depth, collection, `browser` or `session` change; a campaign fetches only new sites."
+                  description: "When to crawl, in `timeZone`. Absent: Once. A crawl at one archive starts again when its seeds, scope, depth, collection, `browser` or `session` change; a campaign fetches only new sites."
                   x-kubernetes-validations:
                     - rule: self.matches('^(@(hourly|daily|midnight|weekly|monthly|yearly|annually)|(?i:([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L))(,([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L)))*))$')
                       message: schedule must have minute (0-59), hour (0-23), day of month (1-31), month (1-12) and day of week (0-7), as in 30 2 * * *, or one of @hourly @daily @weekly @monthly @yearly
+                      reason: FieldValueInvalid
+                timeZone:
+                  type: string
+                  minLength: 1
+                  maxLength: 64
+                  pattern: ^[A-Za-z0-9_+/-]+$
+                  description: "IANA name, such as `Europe/Berlin`, for `schedule`. Absent: UTC."
+                  x-kubernetes-validations:
+                    - rule: self != 'Local' && timestamp('2026-01-01T00:00:00Z').getHours(self) >= 0
+                      message: timeZone must be an IANA time zone name, such as Europe/Berlin or UTC
                       reason: FieldValueInvalid
                 suspend:
                   type: boolean
@@ -317,6 +355,17 @@ spec:
                 interact:
                   type: boolean
                   description: "With `browser`: try the search, menus, tabs and other controls of pages, to record what they load on first use. Absent: true."
+                readOnlyPosts:
+                  type: array
+                  maxItems: 32
+                  x-kubernetes-list-type: set
+                  description: "URLs at which a POST only reads, so that controls may send it. Never passed to other archives. Absent: None."
+                  items:
+                    type: string
+                    minLength: 1
+                    maxLength: 512
+                    pattern: ^https?://
+                    description: With a final `/`, also all below it.
                 steps:
                   type: array
                   maxItems: 32
@@ -373,6 +422,44 @@ spec:
                   maxLength: 63
                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                   description: "Saved login. Each ArchiveNode needs it, and must list it in `spec.allowInCrawls.sessions`. Absent: The crawl is not logged in."
+                  x-kubernetes-validations:
+                    - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                      message: must be a name of lower-case letters, digits and -, with a letter or digit at both ends
+                      reason: FieldValueInvalid
+                headers:
+                  type: object
+                  maxProperties: 16
+                  description: "Additional request headers, such as `Accept-Language`, for the registered domains of the seeds. Use `session` for logins. Each ArchiveNode must list the names in `spec.allowInCrawls.headers`. Absent: None."
+                  additionalProperties:
+                    type: string
+                    pattern: ^[ -~]*$
+                    maxLength: 4000
+                    description: Value.
+                userAgent:
+                  type: string
+                  pattern: ^[ -~]{1,500}$
+                  maxLength: 500
+                  description: "User agent of the crawler. Its first word selects the rules in robots.txt. Each ArchiveNode must list the value in `spec.allowInCrawls.userAgents`. Absent: `archive-node/1.0 (web archive)`."
+                ignoreRobots:
+                  type: array
+                  maxItems: 1000
+                  x-kubernetes-list-type: set
+                  description: "Hosts whose robots.txt is not obeyed, such as those under legal deposit. Each ArchiveNode must list the hosts in `spec.allowInCrawls.ignoreRobots`. Absent: None: it is obeyed everywhere."
+                  items:
+                    type: string
+                    minLength: 1
+                    maxLength: 260
+                    description: "`example.org`, `*.example.org` for all subdomains, or `*` for all hosts."
+                proxy:
+                  type: string
+                  minLength: 1
+                  maxLength: 63
+                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                  description: "Name of a proxy in `spec.allowInCrawls.proxies`. Each ArchiveNode uses its own of that name. Absent: That of the archive, if it has one."
+                  x-kubernetes-validations:
+                    - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                      message: must be a name of lower-case letters, digits and -, with a letter or digit at both ends
+                      reason: FieldValueInvalid
                 capacity:
                   type: integer
                   format: int32
@@ -397,6 +484,20 @@ spec:
                         maxLength: 253
                         pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                         description: Name of the object, in this namespace.
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                            message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                            reason: FieldValueInvalid
+                group:
+                  type: string
+                  minLength: 1
+                  maxLength: 63
+                  pattern: ^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$
+                  description: "A group of the owner. Each member is invited to the campaign while the owner has approved it, also one that joins later. `spec.allowInCrawls.groups` of the owner must list the group. Absent: None."
+                  x-kubernetes-validations:
+                    - rule: self.matches(r'^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$')
+                      message: must be a name of lower-case letters, digits, - and _, with a letter or digit at both ends
+                      reason: FieldValueInvalid
                 assign:
                   type: array
                   maxItems: 256
@@ -415,18 +516,30 @@ spec:
                         maxLength: 255
                         pattern: ^([-a-z0-9._]+|\[[0-9a-f:]+\])$
                         description: Its registered domain or address, such as `example.org`.
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^([-a-z0-9._]+|\[[0-9a-f:]+\])$')
+                            message: must be a domain or an address in lower case, such as example.org, without https://
+                            reason: FieldValueInvalid
                       node:
                         type: string
                         minLength: 1
                         maxLength: 253
                         pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                         description: One of the ArchiveNodes.
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                            message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                            reason: FieldValueInvalid
                       peer:
                         type: string
                         minLength: 1
                         maxLength: 253
                         pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                         description: One of the invited FederationPeers.
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                            message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                            reason: FieldValueInvalid
                     x-kubernetes-validations:
                       - rule: has(self.node) != has(self.peer)
                         message: each item of assign must have exactly one of node and peer
@@ -435,10 +548,13 @@ spec:
                   type: string
                   minLength: 2
                   maxLength: 32
-                  pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                  pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
                   description: "How long a silent participant keeps its sites. Absent: `10m`."
                   x-kubernetes-validations:
-                    - rule: duration(self) >= duration('5s') && duration(self) <= duration('24h')
+                    - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
+                      message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
+                      reason: FieldValueInvalid
+                    - rule: "self.matches(r'^([0-9]{1,5}(h|m|s|ms)){1,4}$') ? duration(self) >= duration('5s') && duration(self) <= duration('24h') : !self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$') || (int('0' + self.find('[0-9]+y').replace('y', '')) * 366 + int('0' + self.find('[0-9]+w').replace('w', '')) * 7 + int('0' + self.find('[0-9]+d').replace('d', '')) * 1) * 86400 + duration('0' + self.find('([0-9]+[hms]+)+$')).getSeconds() >= duration('5s').getSeconds() && (int('0' + self.find('[0-9]+y').replace('y', '')) * 366 + int('0' + self.find('[0-9]+w').replace('w', '')) * 7 + int('0' + self.find('[0-9]+d').replace('d', '')) * 1) * 86400 + duration('0' + self.find('([0-9]+[hms]+)+$')).getSeconds() <= duration('24h').getSeconds()"
                       message: lease must be at least 5s and at most 24h
                       reason: FieldValueInvalid
                 join:
@@ -461,12 +577,20 @@ spec:
                           maxLength: 253
                           pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                           description: Name of the object, in this namespace.
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                              message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                              reason: FieldValueInvalid
                     campaign:
                       type: string
                       minLength: 1
                       maxLength: 63
                       pattern: ^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$
                       description: Name of the campaign at its owner.
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$')
+                          message: must be a name of lower-case letters, digits, - and _, with a letter or digit at both ends
+                          reason: FieldValueInvalid
                     acceptChanges:
                       type: boolean
                       description: "Accepts new sites, further runs and a wider scope in advance. Absent: They need the approval of an administrator of the archive."
@@ -484,6 +608,18 @@ spec:
                 - rule: "!has(self.join) || !(has(self.seeds) || has(self.seedsRefs) || has(self.scope) || has(self.depth) || has(self.exclude) || has(self.hostLimits) || has(self.schedule) || has(self.steps) || has(self.invite) || has(self.assign) || has(self.lease))"
                   message: "with join, the owner of the campaign decides these fields; remove them: seeds, seedsRefs, scope, depth, exclude, hostLimits, schedule, steps, invite, assign, lease"
                   fieldPath: .join
+                  reason: FieldValueForbidden
+                - rule: "!has(self.group) || !has(self.join)"
+                  message: with join, the owner of the campaign decides who is invited; remove group
+                  fieldPath: .group
+                  reason: FieldValueForbidden
+                - rule: "!has(self.timeZone) || !has(self.join)"
+                  message: with join, the owner of the campaign decides the schedule; remove timeZone
+                  fieldPath: .timeZone
+                  reason: FieldValueForbidden
+                - rule: "!has(self.readOnlyPosts) || !has(self.join)"
+                  message: with join, no POST addresses can be allowed; remove readOnlyPosts
+                  fieldPath: .readOnlyPosts
                   reason: FieldValueForbidden
                 - rule: has(self.join) == has(oldSelf.join)
                   message: "join cannot be added or removed after creation: create a new Crawl"

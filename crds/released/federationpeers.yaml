@@ -102,6 +102,10 @@ spec:
                   maxLength: 128
                   pattern: ^[0-9a-fA-F]{64}$
                   description: "Identity: SHA-256 of its public key, in hexadecimal. Immutable once set. Absent: `nodeRef` or `invitationRef` must be set, or `admission` to `Pending`: then the id that the address claims is reported."
+                  x-kubernetes-validations:
+                    - rule: self.matches(r'^[0-9a-fA-F]{64}$')
+                      message: "must be a node id: 64 hexadecimal digits"
+                      reason: FieldValueInvalid
                 nodeRef:
                   type: object
                   required:
@@ -115,12 +119,20 @@ spec:
                       maxLength: 253
                       pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                       description: Name of the ArchiveNode.
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                          message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                          reason: FieldValueInvalid
                     namespace:
                       type: string
                       minLength: 1
                       maxLength: 63
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                       description: "Its namespace. The reference applies only to ArchiveNodes that an approved FederationPeer there names in turn. Absent: This namespace."
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                          message: must be a name of lower-case letters, digits and -, with a letter or digit at both ends
+                          reason: FieldValueInvalid
                 invitationRef:
                   type: object
                   required:
@@ -134,6 +146,10 @@ spec:
                       maxLength: 253
                       pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                       description: Name of the object, in this namespace.
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                          message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                          reason: FieldValueInvalid
                 displayName:
                   type: string
                   minLength: 1
@@ -146,8 +162,9 @@ spec:
                     - Authored
                     - Discovered
                     - Invited
+                    - Group
                   maxLength: 10
-                  description: "Whether the object comes from a user, from discovery, or from an invitation that was made or accepted at an archive. Immutable. Absent: `Authored`."
+                  description: "Whether the object comes from a user, from discovery, from an invitation that was made or accepted at an archive, or from a group. Immutable. Absent: `Authored`."
                 protocol:
                   type: string
                   enum:
@@ -194,16 +211,61 @@ spec:
                       maxLength: 253
                       pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                       description: Its name.
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                          message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                          reason: FieldValueInvalid
                     nodeID:
                       type: string
                       minLength: 64
                       maxLength: 128
                       pattern: ^[0-9a-fA-F]{64}$
                       description: Its node id, by which it is recognised in a rebuilt cluster.
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[0-9a-fA-F]{64}$')
+                          message: "must be a node id: 64 hexadecimal digits"
+                          reason: FieldValueInvalid
                     uid:
                       type: string
                       maxLength: 64
                       description: Its UID, by which it is recognised after a rotation of its identity.
+                membership:
+                  type: object
+                  required:
+                    - nodeName
+                    - groups
+                    - approved
+                  x-kubernetes-map-type: atomic
+                  description: "For the origin `Group`, written by the operator: what the archive reports. The object grants no trust, and is deleted when the membership ends."
+                  properties:
+                    nodeName:
+                      type: string
+                      minLength: 1
+                      maxLength: 253
+                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                      description: The ArchiveNode that shares a group with the peer.
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                          message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                          reason: FieldValueInvalid
+                    groups:
+                      type: array
+                      maxItems: 16
+                      x-kubernetes-list-type: set
+                      description: Its names for these groups.
+                      items:
+                        type: string
+                        minLength: 1
+                        maxLength: 63
+                        pattern: ^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$
+                        description: Name.
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$')
+                            message: must be a name of lower-case letters, digits, - and _, with a letter or digit at both ends
+                            reason: FieldValueInvalid
+                    approved:
+                      type: boolean
+                      description: It has approved the member. Only then do SyncPolicies apply to the peer.
                 endpoints:
                   type: array
                   maxItems: 8
@@ -224,6 +286,10 @@ spec:
                         maxLength: 63
                         pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                         description: Name of the address.
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                            message: must be a name of lower-case letters, digits and -, with a letter or digit at both ends
+                            reason: FieldValueInvalid
                       url:
                         type: string
                         maxLength: 2048
@@ -277,6 +343,10 @@ spec:
                           maxLength: 253
                           pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                           description: Name of the object, in this namespace.
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                              message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                              reason: FieldValueInvalid
                     minVersion:
                       type: string
                       maxLength: 16
@@ -356,6 +426,10 @@ spec:
                   maxLength: 253
                   pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                   description: "Instead of `nodeSelector`: the one ArchiveNode of this namespace that peers with it. Absent: `nodeSelector` decides."
+                  x-kubernetes-validations:
+                    - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                      message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                      reason: FieldValueInvalid
                 weight:
                   type: integer
                   format: int32
@@ -418,6 +492,9 @@ spec:
                 - rule: "!has(self.invitedBy) || (has(self.origin) && self.origin == 'Invited' && has(self.nodeID) && !has(self.nodeSelector))"
                   message: "invitedBy needs origin Invited and a nodeID, and excludes nodeSelector: for other ArchiveNodes, write an authored peer with this nodeID"
                   fieldPath: .invitedBy
+                  reason: FieldValueForbidden
+                - rule: "!has(self.membership) || (has(self.origin) && self.origin == 'Group' && has(self.nodeID) && !(has(self.admission) || has(self.endpoints) || has(self.trust) || has(self.weight) || has(self.roles) || has(self.suspend) || has(self.nodeSelector) || has(self.displayName)))"
+                  message: "a peer with membership only shows a member of a group: approve it in the FederationGroup; to block it, or for other settings, create a FederationPeer with this nodeID"
                   reason: FieldValueForbidden
                 - rule: "!has(self.protocol) || self.protocol == 'asfp' || has(self.url)"
                   message: "the protocols memento and cdx need an address: set url"
@@ -594,7 +671,7 @@ spec:
                     manifest:
                       type: string
                       maxLength: 32768
-                      description: FederationPeer to commit in place of this one, whose `nodeID` cannot change.
+                      description: The same FederationPeer with the new node id. Replacing this one with it is optional.
                 firstSeenTime:
                   type: string
                   maxLength: 20

@@ -224,12 +224,20 @@ spec:
                           maxLength: 253
                           pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                           description: Name of the object, in this namespace.
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                              message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                              reason: FieldValueInvalid
                     collection:
                       type: string
                       minLength: 1
                       maxLength: 63
                       pattern: ^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$
                       description: Name of the collection at the owner.
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$')
+                          message: must be a name of lower-case letters, digits, - and _, with a letter or digit at both ends
+                          reason: FieldValueInvalid
                     sites:
                       type: array
                       minItems: 1
@@ -241,22 +249,49 @@ spec:
                         maxLength: 253
                         pattern: ^[^\s/*?#@]+$
                         description: Host, such as `example.org`.
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^[^\s/*?#@]+$')
+                            message: must be a host such as example.org, without https:// or *
+                            reason: FieldValueInvalid
                     from:
                       type: string
                       maxLength: 10
                       pattern: ^[0-9]{4}(-[0-9]{2}){0,2}$
                       description: 'Copies only files with captures from this year, month or day on, such as `"2014"` or `"2014-05"`. Absent: No limit.'
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[0-9]{4}(-[0-9]{2}){0,2}$')
+                          message: must be a year, month or day, such as 2014, 2014-06 or 2014-06-30
+                          reason: FieldValueInvalid
                     to:
                       type: string
                       maxLength: 10
                       pattern: ^[0-9]{4}(-[0-9]{2}){0,2}$
                       description: "Copies only files with captures up to this year, month or day, inclusive. Absent: No limit."
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[0-9]{4}(-[0-9]{2}){0,2}$')
+                          message: must be a year, month or day, such as 2014, 2014-06 or 2014-06-30
+                          reason: FieldValueInvalid
                     divided:
                       type: boolean
                       description: "Divides the files among the holders by the owner's numbers of copies, instead of copying all. Absent: false."
                     indexOnly:
                       type: boolean
                       description: "Keeps only the captures and texts, answers searches, and replays from the holders. It does not count as a copy. Absent: false."
+                    quota:
+                      x-kubernetes-int-or-string: true
+                      anyOf:
+                        - type: integer
+                        - type: string
+                      maxLength: 32
+                      pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
+                      description: "Space that its files may take. At this size it stops copying, and tells the owner. Absent: No limit."
+                      x-kubernetes-validations:
+                        - rule: type(self) in [int] || !(self.endsWith('B') || self.endsWith('b') || self.endsWith('K') || self.endsWith('g') || self.endsWith('gi') || self.endsWith('mi'))
+                          message: "must be a number with an optional unit, such as 20Gi or 500M: k, M, G, T or Ki, Mi, Gi, Ti, without B"
+                          reason: FieldValueInvalid
+                        - rule: type(self) in [int] || !(self.endsWith('n') || self.endsWith('u') || self.endsWith('m'))
+                          message: "mirror.quota is a number of bytes, and the suffixes n, u and m mean fractions of a byte: use M or Mi for megabytes"
+                          reason: FieldValueInvalid
                     rules:
                       type: object
                       description: "Restrictions that apply here in addition to those of the owner. Absent: Only the owner's rules apply."
@@ -273,8 +308,12 @@ spec:
                           type: string
                           minLength: 2
                           maxLength: 32
-                          pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                          pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
                           description: "Captures younger than this are not shown. Whole files then need the access token. Absent: None."
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
+                              message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
+                              reason: FieldValueInvalid
                         exclude:
                           type: array
                           maxItems: 1000
@@ -370,8 +409,12 @@ spec:
                   type: string
                   minLength: 2
                   maxLength: 32
-                  pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
-                  description: "Time between the starts of runs, `10s` to `8760h`. Values outside this range are clamped. Absent: `schedule` or `mirror` must be set."
+                  pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
+                  description: "Time between the starts of runs, `10s` to `1y`, which is 365 days here. Values outside this range are clamped. Absent: `schedule` or `mirror` must be set."
+                  x-kubernetes-validations:
+                    - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
+                      message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
+                      reason: FieldValueInvalid
                 timeZone:
                   type: string
                   minLength: 1
@@ -386,8 +429,12 @@ spec:
                   type: string
                   minLength: 2
                   maxLength: 32
-                  pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                  pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
                   description: "Maximum random delay of each run, except the first of an `interval`, so that nodes do not all start at the same time. Absent: A tenth of the interval, at most `5m`; none for a `schedule`."
+                  x-kubernetes-validations:
+                    - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
+                      message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
+                      reason: FieldValueInvalid
                 windows:
                   type: array
                   maxItems: 16
@@ -405,11 +452,19 @@ spec:
                         maxLength: 5
                         pattern: ^([01][0-9]|2[0-3]):[0-5][0-9]$
                         description: Start time, such as `22:00`.
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^([01][0-9]|2[0-3]):[0-5][0-9]$')
+                            message: must be a time of day from 00:00 to 23:59
+                            reason: FieldValueInvalid
                       end:
                         type: string
                         maxLength: 5
                         pattern: ^([01][0-9]|2[0-3]):[0-5][0-9]$
                         description: End time; one that is earlier than the start means the next day.
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^([01][0-9]|2[0-3]):[0-5][0-9]$')
+                            message: must be a time of day from 00:00 to 23:59
+                            reason: FieldValueInvalid
                       days:
                         type: array
                         minItems: 1
@@ -437,7 +492,10 @@ spec:
                         pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
                         description: "Bytes per second and node while it is open, e.g. `10Mi`; if windows overlap, the lowest applies. Absent: `limits.bandwidth`."
                         x-kubernetes-validations:
-                          - rule: "!string(self).matches('[num]$')"
+                          - rule: type(self) in [int] || !(self.endsWith('B') || self.endsWith('b') || self.endsWith('K') || self.endsWith('g') || self.endsWith('gi') || self.endsWith('mi'))
+                            message: "must be a number with an optional unit, such as 20Gi or 500M: k, M, G, T or Ki, Mi, Gi, Ti, without B"
+                            reason: FieldValueInvalid
+                          - rule: type(self) in [int] || !(self.endsWith('n') || self.endsWith('u') || self.endsWith('m'))
                             message: "windows[].bandwidth is a number of bytes, and the suffixes n, u and m mean fractions of a byte: use M or Mi for megabytes"
                             reason: FieldValueInvalid
                 limits:
@@ -452,6 +510,10 @@ spec:
                       maxLength: 32
                       pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
                       description: "Bytes per second and node, e.g. `10Mi`. Absent: No limit."
+                      x-kubernetes-validations:
+                        - rule: type(self) in [int] || !(self.endsWith('B') || self.endsWith('b') || self.endsWith('K') || self.endsWith('g') || self.endsWith('gi') || self.endsWith('mi'))
+                          message: "must be a number with an optional unit, such as 20Gi or 500M: k, M, G, T or Ki, Mi, Gi, Ti, without B"
+                          reason: FieldValueInvalid
                     dailyQuota:
                       x-kubernetes-int-or-string: true
                       anyOf:
@@ -461,7 +523,10 @@ spec:
                       pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
                       description: "Bytes per UTC day and node. Transfers in progress are completed when it is reached. Absent: No limit."
                       x-kubernetes-validations:
-                        - rule: "!string(self).matches('[num]$')"
+                        - rule: type(self) in [int] || !(self.endsWith('B') || self.endsWith('b') || self.endsWith('K') || self.endsWith('g') || self.endsWith('gi') || self.endsWith('mi'))
+                          message: "must be a number with an optional unit, such as 20Gi or 500M: k, M, G, T or Ki, Mi, Gi, Ti, without B"
+                          reason: FieldValueInvalid
+                        - rule: type(self) in [int] || !(self.endsWith('n') || self.endsWith('u') || self.endsWith('m'))
                           message: "limits.dailyQuota is a number of bytes, and the suffixes n, u and m mean fractions of a byte: use M or Mi for megabytes"
                           reason: FieldValueInvalid
                     concurrency:
@@ -478,6 +543,10 @@ spec:
                       maxLength: 32
                       pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
                       description: "Larger files are skipped. Absent: No limit."
+                      x-kubernetes-validations:
+                        - rule: type(self) in [int] || !(self.endsWith('B') || self.endsWith('b') || self.endsWith('K') || self.endsWith('g') || self.endsWith('gi') || self.endsWith('mi'))
+                          message: "must be a number with an optional unit, such as 20Gi or 500M: k, M, G, T or Ki, Mi, Gi, Ti, without B"
+                          reason: FieldValueInvalid
                 verification:
                   type: object
                   description: How received files are checked.
@@ -513,16 +582,24 @@ spec:
                           type: string
                           minLength: 2
                           maxLength: 32
-                          pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                          pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
                           description: "Initial delay. Absent: `2s` for a peer, `5s` for a file."
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
+                              message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
+                              reason: FieldValueInvalid
                         max:
                           type: string
                           minLength: 2
                           maxLength: 32
-                          pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                          pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
                           description: "Maximum delay. Absent: `5m` for a peer, `1h` for a file."
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
+                              message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
+                              reason: FieldValueInvalid
                       x-kubernetes-validations:
-                        - rule: "!has(self.min) || !has(self.max) || duration(self.min) <= duration(self.max)"
+                        - rule: "(!has(self.min) || self.min.matches(r'^([0-9]{1,5}(h|m|s|ms)){1,4}$')) && (!has(self.max) || self.max.matches(r'^([0-9]{1,5}(h|m|s|ms)){1,4}$')) ? !has(self.min) || !has(self.max) || duration(self.min) <= duration(self.max) : !has(self.min) || !has(self.max) || !((!has(self.min) || self.min.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')) && (!has(self.max) || self.max.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$'))) || (int('0' + self.min.find('[0-9]+y').replace('y', '')) * 366 + int('0' + self.min.find('[0-9]+w').replace('w', '')) * 7 + int('0' + self.min.find('[0-9]+d').replace('d', '')) * 1) * 86400 + duration('0' + self.min.find('([0-9]+[hms]+)+$')).getSeconds() <= (int('0' + self.max.find('[0-9]+y').replace('y', '')) * 366 + int('0' + self.max.find('[0-9]+w').replace('w', '')) * 7 + int('0' + self.max.find('[0-9]+d').replace('d', '')) * 1) * 86400 + duration('0' + self.max.find('([0-9]+[hms]+)+$')).getSeconds()"
                           message: "failure.backoff.min must not be longer than failure.backoff.max: change one of them"
                           fieldPath: .min
                           reason: FieldValueInvalid
@@ -530,8 +607,12 @@ spec:
                       type: string
                       minLength: 2
                       maxLength: 32
-                      pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                      pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
                       description: "A run that takes longer is stopped and counted as failed; the next one resumes from there. Absent: No deadline."
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
+                          message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
+                          reason: FieldValueInvalid
                 replication:
                   type: object
                   description: "How many nodes should hold each file. Each node decides independently, and those with more free space copy more files. Copies are spread over regions, domains and networks. Absent: Every matched node copies every file."

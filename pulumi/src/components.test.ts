@@ -281,9 +281,15 @@ test("an archive trusts the network of a proxy that the same program creates", a
 });
 
 test("the released arguments and resource types stay, so that an existing stack replaces nothing", async () => {
-  const { ArchiveNodeObject, CrawlObject, FederationPeerObject, Operator, SyncPolicyObject } = await import(
-    "./index.ts"
-  );
+  const {
+    ArchiveCollectionObject,
+    ArchiveNodeObject,
+    CrawlObject,
+    FederationGroupObject,
+    FederationPeerObject,
+    Operator,
+    SyncPolicyObject,
+  } = await import("./index.ts");
   const chart = { chart: "oci://example.org/chart", version: "0.1.0", namespace: "system" };
   const proxy = { url: "http://proxy.example.org:3128", noProxy: [".example.org"] };
   const outgoingProxy = { ...proxy, credentials: { username: "archive", password: "hidden" } };
@@ -294,9 +300,19 @@ test("the released arguments and resource types stay, so that an existing stack 
     ...chart,
     values: { replicas: 1, outgoingProxy: proxy, additionalCAs: { configMap: "released-cas" } },
   });
+  const guest = new Operator("released-guest", {
+    ...chart,
+    namespace: pulumi.output("system"),
+    createNamespace: false,
+    skipAwait: true,
+  });
+  await settled(guest.release.status);
+  expect(find("kubernetes:helm.sh/v3:Release", "released-guest")?.inputs).toMatchObject({ ...chart, skipAwait: true });
+  expect(find("kubernetes:core/v1:Namespace", "released-guest")).toBeUndefined();
 
   const place = { namespace: "archives", labels: { tier: "trusted" } };
   const args = { ...place, objectName: "named" };
+  const nodeRef = { name: "library" };
   const crawl = { nodes: [{ name: "library" }], collection: "news", seeds: ["https://example.org/"] };
   for (const [token, kind, { object }] of [
     ["Node", "ArchiveNode", new ArchiveNodeObject("released", { ...args, spec: {} })],
@@ -307,6 +323,16 @@ test("the released arguments and resource types stay, so that an existing stack 
       new SyncPolicyObject("released", { ...args, spec: { nodeSelector: {}, peerSelector: {} } }),
     ],
     ["Crawl", "Crawl", new CrawlObject("released", { ...args, spec: crawl, waitFor: "Complete" })],
+    [
+      "Collection",
+      "ArchiveCollection",
+      new ArchiveCollectionObject("released", { ...args, spec: { nodeRef, access: "Public" }, skipAwait: true }),
+    ],
+    [
+      "Group",
+      "FederationGroup",
+      new FederationGroupObject("released", { ...args, spec: { nodeRef, space: "1Ti" }, invitation: "text" }),
+    ],
   ] as const) {
     expect(await settled(object.metadata)).toMatchObject({ ...place, name: "named" });
     expect(find(`archivestream:k8s:${token}`, "released")).toBeDefined();

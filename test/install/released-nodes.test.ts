@@ -45,7 +45,9 @@ const FEDERATING = releasesSince("6c026ec4");
 const VERSIONS = RELEASES.map((commit) => ({ commit, isWhole: FEDERATING.includes(commit) }));
 
 describe.each(VERSIONS)("version $commit", ({ commit, isWhole }) => {
-  test.each(["node/src/contract/index.ts", "crds/src/index.ts", "pulumi/src/index.ts"])(
+  const hasOperationsApi = releasesSince("39c6209b").includes(commit);
+  const client = hasOperationsApi ? ["node/src/client/index.ts"] : [];
+  test.each(["node/src/contract/index.ts", "crds/src/index.ts", "pulumi/src/index.ts", ...client])(
     "%s still has all exports",
     async (entry) => {
       const namesIn = async (program: string) => {
@@ -92,7 +94,7 @@ describe.each(VERSIONS)("version $commit", ({ commit, isWhole }) => {
   );
 
   test.runIf(isWhole)(
-    "the current plugin uploads to it, and runs commands in its pod",
+    "the current plugin uploads to it, and runs commands through its API or else in its pod",
     async () => {
       const program = await releasedProgram(commit);
       await buildProgram("kubectl");
@@ -102,7 +104,7 @@ describe.each(VERSIONS)("version $commit", ({ commit, isWhole }) => {
       await writeFile(file, sampleFile({ name: "minutes", pages: 1 }).bytes);
       expect((await plugin.run("upload", "library", file)).stdout).toBe(`${file}: stored, 1 captures, in default\n`);
       expect(await plugin.run("policy", "library", "list", "--json")).toMatchObject({ exitCode: 0, stdout: "[]\n" });
-      expect(await plugin.calls("exec")).toHaveLength(1);
+      expect(await plugin.calls("exec")).toHaveLength(hasOperationsApi ? 0 : 1);
     },
     TEST_MS,
   );

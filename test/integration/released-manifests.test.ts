@@ -18,10 +18,13 @@ import { waitUntil } from "../testkit/wait-until.ts";
 const WAIT = { deadlineMs: 90_000 };
 const SAMPLES = RELEASES.map((commit) => `samples-${commit}.yaml`);
 const VALUES = "values-of-99d930e.yaml";
+/** Their samples need permissions or further archives. */
+const NEED_MORE: readonly KindName[] = ["Crawl", "ArchiveCollection", "FederationGroup"];
 
 interface Manifest {
   readonly kind: KindName;
   readonly metadata: { readonly name: string; readonly annotations?: { readonly accepted?: string } };
+  readonly spec?: { readonly join?: object; readonly endpoint?: { readonly gateway?: object } };
 }
 
 const cleanUp = new AsyncDisposableStack();
@@ -45,9 +48,11 @@ async function applyAll(file: string): Promise<{ place: ArchiveNamespace; object
   const text = await readFile(new URL(`../../crds/released/${file}`, import.meta.url), "utf8");
   const objects = parseAllDocuments(text).map((document) => document.toJS() as Manifest);
   for (const object of objects) {
+    // The sample that joins a group is written for another namespace than the one that founds it.
+    const { namespace } = object.spec?.join === undefined ? place : await world.beside(freshName("joining"));
     const { status, body } = await user.ask({
       method: "PATCH",
-      path: `${pathOf(object.kind, place.namespace, object.metadata.name)}?fieldManager=kubectl&fieldValidation=Strict`,
+      path: `${pathOf(object.kind, namespace, object.metadata.name)}?fieldManager=kubectl&fieldValidation=Strict`,
       contentType: "application/apply-patch+yaml",
       body: object,
     });
@@ -69,9 +74,11 @@ test.each(SAMPLES)("%s: every object is accepted, and the archives become ready"
   expect(objects.map(({ kind }) => kind)).toEqual(
     expect.arrayContaining(["ArchiveNode", "FederationPeer", "SyncPolicy"]),
   );
-  for (const object of objects.filter(({ kind }) => kind !== "Crawl")) {
+  for (const object of objects.filter(({ kind }) => !NEED_MORE.includes(kind))) {
     const accepted = await waitUntil(`${object.metadata.name} to be accepted`, () => acceptedOf(place, object), WAIT);
-    expect(accepted).toMatchObject({ status: "True", reason: "Accepted" });
+    // This cluster lacks the Gateway API.
+    const reason = object.spec?.endpoint?.gateway === undefined ? "Accepted" : "GatewayIncomplete";
+    expect(accepted).toMatchObject({ status: "True", reason });
   }
   // The larger sample asks for a load balancer, which this cluster lacks.
   await place.until("my-archive", "Ready", "True");
@@ -88,6 +95,18 @@ test.each(SAMPLES)("%s: every object is accepted, and the archives become ready"
     },
   });
   await expect.poll(() => acceptedOf(place, crawl), { timeout: WAIT.deadlineMs }).toMatchObject({ reason: "Accepted" });
+
+  const later = objects.filter(
+    ({ kind, spec }) => kind === "ArchiveCollection" || (kind === "FederationGroup" && spec?.join === undefined),
+  );
+  if (later.length === 0) return;
+  await place.edit("ArchiveNode", "library", {
+    spec: { allowInCollections: { names: ["local-news"], maxQuota: "500Gi" } },
+  });
+  for (const object of later)
+    await expect
+      .poll(() => acceptedOf(place, object), { timeout: WAIT.deadlineMs })
+      .toMatchObject({ reason: "Accepted" });
 });
 
 test("fields and values that had no effect or were refused later are accepted, with their present effect", async () => {

@@ -5,7 +5,7 @@ import { logged, output } from "../scripts/command.mjs";
 import { ROOT } from "../scripts/dependencies.mjs";
 import { CACHE } from "./cache-folder.mjs";
 import { once } from "./once.mjs";
-import { LAST_RELEASE } from "./releases.mjs";
+import { releasesSince } from "./releases.mjs";
 import { reusePackages } from "./reused-packages.mjs";
 
 /** These run their sources. Later commits run a bundle. */
@@ -56,5 +56,5 @@ export async function releasedProgram(commit) {
 
 /** Installs the releases that system tests run, for tests that have no network. Those tagged `full` also run older ones. */
 export async function installReleases() {
-  for (const commit of ["d9011c4e", LAST_RELEASE]) await releasedFolder(commit);
+  for (const commit of releasesSince("d9011c4e")) await releasedFolder(commit);
 }

@@ -1,5 +1,5 @@
 /**
- * The last release loses captures and texts when it is paused. The current version repairs that by itself, although it
+ * Release 9619e632 loses captures and texts when it is paused. The current version repairs that by itself, although it
  * is paused in the same way.
  *
  * @module-tag system
@@ -10,7 +10,6 @@ import { expect, test, vi } from "vitest";
 import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
-import { LAST_RELEASE } from "../../../tools/cluster/releases.mjs";
 import { NodeArchive, sampleFile, sha256Of } from "../../testkit/clients/uploads.ts";
 import { killable, MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import { archiveMembers } from "../../testkit/nodes/archive-members.ts";
@@ -62,7 +61,7 @@ test("a primary, its replica and a restored volume get back their captures and t
   };
   {
     await using running = new AsyncDisposableStack();
-    const program = await releasedProgram(LAST_RELEASE);
+    const program = await releasedProgram("9619e632");
     const primary = await start(running, 0, { dataDir: primaryDir, program });
     const replica = await start(running, 1, { dataDir: replicaDir, program });
     for (const file of [PAGES.bytes, REPORT]) {
@@ -90,7 +89,7 @@ test("an index-only mirror gets the lost captures and texts when the owner is up
   timeout: 600_000,
 }, async () => {
   await using cleanUp = new AsyncDisposableStack();
-  const released = killable("owner", await releasedProgram(LAST_RELEASE));
+  const released = killable("owner", await releasedProgram("9619e632"));
   vi.stubEnv("NODE_OPTIONS", `--import=${PRELOAD}`);
   const { owner, index } = await MirrorArchive.startAll(cleanUp, released, "index").finally(() => vi.unstubAllEnvs());
   for (const file of [PAGES.bytes, REPORT]) await owner.api.upload(file);

@@ -1,5 +1,5 @@
 /**
- * The last release writes each of its stored formats, and the current version continues on that folder. Its partner is not
+ * A release writes each of its stored formats, and the current version continues on that folder. Its partner is not
  * upgraded.
  *
  * @module-tag system
@@ -12,10 +12,10 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { json } from "node:stream/consumers";
-import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { embeddedConfig } from "../../../node/src/platform/config/config.ts";
 import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
-import { LAST_RELEASE } from "../../../tools/cluster/releases.mjs";
+import { releasesSince } from "../../../tools/cluster/releases.mjs";
 import { addPeer, sendNodeCommand } from "../../testkit/clients/running-node.ts";
 import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
 import { freePort } from "../../testkit/free-port.ts";
@@ -23,18 +23,26 @@ import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/a
 import { sourceFolder } from "../../testkit/samples/source-folder.ts";
 import { type SiteHandler, startWebsite } from "../../testkit/servers/website.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
+import { copyingSource, expectGroupToCopy, formGroup, storedGroup, storedSecrets } from "./released-features.ts";
 
-/** Each database with its format in that release, and a table that this scenario fills. */
-const FORMATS = [
-  { file: "catalog.db", format: 11, table: "captures" },
-  { file: "fulltext.db", format: 8, table: "pages" },
-  { file: "sync.db", format: 6, table: "pairs" },
-  { file: "crawls/**/frontier.db", format: 12, table: "urls" },
-  { file: "copies.db", format: 2, table: "holders" },
-  { file: "in-place.db", format: 2, table: "places" },
-  { file: "sites.db", format: 1, table: "sites" },
-  { file: "watches.db", format: 1, table: "items" },
-];
+/** Each database with a table that this scenario fills, and the query for its format if that is not `user_version`. */
+const STORES = {
+  catalog: { file: "catalog.db", table: "captures" },
+  fullText: { file: "fulltext.db", table: "pages", version: "SELECT value FROM meta WHERE key = 'version'" },
+  textExtraction: { file: "fulltext.db", table: "pages", version: "SELECT value FROM meta WHERE key = 'documents'" },
+  sync: { file: "sync.db", table: "pairs" },
+  frontier: { file: "crawls/walls/**/frontier.db", table: "urls" },
+  copyMap: { file: "copies.db", table: "holders" },
+  inPlace: { file: "in-place.db", table: "places" },
+  sites: { file: "sites.db", table: "sites" },
+  watches: { file: "watches.db", table: "items" },
+  sourceContents: { file: "sources/copying+contents.db", table: "contents" },
+};
+const UNCHANGED = { catalog: 11, fullText: 8, sync: 6, frontier: 12, inPlace: 2, sites: 1, watches: 1 };
+const FORMATS: Readonly<Record<string, Partial<Record<keyof typeof STORES, number>>>> = {
+  "9619e632": { ...UNCHANGED, copyMap: 2, textExtraction: 3 },
+  "39c6209b": { ...UNCHANGED, copyMap: 3, textExtraction: 7, sourceContents: 1 },
+};
 const PATIENTLY = { timeout: 120_000, interval: 200 };
 const fileOf = (name: string) => sampleFile({ name, pages: 2 });
 const [kept, gone, placed, copied] = [fileOf("kept"), fileOf("gone"), fileOf("placed"), fileOf("copied")];
@@ -50,164 +58,197 @@ const REQUESTS = [
   SITE_PATH,
 ];
 
-const cleanUp = new AsyncDisposableStack();
-const pages: Record<string, string | SiteHandler> = {
-  "/": '<title>Start</title><a href="/slow">slow</a><a href="/last">last</a>',
-  "/slow": () => undefined,
-  "/last": "<title>Ferns</title><p>Ferns grow on walls.</p>",
-};
-const notifications: string[] = [];
-let isWebhookUp = false;
-let site: Awaited<ReturnType<typeof startWebsite>>;
-let dataDir: string;
-let partner: ArchiveNodeProcess;
-let startPartner: () => Promise<ArchiveNodeProcess>;
-let archive: NodeArchive;
-let before: Awaited<ReturnType<typeof observe>>;
-let after: typeof before;
-let written: readonly object[];
-
-const copyMap = () => sendNodeCommand(dataDir, "copies-show", { collection: "default" });
-const checkWatch = () => sendNodeCommand(dataDir, "watch-check", { name: "news" });
-const VERIFIED_AT_PARTNER = { holders: [{}, { verified: { files: 1 } }] };
-
-async function startWebhook(): Promise<string> {
-  const webhook = createServer((request, response) => {
-    void json(request).then((body) => {
-      if (isWebhookUp) notifications.push((body as { text: string }).text);
-      response.writeHead(isWebhookUp ? 204 : 500).end();
-    });
-  }).listen(0, "127.0.0.1");
-  await once(cleanUp.use(webhook), "listening");
-  return `http://127.0.0.1:${(webhook.address() as AddressInfo).port}/`;
-}
-
-async function writeConfig(folder: string): Promise<string> {
-  const [configFile, webhookFile] = [join(folder, "config.json"), join(folder, "webhook")];
-  await writeFile(webhookFile, await startWebhook());
-  const { files: _own, ...defaults } = embeddedConfig(dataDir);
-  const settings = {
-    capabilities: ["store", "search", "crawl"],
-    notifications: { webhookFile },
-    sources: [cleanUp.use(await sourceFolder(placed)).source],
-    crawls: [{ name: "walls", collection: "default", seeds: [`${site.url}/`], scope: "Host", delayMs: 0, perHost: 1 }],
+describe.each(releasesSince("9619e632"))("the data of %s", (commit) => {
+  const hasLaterFeatures = releasesSince("39c6209b").includes(commit);
+  const cleanUp = new AsyncDisposableStack();
+  const pages: Record<string, string | SiteHandler> = {
+    "/": '<title>Start</title><a href="/slow">slow</a><a href="/last">last</a>',
+    "/slow": () => undefined,
+    "/last": "<title>Ferns</title><p>Ferns grow on walls.</p>",
   };
-  await writeFile(configFile, JSON.stringify({ ...defaults, ...settings }));
-  return configFile;
-}
+  const notifications: string[] = [];
+  let isWebhookUp = false;
+  let site: Awaited<ReturnType<typeof startWebsite>>;
+  let dataDir: string;
+  let partner: ArchiveNodeProcess;
+  let startPartner: () => Promise<ArchiveNodeProcess>;
+  let archive: NodeArchive;
+  let before: Awaited<ReturnType<typeof observe>>;
+  let after: typeof before;
+  let written: object;
+  let upgraded: ArchiveNodeProcess;
+  let secrets: Awaited<ReturnType<typeof storedSecrets>>;
+  let copying: Awaited<ReturnType<typeof copyingSource>>;
+  let group: object;
 
-async function fill(node: ArchiveNodeProcess): Promise<void> {
-  await using api = new NodeArchive(node);
-  await using ofPartner = new NodeArchive(partner);
-  await ofPartner.upload(copied.bytes);
-  await Promise.all([addPeer(node, partner), addPeer(partner, node)]);
-  await sendNodeCommand(dataDir, "policy-add", { name: "two", intervalSeconds: 1, replication: { minCopies: 2 } });
-  await sendNodeCommand(dataDir, "watch-add", { name: "news", query: kept.word, pauseMinutes: 0 });
-  for (const { bytes } of [kept, gone]) await api.upload(bytes);
-  for (const { sha256 } of [kept, gone, placed, copied]) await api.searchable(sha256);
-  expect((await api.withdraw(gone.sha256)).status).toBe(204);
-  expect(await checkWatch()).toMatchObject({ isWaiting: true });
-  await vi.waitFor(async () => expect(await copyMap()).toMatchObject(VERIFIED_AT_PARTNER), PATIENTLY);
-  await vi.waitFor(() => expect(site.asked).toContain("/slow"), PATIENTLY);
-}
+  const copyMap = () => sendNodeCommand(dataDir, "copies-show", { collection: "default" });
+  const checkWatch = () => sendNodeCommand(dataDir, "watch-check", { name: "news" });
+  const VERIFIED_AT_PARTNER = { holders: [{}, { verified: { files: 1 } }] };
 
-/** What clients see. */
-async function observe(node: ArchiveNodeProcess) {
-  await using api = new NodeArchive(node);
-  await vi.waitFor(async () => expect((await api.get(SITE_PATH)).status).toBe(200), PATIENTLY);
-  const responses: Record<string, unknown> = {};
-  for (const path of REQUESTS) {
-    const { status, headers, json: parsed, text } = await api.get(path);
-    expect(status, path).toBe(200);
-    responses[path] = { type: headers["content-type"], body: parsed ?? text };
+  async function startWebhook(): Promise<string> {
+    const webhook = createServer((request, response) => {
+      void json(request).then((body) => {
+        if (isWebhookUp) notifications.push((body as { text: string }).text);
+        response.writeHead(isWebhookUp ? 204 : 500).end();
+      });
+    }).listen(0, "127.0.0.1");
+    await once(cleanUp.use(webhook), "listening");
+    return `http://127.0.0.1:${(webhook.address() as AddressInfo).port}/`;
   }
-  type Operations = Record<string, { parameters?: { name: string }[] }>;
-  const { paths } = (await api.get("/api/v1/openapi.json")).json as { paths: Record<string, Operations> };
-  const routes = Object.entries(paths).flatMap(([path, operations]) =>
-    Object.entries(operations).flatMap(([method, { parameters = [] }]) =>
-      ["", ...parameters.map(({ name }) => name)].map((name) => `${method} ${path} ${name}`),
-    ),
-  );
-  const metrics = (await (await fetch(`${node.metricsUrl}/metrics`)).text()).match(/^# TYPE archivestream_.*/gm) ?? [];
-  return { nodeId: node.nodeId, responses, routes, metrics: [...metrics] };
-}
 
-function inspect({ file, table }: (typeof FORMATS)[number]): object {
-  using database = new DatabaseSync(join(dataDir, globSync(file, { cwd: dataDir })[0] ?? file), { readOnly: true });
-  const numberOf = (sql: string) => Number.parseInt(String(Object.values(database.prepare(sql).get() ?? {})[0]), 10);
-  const version = file === "fulltext.db" ? "SELECT value FROM meta WHERE key = 'version'" : "PRAGMA user_version";
-  return { file, table, format: numberOf(version), hasRows: numberOf(`SELECT count(*) FROM ${table}`) > 0 };
-}
-
-beforeAll(async () => {
-  const program = await releasedProgram(LAST_RELEASE);
-  const folder = cleanUp.use(await tempDir("released-data")).path;
-  dataDir = join(folder, "data");
-  site = cleanUp.use(await startWebsite(pages));
-  const ofPartner = { program, dataDir: join(folder, "partner"), port: await freePort() };
-  startPartner = async () => cleanUp.use(await startArchiveNode(ofPartner));
-  partner = await startPartner();
-  const place = { dataDir, port: await freePort(), args: ["--config", await writeConfig(folder)], metrics: true };
-  {
-    await using former = await startArchiveNode({ ...place, program });
-    await fill(former);
-    before = await observe(former);
+  async function writeConfig(folder: string): Promise<string> {
+    const [configFile, webhookFile] = [join(folder, "config.json"), join(folder, "webhook")];
+    await writeFile(webhookFile, await startWebhook());
+    const { files: _own, ...defaults } = embeddedConfig(dataDir);
+    const settings = {
+      capabilities: ["store", "search", "crawl"],
+      notifications: { webhookFile },
+      sources: [cleanUp.use(await sourceFolder(placed)).source, ...(hasLaterFeatures ? [copying.source] : [])],
+      ...(hasLaterFeatures && { allowInBrowser: secrets.allowInBrowser }),
+      crawls: [
+        { name: "walls", collection: "default", seeds: [`${site.url}/`], scope: "Host", delayMs: 0, perHost: 1 },
+      ],
+    };
+    await writeFile(configFile, JSON.stringify({ ...defaults, ...settings }));
+    return configFile;
   }
-  // What the upgraded node knows about its partner must come from its folder.
-  await partner.stop();
-  written = FORMATS.map(inspect);
-  pages["/slow"] = "<title>Moss</title><p>Moss grows slowly.</p>";
-  isWebhookUp = true;
-  const node = cleanUp.use(await startArchiveNode(place));
-  archive = cleanUp.use(new NodeArchive(node));
-  after = await observe(node);
-});
-afterAll(() => cleanUp.disposeAsync());
 
-test("the release has written rows in each of its formats", () => {
-  expect(written).toEqual(FORMATS.map((format) => ({ ...format, hasRows: true })));
-});
+  async function fill(node: ArchiveNodeProcess): Promise<void> {
+    await using api = new NodeArchive(node);
+    await using ofPartner = new NodeArchive(partner);
+    await ofPartner.upload(copied.bytes);
+    await Promise.all([addPeer(node, partner), addPeer(partner, node)]);
+    await sendNodeCommand(dataDir, "policy-add", { name: "two", intervalSeconds: 1, replication: { minCopies: 2 } });
+    await sendNodeCommand(dataDir, "watch-add", { name: "news", query: kept.word, pauseMinutes: 0 });
+    for (const { bytes } of [kept, gone]) await api.upload(bytes);
+    for (const { sha256 } of [kept, gone, placed, copied]) await api.searchable(sha256);
+    expect((await api.withdraw(gone.sha256)).status).toBe(204);
+    expect(await checkWatch()).toMatchObject({ isWaiting: true });
+    await vi.waitFor(async () => expect(await copyMap()).toMatchObject(VERIFIED_AT_PARTNER), PATIENTLY);
+    await vi.waitFor(() => expect(site.asked).toContain("/slow"), PATIENTLY);
+    if (!hasLaterFeatures) return;
+    await api.searchable(copying.file.sha256);
+    await secrets.fill(node);
+    await formGroup(node, partner);
+    group = await storedGroup(node);
+  }
 
-test("the identity stays, and requests for files, captures and sites get the same responses", () => {
-  expect(after).toMatchObject({ nodeId: before.nodeId, responses: before.responses });
-});
+  /** What clients see. */
+  async function observe(node: ArchiveNodeProcess) {
+    await using api = new NodeArchive(node);
+    await vi.waitFor(async () => expect((await api.get(SITE_PATH)).status).toBe(200), PATIENTLY);
+    const responses: Record<string, unknown> = {};
+    for (const path of REQUESTS) {
+      const { status, headers, json: parsed, text } = await api.get(path);
+      expect(status, path).toBe(200);
+      responses[path] = { type: headers["content-type"], body: parsed ?? text };
+    }
+    type Operations = Record<string, { parameters?: { name: string }[] }>;
+    const { paths } = (await api.get("/api/v1/openapi.json")).json as { paths: Record<string, Operations> };
+    const routes = Object.entries(paths).flatMap(([path, operations]) =>
+      Object.entries(operations).flatMap(([method, { parameters = [] }]) =>
+        ["", ...parameters.map(({ name }) => name)].map((name) => `${method} ${path} ${name}`),
+      ),
+    );
+    const metrics =
+      (await (await fetch(`${node.metricsUrl}/metrics`)).text()).match(/^# TYPE archivestream_.*/gm) ?? [];
+    return { nodeId: node.nodeId, responses, routes, metrics: [...metrics] };
+  }
 
-test.each(["routes", "metrics"] as const)("all %s of the release still exist", (kind) => {
-  expect(before[kind].length).toBeGreaterThan(50);
-  expect(before[kind].filter((name) => !after[kind].includes(name))).toEqual([]);
-});
+  function formatOf(name: string): number | "no rows" {
+    const { file, table, version } = { version: "PRAGMA user_version", ...STORES[name as keyof typeof STORES] };
+    using database = new DatabaseSync(join(dataDir, globSync(file, { cwd: dataDir })[0] ?? file), { readOnly: true });
+    const numberOf = (sql: string) => Number.parseInt(String(Object.values(database.prepare(sql).get() ?? {})[0]), 10);
+    return numberOf(`SELECT count(*) FROM ${table}`) > 0 ? numberOf(version) : "no rows";
+  }
 
-test("stored text is found, and a withdrawn file stays withdrawn", async () => {
-  for (const { word } of [kept, placed, copied])
-    await expect.poll(() => archive.search(word), PATIENTLY).toHaveLength(2);
-  expect([await archive.search(gone.word), await archive.cdx(gone.urls[0] ?? "")]).toEqual([[], []]);
-  expect((await archive.upload(gone.bytes)).status).toBe(409);
-});
+  beforeAll(async () => {
+    const program = await releasedProgram(commit);
+    const folder = cleanUp.use(await tempDir("released-data")).path;
+    dataDir = join(folder, "data");
+    site = cleanUp.use(await startWebsite(pages));
+    secrets = await storedSecrets(cleanUp);
+    copying = await copyingSource(cleanUp);
+    const ofPartner = { program, dataDir: join(folder, "partner"), port: await freePort() };
+    startPartner = async () => cleanUp.use(await startArchiveNode(ofPartner));
+    partner = await startPartner();
+    const place = { dataDir, port: await freePort(), args: ["--config", await writeConfig(folder)], metrics: true };
+    {
+      await using former = await startArchiveNode({ ...place, program });
+      await fill(former);
+      before = await observe(former);
+    }
+    // What the upgraded node knows about its partner must come from its folder.
+    await partner.stop();
+    written = Object.fromEntries(Object.keys(FORMATS[commit] ?? STORES).map((name) => [name, formatOf(name)]));
+    pages["/slow"] = "<title>Moss</title><p>Moss grows slowly.</p>";
+    isWebhookUp = true;
+    upgraded = cleanUp.use(await startArchiveNode(place));
+    archive = cleanUp.use(new NodeArchive(upgraded));
+    after = await observe(upgraded);
+  });
+  afterAll(() => cleanUp.disposeAsync());
 
-test("a file in place is served without a copy", async () => {
-  expect((await archive.content(placed.sha256)).status).toBe(200);
-  const copiesOf = (hash: string) => globSync(`blobs/**/${hash}`, { cwd: dataDir }).length;
-  expect([copiesOf(kept.sha256), copiesOf(placed.sha256)]).toEqual([1, 0]);
-});
+  test("the release has written rows in each of its formats", () => {
+    expect(written).toEqual(FORMATS[commit]);
+  });
 
-test("the crawl continues, and fetches no stored page again", async () => {
-  for (const path of Object.keys(pages))
-    await expect.poll(() => archive.cdx(`${site.url}${path}`), PATIENTLY).toHaveLength(1);
-  expect(site.asked.filter((path) => path === "/")).toHaveLength(1);
-});
+  test("the identity stays, and requests for files, captures and sites get the same responses", () => {
+    expect(after).toMatchObject({ nodeId: before.nodeId, responses: before.responses });
+  });
 
-test("the watch sends what it could not send before, once", async () => {
-  await expect.poll(checkWatch, PATIENTLY).toMatchObject({ isWaiting: false });
-  await checkWatch();
-  expect(notifications.filter((text) => text.includes("watch news"))).toEqual([expect.stringMatching(/^2 new pages/)]);
-});
+  test.each(["routes", "metrics"] as const)("all %s of the release still exist", (kind) => {
+    expect(before[kind].length).toBeGreaterThan(50);
+    expect(before[kind].filter((name) => !after[kind].includes(name))).toEqual([]);
+  });
 
-test("the copy map remembers the partner, and files are copied in both directions when it is back", async () => {
-  await expect.poll(copyMap, PATIENTLY).toMatchObject(VERIFIED_AT_PARTNER);
-  await using ofPartner = new NodeArchive(await startPartner());
-  const later = fileOf("later");
-  await ofPartner.upload(later.bytes);
-  await sendNodeCommand(partner.dataDir, "policy-add", { name: "all", intervalSeconds: 1 });
-  await expect.poll(() => archive.hashes(), PATIENTLY).toContain(later.sha256);
-  await expect.poll(() => ofPartner.hashes(), PATIENTLY).toContain(kept.sha256);
+  test("stored text is found, and a withdrawn file stays withdrawn", async () => {
+    for (const { word } of [kept, placed, copied])
+      await expect.poll(() => archive.search(word), PATIENTLY).toHaveLength(2);
+    expect([await archive.search(gone.word), await archive.cdx(gone.urls[0] ?? "")]).toEqual([[], []]);
+    expect((await archive.upload(gone.bytes)).status).toBe(409);
+  });
+
+  test("a file in place is served without a copy", async () => {
+    expect((await archive.content(placed.sha256)).status).toBe(200);
+    const copiesOf = (hash: string) => globSync(`blobs/**/${hash}`, { cwd: dataDir }).length;
+    expect([copiesOf(kept.sha256), copiesOf(placed.sha256)]).toEqual([1, 0]);
+  });
+
+  test("the crawl continues, and fetches no stored page again", async () => {
+    for (const path of Object.keys(pages))
+      await expect.poll(() => archive.cdx(`${site.url}${path}`), PATIENTLY).toHaveLength(1);
+    expect(site.asked.filter((path) => path === "/")).toHaveLength(1);
+  });
+
+  test("the watch sends what it could not send before, once", async () => {
+    await expect.poll(checkWatch, PATIENTLY).toMatchObject({ isWaiting: false });
+    await checkWatch();
+    expect(notifications.filter((text) => text.includes("watch news"))).toEqual([
+      expect.stringMatching(/^2 new pages/),
+    ]);
+  });
+
+  if (hasLaterFeatures) {
+    test("secrets of each kind can be used", () => secrets.expectUsable(upgraded));
+
+    test("a source replaces a file that it has imported when that grows", () =>
+      copying.expectToReplaceGrownFile(upgraded));
+
+    test("the group keeps its settings, members and copies", async () => {
+      await expect.poll(() => storedGroup(upgraded), PATIENTLY).toMatchObject(group);
+    });
+  }
+
+  test("the copy map remembers the partner, and files are copied in both directions when it is back", async () => {
+    await expect.poll(copyMap, PATIENTLY).toMatchObject(VERIFIED_AT_PARTNER);
+    partner = await startPartner();
+    await using ofPartner = new NodeArchive(partner);
+    const later = fileOf("later");
+    await ofPartner.upload(later.bytes);
+    await sendNodeCommand(partner.dataDir, "policy-add", { name: "all", intervalSeconds: 1 });
+    await expect.poll(() => archive.hashes(), PATIENTLY).toContain(later.sha256);
+    await expect.poll(() => ofPartner.hashes(), PATIENTLY).toContain(kept.sha256);
+    if (hasLaterFeatures) await expectGroupToCopy(upgraded, partner, "second");
+  });
 });

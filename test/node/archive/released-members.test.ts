@@ -8,7 +8,7 @@ import { expect, test } from "vitest";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { signRevocation } from "../../../node/src/protocol/revocation.ts";
 import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
-import { LAST_RELEASE } from "../../../tools/cluster/releases.mjs";
+import { releasesSince } from "../../../tools/cluster/releases.mjs";
 import {
   expectWebhookToWork,
   SECRET_WORD,
@@ -35,43 +35,50 @@ async function expectToFollow(primary: SyncNode, replica: SyncNode, name: string
   expect(primary.node.log() + replica.node.log()).not.toContain("could not exchange secrets");
 }
 
-test("members of two releases work together, and the secrets, blocks and revocations of the earlier one outlive its volume and token", async () => {
-  await using site = await startWebsite({ [`/hook/${SECRET_WORD}`]: "ok" });
-  await using members = await archiveMembers(2, { allowInBrowser: { hosts: [new URL(site.url).host] } });
-  const [primary, replica] = members.places as [SyncNode, SyncNode];
-  const program = await releasedProgram(LAST_RELEASE);
+for (const commit of releasesSince("9619e632")) {
+  const tags = commit === "9619e632" ? [] : ["full"];
 
-  const [blocked, revoked] = [recordSigner(Date.now()), recordSigner(Date.now())];
-  const files = dataFiles(primary.dataDir);
-  await mkdir(primary.dataDir);
-  await writeFile(files.revocations, JSON.stringify([signRevocation(revoked.identityKey, Date.now())]));
-  primary.program = program;
-  await Promise.all([primary.start({ web: true }), replica.start()]);
-  await saveLogin(primary, "before");
-  await primary.ask("peer-block", { nodeId: blocked.nodeId });
-  await saveWebhook(await logIn(primary.node), site);
-  await expectToFollow(primary, replica, "first");
+  test(`members of ${commit} and of this version work together, and the secrets, blocks and revocations of the earlier one outlive its volume and token`, {
+    tags,
+    timeout: 600_000,
+  }, async () => {
+    await using site = await startWebsite({ [`/hook/${SECRET_WORD}`]: "ok" });
+    await using members = await archiveMembers(2, { allowInBrowser: { hosts: [new URL(site.url).host] } });
+    const [primary, replica] = members.places as [SyncNode, SyncNode];
+    const program = await releasedProgram(commit);
 
-  await Promise.all([primary.kill(), replica.kill()]);
-  await rm(replica.dataDir, { recursive: true });
-  [primary.program, replica.program] = [undefined, program];
-  await Promise.all([primary.start(), replica.start()]);
-  await saveLogin(primary, "after");
-  await expectToFollow(primary, replica, "second");
-  await checkDeclared(primary.dataDir);
+    const [blocked, revoked] = [recordSigner(Date.now()), recordSigner(Date.now())];
+    const files = dataFiles(primary.dataDir);
+    await mkdir(primary.dataDir);
+    await writeFile(files.revocations, JSON.stringify([signRevocation(revoked.identityKey, Date.now())]));
+    primary.program = program;
+    await Promise.all([primary.start({ web: true }), replica.start()]);
+    await saveLogin(primary, "before");
+    await primary.ask("peer-block", { nodeId: blocked.nodeId });
+    await saveWebhook(await logIn(primary.node), site);
+    await expectToFollow(primary, replica, "first");
 
-  await replica.kill();
-  replica.program = undefined;
-  await replica.start();
-  await Promise.all([primary.kill(), replica.kill()]);
-  await rm(primary.dataDir, { recursive: true });
-  await writeFile(members.tokenFile, "another-access-token-of-sufficient-length\n");
-  await replica.start();
-  await primary.start({ web: true });
-  expect(await peersOf(primary.node)).toContainEqual(
-    expect.objectContaining({ node_id: blocked.nodeId, admission: "blocked" }),
-  );
-  expect(await readFile(files.journal, "utf8")).toContain(`"kind":"identity-revocation","key":"${revoked.nodeId}"`);
-  expect(await usableLogins(primary)).toEqual(["after", "before"]);
-  await expectWebhookToWork(await logIn(primary.node), site);
-}, 600_000);
+    await Promise.all([primary.kill(), replica.kill()]);
+    await rm(replica.dataDir, { recursive: true });
+    [primary.program, replica.program] = [undefined, program];
+    await Promise.all([primary.start(), replica.start()]);
+    await saveLogin(primary, "after");
+    await expectToFollow(primary, replica, "second");
+    await checkDeclared(primary.dataDir);
+
+    await replica.kill();
+    replica.program = undefined;
+    await replica.start();
+    await Promise.all([primary.kill(), replica.kill()]);
+    await rm(primary.dataDir, { recursive: true });
+    await writeFile(members.tokenFile, "another-access-token-of-sufficient-length\n");
+    await replica.start();
+    await primary.start({ web: true });
+    expect(await peersOf(primary.node)).toContainEqual(
+      expect.objectContaining({ node_id: blocked.nodeId, admission: "blocked" }),
+    );
+    expect(await readFile(files.journal, "utf8")).toContain(`"kind":"identity-revocation","key":"${revoked.nodeId}"`);
+    expect(await usableLogins(primary)).toEqual(["after", "before"]);
+    await expectWebhookToWork(await logIn(primary.node), site);
+  });
+}

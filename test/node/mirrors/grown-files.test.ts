@@ -113,7 +113,7 @@ test("a released mirror keeps both files, and hides both after a takedown", { ti
   await holder.untilShown("city", short.urls[0], false);
 });
 
-test("a rollback to the last release keeps what is known about versions", {
+test("a rollback to 9619e632 keeps what is known about versions", {
   tags: ["full"],
   timeout: 600_000,
 }, async () => {

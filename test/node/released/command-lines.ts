@@ -8,13 +8,12 @@ export interface Synopsis {
   readonly optional: readonly string[];
 }
 
-export function commandsIn(help: string): readonly string[] {
-  return [...help.matchAll(/^ {2}([a-z][a-z-]*(?: [a-z][a-z-]*)?) {2,}[A-Z]/gm)].map(([, name = ""]) => name);
-}
+/** Neither option is required by itself. */
+const TARGET = " (--data DIR | --server URL)";
 
 /** No option is marked as repeatable, because the help does not always say so. */
 export function synopsisIn(help: string, command: string): Synopsis {
-  const usage = new RegExp(`^usage: archive-node ${command}(.*)$`, "m").exec(help)?.[1];
+  const usage = new RegExp(`^usage: archive-node ${command}(.*)$`, "m").exec(help)?.[1]?.replace(TARGET, "");
   if (usage === undefined) throw new Error(`this is not the help of "${command}":\n${help}`);
   const [operands = ""] = usage.split(/ \[?--| \[OPTIONS/);
   const options = [...help.matchAll(/^ {2}(--[a-z0-9-]+(?: \S+)?) {2}/gm)].map(([, term = ""]) => term);

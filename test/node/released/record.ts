@@ -1,4 +1,4 @@
-/** `npm run record-release -w test -- [COMMIT]`: records the commands, output, routes and socket commands of a release. */
+/** `npm run record-release -w test -- [COMMIT]`: writes the records of a release in `node/released`. */
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import type { TObject } from "typebox";
@@ -7,13 +7,15 @@ import { LAST_RELEASE } from "../../../tools/cluster/releases.mjs";
 import type { CommandResult } from "../../testkit/clients/node-command.ts";
 import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
 import { type OpenApiDocument, routesOf } from "./api-routes.ts";
-import { commandsIn, isRepeatable, type Synopsis, synopsisIn } from "./command-lines.ts";
-import { writeRecord } from "./records.ts";
+import { isRepeatable, type Synopsis, synopsisIn } from "./command-lines.ts";
+import { writeContract, writeRecord } from "./records.ts";
 import { playScenario, SCENARIO } from "./scenario.ts";
 
 /** Modules of the release. A release that has moved them needs other paths. */
-const PARSER = "node/src/start/cli/program.ts";
-const SOCKET_COMMANDS = "node/src/start/control/commands.ts";
+const PARSER = "node/src/cli/program.ts";
+const COMMANDS = "node/src/cli/groups.ts";
+const CONTRACT = "node/src/contract/index.ts";
+const SOCKET_COMMANDS = "node/src/features/operations.ts";
 const COMMAND_MS = 60_000;
 
 const [commit = LAST_RELEASE] = process.argv.slice(2);
@@ -30,13 +32,18 @@ function run(...args: readonly string[]): Promise<CommandResult> {
 }
 
 async function recordCommands(): Promise<void> {
-  const { helpText, parseArguments } = (await import(join(folder, PARSER))) as {
-    readonly helpText: (args: readonly string[]) => string;
-    readonly parseArguments: (args: readonly string[]) => unknown;
+  const { helpText, parse } = (await import(join(folder, PARSER))) as {
+    readonly helpText: (commands: object, args: readonly string[]) => string;
+    readonly parse: (commands: object, args: readonly string[]) => unknown;
   };
+  const { loadCommands } = (await import(join(folder, COMMANDS))) as {
+    readonly loadCommands: (word?: string) => Promise<object>;
+  };
+  const commands = await loadCommands();
+  const parseArguments = async (args: readonly string[]) => parse(await loadCommands(args[0]), args);
   const synopses: Synopsis[] = [];
-  for (const command of commandsIn(helpText([]))) {
-    const synopsis = synopsisIn(helpText(command.split(" ")), command);
+  for (const command of Object.keys(commands)) {
+    const synopsis = synopsisIn(helpText(commands, command.split(" ")), command);
     const marked = async (term: string): Promise<string> =>
       term.includes(" ") && (await isRepeatable(synopsis, term, parseArguments)) ? `${term}...` : term;
     synopses.push({ ...synopsis, optional: await Promise.all(synopsis.optional.map(marked)) });
@@ -45,17 +52,29 @@ async function recordCommands(): Promise<void> {
 }
 
 async function recordSocket(): Promise<void> {
-  const { COMMAND_SCHEMAS } = (await import(join(folder, SOCKET_COMMANDS))) as {
-    readonly COMMAND_SCHEMAS: Readonly<Record<string, TObject>>;
+  const { OPERATIONS } = (await import(join(folder, SOCKET_COMMANDS))) as {
+    readonly OPERATIONS: Readonly<Record<string, { readonly input: TObject }>>;
   };
   // A parameter with the name `description` is an object.
   const withoutTexts = (key: string, value: unknown): unknown =>
     ["description", "x-absent"].includes(key) && typeof value === "string" ? undefined : value;
-  const commands = Object.entries(COMMAND_SCHEMAS).map(([name, schema]) => ({
+  const commands = Object.entries(OPERATIONS).map(([name, { input }]) => ({
     name,
-    parameters: JSON.parse(JSON.stringify(schema, withoutTexts)) as TObject,
+    parameters: JSON.parse(JSON.stringify(input, withoutTexts)) as TObject,
   }));
   writeRecord("socket", commit, commands);
+}
+
+async function recordContract(): Promise<void> {
+  const { NodeConfigSchema, DOCUMENTS, AdminStatusSchema } = (await import(
+    join(folder, CONTRACT)
+  )) as typeof import("../../../node/src/contract/index.ts");
+  writeContract(commit, {
+    config: NodeConfigSchema,
+    trust: DOCUMENTS.trust.schema,
+    federation: DOCUMENTS.federation.schema,
+    adminStatus: AdminStatusSchema,
+  });
 }
 
 async function recordRunningNode(): Promise<void> {
@@ -67,4 +86,5 @@ async function recordRunningNode(): Promise<void> {
 
 await recordCommands();
 await recordSocket();
+await recordContract();
 await recordRunningNode();

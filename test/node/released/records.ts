@@ -1,4 +1,4 @@
-/** Reads and writes the records in `node/released`. Each is a file of JSON Lines. */
+/** Reads and writes the records in `node/released`. All but the contract are files of JSON Lines. */
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import type { TObject } from "typebox";
@@ -19,6 +19,10 @@ const fileOf = (kind: keyof Entries, commit: string): string => join(FOLDER, `${
 
 export function writeRecord<K extends keyof Entries>(kind: K, commit: string, entries: readonly Entries[K][]): void {
   writeFileSync(fileOf(kind, commit), entries.map((entry) => `${JSON.stringify(entry)}\n`).join(""));
+}
+
+export function writeContract(commit: string, schemas: object): void {
+  writeFileSync(join(FOLDER, `contract-${commit}.json`), `${JSON.stringify(schemas, null, 2)}\n`);
 }
 
 /** Of every release that has one. @throws {Error} none has */

@@ -1,9 +1,8 @@
-/** The last release indexes some captures, and the current version finds more in the same folder. */
+/** Release 9619e632 indexes some captures, and the current version finds more in the same folder. */
 import { join } from "node:path";
 import { expect } from "vitest";
 import type { OpenSearchConfig } from "../../../node/src/contract/opensearch.ts";
 import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
-import { LAST_RELEASE } from "../../../tools/cluster/releases.mjs";
 import { NodeArchive, sha256Of } from "../../testkit/clients/uploads.ts";
 import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
 import { configuredNode } from "../../testkit/nodes/node-config.ts";
@@ -53,7 +52,7 @@ export async function upgradeTexts(openSearch: OpenSearchConfig | undefined): Pr
   const counts = (archive: NodeArchive, words: string) =>
     Promise.all(words.split(" ").map(async (word) => (await archive.search(word)).length));
   {
-    await using released = await startArchiveNode({ ...place, program: await releasedProgram(LAST_RELEASE) });
+    await using released = await startArchiveNode({ ...place, program: await releasedProgram("9619e632") });
     await using archive = new NodeArchive(released);
     await archive.upload(FILE);
     await archive.searchable(sha256Of(FILE));
