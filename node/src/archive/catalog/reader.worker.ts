@@ -3,7 +3,7 @@
  * it.
  */
 import type { DatabaseSync } from "node:sqlite";
-import { workerData } from "node:worker_threads";
+import { threadMain } from "../../platform/threads/this-thread.ts";
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import { openForReading } from "../storage/database.ts";
 import { storageErrorOf } from "../storage/errors.ts";
@@ -12,30 +12,31 @@ import { journalBytes } from "./journal-bytes.ts";
 import { journalEntries, journalPage, journalPosition } from "./journal-page.ts";
 import { catalogQueries } from "./queries.ts";
 
-const files = workerData as CatalogFiles;
-let database: DatabaseSync | undefined;
-let queries: CatalogReads | undefined;
+export const main = await threadMain((files: CatalogFiles) => {
+  let database: DatabaseSync | undefined;
+  let queries: CatalogReads | undefined;
 
-function open(): CatalogReads {
-  const opened = database ?? openForReading(files.database);
-  database = opened;
-  queries ??= {
-    ...catalogQueries(opened),
-    journalPlace: () => journalPosition(files.journal, journalBytes(opened)),
-    journalPage: ({ after, maxBytes }) => journalPage(files.journal, after, { end: journalBytes(opened), maxBytes }),
-    journalEntries: (from) => {
-      const { entries, ...rest } = journalEntries(files.journal, from, journalBytes(opened));
-      return {
-        entries: entries.map((entry) => ({ ...entry, isWithdrawn: open().withdrawn(entry) !== undefined })),
-        ...rest,
-      };
-    },
-  };
-  return queries;
-}
+  function open(): CatalogReads {
+    const opened = database ?? openForReading(files.database);
+    database = opened;
+    queries ??= {
+      ...catalogQueries(opened),
+      journalPlace: () => journalPosition(files.journal, journalBytes(opened)),
+      journalPage: ({ after, maxBytes }) => journalPage(files.journal, after, { end: journalBytes(opened), maxBytes }),
+      journalEntries: (from) => {
+        const { entries, ...rest } = journalEntries(files.journal, from, journalBytes(opened));
+        return {
+          entries: entries.map((entry) => ({ ...entry, isWithdrawn: open().withdrawn(entry) !== undefined })),
+          ...rest,
+        };
+      },
+    };
+    return queries;
+  }
 
-handleCalls(open, {
-  name: "catalog reader",
-  errorOf: (error) => storageErrorOf(error, files.database),
-  close: () => database?.close(),
+  handleCalls(open, {
+    name: "catalog reader",
+    errorOf: (error) => storageErrorOf(error, files.database),
+    close: () => database?.close(),
+  });
 });

@@ -4,7 +4,7 @@
  * returns, the archive holds the files. Withdrawing a file works in the same way.
  */
 import type { DatabaseSync } from "node:sqlite";
-import { workerData } from "node:worker_threads";
+import { threadMain } from "../../platform/threads/this-thread.ts";
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import { checkDatabase, inTransaction, openForWriting, prepared } from "../storage/database.ts";
 import { StorageError, storageErrorOf } from "../storage/errors.ts";
@@ -20,27 +20,6 @@ import { namedEntries, rename } from "./same-name.ts";
 import { MIGRATIONS, UPDATE_TIMES } from "./schema.ts";
 import { type SupersededLines, supersededLines } from "./superseded-lines.ts";
 import { deleteBlob, recordWithdrawal } from "./withdrawal.ts";
-
-const files = workerData as CatalogFiles;
-let opened: { readonly database: DatabaseSync; readonly journal: Journal } | undefined;
-
-/** @param isChecked - at the start of a node, but not each time that a write follows an idle period */
-function open(isChecked = false) {
-  if (opened !== undefined) return opened;
-  using opening = new DisposableStack();
-  const database = opening.use(openForWriting(files.database, MIGRATIONS));
-  if (isChecked) checkDatabase(database, files.database);
-  limitPageCache(database, "bulkWriter");
-  const journal = opening.adopt(new Journal(files.journal), (one) => one.close());
-  if (journal.bytes < journalBytes(database)) {
-    const reason = "it is shorter than the offset recorded in the catalog";
-    throw new StorageError("INDEX_DAMAGED", { file: files.journal, reason });
-  }
-  inTransaction(database, () => applySkippedEdits(database, journal));
-  opening.move();
-  opened = { database, journal };
-  return opened;
-}
 
 /** Records the journal offset up to which lines are applied. */
 function advance(database: DatabaseSync, journalEnd: number): void {
@@ -123,35 +102,10 @@ function collectionId(database: DatabaseSync, name: string): number {
   return Number(prepared(database, "SELECT id FROM collections WHERE name = ?").get(name)?.["id"]);
 }
 
-/**
- * Writes lines to the journal and commits a transaction. Either both happen or none.
- *
- * @param journalEnd - offset after the lines, when the journal already has them
- */
-function write<T>(
-  lines: readonly (JournalEntry | Withdrawal | Edit)[],
-  journalEnd: number | undefined,
-  work: (database: DatabaseSync) => T,
-): T {
-  const { database, journal } = open();
-  const start = journal.bytes;
-  try {
-    if (journalEnd === undefined) journal.append(...lines);
-    const end = journalEnd ?? journal.bytes;
-    return inTransaction(database, () => {
-      advance(database, end);
-      return work(database);
-    });
-  } catch (error) {
-    if (journalEnd === undefined) journal.truncate(start);
-    throw error;
-  }
-}
-
-function withdraw({ withdrawal, journalEnd, isUnknown = false }: Withdraw): number | undefined {
-  const held = known(open().database, withdrawal);
-  if (held === undefined && journalEnd === undefined && !isUnknown) return undefined;
-  return write([withdrawal], journalEnd, (database) => removeFile(database, withdrawal, held));
+/** @param renamed - other files, whose names change because of this one */
+function addFile(database: DatabaseSync, input: Commit, renamed: readonly JournalEntry[]): Committed {
+  for (const other of renamed) rename(database, other);
+  return { sequence: insertBlob(database, input), created: true };
 }
 
 function removeFile(database: DatabaseSync, withdrawal: Withdrawal, held: number | undefined): number {
@@ -165,109 +119,161 @@ function withdrawalOf({ collection, hash, receivedAt }: JournalEntry): Withdrawa
   return { collection, hash, withdrawnAt: receivedAt };
 }
 
-function commitAll(inputs: readonly Commit[]): readonly Committed[] {
-  const { database } = open();
-  const files = inputs.map((input) => {
-    const held = known(database, input.entry);
-    if (held !== undefined) {
-      const former = input.isReadAgain === true ? withdrawalOf(input.entry) : undefined;
-      // The withdrawal is not journaled: a power cut could persist only that line, and the next start would delete the
-      // file.
-      return { input, held, former, lines: former === undefined ? [] : [input.entry], renamed: [] };
-    }
-    const { entry, renamed } = namedEntries(database, input.entry, input.sameName);
-    return { input: { ...input, entry }, held, former: undefined, lines: [...renamed, entry], renamed };
-  });
-  const lines = files.flatMap((file) => file.lines);
-  if (lines.length === 0) return files.map(({ held = 0 }) => ({ sequence: held, created: false }));
-  return write(lines, undefined, (to) =>
-    files.map(({ input, held, former, renamed }) => {
-      if (held !== undefined && former === undefined) return { sequence: held, created: false };
-      if (held !== undefined && former !== undefined) removeFile(to, former, held);
-      for (const other of renamed) rename(to, other);
-      return { sequence: insertBlob(to, input), created: true };
-    }),
-  );
-}
-
-/** A file has a second line if it was renamed, or removed after a failure and uploaded again. */
-function restore(inputs: readonly Commit[]): readonly Committed[] {
-  const journalEnd = inputs.at(-1)?.journalEnd;
-  // Otherwise the whole journal would count as applied.
-  if (journalEnd === undefined) throw new Error("files that are restored need the offset after their lines");
-  return write([], journalEnd, (database) =>
-    inputs.map((input) => {
-      const held = known(database, input.entry);
-      if (held === undefined) return { sequence: insertBlob(database, input), created: true };
-      rename(database, input.entry);
-      return { sequence: held, created: false };
-    }),
-  );
-}
-
 const BY_SEQUENCE = `SELECT ${BLOB_COLUMNS} FROM blobs b JOIN collections c ON c.id = b.collection WHERE b.sequence = ?`;
-
-function replaceReading({ sequence, readAt, ...read }: NewReading): number | undefined {
-  const { database } = open();
-  const row = prepared(database, BY_SEQUENCE).get(sequence);
-  if (row === undefined) return undefined;
-  const entry = toBlob(row);
-  return inTransaction(database, () => {
-    removeFile(database, withdrawalOf({ ...entry, receivedAt: readAt }), sequence);
-    return insertBlob(database, { ...read, entry, journalEnd: undefined });
-  });
-}
 
 /** A line may have 256 KiB. */
 const UNREAD_BYTES = 1024 ** 2;
-let superseded: SupersededLines | undefined;
 
-const writes: CatalogWrites = {
-  open: () => {
-    open(true);
-  },
-  commitAll,
-  restore,
-  replaceReading,
-  withdraw,
-  edit: ({ edits, journalEnd }) => {
-    write(edits, journalEnd, (database) => {
-      for (const edit of edits) storeEdit(database, edit);
-    });
-  },
-  unread: (limit) => {
-    const { database, journal } = open();
-    const from = journalBytes(database);
-    superseded ??= supersededLines(journal.linesFrom(from));
-    const lines: UnappliedLine[] = [];
-    for (const line of journal.linesFrom(from)) {
-      lines.push({ ...line, isSuperseded: superseded.has(line) });
-      if (lines.length >= limit || line.end - from >= UNREAD_BYTES) break;
+export const main = await threadMain((files: CatalogFiles) => {
+  let opened: { readonly database: DatabaseSync; readonly journal: Journal } | undefined;
+
+  /** @param isChecked - at the start of a node, but not each time that a write follows an idle period */
+  function open(isChecked = false) {
+    if (opened !== undefined) return opened;
+    using opening = new DisposableStack();
+    const database = opening.use(openForWriting(files.database, MIGRATIONS));
+    if (isChecked) checkDatabase(database, files.database);
+    limitPageCache(database, "bulkWriter");
+    const journal = opening.adopt(new Journal(files.journal), (one) => one.close());
+    if (journal.bytes < journalBytes(database)) {
+      const reason = "it is shorter than the offset recorded in the catalog";
+      throw new StorageError("INDEX_DAMAGED", { file: files.journal, reason });
     }
-    return lines;
-  },
-  skip: (journalEnd) => {
-    advance(open().database, journalEnd);
-  },
-  follow: ({ start, lines }) => {
-    const { journal } = open();
-    if (journal.bytes !== start)
-      throw new Error(`the journal has ${journal.bytes} bytes, but the new lines start at ${start}`);
-    superseded = undefined;
+    inTransaction(database, () => applySkippedEdits(database, journal));
+    opening.move();
+    opened = { database, journal };
+    return opened;
+  }
+
+  /**
+   * Writes lines to the journal and commits a transaction. Either both happen or none.
+   *
+   * @param journalEnd - offset after the lines, when the journal already has them
+   */
+  function write<T>(
+    lines: readonly (JournalEntry | Withdrawal | Edit)[],
+    journalEnd: number | undefined,
+    work: (database: DatabaseSync) => T,
+  ): T {
+    const { database, journal } = open();
+    const start = journal.bytes;
     try {
-      journal.appendLines(lines);
+      if (journalEnd === undefined) journal.append(...lines);
+      const end = journalEnd ?? journal.bytes;
+      return inTransaction(database, () => {
+        advance(database, end);
+        return work(database);
+      });
     } catch (error) {
-      journal.truncate(start);
+      if (journalEnd === undefined) journal.truncate(start);
       throw error;
     }
-  },
-};
+  }
 
-handleCalls(() => writes, {
-  name: "catalog writer",
-  errorOf: (error) => storageErrorOf(error, files.database),
-  close: () => {
-    opened?.database.close();
-    opened?.journal.close();
-  },
+  function withdraw({ withdrawal, journalEnd, isUnknown = false }: Withdraw): number | undefined {
+    const held = known(open().database, withdrawal);
+    if (held === undefined && journalEnd === undefined && !isUnknown) return undefined;
+    return write([withdrawal], journalEnd, (database) => removeFile(database, withdrawal, held));
+  }
+
+  function commitAll(inputs: readonly Commit[]): readonly Committed[] {
+    const { database } = open();
+    const files = inputs.map((input) => {
+      const held = known(database, input.entry);
+      if (held !== undefined) {
+        const former = input.isReadAgain === true ? withdrawalOf(input.entry) : undefined;
+        // The withdrawal is not journaled: a power cut could persist only that line, and the next start would delete the
+        // file.
+        return { input, held, former, lines: former === undefined ? [] : [input.entry], renamed: [] };
+      }
+      const { entry, renamed } = namedEntries(database, input.entry, input.sameName);
+      return { input: { ...input, entry }, held, former: undefined, lines: [...renamed, entry], renamed };
+    });
+    const lines = files.flatMap((file) => file.lines);
+    if (lines.length === 0) return files.map(({ held = 0 }) => ({ sequence: held, created: false }));
+    return write(lines, undefined, (to) =>
+      files.map(({ input, held, former, renamed }) => {
+        if (held !== undefined && former === undefined) return { sequence: held, created: false };
+        if (former !== undefined) removeFile(to, former, held);
+        return addFile(to, input, renamed);
+      }),
+    );
+  }
+
+  /** A file has a second line if it was renamed, or removed after a failure and uploaded again. */
+  function restore(inputs: readonly Commit[]): readonly Committed[] {
+    const journalEnd = inputs.at(-1)?.journalEnd;
+    // Otherwise the whole journal would count as applied.
+    if (journalEnd === undefined) throw new Error("files that are restored need the offset after their lines");
+    return write([], journalEnd, (database) =>
+      inputs.map((input) => {
+        const held = known(database, input.entry);
+        if (held === undefined) return { sequence: insertBlob(database, input), created: true };
+        rename(database, input.entry);
+        return { sequence: held, created: false };
+      }),
+    );
+  }
+
+  function replaceReading({ sequence, readAt, ...read }: NewReading): number | undefined {
+    const { database } = open();
+    const row = prepared(database, BY_SEQUENCE).get(sequence);
+    if (row === undefined) return undefined;
+    const entry = toBlob(row);
+    return inTransaction(database, () => {
+      removeFile(database, withdrawalOf({ ...entry, receivedAt: readAt }), sequence);
+      return insertBlob(database, { ...read, entry, journalEnd: undefined });
+    });
+  }
+  let superseded: SupersededLines | undefined;
+
+  const writes: CatalogWrites = {
+    open: () => {
+      open(true);
+    },
+    commitAll,
+    restore,
+    replaceReading,
+    withdraw,
+    edit: ({ edits, journalEnd }) => {
+      write(edits, journalEnd, (database) => {
+        for (const edit of edits) storeEdit(database, edit);
+      });
+    },
+    unread: (limit) => {
+      const { database, journal } = open();
+      const from = journalBytes(database);
+      superseded ??= supersededLines(journal.linesFrom(from));
+      const lines: UnappliedLine[] = [];
+      for (const line of journal.linesFrom(from)) {
+        lines.push({ ...line, isSuperseded: superseded.has(line) });
+        if (lines.length >= limit || line.end - from >= UNREAD_BYTES) break;
+      }
+      return lines;
+    },
+    skip: (journalEnd) => {
+      advance(open().database, journalEnd);
+    },
+    follow: ({ start, lines }) => {
+      const { journal } = open();
+      if (journal.bytes !== start)
+        throw new Error(`the journal has ${journal.bytes} bytes, but the new lines start at ${start}`);
+      superseded = undefined;
+      try {
+        journal.appendLines(lines);
+      } catch (error) {
+        journal.truncate(start);
+        throw error;
+      }
+    },
+  };
+
+  handleCalls(() => writes, {
+    name: "catalog writer",
+    errorOf: (error) => storageErrorOf(error, files.database),
+    close: () => {
+      opened?.database.close();
+      opened?.journal.close();
+    },
+  });
 });

@@ -1,7 +1,7 @@
 /** A parser thread. It keeps untrusted files out of the main thread and has a memory limit. */
 
-import { workerData } from "node:worker_threads";
 import { epochSecondsOf } from "../../contract/timestamp.ts";
+import { threadMain } from "../../platform/threads/this-thread.ts";
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import type { ArchiveReport } from "../captures/archive-report.ts";
 import { readCaptures } from "../captures/read-captures.ts";
@@ -15,7 +15,6 @@ import type { ByteSource, CaptureRow } from "../warc/record.ts";
 import type { ParseCalls, PlaceInput, SmallParseResult } from "./archive-parser.ts";
 import { HashingSource, ReadProgress } from "./hashing-source.ts";
 
-const files = new FileLocations(workerData as LocationSettings);
 /** Maximum number of captures of a small file, which are held in memory. */
 const MAX_ROWS = 2_000;
 
@@ -62,33 +61,40 @@ async function parse(source: ByteSource, spool: string, isIndexFile = false): Re
   return { reading: readingOf(report), captures: rows.rows, advice };
 }
 
-async function withHashing<T>(
-  { place, startSizes, progress }: PlaceInput,
-  work: (source: HashingSource) => Promise<T>,
-): Promise<T> {
-  await using opened = await files.inPlace.open(place);
-  const interrupted = () =>
-    new StorageError("SOURCE_UNAVAILABLE", { source: place.file.source, reason: "reading it was interrupted" });
-  return await work(new HashingSource(opened, startSizes, new ReadProgress(progress), interrupted));
-}
+export const main = await threadMain((options: LocationSettings) => {
+  const files = new FileLocations(options);
 
-const calls: ParseCalls = {
-  parseSmall: async (files) => {
-    const readings: (SmallParseResult | undefined)[] = [];
-    for (const bytes of files) readings.push(await readSmall(bytes));
-    return readings;
-  },
-  parse: async ({ spool, isIndexFile, ...file }) => {
-    if ("place" in file)
-      return withHashing(file, async (source) => ({ ...(await parse(source, spool)), hashes: await source.finish() }));
-    await using source = await ("hash" in file ? files.open(file.hash) : openFileSource(file.path));
-    return await parse(source, spool, isIndexFile);
-  },
-  hash: (input) => withHashing(input, (source) => source.finish()),
-};
+  async function withHashing<T>(
+    { place, startSizes, progress }: PlaceInput,
+    work: (source: HashingSource) => Promise<T>,
+  ): Promise<T> {
+    await using opened = await files.inPlace.open(place);
+    const interrupted = () =>
+      new StorageError("SOURCE_UNAVAILABLE", { source: place.file.source, reason: "reading it was interrupted" });
+    return await work(new HashingSource(opened, startSizes, new ReadProgress(progress), interrupted));
+  }
 
-handleCalls(() => calls, {
-  name: "archive reader",
-  errorOf: (error) => storageErrorOf(error, ""),
-  close: () => void files[Symbol.asyncDispose](),
+  const calls: ParseCalls = {
+    parseSmall: async (files) => {
+      const readings: (SmallParseResult | undefined)[] = [];
+      for (const bytes of files) readings.push(await readSmall(bytes));
+      return readings;
+    },
+    parse: async ({ spool, isIndexFile, ...file }) => {
+      if ("place" in file)
+        return withHashing(file, async (source) => ({
+          ...(await parse(source, spool)),
+          hashes: await source.finish(),
+        }));
+      await using source = await ("hash" in file ? files.open(file.hash) : openFileSource(file.path));
+      return await parse(source, spool, isIndexFile);
+    },
+    hash: (input) => withHashing(input, (source) => source.finish()),
+  };
+
+  handleCalls(() => calls, {
+    name: "archive reader",
+    errorOf: (error) => storageErrorOf(error, ""),
+    close: () => void files[Symbol.asyncDispose](),
+  });
 });

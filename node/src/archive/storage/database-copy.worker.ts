@@ -1,5 +1,6 @@
 /** A thread that copies SQLite databases while others write them, and reads what a copy of the catalog contains. */
 import { DatabaseSync } from "node:sqlite";
+import { threadMain } from "../../platform/threads/this-thread.ts";
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import { journalBytes } from "../catalog/journal-bytes.ts";
 import type { DatabaseCopyCalls } from "./database-copy.ts";
@@ -27,4 +28,6 @@ const calls: DatabaseCopyCalls = {
   },
 };
 
-handleCalls(() => calls, { name: "database copier", errorOf: (error) => storageErrorOf(error, "") });
+export const main = await threadMain(() => {
+  handleCalls(() => calls, { name: "database copier", errorOf: (error) => storageErrorOf(error, "") });
+});

@@ -5,12 +5,13 @@
 import { hash, randomUUID } from "node:crypto";
 import type { ArchiveServices } from "../../archive/archive.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
+import { perThread } from "../../platform/threads/this-thread.ts";
 import { READ, type Validity } from "../../protocol/read-messages.ts";
 
 export type VersionServices = Pick<ArchiveServices, "blobs" | "holdings" | "withdrawals" | "withdrawnPages">;
 
 /** The same for all listeners. It also keeps peers from testing guesses of hidden rules against a version. */
-const PROCESS = randomUUID();
+const processId = perThread(() => randomUUID());
 /** The end of an embargo changes no version. A cache may delay it by this share of its length. */
 const EMBARGO_SHARE = 0.01;
 const QUERY_MS = 10_000;
@@ -35,7 +36,7 @@ export class ShownVersions {
     const newest = await Promise.all(readable.map(({ name }) => this.#newestOf(name)));
     const embargoes = readable.flatMap(({ embargoSeconds }) => (embargoSeconds > 0 ? embargoSeconds * 1_000 : []));
     return {
-      version: hash("sha256", JSON.stringify([PROCESS, state, digest, newest]), "base64url").slice(0, 22),
+      version: hash("sha256", JSON.stringify([processId(), state, digest, newest]), "base64url").slice(0, 22),
       max_age_ms: Math.floor(Math.min(READ.maxAgeMs, EMBARGO_SHARE * Math.min(...embargoes))),
     };
   }

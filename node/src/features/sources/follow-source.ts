@@ -95,7 +95,7 @@ export class FollowedSource {
       settings.onChange("collections", reconsider),
       settings.onChange("allowInBrowser", reconsider),
       ...this.#checkWhenUnavailable(),
-      folderGate.onRecovery(() => {
+      folderGate().onRecovery(() => {
         if ("folder" in this.#entry.value.from && this.#result.problems.length > 0) this.#scheduler.runNow();
       }),
     ];

@@ -5,13 +5,14 @@
 
 import { open, readFile, rename, rm } from "node:fs/promises";
 import { dirname, resolve, sep } from "node:path";
+import { perThread } from "../threads/this-thread.ts";
 import { syncFolder } from "./folder-sync.ts";
 import { withReserve } from "./space-reserve.ts";
 
 const PRIVATE_MODE = 0o600;
 
 /** The end of this thread's last unfinished write to each file, by absolute path. None of them rejects. */
-const unfinished = new Map<string, Promise<void>>();
+const unfinished = perThread(() => new Map<string, Promise<void>>());
 
 /** @returns `undefined` when there is no such file */
 export async function readIfExists(file: string): Promise<string | undefined> {
@@ -27,19 +28,19 @@ export async function readIfExists(file: string): Promise<string | undefined> {
 export function writeDurably(file: string, content: string | Uint8Array): Promise<void> {
   const path = resolve(file);
   const write = (): Promise<void> => withReserve(file, () => replace(file, content));
-  const written = unfinished.get(path)?.then(write) ?? write();
+  const written = unfinished().get(path)?.then(write) ?? write();
   const forget = (): void => {
-    if (unfinished.get(path) === ended) unfinished.delete(path);
+    if (unfinished().get(path) === ended) unfinished().delete(path);
   };
   const ended = written.then(forget, forget);
-  unfinished.set(path, ended);
+  unfinished().set(path, ended);
   return written;
 }
 
 /** Waits until the writes that this thread has begun below the folder have succeeded or failed. */
 export async function untilWritten(folder: string): Promise<void> {
   const prefix = resolve(folder) + sep;
-  for (const [path, ended] of [...unfinished]) if (path.startsWith(prefix)) await ended;
+  for (const [path, ended] of [...unfinished()]) if (path.startsWith(prefix)) await ended;
 }
 
 async function replace(file: string, content: string | Uint8Array): Promise<void> {

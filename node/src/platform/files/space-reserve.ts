@@ -15,6 +15,7 @@ import {
 } from "node:fs";
 import { join, resolve, sep } from "node:path";
 import { dataFiles } from "../config/data-files.ts";
+import { perThread } from "../threads/this-thread.ts";
 
 interface Amount {
   readonly bytes: number;
@@ -40,17 +41,17 @@ const SQLITE_FULL = 13;
 const FULL: ReadonlySet<unknown> = new Set(["ENOSPC", "EDQUOT", "DISK_FULL"]);
 
 /** The data folders that this thread has locked. */
-const dataFolders = new Set<string>();
+const dataFolders = perThread(() => new Set<string>());
 
 /** Makes room for a start. Disposing of the result takes it back, before something else can fill it. */
 export function openReserve(dataDir: string): Disposable {
   const folder = resolve(dataDir);
   const before = reserved(folder);
-  dataFolders.add(folder);
+  dataFolders().add(folder);
   if (lacksHeadroom(folder)) makeRoom(folder);
   return {
     [Symbol.dispose]: () => {
-      dataFolders.delete(folder);
+      dataFolders().delete(folder);
       growTo(folder, before);
     },
   };
@@ -96,7 +97,7 @@ export async function withReserve<T>(path: string, write: () => Promise<T>): Pro
     try {
       return await write();
     } catch (error) {
-      const dataDir = [...dataFolders].find((folder) => (resolve(path) + sep).startsWith(folder + sep));
+      const dataDir = [...dataFolders()].find((folder) => (resolve(path) + sep).startsWith(folder + sep));
       if (dataDir === undefined) throw error;
       if (retries === 0) refilling.use(postponeRefill(dataDir));
       if (!releaseReserve(dataDir, error, retries)) throw error;
@@ -139,18 +140,18 @@ function canWrite(dataDir: string): boolean {
   }
 }
 
-const retriedWrites = new Map<string, { readonly before: Amount; writes: number }>();
+const retriedWrites = perThread(() => new Map<string, { readonly before: Amount; writes: number }>());
 
 /** The last of several writes refills the reserve, so that none loses the space that it is about to use. */
 function postponeRefill(dataDir: string): Disposable {
-  const current = retriedWrites.get(dataDir) ?? { before: reserved(dataDir), writes: 0 };
-  retriedWrites.set(dataDir, current);
+  const current = retriedWrites().get(dataDir) ?? { before: reserved(dataDir), writes: 0 };
+  retriedWrites().set(dataDir, current);
   current.writes += 1;
   return {
     [Symbol.dispose]: () => {
       current.writes -= 1;
       if (current.writes > 0) return;
-      retriedWrites.delete(dataDir);
+      retriedWrites().delete(dataDir);
       growTo(dataDir, current.before);
     },
   };
@@ -178,7 +179,7 @@ function release(dataDir: string, wanted: Amount): boolean {
 /** Stops where the volume is full. */
 function growTo(dataDir: string, target: Amount): void {
   const { bytes, inodes } = reserved(dataDir);
-  if ((bytes >= target.bytes && inodes >= target.inodes) || retriedWrites.has(resolve(dataDir))) return;
+  if ((bytes >= target.bytes && inodes >= target.inodes) || retriedWrites().has(resolve(dataDir))) return;
   const { reserve } = dataFiles(dataDir);
   unlessFailing(() => mkdirSync(reserve));
   unlessFailing(() => {

@@ -3,6 +3,7 @@ import { lookup as systemLookup } from "node:dns/promises";
 import { isIP } from "node:net";
 import { isInKubernetes } from "../config/env.ts";
 import { unlessAborted, untilAborted } from "../lifecycle/unless-aborted.ts";
+import { perThread } from "../threads/this-thread.ts";
 import { type AddressRule, forbidden, forbiddenName } from "./address-filter.ts";
 import { PeerError } from "./errors.ts";
 import { type Destination, isLocal, parseNoProxy } from "./no-proxy.ts";
@@ -137,18 +138,18 @@ async function lookUp(host: string, endpoint: string, lookup: Lookup, signal: Ab
 }
 
 /** Until when each name is not looked up again. */
-const silentNames = new Map<string, number>();
+const silentNames = perThread(() => new Map<string, number>());
 
 /** @returns no addresses if the name cannot be resolved here */
 async function lookUpIfPossible(host: string, lookup: Lookup): Promise<string[]> {
-  if ((silentNames.get(host) ?? 0) > performance.now()) return [];
+  if ((silentNames().get(host) ?? 0) > performance.now()) return [];
   const query = lookup(host).catch(() => []);
   const found = await untilAborted(query, AbortSignal.timeout(OPTIONAL_LOOKUP_MS));
   if (found !== undefined) return found.map(({ address }) => address);
-  if (silentNames.size >= MAX_SILENT_NAMES) silentNames.clear();
-  silentNames.set(host, performance.now() + SILENT_MS);
+  if (silentNames().size >= MAX_SILENT_NAMES) silentNames().clear();
+  silentNames().set(host, performance.now() + SILENT_MS);
   // The resolver was only slow: the next connection is checked again.
-  void query.then((late) => late.length > 0 && silentNames.delete(host));
+  void query.then((late) => late.length > 0 && silentNames().delete(host));
   return [];
 }
 

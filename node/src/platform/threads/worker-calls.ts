@@ -3,11 +3,12 @@
  * parsing untrusted files. The first call starts the thread. When the thread dies, its calls fail, and the next call
  * starts a new one. Coded errors keep their type and code.
  */
-import { parentPort, type ResourceLimits, Worker } from "node:worker_threads";
+import { type ResourceLimits, Worker } from "node:worker_threads";
 import { CodedError, codedErrorOf, messageOf } from "../../contract/coded-error.ts";
 import { releaseMemoryWhenIdle } from "../lifecycle/idle-memory.ts";
 import { unlessAborted } from "../lifecycle/unless-aborted.ts";
 import { ThreadError } from "./errors.ts";
+import { thisThread } from "./this-thread.ts";
 import { type WorkLimits, watchWork } from "./work-limits.ts";
 
 export interface WorkerOptions {
@@ -236,7 +237,7 @@ export function handleCalls<S extends Signatures>(
   handlers: () => S,
   { name, errorOf, close }: CallHandlerOptions,
 ): void {
-  const port = parentPort;
+  const { port } = thisThread();
   if (port === null) throw new Error(`${name} runs as a worker thread`);
   port.postMessage({ id: 0, up: true });
   releaseMemoryWhenIdle();

@@ -1,4 +1,6 @@
 /** The thread that reads documents. It checks its CPU time between pages and returns what it has when time is up. */
+
+import { threadMain } from "../../platform/threads/this-thread.ts";
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import { threadCpuMs } from "../index/thread-time.ts";
 import type { DocumentCalls } from "./document-reader.ts";
@@ -15,4 +17,6 @@ const calls: DocumentCalls = {
   },
 };
 
-handleCalls(() => calls, { name: "document reader" });
+export const main = await threadMain(() => {
+  handleCalls(() => calls, { name: "document reader" });
+});

@@ -4,9 +4,9 @@
  */
 
 import { availableParallelism } from "node:os";
-import { parentPort, workerData } from "node:worker_threads";
 import { releaseMemoryWhenIdle } from "../../platform/lifecycle/idle-memory.ts";
 import { spareMemoryBytes } from "../../platform/limits/machine.ts";
+import { threadMain } from "../../platform/threads/this-thread.ts";
 import { createDocumentReader } from "../documents/document-reader.ts";
 import { CommitSchedule, commit, removeWithdrawn, reportSetAside, reportSkipped } from "./commits.ts";
 import { FullTextError } from "./errors.ts";
@@ -21,6 +21,7 @@ import {
   type IndexerThreadData,
 } from "./indexer.ts";
 import { PagePool } from "./page-pool.ts";
+import type { StoreKind } from "./prepare-page.ts";
 import { renewDocuments, retryOmissions } from "./renew-documents.ts";
 import { inodeOf, isDamage, setAside } from "./schema.ts";
 import type { OpenIndexSource } from "./source.ts";
@@ -33,125 +34,130 @@ const BYTES_PER_START = 4 * 1024 ** 2;
 /** No command announces the end of a load, for which the full text waits. */
 const LOADING_POLL_MS = 250;
 
-const options = workerData as IndexerThreadData;
-const port = parentPort;
-if (port === null) throw new Error("indexer.worker.ts runs as a worker thread");
+const storeOf = ({ exportTo }: IndexerThreadData): StoreKind => (exportTo === undefined ? "embedded" : "opensearch");
 
-const beat = new Int32Array(options.beat);
-// The first heartbeat signals that the code has loaded.
-Atomics.add(beat, 0, 1);
-const heartbeatTimer = setInterval(() => Atomics.add(beat, 0, 1), heartbeatMs(options.stallMs));
-releaseMemoryWhenIdle();
-const post = (event: IndexerEvent | IdleReport): void => port.postMessage(event);
-const stop = new AbortController();
-let wake = (): void => {};
-let awake = true;
-let rebuild = false;
-let withoutText = new Set(options.withoutText);
-let commands = 0;
-let lastCommandMs = performance.now();
-
-port.on("message", (command: IndexerCommand) => {
-  commands += 1;
-  lastCommandMs = performance.now();
-  if (command.kind === "rebuild") {
-    // The damaged file was already replaced.
-    if (inodeOf(options.file) !== command.inode) return;
-    rebuild = true;
-  }
-  if (command.kind === "without-text") withoutText = new Set(command.collections);
-  else if (command.kind !== "wake") stop.abort();
-  awake = true;
-  wake();
-});
-
-/** Waits for a message, or until the poll interval is over; returns at once when a message came in the meantime. */
-async function sleep(pollMs = options.pollMs): Promise<void> {
-  if (!awake) {
-    await new Promise<void>((resolve) => {
-      const timer = setTimeout(resolve, pollMs);
-      wake = () => {
-        clearTimeout(timer);
-        resolve();
-      };
-    });
-  }
-  awake = false;
+/** Does all the work that is due. */
+async function catchUp(deps: FollowDeps, signal: AbortSignal): Promise<void> {
+  await removeWithdrawn(deps, signal);
+  await followBlobs(deps, signal);
+  // After a withdrawal, another file may hold their originals.
+  await resolveDueRevisits(deps, new CommitSchedule(deps.nowMs), signal);
+  commit(deps);
+  await indexSkipped(deps, signal);
+  await retryFailed(deps, signal);
+  if (!signal.aborted) await renewDocuments(deps, signal);
+  await retryOmissions(deps, signal);
 }
 
-/** Files that wait for a loading source, and retries, need the poll: no command announces them. */
-async function isIdle({ source, writer }: FollowDeps): Promise<boolean> {
-  if (options.idleMs === undefined || performance.now() < lastCommandMs + options.idleMs) return false;
-  if (writer.setAside(1).length > 0 || writer.revisits.nextDue(Number.MAX_SAFE_INTEGER) !== undefined) return false;
-  if (writer.omissions.isWaiting) return false;
-  const waiting = await source.blobsAfter(writer.cursor.sequence, 1);
-  return waiting.length === 0;
-}
+export const main = await threadMain(async (options: IndexerThreadData, port) => {
+  const beat = new Int32Array(options.beat);
+  // The first heartbeat signals that the code has loaded.
+  Atomics.add(beat, 0, 1);
+  const heartbeatTimer = setInterval(() => Atomics.add(beat, 0, 1), heartbeatMs(options.stallMs));
+  releaseMemoryWhenIdle();
+  const post = (event: IndexerEvent | IdleReport): void => port.postMessage(event);
+  const stop = new AbortController();
+  let wake = (): void => {};
+  let awake = true;
+  let rebuild = false;
+  let withoutText = new Set(options.withoutText);
+  let commands = 0;
+  let lastCommandMs = performance.now();
 
-const module = (await import(options.sourceModule)) as { readonly openIndexSource: OpenIndexSource };
-const archive = await module.openIndexSource(options.sourceOptions);
-const documents = createDocumentReader();
-const pages = new PagePool({
-  store: options.exportTo === undefined ? "embedded" : "opensearch",
-  // This follows the processor limit of a container.
-  maxExtraThreads: Math.min(availableParallelism() - 1, MAX_EXTRA_THREADS),
-  bytesPerStart: BYTES_PER_START,
-  spareMemoryBytes,
-  onSlowed: (reason) => post({ kind: "slowed", reason }),
-  cpuMs: threadCpuMs,
-});
-try {
-  const parts = { file: options.file, source: archive, post };
-  await using target =
-    options.exportTo === undefined
-      ? openEmbeddedTarget(parts)
-      : (await import("../opensearch/export-target.ts")).openExportTarget(parts, options.exportTo);
-  const { writer, source } = target;
-  if (options.isAttemptDiscounted) writer.discountAttempt();
-  const { program, lastEnd } = options;
-  const nowMs = (): number => performance.now();
-  const deps: FollowDeps = {
-    source,
-    writer,
-    post: target.post,
-    documents,
-    nowMs,
-    pages,
+  port.on("message", (command: IndexerCommand) => {
+    commands += 1;
+    lastCommandMs = performance.now();
+    if (command.kind === "rebuild") {
+      // The damaged file was already replaced.
+      if (inodeOf(options.file) !== command.inode) return;
+      rebuild = true;
+    }
+    if (command.kind === "without-text") withoutText = new Set(command.collections);
+    else if (command.kind !== "wake") stop.abort();
+    awake = true;
+    wake();
+  });
+
+  /** Waits for a message, or until the poll interval is over; returns at once when a message came in the meantime. */
+  async function sleep(pollMs = options.pollMs): Promise<void> {
+    if (!awake) {
+      await new Promise<void>((resolve) => {
+        const timer = setTimeout(resolve, pollMs);
+        wake = () => {
+          clearTimeout(timer);
+          resolve();
+        };
+      });
+    }
+    awake = false;
+  }
+
+  /** Files that wait for a loading source, and retries, need the poll: no command announces them. */
+  async function isIdle({ source, writer }: FollowDeps): Promise<boolean> {
+    if (options.idleMs === undefined || performance.now() < lastCommandMs + options.idleMs) return false;
+    if (writer.setAside(1).length > 0 || writer.revisits.nextDue(Number.MAX_SAFE_INTEGER) !== undefined) return false;
+    if (writer.omissions.isWaiting) return false;
+    const waiting = await source.blobsAfter(writer.cursor.sequence, 1);
+    return waiting.length === 0;
+  }
+
+  const module = (await import(options.sourceModule)) as { readonly openIndexSource: OpenIndexSource };
+  const archive = await module.openIndexSource(options.sourceOptions);
+  const documents = createDocumentReader();
+  const pages = new PagePool({
+    store: storeOf(options),
+    // This follows the processor limit of a container.
+    maxExtraThreads: Math.min(availableParallelism() - 1, MAX_EXTRA_THREADS),
+    bytesPerStart: BYTES_PER_START,
+    spareMemoryBytes,
+    onSlowed: (reason) => post({ kind: "slowed", reason }),
     cpuMs: threadCpuMs,
-    pause: sleep,
-    program,
-    lastEnd,
-    isOff: (collection) => withoutText.has(collection),
-  };
-  // Readers must not see withdrawn text, and a power cut may have undone the last removals.
-  await removeWithdrawn(deps, stop.signal);
-  reportSetAside(deps);
-  if (writer.skipped.firsts().size > 0) reportSkipped(deps);
-  target.post({ kind: "ready", sequence: writer.cursor.sequence, withdrawn: writer.withdrawn });
-  while (!stop.signal.aborted) {
-    const handled = commands;
+  });
+  try {
+    const parts = { file: options.file, source: archive, post };
+    await using target =
+      options.exportTo === undefined
+        ? openEmbeddedTarget(parts)
+        : (await import("../opensearch/export-target.ts")).openExportTarget(parts, options.exportTo);
+    const { writer, source } = target;
+    if (options.isAttemptDiscounted) writer.discountAttempt();
+    const { program, lastEnd } = options;
+    const nowMs = (): number => performance.now();
+    const deps: FollowDeps = {
+      source,
+      writer,
+      post: target.post,
+      documents,
+      nowMs,
+      pages,
+      cpuMs: threadCpuMs,
+      pause: sleep,
+      program,
+      lastEnd,
+      isOff: (collection) => withoutText.has(collection),
+    };
+    // Readers must not see withdrawn text, and a power cut may have undone the last removals.
     await removeWithdrawn(deps, stop.signal);
-    await followBlobs(deps, stop.signal);
-    // After a withdrawal, another file may hold their originals.
-    await resolveDueRevisits(deps, new CommitSchedule(nowMs), stop.signal);
-    commit(deps);
-    await indexSkipped(deps, stop.signal);
-    await retryFailed(deps, stop.signal);
-    if (!stop.signal.aborted) await renewDocuments(deps, stop.signal);
-    await retryOmissions(deps, stop.signal);
-    // Each of these threads uses up to 100 MB.
+    reportSetAside(deps);
+    if (writer.skipped.firsts().size > 0) reportSkipped(deps);
+    target.post({ kind: "ready", sequence: writer.cursor.sequence, withdrawn: writer.withdrawn });
+    while (!stop.signal.aborted) {
+      const handled = commands;
+      await catchUp(deps, stop.signal);
+      // Each of these threads uses up to 100 MB.
+      await Promise.all([documents.end(), pages.end()]);
+      if (await isIdle(deps)) post({ kind: "idle", commands: handled });
+      await sleep(source.isLoading?.() === true ? LOADING_POLL_MS : options.pollMs);
+    }
+    if (rebuild) throw new FullTextError("INDEX_DAMAGED", { file: options.file });
+  } catch (error) {
+    rebuild ||= isDamage(error);
+    throw error;
+  } finally {
+    clearInterval(heartbeatTimer);
     await Promise.all([documents.end(), pages.end()]);
-    if (await isIdle(deps)) post({ kind: "idle", commands: handled });
-    await sleep(source.isLoading?.() === true ? LOADING_POLL_MS : options.pollMs);
+    await archive.close();
+    if (rebuild) setAside(options.file);
   }
-  if (rebuild) throw new FullTextError("INDEX_DAMAGED", { file: options.file });
-} catch (error) {
-  rebuild ||= isDamage(error);
-  throw error;
-} finally {
-  clearInterval(heartbeatTimer);
-  await Promise.all([documents.end(), pages.end()]);
-  await archive.close();
-  if (rebuild) setAside(options.file);
-}
-port.close();
+  port.close();
+});

@@ -4,9 +4,9 @@
  */
 import type { DatabaseSync } from "node:sqlite";
 import { setTimeout as delay } from "node:timers/promises";
-import { workerData } from "node:worker_threads";
 import { prepared } from "../../archive/storage/database.ts";
 import { tuneEngineForSearch } from "../../platform/lifecycle/engine-flags.ts";
+import { threadMain } from "../../platform/threads/this-thread.ts";
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import { FullTextError } from "../index/errors.ts";
 import { hasBorrowedTexts, inodeOf, isDamage, openReader } from "../index/schema.ts";
@@ -29,8 +29,6 @@ function pageTitles(
   const rows = prepared(database, sql).all({ collection, urlkeys: JSON.stringify(urlkeys) });
   return new Map(rows.map((row) => [String(row["urlkey"]), String(row["title"])]));
 }
-
-const { file } = workerData as { readonly file: string };
 /** Pause between attempts to open a database that the indexer is about to create. */
 const RETRY_MS = 250;
 
@@ -40,69 +38,71 @@ interface OpenIndex {
   readonly matcher: Matcher;
 }
 
-function open(): OpenIndex {
-  const inode = inodeOf(file);
-  const database = openReader(file);
-  try {
-    const matcher = new Matcher(database, () => performance.now());
-    matcher.refresh();
-    return { inode, database, matcher };
-  } catch (error) {
-    database.close();
-    throw error;
-  }
-}
-
-/** Waits while there is no database yet; `undefined` for a damaged one, which the first query then reports. */
-async function openFirst(): Promise<OpenIndex | undefined> {
-  for (;;) {
+export const main = await threadMain(async ({ file }: { readonly file: string }) => {
+  function open(): OpenIndex {
+    const inode = inodeOf(file);
+    const database = openReader(file);
     try {
-      return open();
+      const matcher = new Matcher(database, () => performance.now());
+      matcher.refresh();
+      return { inode, database, matcher };
     } catch (error) {
-      if (isDamage(error)) return undefined;
+      database.close();
+      throw error;
     }
-    await delay(RETRY_MS);
   }
-}
 
-// The thread reports that it is ready only afterwards, because opening a large index takes longer than a query may.
-let index = await openFirst();
+  /** Waits while there is no database yet; `undefined` for a damaged one, which the first query then reports. */
+  async function openFirst(): Promise<OpenIndex | undefined> {
+    for (;;) {
+      try {
+        return open();
+      } catch (error) {
+        if (isDamage(error)) return undefined;
+      }
+      await delay(RETRY_MS);
+    }
+  }
 
-/** The open database, or its replacement. Until the replacement exists, the old one is still used. */
-function current(): OpenIndex {
-  index ??= open();
-  const inode = inodeOf(file);
-  if (inode === undefined || inode === index.inode) return index;
-  const replaced = open();
-  index.database.close();
-  index = replaced;
-  return index;
-}
+  // The thread reports that it is ready only afterwards, because opening a large index takes longer than a query may.
+  let index = await openFirst();
 
-const calls = {
-  match: ({ query, range, softMs }) => {
-    const { matcher } = current();
-    return matcher.match(query, range, performance.now() + softMs);
-  },
-  candidates: ({ query, range, softMs }) => {
-    const { matcher } = current();
-    return matcher.candidates(query, range, performance.now() + softMs);
-  },
-  list: ({ query, after, softMs }) => {
-    const { matcher, inode } = current();
-    return matcher.list(query, { index: `file ${inode}`, after }, performance.now() + softMs);
-  },
-  profile: ({ scopes, known, softMs }) => {
-    const { matcher } = current();
-    return matcher.profile(scopes, known, performance.now() + softMs);
-  },
-  inventory: ({ scope, known, softMs }) => current().matcher.inventory(scope, known, performance.now() + softMs),
-  titles: ({ collection, urlkeys }) => pageTitles(current().database, collection, urlkeys),
-} satisfies { [Name in keyof ReaderCalls]: (...input: Parameters<ReaderCalls[Name]>) => unknown };
+  /** The open database, or its replacement. Until the replacement exists, the old one is still used. */
+  function current(): OpenIndex {
+    index ??= open();
+    const inode = inodeOf(file);
+    if (inode === undefined || inode === index.inode) return index;
+    const replaced = open();
+    index.database.close();
+    index = replaced;
+    return index;
+  }
 
-tuneEngineForSearch();
-handleCalls(() => calls, {
-  name: "full-text reader",
-  errorOf: (error) =>
-    isDamage(error) ? new FullTextError("INDEX_DAMAGED", { file, inode: index?.inode ?? inodeOf(file) }) : undefined,
+  const calls = {
+    match: ({ query, range, softMs }) => {
+      const { matcher } = current();
+      return matcher.match(query, range, performance.now() + softMs);
+    },
+    candidates: ({ query, range, softMs }) => {
+      const { matcher } = current();
+      return matcher.candidates(query, range, performance.now() + softMs);
+    },
+    list: ({ query, after, softMs }) => {
+      const { matcher, inode } = current();
+      return matcher.list(query, { index: `file ${inode}`, after }, performance.now() + softMs);
+    },
+    profile: ({ scopes, known, softMs }) => {
+      const { matcher } = current();
+      return matcher.profile(scopes, known, performance.now() + softMs);
+    },
+    inventory: ({ scope, known, softMs }) => current().matcher.inventory(scope, known, performance.now() + softMs),
+    titles: ({ collection, urlkeys }) => pageTitles(current().database, collection, urlkeys),
+  } satisfies { [Name in keyof ReaderCalls]: (...input: Parameters<ReaderCalls[Name]>) => unknown };
+
+  tuneEngineForSearch();
+  handleCalls(() => calls, {
+    name: "full-text reader",
+    errorOf: (error) =>
+      isDamage(error) ? new FullTextError("INDEX_DAMAGED", { file, inode: index?.inode ?? inodeOf(file) }) : undefined,
+  });
 });

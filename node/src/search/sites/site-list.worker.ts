@@ -1,9 +1,9 @@
 /** The thread of `site-list.ts`, the only one that opens `sites.db`. */
 import { setTimeout as pause } from "node:timers/promises";
-import { workerData } from "node:worker_threads";
 import { FileLocations } from "../../archive/locations/file-locations.ts";
 import { openForReading } from "../../archive/storage/database.ts";
 import { storageErrorOf } from "../../archive/storage/errors.ts";
+import { threadMain } from "../../platform/threads/this-thread.ts";
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import { CatalogFollower, followsCatalog } from "./catalog-follower.ts";
 import { PageTitles } from "./page-titles.ts";
@@ -17,65 +17,66 @@ import { SiteView, siteOfHost, type ViewInput } from "./site-view.ts";
 /** A query that finds changes waits this long for them, which is enough for a few sites. */
 const WAIT_MS = 40;
 
-const paths = workerData as SiteListFiles;
-let calls: SiteListCalls | undefined;
+export const main = await threadMain((paths: SiteListFiles) => {
+  let calls: SiteListCalls | undefined;
 
-function open(): SiteListCalls {
-  const catalog = openForReading(paths.catalog);
-  const database = openSiteDatabase(paths.sites, (opened) => followsCatalog(opened, catalog));
-  const follower = new CatalogFollower(database, catalog);
-  const views = new Map<string, SiteView>();
-  const files = new FileLocations(paths.locations);
-  const builder = new SiteBuilder({ database, follower, views, files });
-  const pageTitles = new PageTitles(files);
+  function open(): SiteListCalls {
+    const catalog = openForReading(paths.catalog);
+    const database = openSiteDatabase(paths.sites, (opened) => followsCatalog(opened, catalog));
+    const follower = new CatalogFollower(database, catalog);
+    const views = new Map<string, SiteView>();
+    const files = new FileLocations(paths.locations);
+    const builder = new SiteBuilder({ database, follower, views, files });
+    const pageTitles = new PageTitles(files);
 
-  const restricted = (input: ViewInput): SiteView => {
-    const view = views.get(input.collection) ?? new SiteView(database, input.collection);
-    view.apply(input, new Date());
-    views.set(input.collection, view);
-    follower.applyWithdrawals();
-    return view;
-  };
-  const current = async (input: ViewInput): Promise<SiteView> => {
-    const view = restricted(input);
-    if (builder.running !== undefined || !builder.hasWork(input.collection)) return view;
-    await Promise.race([builder.start(), pause(WAIT_MS)]);
-    return restricted(input);
-  };
-  return {
-    list: async ({ view, query }) => {
-      const { notes, isClearing } = await current(view);
-      if (isClearing) return { sites: [], total: 0, period: undefined, isUpdating: true };
-      return { ...listSites(database, view.collection, query, notes), isUpdating: builder.hasWork(view.collection) };
-    },
-    find: async ({ view, host }) => {
-      const { notes, isClearing } = await current(view);
-      if (isClearing) return { site: undefined, isUpdating: true, isPending: true };
-      const id = { collection: view.collection, site: siteOfHost(host) };
-      const [isDue, isUpdating] = [builder.prefer(id), builder.hasWork(view.collection)];
-      const summary = listedSummary(database, id);
-      if (summary === undefined) return { site: undefined, isUpdating, isPending: isDue };
-      const titles = pageTitles.of(summary.mainPages.map((page) => follower.placeOf(page)));
-      const mainPages = summary.mainPages.map(({ id: _id, ...page }, at) => ({ ...page, title: titles[at] ?? "" }));
-      const site = { ...listedSite(summary, notes.get(id.site)), ...summary.details, mainPages };
-      return { site, isUpdating, isPending: titles.includes(undefined) };
-    },
-    update: (inputs) => {
-      for (const input of inputs) restricted(input);
-      if (builder.running === undefined) builder.retryUnread();
-      void builder.start();
-    },
-    isRunning: () => {
-      if (builder.failure !== undefined) throw builder.failure;
-      return builder.running !== undefined;
-    },
-  };
-}
+    const restricted = (input: ViewInput): SiteView => {
+      const view = views.get(input.collection) ?? new SiteView(database, input.collection);
+      view.apply(input, new Date());
+      views.set(input.collection, view);
+      follower.applyWithdrawals();
+      return view;
+    };
+    const current = async (input: ViewInput): Promise<SiteView> => {
+      const view = restricted(input);
+      if (builder.running !== undefined || !builder.hasWork(input.collection)) return view;
+      await Promise.race([builder.start(), pause(WAIT_MS)]);
+      return restricted(input);
+    };
+    return {
+      list: async ({ view, query }) => {
+        const { notes, isClearing } = await current(view);
+        if (isClearing) return { sites: [], total: 0, period: undefined, isUpdating: true };
+        return { ...listSites(database, view.collection, query, notes), isUpdating: builder.hasWork(view.collection) };
+      },
+      find: async ({ view, host }) => {
+        const { notes, isClearing } = await current(view);
+        if (isClearing) return { site: undefined, isUpdating: true, isPending: true };
+        const id = { collection: view.collection, site: siteOfHost(host) };
+        const [isDue, isUpdating] = [builder.prefer(id), builder.hasWork(view.collection)];
+        const summary = listedSummary(database, id);
+        if (summary === undefined) return { site: undefined, isUpdating, isPending: isDue };
+        const titles = pageTitles.of(summary.mainPages.map((page) => follower.placeOf(page)));
+        const mainPages = summary.mainPages.map(({ id: _id, ...page }, at) => ({ ...page, title: titles[at] ?? "" }));
+        const site = { ...listedSite(summary, notes.get(id.site)), ...summary.details, mainPages };
+        return { site, isUpdating, isPending: titles.includes(undefined) };
+      },
+      update: (inputs) => {
+        for (const input of inputs) restricted(input);
+        if (builder.running === undefined) builder.retryUnread();
+        void builder.start();
+      },
+      isRunning: () => {
+        if (builder.failure !== undefined) throw builder.failure;
+        return builder.running !== undefined;
+      },
+    };
+  }
 
-handleCalls(
-  () => {
-    calls ??= open();
-    return calls;
-  },
-  { name: "site list", errorOf: (error) => storageErrorOf(error, paths.sites) },
-);
+  handleCalls(
+    () => {
+      calls ??= open();
+      return calls;
+    },
+    { name: "site list", errorOf: (error) => storageErrorOf(error, paths.sites) },
+  );
+});

@@ -13,6 +13,7 @@ import {
   postMessageToThread,
   setEnvironmentData,
 } from "node:worker_threads";
+import { perThread } from "../../../platform/threads/this-thread.ts";
 import { FolderGate } from "./folder-gate.ts";
 import { FolderThreads } from "./folder-threads.ts";
 import {
@@ -30,9 +31,9 @@ const MAIN_THREAD = 0;
 const EXIT_CHECK_MS = 500;
 
 /** One for the process, because blocked threads outlive a node that is created again. */
-export const folderGate = new FolderGate();
-const threads = new FolderThreads();
-let relayId: string | undefined;
+export const folderGate = perThread(() => new FolderGate());
+const threads = perThread(() => new FolderThreads());
+const ownRelayId = perThread(() => randomUUID());
 let send: ((call: FolderCall) => Promise<Outcome>) | undefined;
 
 /** @throws {SourceError} `UNREACHABLE` if the folder does not respond; the system's error */
@@ -43,26 +44,26 @@ export async function callFolder<N extends CallName>(name: N, input: InputOf<N>)
 
 /** Call before starting workers that read folders. */
 export function relayFolderCalls(): void {
-  if (!isMainThread || relayId !== undefined) return;
-  relayId = randomUUID();
+  const relayId = ownRelayId();
+  if (!isMainThread || getEnvironmentData(RELAY) === relayId) return;
   setEnvironmentData(RELAY, relayId);
   process.on("workerMessage", (message: { readonly relayId: unknown; readonly port: MessagePort }) => {
     if (message.relayId === relayId) relay(message.port);
   });
   // Node waits for all threads when it exits. Replacing the program ends them, and keeps the exit code.
   process.on("exit", (code) => {
-    if (folderGate.hasBlockedThreads) process.execve?.(process.execPath, ["node", "-e", `process.exit(${code})`], {});
+    if (folderGate().hasBlockedThreads) process.execve?.(process.execPath, ["node", "-e", `process.exit(${code})`], {});
   });
 }
 
 /** Call when the node has stopped. The thread of a listing that hangs would keep the process running. */
 export function exitDespiteHangingFolders(): void {
-  setInterval(() => folderGate.hasBlockedThreads && process.exit(), EXIT_CHECK_MS).unref();
+  setInterval(() => folderGate().hasBlockedThreads && process.exit(), EXIT_CHECK_MS).unref();
 }
 
 /** For the node's status. */
 export function hangingFoldersNote(): string | undefined {
-  const { hanging } = folderGate;
+  const { hanging } = folderGate();
   return hanging.length === 0 ? undefined : `no response from ${hanging.join(", ")}: check the file server`;
 }
 
@@ -72,12 +73,14 @@ function runHere(call: FolderCall): Promise<Outcome> {
   const { root, path } = call.input;
   let progress = 0;
   const start = () =>
-    threads.run(call, () => {
+    threads().run(call, () => {
       progress = 1;
     });
   const discard = (outcome: Outcome) => close(fileOpenedBy(call, outcome));
   const kind = KINDS[call.name] ?? "read";
-  return folderGate.run({ root, path, kind, start, discard, progress: () => progress }).catch(failureOf);
+  return folderGate()
+    .run({ root, path, kind, start, discard, progress: () => progress })
+    .catch(failureOf);
 }
 
 function fileOpenedBy({ name, input }: FolderCall, outcome: Outcome): InputOf<"close"> | undefined {

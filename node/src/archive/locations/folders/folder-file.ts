@@ -1,6 +1,7 @@
 /** An open file in the folder of a source. Its bytes come from another thread, through shared memory. */
 import { trimWhenIdle } from "../../../platform/lifecycle/idle-memory.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
+import { perThread } from "../../../platform/threads/this-thread.ts";
 import { type FileSource, READ_BYTES } from "../../warc/byte-source.ts";
 import type { ByteSource } from "../../warc/record.ts";
 import { callFolder } from "./folder-access.ts";
@@ -14,7 +15,7 @@ export interface FolderFile {
 }
 
 /** Reads that wait for their turn take no memory. */
-const turns = new Semaphore(CALLS_PER_FOLDER);
+const turns = perThread(() => new Semaphore(CALLS_PER_FOLDER));
 const spareMemory: Buffer<SharedArrayBuffer>[] = [];
 const dropSpareMemory = (): void => void spareMemory.splice(0);
 
@@ -31,7 +32,7 @@ export async function openFolderFile(input: InputOf<"open">, changed?: () => Err
   trimWhenIdle(dropSpareMemory);
 
   const readPart = async (position: number, target: Uint8Array): Promise<number> => {
-    using _turn = await turns.acquire(root);
+    using _turn = await turns().acquire(root);
     // Not reused after a failure, because a blocked thread may still write into it.
     const shared = spareMemory.pop() ?? Buffer.from(new SharedArrayBuffer(READ_BYTES));
     const length = Math.min(target.length, shared.length);

@@ -1,6 +1,9 @@
 /** A thread that makes one system call at a time. Its first message says that it is ready. */
-import { parentPort } from "node:worker_threads";
+
+import { threadMain } from "../../../platform/threads/this-thread.ts";
 import { type FolderCall, perform } from "./system-calls.ts";
 
-parentPort?.on("message", (call: FolderCall) => parentPort?.postMessage(perform(call)));
-parentPort?.postMessage({ value: undefined });
+export const main = await threadMain((_data, port) => {
+  port.on("message", (call: FolderCall) => port.postMessage(perform(call)));
+  port.postMessage({ value: undefined });
+});

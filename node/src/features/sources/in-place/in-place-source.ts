@@ -13,6 +13,7 @@ import type { Allowance } from "../../../contract/settings/allowances.ts";
 import type { SourceConfig } from "../../../contract/settings/sources.ts";
 import { unlessAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
+import { perThread } from "../../../platform/threads/this-thread.ts";
 import { WorkerCalls } from "../../../platform/threads/worker-calls.ts";
 import { allowedRealPath, checkAllowed, checkAllowedHost } from "../allowed-locations.ts";
 import type { Findings } from "../check-source.ts";
@@ -40,8 +41,8 @@ const MIN_READER_PAUSE_MS = 2_000;
 const UNREACHABLE_PAUSE_MS = 30_000;
 
 /** Limits of the process, whatever the number of sources. */
-const lanes = new Lanes(parserThreads());
-const scans = new Semaphore(4);
+const lanes = perThread(() => new Lanes(parserThreads()));
+const scans = perThread(() => new Semaphore(4));
 
 export class InPlaceSource {
   readonly #config: SourceConfig;
@@ -109,7 +110,7 @@ export class InPlaceSource {
 
   /** @throws why the location cannot be read; {StorageError} of the node's volume; the signal's reason */
   async check(allowance: Allowance | undefined, findings: Findings, signal: AbortSignal): Promise<void> {
-    using load = new Load(this.#config, this.#known, { ...this.#parts, lanes });
+    using load = new Load(this.#config, this.#known, { ...this.#parts, lanes: lanes() });
     this.#load = load;
     try {
       findings.skipped.push(...(await this.#catchUp(allowance, load, signal)), ...load.failed);
@@ -139,7 +140,7 @@ export class InPlaceSource {
   }
 
   async #scan(allowance: Allowance | undefined, signal: AbortSignal): Promise<Differences> {
-    using _permit = await scans.acquire("", signal);
+    using _permit = await scans().acquire("", signal);
     const beganMs = Date.now();
     const { endedMs, tookMs } = this.#thorough;
     const isThorough = beganMs >= Math.min(this.#doubtedMs, endedMs + tookMs * PAUSE_FACTORS.routine) || this.#isSmall;
@@ -187,7 +188,7 @@ export class InPlaceSource {
         return thread.call("scan", input, new AbortController().signal);
       };
       const progress = (): number => Atomics.load(counter, 0);
-      return await unlessAborted(folderGate.run({ root, path: root, kind: "listing", start, progress }), signal);
+      return await unlessAborted(folderGate().run({ root, path: root, kind: "listing", start, progress }), signal);
     } finally {
       // Not awaited: a thread that waits for a network volume cannot be ended.
       void thread.abandon();

@@ -1,28 +1,29 @@
 /** The thread that stores the copy map. */
 import type { DatabaseSync } from "node:sqlite";
-import { workerData } from "node:worker_threads";
 import { openForWriting } from "../../../archive/storage/database.ts";
 import { storageErrorOf } from "../../../archive/storage/errors.ts";
+import { threadMain } from "../../../platform/threads/this-thread.ts";
 import { handleCalls } from "../../../platform/threads/worker-calls.ts";
 import type { CopyMapCalls } from "./calls.ts";
 import { copyMapQueries } from "./queries.ts";
 import { MIGRATIONS } from "./tables.ts";
 
-const file = workerData as string;
-let opened: { readonly database: DatabaseSync; readonly calls: CopyMapCalls } | undefined;
+export const main = await threadMain((file: string) => {
+  let opened: { readonly database: DatabaseSync; readonly calls: CopyMapCalls } | undefined;
 
-function open(): CopyMapCalls {
-  if (opened === undefined) {
-    const database = openForWriting(file, MIGRATIONS);
-    // Losing the last commits in a power failure is a rollback, which cursors detect.
-    database.exec("PRAGMA synchronous = NORMAL");
-    opened = { database, calls: copyMapQueries(database) };
+  function open(): CopyMapCalls {
+    if (opened === undefined) {
+      const database = openForWriting(file, MIGRATIONS);
+      // Losing the last commits in a power failure is a rollback, which cursors detect.
+      database.exec("PRAGMA synchronous = NORMAL");
+      opened = { database, calls: copyMapQueries(database) };
+    }
+    return opened.calls;
   }
-  return opened.calls;
-}
 
-handleCalls(open, {
-  name: "copy map",
-  errorOf: (error) => storageErrorOf(error, file),
-  close: () => opened?.database.close(),
+  handleCalls(open, {
+    name: "copy map",
+    errorOf: (error) => storageErrorOf(error, file),
+    close: () => opened?.database.close(),
+  });
 });
