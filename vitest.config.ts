@@ -1,6 +1,6 @@
 /** Test projects: `unit` needs nothing but npm dependencies; the others name the real servers they start. */
 import { join } from "node:path";
-import { defineConfig } from "vitest/config";
+import { configDefaults, defineConfig } from "vitest/config";
 import { LongFilesFirst } from "./test/run/long-files-first.ts";
 import { CACHE } from "./tools/cluster/cache-folder.mjs";
 
@@ -13,6 +13,10 @@ const POLL = { poll: { timeout: 30_000 } };
 /** For projects that start archive nodes or their threads. */
 const BUNDLED_NODE = { setup: "test/testkit/setup/bundled-node.ts", env: { ARCHIVE_TEST_BUNDLE: "1" } };
 
+const SIMULATED = "{node/src,test}/**/*.sim.test.ts";
+/** They run twice: in `simulation`, and against Node's own modules in `unit`. */
+const CONTRACTS = "test/testkit/simulation/contracts/*.test.ts";
+
 /** The faults behind the alerts take minutes. */
 const ALERT_TESTS = IS_FULL ? ["test/alerts/*.test.ts"] : [];
 const INTEGRATION_TESTS = ["test/{integration,install}/**/*.test.ts", "charts/tests/**/*.test.ts", ...ALERT_TESTS];
@@ -24,6 +28,7 @@ const project = (name: string, include: string[], timeoutMs: number, options = {
   test: {
     name,
     include,
+    exclude: [...configDefaults.exclude, SIMULATED],
     environment: "node" as const,
     // Hundreds of files load the same modules: sharing a process halves the CPU time of a unit test.
     isolate: false,
@@ -74,6 +79,16 @@ export default defineConfig({
         ],
         env: BUNDLED_NODE.env,
         ...waitingTests(1, 4),
+      }),
+      project("simulation", [SIMULATED, CONTRACTS], 300_000, {
+        exclude: configDefaults.exclude,
+        setupFiles: [
+          "test/run/record-processor-time.ts",
+          "test/testkit/setup/buffer-equality.ts",
+          "test/testkit/simulation/setup.ts",
+        ],
+        execArgv: ["--max-semi-space-size=64", "--min-semi-space-size=64", "--single-threaded-gc"],
+        env: { ARCHIVE_NODE_CHROMIUM: "/nonexistent", TZ: "UTC" },
       }),
       project("integration", INTEGRATION_TESTS, 180_000, {
         globalSetup: [

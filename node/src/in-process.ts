@@ -5,7 +5,6 @@ import { type Invocation, parse } from "./cli/program.ts";
 // biome-ignore lint/performance/noBarrelFile: a bundle exports only what its entry points do
 export { runCommandLine } from "./cli/command-line.ts";
 export { serveUntilStopped } from "./cli/serve.ts";
-export { useBackgroundClock } from "./platform/scheduling/background.ts";
 
 /** Parses the arguments of `serve`. */
 export const parseArguments = (args: readonly string[]): Invocation => parse(COMMANDS, args);

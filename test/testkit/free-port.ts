@@ -1,6 +1,7 @@
 /** Picks TCP ports on loopback for servers that need their port before they start. */
 import { randomInt } from "node:crypto";
 import { createServer } from "node:net";
+import { isSimulated, perSimulation } from "./simulation/core/simulation.ts";
 
 /**
  * Below the ports that Linux gives to outgoing connections (32768 and up) and to NodePorts (30000 and up): a port that
@@ -22,6 +23,8 @@ const DRAWS = Math.floor((PORTS.end - PORTS.first) / WORKERS);
 /** The last ports that this process has returned, oldest first: their servers may not have bound them yet. */
 const given = new Set<number>();
 const REMEMBERED = DRAWS / 2;
+
+const simulatedPorts = perSimulation(() => ({ next: PORTS.first }));
 
 type HeldPort = { readonly port: number; readonly close: () => Promise<void> };
 
@@ -58,6 +61,7 @@ async function holdAny(): Promise<HeldPort> {
  * @param count - how many; integer >= 1
  */
 export async function freePorts(count: number): Promise<readonly number[]> {
+  if (isSimulated()) return Array.from({ length: count }, () => simulatedPorts().next++);
   const held = await Promise.all(Array.from({ length: count }, holdAny));
   await Promise.all(held.map((one) => one.close()));
   return held.map((one) => one.port);

@@ -13,7 +13,11 @@ export function randomFrom(seed: number): () => number {
 
 const IS_FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
 const USUAL_SEED = 1;
-let seed: number | undefined;
+const NEW_SEED = Math.floor(Math.random() * 2 ** 31);
+
+/** The same as `testSeed`, without printing it. */
+export const chosenSeed = (fixed: number = USUAL_SEED): number =>
+  Number(process.env["ARCHIVE_TEST_SEED"] ?? (IS_FULL ? NEW_SEED : fixed));
 
 /**
  * `ARCHIVE_TEST_SEED`; otherwise a fixed seed, so that a commit passes or fails on its own merits, and a new one for each
@@ -23,8 +27,7 @@ let seed: number | undefined;
  * @param fixed - used outside `test:full`
  */
 export function testSeed(fixed: number = USUAL_SEED): number {
-  seed ??= Math.floor(Math.random() * 2 ** 31);
-  const chosen = Number(process.env["ARCHIVE_TEST_SEED"] ?? (IS_FULL ? seed : fixed));
+  const chosen = chosenSeed(fixed);
   // Vitest prints this below the name of the test.
   console.log(`ARCHIVE_TEST_SEED=${chosen}`);
   return chosen;

@@ -1,22 +1,22 @@
-/** Real archives that trust and copy each other over links that can be cut, and the model of what they must do. */
-import { mkdir, mkdtemp, rename, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+/** Archives that trust and copy each other over links that can be cut, and the model of what they must do. */
+import { cp, mkdir, mkdtemp, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { addPeer, sendNodeCommand } from "../../testkit/clients/running-node.ts";
 import { type SampleFile, sha256Of } from "../../testkit/clients/uploads.ts";
 import { freePort } from "../../testkit/free-port.ts";
-import { type ThrottlingProxy, throttlingProxy } from "../../testkit/networks/throttling-proxy.ts";
 import { gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
+import { MACHINE_TMPDIR } from "../../testkit/simulation/core/simulation.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { CAMPAIGN, type CampaignStep, isCampaignStep, SharedCampaign } from "./campaign-steps.ts";
 import { ConsortiumGroup, type GroupStep, isGroupStep } from "./group-steps.ts";
 import { isLifeStep, LaterLife, type LifeStep } from "./later-life.ts";
-import { harm, Member, PACE } from "./member.ts";
+import { harm, Member, PACE, WITHOUT_SOCKETS } from "./member.ts";
 import { isMirrorStep, keptName, type MirrorStep, OWNER, runMirrorStep } from "./mirror-steps.ts";
 import { Model, PAGES, type Page } from "./model.ts";
 import { RuleModel } from "./rule-model.ts";
 import { isRuleStep, type RuleStep, runRuleStep } from "./rule-steps.ts";
 import type { Place, Step } from "./steps.ts";
+import type { Surroundings } from "./surroundings.ts";
 import { UndoModel } from "./undo-model.ts";
 import { isUndoStep, runUndoStep, type UndoStep } from "./undo-steps.ts";
 
@@ -56,12 +56,13 @@ export class Consortium implements AsyncDisposable {
   readonly undo = new UndoModel();
   readonly #size: number;
   readonly #cleanUp = new AsyncDisposableStack();
-  readonly #life = new LaterLife(this.#cleanUp);
-  readonly #links: { readonly from: number; readonly to: number; readonly proxy: ThrottlingProxy }[] = [];
-  #cutOff: readonly number[] = [];
+  readonly #life: LaterLife;
+  readonly #surroundings: Surroundings;
   #group: ConsortiumGroup | undefined;
 
-  constructor(size: number) {
+  constructor(size: number, surroundings: Surroundings) {
+    this.#surroundings = surroundings;
+    this.#life = new LaterLife(async () => this.#cleanUp.use(await surroundings.bucket()));
     this.#size = size;
     this.model = new Model(size);
     this.campaign = new SharedCampaign(this.members, this.#cleanUp);
@@ -99,9 +100,10 @@ export class Consortium implements AsyncDisposable {
       this.members,
       this.#cleanUp.adopt(newcomer, (one) => one.kill()),
     );
+    for (const member of this.group.members) this.#surroundings.prepare?.(member);
     await Promise.all(this.members.map((member) => member.setAccess("own", "Public")));
-    for (const [from, member] of this.members.entries()) {
-      for (const to of this.members.keys()) if (to !== from) await this.#connect(from, to);
+    for (const member of this.members) {
+      for (const to of this.members) if (to !== member) await this.#connect(member, to);
       await sendNodeCommand(member.dataDir, "policy-add", POLICY);
     }
   }
@@ -144,11 +146,11 @@ export class Consortium implements AsyncDisposable {
 
   /** Keeps the folders and logs of the archives, for the analysis of a failure. @returns where they are */
   async keepEvidence(): Promise<string> {
-    const folder = await mkdtemp(join(tmpdir(), "consortium-failure-"));
+    const folder = await mkdtemp(join(MACHINE_TMPDIR, "consortium-failure-"));
     for (const [at, member] of this.group.members.entries()) {
       await member.kill();
       await writeFile(join(folder, `${at}.log`), member.log);
-      await rename(dirname(member.dataDir), join(folder, String(at)));
+      await cp(dirname(member.dataDir), join(folder, String(at)), WITHOUT_SOCKETS);
     }
     return folder;
   }
@@ -165,23 +167,17 @@ export class Consortium implements AsyncDisposable {
     if (step.kind === "restore") for (const lift of this.model.liftedSinceBackup(step.at)) await this.#perform(lift);
   }
 
-  async #connect(from: number, to: number): Promise<void> {
-    const { port, nodeId } = this.member(to);
-    const closedPort = await freePort();
-    const target = () => (this.#isCut(from, to) ? closedPort : port);
-    const proxy = this.#cleanUp.use(await throttlingProxy(target, Number.POSITIVE_INFINITY));
-    this.#links.push({ from, to, proxy });
-    await addPeer(this.member(from), { url: `https://127.0.0.1:${proxy.port}`, nodeId });
-  }
-
-  #isCut(from: number, to: number): boolean {
-    return this.#cutOff.includes(from) !== this.#cutOff.includes(to);
+  async #connect(from: Member, to: Member): Promise<void> {
+    await addPeer(from, { url: `https://127.0.0.1:${await this.#surroundings.link(from, to)}`, nodeId: to.nodeId });
   }
 
   async #perform(step: Step): Promise<boolean> {
     if (step.kind === "partition") {
-      this.#cutOff = step.side;
-      for (const { from, to, proxy } of this.#links) if (this.#isCut(from, to)) proxy.cut();
+      const side = step.side.map((at) => this.member(at));
+      this.#surroundings.partition(
+        side,
+        this.members.filter((member) => !side.includes(member)),
+      );
       return true;
     }
     const member = this.member(step.at);

@@ -3,7 +3,7 @@ import { readFile, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
-import { s3Bucket } from "../../testkit/servers/s3-bucket.ts";
+import type { Bucket } from "../../testkit/simulation/bucket.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import type { Member } from "./member.ts";
 import { insertedAtRandom } from "./mirror-steps.ts";
@@ -46,12 +46,12 @@ export function withLifeSteps<S>(
 }
 
 export class LaterLife {
-  readonly #cleanUp: AsyncDisposableStack;
+  readonly #newBucket: () => Promise<Bucket>;
   /** The backup that the next restore of an archive starts from. */
   readonly #older = new Map<Member, string>();
 
-  constructor(cleanUp: AsyncDisposableStack) {
-    this.#cleanUp = cleanUp;
+  constructor(newBucket: () => Promise<Bucket>) {
+    this.#newBucket = newBucket;
   }
 
   /** @returns whether the archive has reported that the new volume lacks files */
@@ -69,7 +69,7 @@ export class LaterLife {
   }
 
   async #beginBackups(member: Member): Promise<void> {
-    const bucket = this.#cleanUp.use(await s3Bucket());
+    const bucket = await this.#newBucket();
     await member.kill();
     member.settings = { backup: { destination: bucket.secrets.all } };
     this.#older.set(member, (await backUp(member)).name);
@@ -131,6 +131,6 @@ async function rotateKey(member: Member): Promise<void> {
   await member.kill();
   const { exitCode, stderr } = await runCommandInProcess("identity", "rotate", "--data", member.identityDir);
   if (exitCode !== 0) throw new Error(`the key was not changed: ${stderr}`);
-  member.rotatedMs = Date.now();
+  member.rotatedMs = Date.now() + member.clockOffsetMs;
   await member.start();
 }

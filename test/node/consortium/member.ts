@@ -1,4 +1,4 @@
-/** One real archive of the consortium, with its folder, and what its operator or its hardware can do to it. */
+/** One archive of the consortium, with its folder, and what its operator or its hardware can do to it. */
 import { existsSync } from "node:fs";
 import { cp, open, readFile, rm, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -34,9 +34,12 @@ interface BackupSettings {
 
 export type OnDisk = "intact" | "damaged" | "absent";
 
-export const IS_FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
+const IS_FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
 /** In the long form, short intervals would keep a third of a core busy with polls that find nothing. */
 export const PACE = IS_FULL ? { policySeconds: 6, leaseSeconds: 30 } : { policySeconds: 2, leaseSeconds: 10 };
+
+/** Options for copying a data folder. */
+export const WITHOUT_SOCKETS = { recursive: true, filter: (path: string) => !path.endsWith(".sock") };
 
 const LOG_CHARS = 2_000;
 /** Each side may call the addresses that it learns of the other. Among the archives, those would bypass the partitions. */
@@ -56,7 +59,8 @@ export class Member {
   nodeId = "";
   /** The present one and all former ones. */
   readonly nodeIds = new Set<string>();
-  /** When it last changed its key, epoch milliseconds. */
+  clockOffsetMs = 0;
+  /** When it last changed its key, epoch milliseconds by its own clock. */
   rotatedMs = 0;
   /** The number of promotions. */
   term = 0;
@@ -190,7 +194,7 @@ export class Member {
     await rm(this.#snapshot, { recursive: true, force: true });
     if (pid !== undefined) process.kill(pid, "SIGSTOP");
     try {
-      await cp(this.dataDir, this.#snapshot, { recursive: true, filter: (path) => !path.endsWith(".sock") });
+      await cp(this.dataDir, this.#snapshot, WITHOUT_SOCKETS);
     } finally {
       if (pid !== undefined) process.kill(pid, "SIGCONT");
     }

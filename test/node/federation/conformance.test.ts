@@ -18,7 +18,7 @@ import { startWebsite } from "../../testkit/servers/website.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
-const HASTY_CLOCK = new URL("../../testkit/clocks/offset-clock.mjs", import.meta.url);
+const HASTY_CLOCK = new URL("../../testkit/clocks/hasty-clock.mjs?date=61", import.meta.url);
 
 async function allFindings(subject: Subject, wait: Wait, visitor?: ScriptedPeer): Promise<readonly Finding[]> {
   const found: Finding[] = [];

@@ -26,7 +26,7 @@ import { waitUntil } from "../../testkit/wait-until.ts";
 const MEET = { deadlineMs: 90_000 };
 const LOCAL = ["--allow-net", "127.0.0.0/8"];
 const HASTY_CLOCK = {
-  NODE_OPTIONS: `--import=${new URL("../../testkit/clocks/offset-clock.mjs", import.meta.url).href}`,
+  NODE_OPTIONS: `--import=${new URL("../../testkit/clocks/hasty-clock.mjs?date=61", import.meta.url).href}`,
 };
 
 afterEach(stopNodes);

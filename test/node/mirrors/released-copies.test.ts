@@ -14,7 +14,7 @@ import { SYNC_TIMEOUT_MS, SyncNode } from "../../testkit/federation/sync-nodes.t
 import { freePort } from "../../testkit/free-port.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 
-const SKIPPING_CLOCK = new URL("../../testkit/clocks/skip-monotonic-time.mjs", import.meta.url);
+const SKIPPING_CLOCK = new URL("../../testkit/clocks/hasty-clock.mjs?monotonic=660", import.meta.url);
 const POLL = { timeout: SYNC_TIMEOUT_MS, interval: 200 };
 const collection = "default";
 

@@ -4,6 +4,7 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { execFile } from "node:child_process";
 import { resolve } from "node:path";
 import { nodeProgram } from "../nodes/node-program.ts";
+import { isSimulated } from "../simulation/core/simulation.ts";
 
 export const PROGRAM = resolve(import.meta.dirname, "../../../node/bin/archive-node");
 /** Ends a command that hangs. A browser crawl with many controls takes over a minute on a busy machine. */
@@ -29,6 +30,7 @@ let restorers: readonly (() => void)[] = [];
 
 /** The same in this process, which saves the processor time of a start. Commands may run at the same time. */
 export async function runCommandInProcess(...args: readonly string[]): Promise<CommandResult> {
+  if (isSimulated()) return runNodeCommand(...args);
   const { runCommandLine } = await nodeProgram();
   const said = { stdout: "", stderr: "" };
   if (running++ === 0) restorers = [capture("stdout"), capture("stderr")];

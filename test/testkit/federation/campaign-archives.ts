@@ -10,6 +10,7 @@ import type { CampaignSetting } from "../../../node/src/contract/settings/campai
 import type { CrawlConfig } from "../../../node/src/contract/settings/crawls.ts";
 import type { Participation } from "../../../node/src/contract/settings/participations.ts";
 import type { OperationInput } from "../../../node/src/features/operations.ts";
+import { perThread } from "../../../node/src/platform/threads/this-thread.ts";
 import { type SiteHandler, startWebsite, type Website } from "../servers/website.ts";
 import type { MirrorArchive } from "./mirror-archives.ts";
 
@@ -27,11 +28,11 @@ export interface CampaignWebsite extends Website {
   readonly counts: () => readonly number[];
 }
 
-let started = 0;
+const started = perThread(() => ({ sites: 0 }));
 
 /** Each has an address of its own, and the pages of `SITE_PATHS`. */
 export function startSites(cleanUp: AsyncDisposableStack, length: number): Promise<readonly CampaignWebsite[]> {
-  return Promise.all(Array.from({ length }, async () => cleanUp.use(await startSite(started++))));
+  return Promise.all(Array.from({ length }, async () => cleanUp.use(await startSite(started().sites++))));
 }
 
 async function startSite(number: number): Promise<CampaignWebsite> {

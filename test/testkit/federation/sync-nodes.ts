@@ -111,10 +111,15 @@ export class SyncNode {
 export const startSyncProcess = (args: readonly string[] = []): Promise<SyncNode> => startSyncNode(args, {});
 
 /** Starts a node, in the test's process unless it has an environment. `stopNodes` stops it. */
-export async function startSyncNode(args: readonly string[] = [], env?: Environment): Promise<SyncNode> {
+export async function startSyncNode(
+  args: readonly string[] = [],
+  env?: Environment,
+  beforeStart?: (node: SyncNode) => void,
+): Promise<SyncNode> {
   const dir = await tempDir("federation-sync");
   const made = new SyncNode(dir.path, await freePort(), args, env);
   ended.push(() => dir.remove());
+  beforeStart?.(made);
   await made.start();
   ended.push(() => made.end());
   return made;

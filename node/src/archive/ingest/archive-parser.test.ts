@@ -1,21 +1,12 @@
 import { mkdir, open, truncate, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { Registry } from "prom-client";
 import { expect, test } from "vitest";
-import { NetworkClock } from "../../../../test/testkit/clocks/network-clock.ts";
+import { openIngestingArchive } from "../../../../test/testkit/components/ingesting-archive.ts";
 import { watchThreads } from "../../../../test/testkit/components/watched-threads.ts";
 import { httpResponse, pageRecord, warcRecord } from "../../../../test/testkit/samples/warc-builder.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
-import { useBackgroundClock } from "../../platform/scheduling/background.ts";
-import { catalogFiles } from "../catalog/calls.ts";
-import { CaptureIndex } from "../catalog/capture-index.ts";
-import { DamagedFiles } from "../integrity/damaged-files.ts";
-import { createFileBlobStore } from "../storage/file-blob-store.ts";
 import { ArchiveParser, parseLimits } from "./archive-parser.ts";
-import { createIngestService } from "./ingest-service.ts";
-import { createIngestMetrics } from "./metrics.ts";
-import { UnfinishedFiles } from "./unfinished-files.ts";
 
 const LIMIT_MS = 1_000;
 /** A sparse record so large that no machine hashes it within the time limit. */
@@ -23,43 +14,14 @@ const ENDLESS_BYTES = 64 * 1024 ** 3;
 const HASH = "a".repeat(64);
 const signal = new AbortController().signal;
 
-async function openArchive(
+function openArchive(
   dataDir: string,
   limitsOf: typeof parseLimits = (bytes) => ({
     ...parseLimits(bytes),
     ...(bytes === ENDLESS_BYTES && { cpuMs: LIMIT_MS }),
   }),
 ) {
-  const blobs = createFileBlobStore({ dataDir, reserveBytes: 0 });
-  await blobs.prepare();
-  const index = new CaptureIndex({ files: catalogFiles(dataDir), readers: 1, onDamage: () => {} });
-  await index.open(signal);
-  const parser = new ArchiveParser(1, { blobs: dataFiles(dataDir).blobs }, limitsOf);
-  const ingest = createIngestService({
-    blobs,
-    room: { check: async () => {}, admit: async () => new DisposableStack() },
-    parser,
-    spoolFolder: dataFiles(dataDir).incoming,
-    metrics: createIngestMetrics(new Registry()),
-    index,
-    integrity: {
-      damaged: new DamagedFiles(
-        "unused",
-        () => 0,
-        () => {},
-      ),
-      replaced: async () => {},
-    },
-    committed: () => {},
-    beforeCommit: async () => {},
-    onUnfinished: () => {},
-    noteLonger: async () => {},
-    withdrawn: () => {},
-    onCleanupFailed: () => {},
-    now: () => new Date(),
-    monotonicMs: () => performance.now(),
-  });
-  return { blobs, index, parser, ingest };
+  return openIngestingArchive(dataDir, limitsOf);
 }
 
 test("the limit of processor time loses that record and later ones, but not the captures before it", async () => {
@@ -120,42 +82,6 @@ test("a file that could not be read is indexed when it is uploaded again, and on
   expect(await blobs.locations.has(HASH)).toBe(true);
   await parser.close();
   await index.close();
-});
-
-test("a file that was unavailable is indexed when it is back, unless it was withdrawn meanwhile", async () => {
-  await using dir = await tempDir("back");
-  await using running = new AsyncDisposableStack();
-  const clock = running.use(new NetworkClock());
-  running.use(useBackgroundClock(clock));
-  const { blobs, index, parser, ingest } = await openArchive(dir.path);
-  running.defer(() => index.close());
-  running.defer(() => parser.close());
-  const bytes = pageRecord("http://back.example.org/");
-  const fileIn = (collection: string) => ({ collection, hash: HASH, size: bytes.length, filename: "back.warc" });
-  for (const collection of ["kept", "gone"]) await ingest.restore(fileIn(collection), undefined);
-  const outdated = await index.read("blobs", { collection: "gone", before: undefined, limit: 1 });
-  await index.withdraw({
-    withdrawal: { collection: "gone", hash: HASH, withdrawnAt: "2026-01-01T00:00:00Z" },
-    journalEnd: undefined,
-  });
-
-  let attempts = 0;
-  const isDamaged = () => attempts++ === 0;
-  await mkdir(dirname(blobs.pathOf(HASH)), { recursive: true });
-  await writeFile(blobs.pathOf(HASH), bytes);
-  const unfinished = new UnfinishedFiles({ index, ingest, isDamaged, logger: { warn: () => {} } });
-  unfinished.start();
-  running.defer(() => unfinished.stop());
-  const later = () => {
-    clock.skipToNext(performance.now() + 60_000);
-    return index.read("blob", fileIn("kept"));
-  };
-  await expect
-    .poll(later, { timeout: 60_000 })
-    .toMatchObject({ captures: 1, reason: undefined, filename: "back.warc" });
-
-  expect(await Promise.all(outdated.map((file) => ingest.readAgain(file, signal)))).toEqual([true]);
-  expect(await index.read("blob", fileIn("gone"))).toBeUndefined();
 });
 
 test("a file read from a bucket gets enough time for a slow network", async () => {

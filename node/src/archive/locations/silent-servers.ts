@@ -1,6 +1,5 @@
 /** Remembers the servers that let a request wait in vain, so that not each of their files costs another wait. */
 
-import { uptimeMs } from "../../platform/lifecycle/pauses.ts";
 import { NOT_RESPONDING, SourceError } from "./errors.ts";
 
 /** A request that fails after this time has run into a time limit. */
@@ -13,7 +12,7 @@ export class SilentServers {
   /** @throws {SourceError} `UNREACHABLE` at once if the server of the URL was silent a moment ago; as the request */
   async ask<T>(url: string, request: () => Promise<T>): Promise<T> {
     const location = URL.parse(url)?.origin ?? url;
-    const beganMs = uptimeMs();
+    const beganMs = performance.now();
     if (beganMs < (this.#refusedUntilMs.get(location) ?? 0))
       throw new SourceError("UNREACHABLE", { location, reason: NOT_RESPONDING });
     try {
@@ -21,7 +20,7 @@ export class SilentServers {
       this.#refusedUntilMs.delete(location);
       return result;
     } catch (error) {
-      const nowMs = uptimeMs();
+      const nowMs = performance.now();
       if (nowMs - beganMs >= SILENCE_MS) this.#refusedUntilMs.set(location, nowMs + REFUSAL_MS);
       throw error;
     }

@@ -6,9 +6,6 @@ const TICK_MS = 1_000;
 const PAUSES = { shortestMs: 2_000, totalMs: 4_000 };
 const MAX_ATTEMPTS = 3;
 
-/** Not `performance.now`, which a test network advances while requests run. */
-export const uptimeMs = (): number => process.uptime() * 1_000;
-
 /** Like `AbortSignal.timeout`, but a pause of any length counts as a second at most. */
 export function timeoutWithoutPauses(limitMs: number): Disposable & { readonly signal: AbortSignal } {
   const limit = new AbortController();

@@ -1,6 +1,6 @@
 /**
- * Times all background work of a node: polls, retries, batches and schedules. Tests replace its clock to skip these
- * delays. Deadlines of I/O use Node's timers directly, because skipped time must not fail a request that is in progress.
+ * Times all background work of a node: polls, retries, batches and schedules. The simulation makes them due when it
+ * skips time. Deadlines of I/O use Node's timers directly, because skipped time must not fail a request that is in progress.
  */
 import { setTimeout as delay } from "node:timers/promises";
 
@@ -47,13 +47,7 @@ export const background = {
   pause: (delayMs: number, options: PauseOptions = {}): Promise<void> => clock.pause(delayMs, options),
 };
 
-/** Applies to the timers that the calling thread sets until the result is disposed. */
-export function useBackgroundClock(replacement: BackgroundClock): Disposable {
-  const previous = clock;
+/** For the simulation. */
+export function useBackgroundClock(replacement: BackgroundClock): void {
   clock = replacement;
-  return {
-    [Symbol.dispose]: () => {
-      clock = previous;
-    },
-  };
 }

@@ -1,0 +1,27 @@
+/** The scenario in the simulation, where the seed decides the steps and all their timing. */
+import { expect, test } from "vitest";
+import { chosenSeed } from "../../testkit/seeded-random.ts";
+import { world } from "../../testkit/simulation/world.ts";
+import { LONG, runScenario, SHORT, type Size } from "./scenario.ts";
+import { SIMULATED_SURROUNDINGS } from "./surroundings.ts";
+
+const SEED = chosenSeed();
+const FURTHER_SEEDS = Array.from({ length: 19 }, (_, at) => SEED + 1 + at);
+
+async function run(seed: number, size: Size) {
+  world.reset(seed);
+  const logs = await runScenario(seed, size, SIMULATED_SURROUNDINGS);
+  return { trace: world.trace(), logs };
+}
+
+test("short: every claim agrees with the model and the disks", () => run(SEED, SHORT));
+
+test("two runs of a seed have the same events and logs", { tags: "system", timeout: 900_000 }, async () => {
+  expect(await run(SEED + 1, SHORT)).toEqual(await run(SEED + 1, SHORT));
+});
+
+test.for(FURTHER_SEEDS)("short, with seed %i", { tags: "full" }, (seed) => run(seed, SHORT));
+
+test("long: every claim agrees with the model and the disks", { tags: "full", timeout: 3_600_000 }, () =>
+  run(SEED, LONG),
+);
