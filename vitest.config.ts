@@ -82,11 +82,9 @@ export default defineConfig({
       }),
       project("simulation", [SIMULATED, CONTRACTS], 300_000, {
         exclude: configDefaults.exclude,
-        setupFiles: [
-          "test/run/record-processor-time.ts",
-          "test/testkit/setup/buffer-equality.ts",
-          "test/testkit/simulation/setup.ts",
-        ],
+        setupFiles: ["test/run/record-processor-time.ts", "test/testkit/setup/buffer-equality.ts"],
+        runner: "test/testkit/simulation/runner.ts",
+        // Nodes make much short-lived garbage.
         execArgv: ["--max-semi-space-size=64", "--min-semi-space-size=64", "--single-threaded-gc"],
         env: { ARCHIVE_NODE_CHROMIUM: "/nonexistent", TZ: "UTC" },
       }),

@@ -2,16 +2,13 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { BIN, CACHE } from "../../tools/cluster/cache-folder.mjs";
+import { shellLine } from "../../tools/scripts/shell-line.mjs";
 import { filesOf, MIRRORED, NAMESPACE, OWNED, searchPath, tokenArguments, uploadPath } from "./archives.mjs";
 import { KINDS } from "./health.mjs";
 
 const FILES = join(CACHE, "demo-files");
 
 /** @typedef {import("./archives.mjs").Archive} Archive */
-
-/** @param {string[]} words */
-export const shellLine = (...words) =>
-  words.map((word) => (/^[\w./:=,-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`)).join(" ");
 
 /** @param {{kubeconfig: string}} cluster */
 export const exportCommand = ({ kubeconfig }) =>

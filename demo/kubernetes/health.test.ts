@@ -2,7 +2,7 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { shellLine } from "./commands.mjs";
+import { shellLine } from "../../tools/scripts/shell-line.mjs";
 import { untilHealthy } from "./health.mjs";
 import { objectProblems, searchProblems } from "./problems.mjs";
 
