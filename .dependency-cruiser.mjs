@@ -1,4 +1,4 @@
-/** The rules of docs/internals/architecture.md. `test/run/check.mjs` also proves that these rules fire. */
+/** The rules of docs/internals/architecture.md. `test/run/planted-violations.test.ts` proves that these rules fire. */
 const node = (folders) => `^node/src/(${folders})/`;
 /** A folder imports only from those before it. */
 const NODE_LAYERS = [
@@ -263,8 +263,8 @@ export default {
   options: {
     doNotFollow: { path: "node_modules" },
     exclude: { path: "(^|/)dist/|^coverage/" },
+    skipAnalysisNotInRules: true,
     tsPreCompilationDeps: true,
-    tsConfig: { fileName: "tsconfig.json" },
     enhancedResolveOptions: {
       exportsFields: ["exports"],
       conditionNames: ["import", "node", "default"],

@@ -9,32 +9,20 @@ import { ROOT, toolEnv } from "../../tools/scripts/dependencies.mjs";
 import { missingLinks, missingMapPaths } from "../../tools/scripts/map-paths.mjs";
 import { PlainError, startBeside, step } from "../../tools/scripts/steps.mjs";
 import { generatedFilesAreCurrent } from "./generated-files.mjs";
-import { cruise, LAYERED_FOLDERS, plantedViolationsFire } from "./planted-violations.mjs";
+import { layersHold } from "./layers.mjs";
 
-/** dependency-cruiser succeeds even if it finds no files; far fewer than this means that it is misconfigured. */
-const FEWEST_MODULES = 60;
+/** The types take 2.3 GB, and nearly all of it stays in use, so collecting garbage earlier only costs time. */
+const TYPE_CHECKER_ENV = { GOGC: "400", GOMEMLIMIT: "3500MiB" };
 
-function tool(program, args) {
+function tool(program, args, env = {}) {
   return async () => {
     // Most tools report on standard output, and a failure quotes only standard error.
-    await output("sh", ["-c", '"$@" >&2', "sh", program, ...args], { cwd: ROOT, env: toolEnv() }).catch(
+    await output("sh", ["-c", '"$@" >&2', "sh", program, ...args], { cwd: ROOT, env: { ...toolEnv(), ...env } }).catch(
       ({ message }) => {
         throw new PlainError(message.replace(/.*/, `${program} reported problems:`));
       },
     );
   };
-}
-
-async function layersHold() {
-  const { summary, modules } = await cruise(ROOT, toolEnv());
-  if (summary.violations.length > 0) {
-    const found = summary.violations.map(({ rule, from, to }) => `${rule.name}: ${from} -> ${to}`);
-    throw new PlainError(`dependency-cruiser reported violations:\n${found.join("\n")}`);
-  }
-  const count = modules.filter((one) => LAYERED_FOLDERS.some((folder) => one.source.startsWith(`${folder}/`))).length;
-  if (count < FEWEST_MODULES)
-    throw new PlainError(`dependency-cruiser checked only ${count} files, fewer than ${FEWEST_MODULES}.`);
-  return `${count} files`;
 }
 
 /** How code names a page of the manual. */
@@ -62,17 +50,12 @@ const CODE = /\.(ts|mjs|js|json|jsonc)$/;
 
 /** Each with the files that it checks. The slowest come first. */
 const CHECKS = [
-  ["typed lint", CODE, tool("oxlint", ["--type-aware"])],
-  ["types", CODE, tool("tsc", ["-p", "tsconfig.json"])],
-  ["types of browser scripts", CODE, tool("tsc", ["-b", "node/script-types"])],
-  ["layers", CODE, layersHold],
-  [
-    "planted violations fire",
-    /^\.dependency-cruiser|^biome|planted-violations/,
-    () => plantedViolationsFire(ROOT, toolEnv()),
-  ],
+  // It reports the errors of the compiler too, and so computes the types only once.
+  ["types and typed lint", CODE, tool("oxlint", ["--type-aware", "--type-check"], TYPE_CHECKER_ENV)],
+  ["layers", CODE, () => layersHold(ROOT, toolEnv())],
   ["unused code", CODE, tool("knip", ["--cache"])],
   ["format and lint", ANYTHING, tool("biome", ["check", "--error-on-warnings", "."])],
+  ["types of browser scripts", CODE, tool("tsc", ["-b", "node/script-types"], TYPE_CHECKER_ENV)],
   ["documentation", ANYTHING, documentationIsRight],
 ];
 /** Comes before the others, which read what it may write. */

@@ -2,7 +2,9 @@
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { CACHE } from "../../tools/cluster/cache-folder.mjs";
 import { output } from "../../tools/scripts/command.mjs";
+import { locked } from "../../tools/scripts/lock.mjs";
 import { PlainError } from "../../tools/scripts/steps.mjs";
 
 const GENERATOR = "test/docs/write-pages.ts";
@@ -33,7 +35,10 @@ async function checkMarked(root, paths) {
 export async function generatedFilesAreCurrent(root, env) {
   if (!existsSync(join(root, GENERATOR))) throw new PlainError(`${GENERATOR} does not exist.`);
   const before = snapshot(root);
-  const written = await output("node", [GENERATOR], { cwd: root, env });
+  // The generator starts a node. The tests need its bundle and the compiled modules anyway.
+  await locked("bundle of the node", () => output("node", ["build/programs.mjs", "node"], { cwd: root, env }));
+  const reused = { ARCHIVE_TEST_BUNDLE: "1", NODE_COMPILE_CACHE: join(CACHE, "compiled") };
+  const written = await output("node", [GENERATOR], { cwd: root, env: { ...env, ...reused } });
   const after = snapshot(root);
   const changed = [...after]
     .filter(([path, hash]) => before.get(path) !== hash)

@@ -1,17 +1,18 @@
 /**
  * Proves that the dependency rules work: in a copy of the sources, each planted file breaks one rule, and that rule must
  * report it. A check that sees no files passes silently; this one cannot.
+ *
+ * @module-tag system
  */
-import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { output } from "../../tools/scripts/command.mjs";
-import { PlainError } from "../../tools/scripts/steps.mjs";
-
-export const LAYERED_FOLDERS = ["crds", "kube-runtime", "kubectl", "node", "operator", "test"];
+import { expect, test } from "vitest";
+import { ROOT, toolEnv } from "../../tools/scripts/dependencies.mjs";
+import { tempDir } from "../testkit/temp-dir.ts";
+import { cruise, LAYERED_FOLDERS } from "./layers.mjs";
 
 /** Rule -> files whose import breaks it. */
-const PLANTED = {
+const PLANTED: Record<string, Record<string, string>> = {
   "operator-sees-contract-only": { "operator/src/planted.ts": 'import "../../node/src/archive/archive.ts";\n' },
   "plugin-sees-exports-only": { "kubectl/src/planted.ts": 'import "../../node/src/archive/archive.ts";\n' },
   "pure-files": { "operator/src/controllers/planted/plan.ts": 'import "node:fs";\n' },
@@ -34,37 +35,23 @@ const PLANTED = {
   "sqlite-in-storage": { "node/src/archive/warc/planted-sql.ts": 'import "node:sqlite";\n' },
 };
 
-/** What dependency-cruiser finds in these files and folders and what they import, as it reports it. */
-export async function cruise(root, env, paths = LAYERED_FOLDERS) {
-  const args = [...paths, "--config", ".dependency-cruiser.mjs", "--output-type", "json"];
-  // Its exit code is the number of violations; the report is printed regardless.
-  const script = '"$@" || true';
-  return JSON.parse(await output("bash", ["-c", script, "bash", "depcruise", ...args], { cwd: root, env }));
-}
-
-function copySources(root, copy) {
-  for (const path of [...LAYERED_FOLDERS, "package.json", "tsconfig.json", ".dependency-cruiser.mjs"]) {
-    const filter = (source) => !source.includes("node_modules");
+function copySources(root: string, copy: string): void {
+  for (const path of [...LAYERED_FOLDERS, "package.json", ".dependency-cruiser.mjs"]) {
+    const filter = (source: string) => !source.includes("node_modules");
     if (existsSync(join(root, path))) cpSync(join(root, path), join(copy, path), { recursive: true, filter });
   }
   symlinkSync(join(root, "node_modules"), join(copy, "node_modules"));
 }
 
-/** @throws {PlainError} a planted violation went unnoticed */
-export async function plantedViolationsFire(root, env) {
-  const copy = mkdtempSync(join(tmpdir(), "archive-planted-"));
-  try {
-    copySources(root, copy);
-    for (const [path, text] of Object.values(PLANTED).flatMap(Object.entries)) {
-      mkdirSync(dirname(join(copy, path)), { recursive: true });
-      writeFileSync(join(copy, path), text);
-    }
-    const { summary } = await cruise(copy, env, Object.values(PLANTED).flatMap(Object.keys));
-    const fired = new Set(summary.violations.map((one) => one.rule.name));
-    const silent = Object.keys(PLANTED).filter((rule) => !fired.has(rule));
-    if (silent.length > 0) throw new PlainError(`Planted violations that no rule reported: ${silent.join(", ")}`);
-    return `${Object.keys(PLANTED).length} rules`;
-  } finally {
-    rmSync(copy, { recursive: true, force: true });
+test("each planted violation is reported by its rule", async () => {
+  await using copy = await tempDir("planted");
+  copySources(ROOT, copy.path);
+  const files = new Map(Object.values(PLANTED).flatMap((ofRule) => Object.entries(ofRule)));
+  for (const [path, text] of files) {
+    mkdirSync(dirname(join(copy.path, path)), { recursive: true });
+    writeFileSync(join(copy.path, path), text);
   }
-}
+  const { summary } = await cruise(copy.path, toolEnv(), [...files.keys()]);
+  const fired = new Set(summary.violations.map(({ rule }) => rule.name));
+  expect(Object.keys(PLANTED).filter((rule) => !fired.has(rule))).toEqual([]);
+});
