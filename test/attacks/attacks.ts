@@ -153,7 +153,7 @@ export const ATTACKS: readonly Attack[] = [
       text: "peers().filter(isTrusted)",
       replacement: "peers().filter(() => isTrusted)",
     },
-    test: "test/simulation/copies.test.ts",
+    test: "test/models/copies.sim.test.ts",
   },
   {
     name: "Sybil nodes claim to have all files",
@@ -162,7 +162,7 @@ export const ATTACKS: readonly Attack[] = [
       text: "held.filter(({ isTrusted }) => isTrusted)",
       replacement: "held",
     },
-    test: "test/simulation/copies.test.ts",
+    test: "test/models/copies.sim.test.ts",
   },
   {
     name: "malformed requests that parsers interpret differently",
@@ -176,7 +176,7 @@ export const ATTACKS: readonly Attack[] = [
       text: "if (ofOwn !== undefined) refute(ofOwn.suspicion.incarnation);",
       replacement: "void refute;",
     },
-    test: "test/simulation/sybils.test.ts",
+    test: "test/models/sybils.sim.test.ts",
   },
   {
     name: "a burst of forged gossip fills the table of peers",
@@ -185,7 +185,7 @@ export const ATTACKS: readonly Attack[] = [
       text: "return introduced.size < GOSSIP_LIMITS.newPerSource;",
       replacement: "return true;",
     },
-    test: "test/simulation/sybils.test.ts",
+    test: "test/models/sybils.sim.test.ts",
   },
   {
     name: "a burst of forged gossip fills etcd",
@@ -203,6 +203,6 @@ export const ATTACKS: readonly Attack[] = [
       text: "firstOf(inRandomOrder(anchors, random), (nodeId) => nodeId !== tried)",
       replacement: "firstOf([], isTried)",
     },
-    test: "test/simulation/eclipse.test.ts",
+    test: "test/models/eclipse.sim.test.ts",
   },
 ];

@@ -19,7 +19,7 @@ const [PROJECTS] = SUITES.full.lanes;
 const RETRIED_BY_TEST = ["e2e"];
 const MAX_RETRIED_FILES = 6;
 /** These are deterministic, so a failure is a finding even if it does not repeat. */
-const NEVER_RETRIED = /^test\/(fuzz|simulation)\/|\.sim\.test\.ts$/;
+const NEVER_RETRIED = /^test\/fuzz\/|\.sim\.test\.ts$/;
 
 /**
  * @typedef {import("./summary.mjs").Counts} Counts

@@ -4,7 +4,7 @@ import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
 import { type CampaignWebsite, SITE_NETWORK, startSites } from "../../testkit/federation/campaign-archives.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { CampaignModel } from "./campaign-model.ts";
-import { type Member, PACE } from "./member.ts";
+import type { Member } from "./member.ts";
 import { insertedAtRandom, OWNER } from "./mirror-steps.ts";
 
 /** Of the campaign and of its collection, at every archive. */
@@ -50,9 +50,11 @@ export class SharedCampaign {
   readonly sites: CampaignWebsite[] = [];
   readonly model = new CampaignModel();
   readonly #members: readonly Member[];
+  readonly #leaseSeconds: number;
   readonly #cleanUp: AsyncDisposableStack;
 
-  constructor(members: readonly Member[], cleanUp: AsyncDisposableStack) {
+  constructor(members: readonly Member[], cleanUp: AsyncDisposableStack, leaseSeconds: number) {
+    this.#leaseSeconds = leaseSeconds;
     this.#members = members;
     this.#cleanUp = cleanUp;
   }
@@ -84,7 +86,7 @@ export class SharedCampaign {
 
   async #create(owner: Member): Promise<void> {
     const invite = this.#members.filter((one) => one !== owner).map(({ nodeId }) => nodeId);
-    const options = { ...TERMS, scope: "Host", delayMs: 0, leaseSeconds: PACE.leaseSeconds, invite };
+    const options = { ...TERMS, scope: "Host", delayMs: 0, leaseSeconds: this.#leaseSeconds, invite };
     await this.#post(owner, "", { name: CAMPAIGN, collection: CAMPAIGN, seeds: await this.#newSeeds(), ...options });
     const isOffered = async ({ dataDir }: Member) =>
       (await sendNodeCommand(dataDir, "campaign-offers", { peer: owner.nodeId })).offers.length > 0;

@@ -2,7 +2,8 @@
 import { expect, test } from "vitest";
 import { chosenSeed } from "../../testkit/seeded-random.ts";
 import { world } from "../../testkit/simulation/world.ts";
-import { LONG, runScenario, SHORT, type Size } from "./scenario.ts";
+import type { Size } from "./consortium.ts";
+import { LONG, runScenario, SHORT } from "./scenario.ts";
 import { SIMULATED_SURROUNDINGS } from "./surroundings.ts";
 
 const SEED = chosenSeed();

@@ -10,7 +10,7 @@ import { tempDir } from "../../testkit/temp-dir.ts";
 import { CAMPAIGN, type CampaignStep, isCampaignStep, SharedCampaign } from "./campaign-steps.ts";
 import { ConsortiumGroup, type GroupStep, isGroupStep } from "./group-steps.ts";
 import { isLifeStep, LaterLife, type LifeStep } from "./later-life.ts";
-import { harm, Member, PACE, WITHOUT_SOCKETS } from "./member.ts";
+import { harm, Member, WITHOUT_SOCKETS } from "./member.ts";
 import { isMirrorStep, keptName, type MirrorStep, OWNER, runMirrorStep } from "./mirror-steps.ts";
 import { Model, PAGES, type Page } from "./model.ts";
 import { RuleModel } from "./rule-model.ts";
@@ -25,12 +25,21 @@ export const COMMON_WORD = "consortium";
 export const SITE = "pages.example.org";
 const KEPT = { name: keptName(OWNER), access: "Public", embargoSeconds: 0, exclude: [], copies: { minCopies: 3 } };
 const RESCUED = { name: CAMPAIGN, access: "Public", embargoSeconds: 0, exclude: [] };
-const POLICY = {
+const policyOf = ({ policySeconds }: Size) => ({
   name: "copies",
   include: ["news"],
-  intervalSeconds: PACE.policySeconds,
-  backoff: { minSeconds: 1, maxSeconds: PACE.policySeconds },
-};
+  intervalSeconds: policySeconds,
+  backoff: { minSeconds: 1, maxSeconds: policySeconds },
+});
+
+export interface Size {
+  readonly archives: number;
+  readonly rounds: number;
+  /** The interval of the sync policies. */
+  readonly policySeconds: number;
+  /** Of the campaign's sites. */
+  readonly leaseSeconds: number;
+}
 
 export const urlOf = ({ file, page }: Page): string => `https://${SITE}/${file}/${page}`;
 export const bodyOf = ({ file, page }: Page): string =>
@@ -54,18 +63,18 @@ export class Consortium implements AsyncDisposable {
   readonly campaign: SharedCampaign;
   readonly rules = new RuleModel();
   readonly undo = new UndoModel();
-  readonly #size: number;
+  readonly #size: Size;
   readonly #cleanUp = new AsyncDisposableStack();
   readonly #life: LaterLife;
   readonly #surroundings: Surroundings;
   #group: ConsortiumGroup | undefined;
 
-  constructor(size: number, surroundings: Surroundings) {
+  constructor(size: Size, surroundings: Surroundings) {
     this.#surroundings = surroundings;
     this.#life = new LaterLife(async () => this.#cleanUp.use(await surroundings.bucket()));
     this.#size = size;
-    this.model = new Model(size);
-    this.campaign = new SharedCampaign(this.members, this.#cleanUp);
+    this.model = new Model(size.archives);
+    this.campaign = new SharedCampaign(this.members, this.#cleanUp, size.leaseSeconds);
   }
 
   get group(): ConsortiumGroup {
@@ -89,7 +98,7 @@ export class Consortium implements AsyncDisposable {
 
   async start(): Promise<void> {
     const { path } = this.#cleanUp.use(await tempDir("consortium"));
-    for (let at = 0; at < this.#size; at += 1) {
+    for (let at = 0; at < this.#size.archives; at += 1) {
       await mkdir(join(path, String(at)));
       const member = new Member(join(path, String(at)), await freePort(), at === OWNER ? [KEPT, RESCUED] : []);
       this.members.push(this.#cleanUp.adopt(member, (one) => one.kill()));
@@ -104,7 +113,7 @@ export class Consortium implements AsyncDisposable {
     await Promise.all(this.members.map((member) => member.setAccess("own", "Public")));
     for (const member of this.members) {
       for (const to of this.members) if (to !== member) await this.#connect(member, to);
-      await sendNodeCommand(member.dataDir, "policy-add", POLICY);
+      await sendNodeCommand(member.dataDir, "policy-add", policyOf(this.#size));
     }
   }
 

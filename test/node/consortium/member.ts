@@ -34,10 +34,6 @@ interface BackupSettings {
 
 export type OnDisk = "intact" | "damaged" | "absent";
 
-const IS_FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
-/** In the long form, short intervals would keep a third of a core busy with polls that find nothing. */
-export const PACE = IS_FULL ? { policySeconds: 6, leaseSeconds: 30 } : { policySeconds: 2, leaseSeconds: 10 };
-
 /** Options for copying a data folder. */
 export const WITHOUT_SOCKETS = { recursive: true, filter: (path: string) => !path.endsWith(".sock") };
 

@@ -11,7 +11,7 @@ import { randomFrom } from "../../testkit/seeded-random.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { noteFinishedSites, refetchedSites, unsettledCampaign } from "./campaign-claims.ts";
 import { withCampaignSteps } from "./campaign-steps.ts";
-import { Consortium } from "./consortium.ts";
+import { Consortium, type Size } from "./consortium.ts";
 import { falseOwnCopies, unsettledMaps } from "./copy-maps.ts";
 import { groupLeaks, unsettledGroup, wrongGroupDisks } from "./group-claims.ts";
 import { withGroupSteps } from "./group-steps.ts";
@@ -26,14 +26,9 @@ import type { Surroundings } from "./surroundings.ts";
 import { undoLeaks, unsettledDeletions, unsettledRecovery } from "./undo-claims.ts";
 import { isUndoStep, withUndoSteps } from "./undo-steps.ts";
 
-export interface Size {
-  readonly archives: number;
-  readonly rounds: number;
-}
-
-export const SHORT: Size = { archives: 4, rounds: 1 };
-/** One search returns at most 100 pages, which limits the number of rounds. */
-export const LONG: Size = { archives: 5, rounds: 12 };
+export const SHORT: Size = { archives: 4, rounds: 1, policySeconds: 2, leaseSeconds: 10 };
+/** One search returns at most 100 pages, which limits the number of rounds. Short intervals would only add idle polls. */
+export const LONG: Size = { archives: 5, rounds: 12, policySeconds: 6, leaseSeconds: 30 };
 
 const SETTLE = { deadlineMs: 180_000, everyMs: 3_000 };
 /** A failed audit is repeated only within an hour, unless an administrator chooses "Verify now" once the holder is back. */
@@ -112,12 +107,9 @@ async function differencesAfterSettling(consortium: Consortium, check: typeof un
 }
 
 /** @returns the lines that the archives have logged, without the name of the temporary folder */
-export async function runScenario(
-  seed: number,
-  { archives, rounds }: Size,
-  surroundings: Surroundings,
-): Promise<readonly string[]> {
-  await using consortium = new Consortium(archives, surroundings);
+export async function runScenario(seed: number, size: Size, surroundings: Surroundings): Promise<readonly string[]> {
+  const { archives, rounds } = size;
+  await using consortium = new Consortium(size, surroundings);
   await consortium.start();
   const history: string[] = [];
   const expectNone = async (differences: readonly string[]) => {

@@ -3,6 +3,8 @@
  *
  * @module-tag system
  */
+
+import { setTimeout as delay } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { GOSSIP_LIMITS } from "../../node/src/federation/gossip/timing.ts";
 import { testSeed } from "../testkit/seeded-random.ts";
@@ -18,11 +20,11 @@ const p99 = (rounds: readonly number[]) => rounds.toSorted((a, b) => a - b)[Math
 
 /** @returns the rounds until all nodes know each record, unordered */
 async function roundsUntilKnown(federation: Federation, news: Map<SimulatedNode, number>): Promise<number[]> {
-  const beganMs = federation.clock.nowMs();
+  const beganMs = performance.now();
   const taken: number[] = [];
   while (news.size > 0) {
-    await federation.clock.pass(GOSSIP_LIMITS.roundMs / 5);
-    const rounds = (federation.clock.nowMs() - beganMs) / GOSSIP_LIMITS.roundMs;
+    await delay(GOSSIP_LIMITS.roundMs / 5);
+    const rounds = (performance.now() - beganMs) / GOSSIP_LIMITS.roundMs;
     expect(rounds, "news does not arrive").toBeLessThan(60);
     for (const [node, seq] of news) {
       if (!federation.isKnown(node, seq)) continue;
@@ -39,7 +41,7 @@ test.each(IS_FULL ? [20, 1_000] : [20, 100])(
     const federation = new Federation({ nodes, seed: testSeed(), loss: LOSS });
     await federation.meet();
     federation.start();
-    await federation.clock.pass(30_000);
+    await delay(30_000);
     const taken: number[] = [];
     // Ten nodes change at once, ten times over, or many at once in a large federation: 100 trials.
     const atOnce = Math.max(10, nodes / 20);
@@ -64,7 +66,7 @@ async function newcomersTake(nodes: number, seed: number): Promise<readonly numb
   const [first] = federation.nodes;
   await federation.meet();
   federation.start(federation.nodes.slice(0, -newcomers));
-  await federation.clock.pass(30_000);
+  await delay(30_000);
   const fresh = federation.nodes.slice(-newcomers);
   // Their handshakes left their records at the node whose address they know.
   for (const { signed } of fresh) first?.table.learn(signed, "proven", "handshake");

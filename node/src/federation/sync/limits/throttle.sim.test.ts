@@ -1,9 +1,11 @@
-/** Concurrent transfers together use a policy's bandwidth limit and do not exceed it. Uses a fake clock. */
+/** Concurrent transfers together use a policy's bandwidth limit and do not exceed it. */
+
+import { setTimeout as delay } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { VirtualClock } from "../../../../../test/simulation/virtual-clock.ts";
 import { randomFrom } from "../../../../../test/testkit/seeded-random.ts";
 import type { FederationDocument } from "../../../contract/documents.ts";
 import { Throttle } from "../../../platform/limits/throttle.ts";
+import { SYSTEM_CLOCK } from "../../gossip/clock.ts";
 import { nodeThrottles } from "./throttle.ts";
 
 const LIMIT = 1_000_000;
@@ -14,8 +16,7 @@ const SPAN_MS = 10_000;
 test.each([1, 5, 40])(
   "%i transfers at once keep to the limit within 10 %%, in every ten seconds",
   async (transfers) => {
-    const clock = new VirtualClock(0);
-    const throttle = new Throttle(() => LIMIT, clock.nowMs, clock.sleep);
+    const throttle = new Throttle(() => LIMIT, SYSTEM_CLOCK.nowMs, SYSTEM_CLOCK.sleep);
     const random = randomFrom(transfers);
     const ended = new AbortController();
     let passed = 0;
@@ -30,7 +31,7 @@ test.each([1, 5, 40])(
     const rates: number[] = [];
     for (let span = 0; span < SPANS; span += 1) {
       const before = passed;
-      await clock.pass(SPAN_MS);
+      await delay(SPAN_MS);
       rates.push((passed - before) / (SPAN_MS / 1_000) / LIMIT);
     }
     ended.abort();
@@ -41,20 +42,19 @@ test.each([1, 5, 40])(
 );
 
 test("a transfer waiting under a low limit continues when the limit changes, without carrying over debt", async () => {
-  const clock = new VirtualClock(0);
   let limit = 1;
-  const throttle = new Throttle(() => limit, clock.nowMs, clock.sleep);
+  const throttle = new Throttle(() => limit, SYSTEM_CLOCK.nowMs, SYSTEM_CLOCK.sleep);
   const { signal } = new AbortController();
   const passed: string[] = [];
   const pass = (name: string) => throttle.pass(LIMIT, signal).then(() => passed.push(name));
   const first = pass("first");
-  await clock.pass(SPAN_MS);
+  await delay(SPAN_MS);
   expect(passed).toEqual([]);
   limit = LIMIT;
-  await clock.pass(SPAN_MS);
+  await delay(SPAN_MS);
   expect(passed).toEqual(["first"]);
   const second = pass("second");
-  await clock.pass(SPAN_MS);
+  await delay(SPAN_MS);
   expect(passed).toEqual(["first", "second"]);
   await Promise.all([first, second]);
 });

@@ -3,6 +3,8 @@
  *
  * @module-tag system
  */
+
+import { setTimeout as delay } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { testSeed } from "../testkit/seeded-random.ts";
 import { Federation, type SimulatedNode } from "./federation.ts";
@@ -12,12 +14,12 @@ const MINUTE_MS = 60_000;
 
 test("a quiet group makes few calls, and still spreads news and notices a lost member", async () => {
   const federation = new Federation({ nodes: NODES, seed: testSeed(), loss: 0 });
-  const { clock, nodes } = federation;
+  const { nodes } = federation;
   const [lost, changed] = nodes as [SimulatedNode, SimulatedNode];
   const callsPerMinute = async (): Promise<number> => {
-    await clock.pass(2 * MINUTE_MS);
+    await delay(2 * MINUTE_MS);
     federation.calls = 0;
-    await clock.pass(2 * MINUTE_MS);
+    await delay(2 * MINUTE_MS);
     return federation.calls / NODES / 2;
   };
   await federation.meet();
@@ -27,12 +29,12 @@ test("a quiet group makes few calls, and still spreads news and notices a lost m
   expect(await callsPerMinute()).toBeLessThan(7);
 
   const seq = federation.change(changed);
-  await clock.pass(MINUTE_MS);
+  await delay(MINUTE_MS);
   expect(federation.isKnown(changed, seq)).toBe(true);
 
-  await clock.pass(2 * MINUTE_MS);
+  await delay(2 * MINUTE_MS);
   federation.reaches = (from, to) => from !== 0 && to !== 0;
-  await clock.pass(3 * MINUTE_MS);
+  await delay(3 * MINUTE_MS);
   for (const { gossip } of nodes.slice(1))
     expect(gossip.memberIds.filter((id) => gossip.stateOf(id) !== "alive")).toEqual([lost.nodeId]);
   expect(nodes.slice(1).every(({ gossip }) => gossip.stateOf(lost.nodeId) === "dead")).toBe(true);

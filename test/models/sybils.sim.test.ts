@@ -3,6 +3,8 @@
  *
  * @module-tag system
  */
+
+import { setTimeout as delay } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { choosePartners } from "../../node/src/federation/gossip/partners.ts";
 import { GOSSIP_LIMITS } from "../../node/src/federation/gossip/timing.ts";
@@ -21,7 +23,7 @@ test(
   async () => {
     const federation = new Federation({ nodes: 3, seed: testSeed(), loss: 0 });
     const [node, source] = federation.nodes as [SimulatedNode, SimulatedNode];
-    const nowMs = federation.clock.epochMs();
+    const nowMs = Date.now();
     const unknownPeer = recordSigner(nowMs);
     const unsigned = Array.from({ length: 1_000 }, (_none, at) => {
       const { record, sig } = unknownPeer.record(at + 1);
@@ -102,18 +104,18 @@ test(
   async () => {
     const federation = new Federation({ nodes: 12, seed: testSeed(), loss: 0.02 });
     federation.start();
-    await federation.clock.pass(30_000);
+    await delay(30_000);
     const [victim, ...others] = federation.nodes as [SimulatedNode, ...SimulatedNode[]];
     const dishonestPeers = others.slice(0, 5);
     for (let minutes = 0; minutes < 5; minutes += 1) {
       const { incarnation = 0 } = victim.signed.record;
       const suspicions = dishonestPeers.map(({ nodeId, signer }) => {
-        const at = federation.clock.epochMs();
+        const at = Date.now();
         return signSuspicion({ about: victim.nodeId, incarnation, by: nodeId, at }, signer.serviceKey);
       });
       for (const { gossip } of federation.nodes)
         gossip.receive(dishonestPeers[0]?.nodeId ?? "", { peers: [], suspicions });
-      await federation.clock.pass(60_000);
+      await delay(60_000);
       for (const { gossip } of others) expect(gossip.stateOf(victim.nodeId)).not.toBe("dead");
     }
     expect(victim.signed.record.incarnation).toBeGreaterThan(0);

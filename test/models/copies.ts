@@ -1,16 +1,17 @@
 /**
- * Simulates archives that keep a number of copies of each file, on a virtual clock. It runs the real decisions about
+ * Simulates archives that keep a number of copies of each file, in virtual time. It runs the real decisions about
  * copying, promising and releasing. Files are only names.
  */
 import { hash } from "node:crypto";
+import { setTimeout as delay } from "node:timers/promises";
 import type { Edit } from "../../node/src/archive/edits/edits.ts";
+import { SYSTEM_CLOCK } from "../../node/src/federation/gossip/clock.ts";
 import { CopyError } from "../../node/src/federation/sync/replication/errors.ts";
 import { freeCopy } from "../../node/src/federation/sync/replication/free-copy.ts";
 import { type CopyCounts, placementOf } from "../../node/src/federation/sync/replication/placement.ts";
 import { Presences } from "../../node/src/federation/sync/replication/presences.ts";
 import { Promises, type PromisesParts } from "../../node/src/federation/sync/replication/promises.ts";
 import { randomFrom } from "../testkit/seeded-random.ts";
-import { VirtualClock } from "./virtual-clock.ts";
 
 export interface CopiesOptions {
   readonly nodes: number;
@@ -33,7 +34,6 @@ const LATENCY_MS = 200;
 const KEEP_DAYS = 30;
 
 export class CopyFederation {
-  readonly clock = new VirtualClock(0);
   readonly nodes: readonly CopyNode[];
   readonly files: readonly string[];
   /** Copies that were made since the beginning. */
@@ -71,19 +71,14 @@ export class CopyFederation {
   async pass(hours: number): Promise<void> {
     for (let turns = hours * 6; turns > 0; turns -= 1) {
       for (const node of this.nodes) if (node.isUp) this.#copy(node);
-      await this.clock.pass(10 * 60_000);
+      await delay(10 * 60_000);
     }
   }
 
   /** Every node tries to free every file that it has, all at once. */
   async freeAll(): Promise<void> {
-    let isOver = false;
     const tries = this.nodes.flatMap((node) => [...node.held].map((file) => this.#free(node, file)));
-    const all = Promise.all(tries).finally(() => {
-      isOver = true;
-    });
-    while (!isOver) await this.clock.pass(LATENCY_MS);
-    await all;
+    await Promise.all(tries);
   }
 
   #any(): CopyNode {
@@ -99,8 +94,8 @@ export class CopyFederation {
         for (const edit of written) stored.set(edit.key, { ...edit, editedAt: "" });
       },
     };
-    const promises = new Promises({ edits, nowMs: this.clock.nowMs, holds: async (file) => held.has(file) });
-    const presences = new Presences(this.clock.nowMs);
+    const promises = new Promises({ edits, nowMs: SYSTEM_CLOCK.nowMs, holds: async (file) => held.has(file) });
+    const presences = new Presences(SYSTEM_CLOCK.nowMs);
     return { nodeId: hash("sha256", name), held, presences, promises, standingBy: new Map(), isUp: true };
   }
 
@@ -118,10 +113,10 @@ export class CopyFederation {
       const having = others.filter(({ held }) => held.has(file)).map(({ nodeId }) => nodeId);
       const holders = new Set([...having, ...this.#sybils]);
       const until = node.standingBy.get(file);
-      const hasStoodBy = until !== undefined && until <= this.clock.nowMs();
+      const hasStoodBy = until !== undefined && until <= performance.now();
       const placement = placementOf({ hash: file, self, others: sites, holders, hasStoodBy }, this.#counts);
       if (placement.kind !== "stand-by") node.standingBy.delete(file);
-      else if (until === undefined) node.standingBy.set(file, this.clock.nowMs() + placement.waitMs);
+      else if (until === undefined) node.standingBy.set(file, performance.now() + placement.waitMs);
       // A file cannot be copied if no node can serve it.
       if (placement.kind !== "copy" || having.length === 0) continue;
       node.held.add(file);
@@ -131,7 +126,7 @@ export class CopyFederation {
 
   async #free(node: CopyNode, file: string): Promise<void> {
     const { signal } = new AbortController();
-    const late = () => this.clock.sleep(this.#random() * LATENCY_MS, signal);
+    const late = () => SYSTEM_CLOCK.sleep(this.#random() * LATENCY_MS, signal);
     const secure = async (peer: string) => {
       await late();
       if (this.#sybils.has(peer)) return true;

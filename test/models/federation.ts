@@ -1,8 +1,10 @@
 /**
- * Many nodes in one process: the real gossip code over a lossy simulated network and a virtual clock.
+ * Many nodes in one process: the real gossip code over a lossy simulated network, in virtual time.
  * Records are signed as by real nodes. Each is verified once for all nodes that receive it.
  */
 
+import { setTimeout as delay } from "node:timers/promises";
+import { SYSTEM_CLOCK } from "../../node/src/federation/gossip/clock.ts";
 import { Gossip } from "../../node/src/federation/gossip/gossip.ts";
 import type { OwnRecordAccess } from "../../node/src/federation/gossip/gossip-parts.ts";
 import { GOSSIP_LIMITS } from "../../node/src/federation/gossip/timing.ts";
@@ -17,10 +19,10 @@ import type { PeersPush } from "../../node/src/protocol/peers-page.ts";
 import { PROBE } from "../../node/src/protocol/probe.ts";
 import { type RecordSigner, recordSigner } from "../testkit/federation/signed-records.ts";
 import { randomFrom } from "../testkit/seeded-random.ts";
+import { EPOCH_MS } from "../testkit/simulation/core/simulation.ts";
+import { world } from "../testkit/simulation/world.ts";
 import { checksForAll } from "./checked-once.ts";
-import { VirtualClock } from "./virtual-clock.ts";
 
-const EPOCH_MS = Date.UTC(2026, 11, 1);
 const LOGGER = createLogger("error", "simulation");
 const NO_PEERS = firstFederationDocument("n", new Date(EPOCH_MS));
 const PUBLIC = firstTrustDocument("n", new Date(EPOCH_MS), "Public");
@@ -57,8 +59,13 @@ export interface FederationOptions {
   readonly names?: (node: number, peer: number) => boolean;
 }
 
+/** Only the network of this model reads it, so it needs no timer. */
+type Deadline = AbortSignal & { readonly untilMs: number };
+
+const deadline = (ms: number): Deadline =>
+  Object.assign(new AbortController().signal, { untilMs: performance.now() + ms });
+
 export class Federation {
-  readonly clock = new VirtualClock(EPOCH_MS);
   readonly nodes: SimulatedNode[];
   /** Whether a call from one node to another arrives. */
   reaches: (from: number, to: number) => boolean = () => true;
@@ -74,6 +81,7 @@ export class Federation {
   #isCalm = false;
 
   constructor({ nodes, seed, loss, knows = () => true, names = () => false }: FederationOptions) {
+    world.reset(seed);
     this.#random = randomFrom(seed);
     this.#loss = loss;
     const signers = Array.from({ length: nodes }, () => recordSigner(EPOCH_MS));
@@ -95,22 +103,17 @@ export class Federation {
       gossip.page({}, 0);
     }
     this.#isCalm = false;
-    await this.clock.pass(GOSSIP_LIMITS.newsMs);
+    await delay(GOSSIP_LIMITS.newsMs);
   }
 
   /** @param withinMs - over which they are spread */
   start(nodes: readonly SimulatedNode[] = this.nodes, withinMs = 10_000): void {
-    for (const { gossip } of nodes) this.clock.after(this.#random() * withinMs, () => void gossip.start());
+    for (const { gossip } of nodes) setTimeout(() => void gossip.start(), this.#random() * withinMs);
   }
 
   /** They announce their departure, which takes time. */
   async stop(nodes: readonly SimulatedNode[] = this.nodes): Promise<void> {
-    let isOver = false;
-    const stopped = Promise.all(nodes.map(({ gossip }) => gossip.stop())).finally(() => {
-      isOver = true;
-    });
-    while (!isOver) await this.clock.pass(GOSSIP_LIMITS.noticeTimeoutMs);
-    await stopped;
+    await Promise.all(nodes.map(({ gossip }) => gossip.stop()));
   }
 
   /** Restarts a node with its persisted state. */
@@ -156,7 +159,7 @@ export class Federation {
       table,
       ownNodeId: () => nodeId,
       own: this.#ownRecord(() => node),
-      clock: this.clock,
+      clock: { ...SYSTEM_CLOCK, within: deadline },
       links: this.#links(nodeId, table),
       mayDial: (id) => id !== nodeId,
       silentMs: (id) => (this.hasLongPolls && this.#reachesId(nodeId, id) ? 0 : Number.POSITIVE_INFINITY),
@@ -216,21 +219,20 @@ export class Federation {
     const called = this.#byId.get(to) ?? -1;
     this.calls += 1;
     if (this.#isCalm) return answerOf(this.nodes[called] as SimulatedNode, from, call);
-    const { clock } = this;
-    const untilMs = clock.endOf(signal);
+    const { untilMs } = signal as Deadline;
     const oneWayMs = (ROUND_TRIP_MS.least + this.#random() * ROUND_TRIP_MS.spread) / 2;
     const isLost = this.#random() < this.#loss;
     const isLostThere = isLost && this.#random() < 0.5;
     if (this.reaches(caller, called) && !isLostThere) {
-      await clock.wait(oneWayMs);
+      await delay(oneWayMs);
       const answer = await answerOf(this.nodes[called] as SimulatedNode, from, call);
-      if (!isLost && clock.nowMs() + oneWayMs <= untilMs) {
-        await clock.wait(oneWayMs);
+      if (!isLost && performance.now() + oneWayMs <= untilMs) {
+        await delay(oneWayMs);
         return answer;
       }
     }
     // A lost call waits for its timeout.
-    await clock.wait(untilMs - clock.nowMs());
+    await delay(untilMs - performance.now());
     throw LATE;
   }
 }

@@ -3,6 +3,8 @@
  *
  * @module-tag system
  */
+
+import { setTimeout as delay } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { testSeed } from "../testkit/seeded-random.ts";
 import { Federation, type SimulatedNode } from "./federation.ts";
@@ -22,7 +24,7 @@ const PERIODS = IS_FULL
 async function started(nodes: number, loss: number): Promise<Federation> {
   const federation = new Federation({ nodes, seed: testSeed(), loss });
   federation.start();
-  await federation.clock.pass(60_000);
+  await delay(60_000);
   return federation;
 }
 
@@ -36,7 +38,7 @@ const givenUp = ({ nodes }: Federation) =>
 async function everGivenUp(federation: Federation, ms: number): Promise<ReadonlySet<string>> {
   const ever = new Set<string>();
   for (let passed = 0; passed < ms; passed += 60_000) {
-    await federation.clock.pass(60_000);
+    await delay(60_000);
     for (const { peer } of givenUp(federation)) ever.add(peer);
   }
   return ever;
@@ -61,7 +63,7 @@ test(
     const federation = await started(16, 0.02);
     const stopped = federation.nodes[3] as SimulatedNode;
     federation.reaches = (from, to) => from !== 3 && to !== 3;
-    await federation.clock.pass(240_000);
+    await delay(240_000);
     expect(statesOf(federation, stopped)).toEqual(new Set(["dead"]));
     expect(
       new Set(
@@ -82,7 +84,7 @@ test(
     const leaving = federation.nodes[5] as SimulatedNode;
     await federation.stop([leaving]);
     federation.reaches = (from, to) => from !== 5 && to !== 5;
-    await federation.clock.pass(30_000);
+    await delay(30_000);
     expect(statesOf(federation, leaving)).toEqual(new Set(["suspect"]));
     for (const { table } of federation.nodes.filter((node) => node !== leaving)) {
       expect(table.get(leaving.nodeId)?.signed?.record.leaving).toBe(true);
@@ -107,7 +109,7 @@ test.each<[nodes: number, how: string, reaches: (from: number, to: number) => bo
     const federation = await started(nodes, 0.02);
     const half = federation.nodes[2] as SimulatedNode;
     federation.reaches = reaches;
-    await federation.clock.pass(900_000);
+    await delay(900_000);
     const wrongly = new Set(
       givenUp(federation)
         .filter(({ by }) => by !== half.nodeId)

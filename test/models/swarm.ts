@@ -1,13 +1,14 @@
 /**
- * Nodes that fetch one file from each other concurrently: the real piece scheduler on a virtual clock, over links that
+ * Nodes that fetch one file from each other concurrently: the real piece scheduler in virtual time, over links that
  * carry a fixed number of pieces per second in each direction.
  */
 import { hash } from "node:crypto";
+import { SYSTEM_CLOCK } from "../../node/src/federation/gossip/clock.ts";
 import { PieceDownload, type PieceSource } from "../../node/src/federation/sync/pieces/piece-download.ts";
 import { PiecePlan, type PieceSet, type Run } from "../../node/src/federation/sync/pieces/piece-plan.ts";
 import { shareOf } from "../../node/src/federation/sync/pieces/share.ts";
 import { randomFrom } from "../testkit/seeded-random.ts";
-import { VirtualClock } from "./virtual-clock.ts";
+import { world } from "../testkit/simulation/world.ts";
 
 export interface SwarmOptions {
   /** Nodes that start without the file. One additional node has it. */
@@ -34,7 +35,7 @@ const LATEST_MS = 3_600_000;
 type Links = Map<string, number>;
 
 export async function swarm({ nodes, pieces, piecesPerSecond, seed }: SwarmOptions): Promise<SwarmOutcome> {
-  const clock = new VirtualClock(0);
+  world.reset(seed);
   const random = randomFrom(seed);
   const pieceMs = 1_000 / piecesPerSecond;
   const up = new Map();
@@ -46,9 +47,9 @@ export async function swarm({ nodes, pieces, piecesPerSecond, seed }: SwarmOptio
 
   /** Sends pieces sequentially, in the order in which they reach the link. */
   const pass = (links: Links, node: string, signal: AbortSignal): Promise<void> => {
-    const endMs = Math.max(clock.nowMs(), links.get(node) ?? 0) + pieceMs;
+    const endMs = Math.max(performance.now(), links.get(node) ?? 0) + pieceMs;
     links.set(node, endMs);
-    return clock.sleep(endMs - clock.nowMs(), signal);
+    return SYSTEM_CLOCK.sleep(endMs - performance.now(), signal);
   };
   const send = async (from: string, to: string, signal: AbortSignal): Promise<void> => {
     await pass(up, from, signal);
@@ -60,7 +61,7 @@ export async function swarm({ nodes, pieces, piecesPerSecond, seed }: SwarmOptio
     requests: 2,
     ...(peer === SEED ? {} : { partial: async () => held.get(peer)?.slice() }),
     fetch: async function* ({ first, count }: Run, signal) {
-      await clock.sleep(LATENCY_MS, signal);
+      await SYSTEM_CLOCK.sleep(LATENCY_MS, signal);
       for (let piece = first; piece < first + count; piece += 1) {
         await send(peer, to, signal);
         yield piece;
@@ -78,20 +79,15 @@ export async function swarm({ nodes, pieces, piecesPerSecond, seed }: SwarmOptio
         here[piece] = 1;
         return true;
       },
-      sleep: clock.sleep,
-      monotonicMs: clock.nowMs,
+      sleep: SYSTEM_CLOCK.sleep,
+      monotonicMs: SYSTEM_CLOCK.nowMs,
       retryMs: () => undefined,
       left: () => ({ isFinal: true }),
     });
-    await download.run(new AbortController().signal);
-    return clock.nowMs();
+    await download.run(AbortSignal.timeout(LATEST_MS));
+    return performance.now();
   };
 
-  let ended: readonly number[] | undefined;
-  const all = Promise.all([...held].map(([node, here]) => fetchAll(node, here))).then((times) => {
-    ended = times;
-  });
-  while (ended === undefined && clock.nowMs() < LATEST_MS) await clock.pass(1_000);
-  await all;
-  return { tookMs: Math.max(...(ended ?? [])), duplicates: arrived / (nodes * pieces) - 1 };
+  const ended = await Promise.all([...held].map(([node, here]) => fetchAll(node, here)));
+  return { tookMs: Math.max(...ended), duplicates: arrived / (nodes * pieces) - 1 };
 }

@@ -4,6 +4,8 @@
  *
  * @module-tag system
  */
+
+import { setTimeout as delay } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { GOSSIP_LIMITS } from "../../node/src/federation/gossip/timing.ts";
 import { testSeed } from "../testkit/seeded-random.ts";
@@ -52,14 +54,14 @@ test.each(
     const promisedMs = (Math.ceil(Math.log2(nodes)) + 2) * GOSSIP_LIMITS.roundMs;
     const hearsInTime = async (victim: SimulatedNode) => {
       const seq = federation.change(other);
-      await federation.clock.pass(promisedMs);
+      await delay(promisedMs);
       // It may have issued newer records meanwhile, to refute a suspicion.
       expect(victim.table.get(other.nodeId)?.signed?.record.seq).toBeGreaterThanOrEqual(seq);
     };
     const victim = federation.nodes[VICTIM] as SimulatedNode;
     for (let passed = 0; passed < hours; passed += 1) {
       await hearsInTime(victim);
-      await federation.clock.pass(HOUR_MS);
+      await delay(HOUR_MS);
     }
     const again = await federation.restart(victim);
     for (let times = 0; times < 3; times += 1) await hearsInTime(again);
