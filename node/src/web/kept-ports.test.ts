@@ -1,4 +1,4 @@
-/** Ports between two nodes of one process. A whole promotion is in `test/node/archive/promotion.test.ts`. */
+/** Ports between two nodes of one process. A whole promotion is in `test/node/archive/promotion.sim.test.ts`. */
 import { expect, test } from "vitest";
 import { waitUntil } from "../../../test/testkit/wait-until.ts";
 import { createLogger } from "../platform/observability/logging.ts";

@@ -1,4 +1,8 @@
-/** Copies of a running archive's folder: the methods in docs/operate/backup-and-keys.md restore everything acknowledged before the copy. */
+/**
+ * Copies of a running archive's folder: the methods in docs/operate/backup-and-keys.md restore everything acknowledged before the copy.
+ *
+ * @module-tag system
+ */
 import { execFile, spawnSync } from "node:child_process";
 import { readdir } from "node:fs/promises";
 import { join, resolve } from "node:path";

@@ -1,4 +1,8 @@
-/** Changes of the list of collections publish no private files. */
+/**
+ * Changes of the list of collections publish no private files.
+ *
+ * @module-tag system
+ */
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";

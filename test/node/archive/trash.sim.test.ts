@@ -18,6 +18,7 @@ import { world } from "../../testkit/simulation/world.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const SOON = { deadlineMs: 60_000 };
+const SYSTEM = { tags: "system" };
 const fileOf = (name: string) => sampleFile({ name, pages: 2 });
 const [first, second, third] = [fileOf("first"), fileOf("second"), fileOf("third")];
 const pathOf = ({ sha256 }: SampleFile, collection: string) => `/api/v1/collections/${collection}/warcs/${sha256}`;
@@ -110,48 +111,52 @@ test("a file is hidden everywhere, and comes back after a restart, until it is e
   expect([count("restore"), count("erase")]).toEqual([1, 1]);
 });
 
-test("a collection keeps its name, rules and tags in the trash, and peers' copies of it stay hidden", async () => {
-  await using cleanUp = new AsyncDisposableStack();
-  const { library, partner } = await MirrorArchive.startAll(cleanUp, "library", "partner");
-  const path = "/api/v1/collections/papers";
-  const rules = { access: "Private", exclude: [first.urls[1]], networks: ["192.0.2.0/24"] };
-  const before = await library.api.send("PUT", path, { ...rules, description: { title: "Papers" } });
-  await library.upload("papers", first, second);
-  await partner.upload("default", first, third);
-  const tags = { collection: "papers", url: first.urls[0] ?? "", tags: "politics" };
-  expect(await (await library.user()).send("/collection", "/tags", tags)).toBe(303);
-  await Promise.all([library.api.searchable(first.sha256, "papers"), partner.api.searchable(third.sha256)]);
-  await library.until("the partner's pages", async () =>
-    (await waysTo(library.api, third, "papers")).includes("search"),
-  );
+test(
+  "a collection keeps its name, rules and tags in the trash, and peers' copies of it stay hidden",
+  SYSTEM,
+  async () => {
+    await using cleanUp = new AsyncDisposableStack();
+    const { library, partner } = await MirrorArchive.startAll(cleanUp, "library", "partner");
+    const path = "/api/v1/collections/papers";
+    const rules = { access: "Private", exclude: [first.urls[1]], networks: ["192.0.2.0/24"] };
+    const before = await library.api.send("PUT", path, { ...rules, description: { title: "Papers" } });
+    await library.upload("papers", first, second);
+    await partner.upload("default", first, third);
+    const tags = { collection: "papers", url: first.urls[0] ?? "", tags: "politics" };
+    expect(await (await library.user()).send("/collection", "/tags", tags)).toBe(303);
+    await Promise.all([library.api.searchable(first.sha256, "papers"), partner.api.searchable(third.sha256)]);
+    await library.until("the partner's pages", async () =>
+      (await waysTo(library.api, third, "papers")).includes("search"),
+    );
 
-  const form = { name: "papers", confirm: "papers", trash: "true" };
-  expect(await (await library.user()).send("/collection", "/collection/delete", form)).toBe(303);
-  expect(await waysTo(library.api, first, "papers")).toEqual([]);
-  expect((await library.api.send("PUT", path, { access: "Public" })).status).toBe(409);
-  await library.restart(() => library.declare({ name: "papers" }));
-  expect(await library.collections()).toEqual(["default"]);
-  await library.restart(() => library.configure({ collections: [{ name: "default", access: "Public" }] }));
-  expect((await library.api.send("DELETE", trashPath(second, "papers"))).status).toBe(204);
-  expect(await library.stores(second)).toBe(false);
+    const form = { name: "papers", confirm: "papers", trash: "true" };
+    expect(await (await library.user()).send("/collection", "/collection/delete", form)).toBe(303);
+    expect(await waysTo(library.api, first, "papers")).toEqual([]);
+    expect((await library.api.send("PUT", path, { access: "Public" })).status).toBe(409);
+    await library.restart(() => library.declare({ name: "papers" }));
+    expect(await library.collections()).toEqual(["default"]);
+    await library.restart(() => library.configure({ collections: [{ name: "default", access: "Public" }] }));
+    expect((await library.api.send("DELETE", trashPath(second, "papers"))).status).toBe(204);
+    expect(await library.stores(second)).toBe(false);
 
-  await library.place.command("trash", "restore", "papers");
-  expect((await library.api.get(path)).json).toEqual(before.json);
-  expect([await library.shows("papers", first.urls[0]), await library.shows("papers", first.urls[1])]).toEqual([
-    true,
-    false,
-  ]);
-  expect((await (await library.user()).get("/tags?collection=papers&tag=politics")).text).toContain(first.urls[0]);
+    await library.place.command("trash", "restore", "papers");
+    expect((await library.api.get(path)).json).toEqual(before.json);
+    expect([await library.shows("papers", first.urls[0]), await library.shows("papers", first.urls[1])]).toEqual([
+      true,
+      false,
+    ]);
+    expect((await (await library.user()).get("/tags?collection=papers&tag=politics")).text).toContain(first.urls[0]);
 
-  await library.upload("papers", third);
-  await trash(library.api, third, "papers");
-  expect((await library.api.send("DELETE", `${path}?trash=true`)).status).toBe(204);
-  expect(await listed(library.api)).toEqual(["papers", third.sha256]);
-  expect((await library.api.send("DELETE", path)).status).toBe(204);
-  await library.until("the erasure", async () => !((await library.stores(first)) || (await library.stores(third))));
-  expect((await library.api.send("DELETE", `${path}?trash=true`)).status).toBe(409);
-  expect((await library.api.send("POST", "/api/v1/trash/papers/restore")).status).toBe(404);
-});
+    await library.upload("papers", third);
+    await trash(library.api, third, "papers");
+    expect((await library.api.send("DELETE", `${path}?trash=true`)).status).toBe(204);
+    expect(await listed(library.api)).toEqual(["papers", third.sha256]);
+    expect((await library.api.send("DELETE", path)).status).toBe(204);
+    await library.until("the erasure", async () => !((await library.stores(first)) || (await library.stores(third))));
+    expect((await library.api.send("DELETE", `${path}?trash=true`)).status).toBe(409);
+    expect((await library.api.send("POST", "/api/v1/trash/papers/restore")).status).toBe(404);
+  },
+);
 
 test("a mirror hides what is in the trash, keeps a collection's files, and shows them after the restore", async () => {
   await using cleanUp = new AsyncDisposableStack();
@@ -213,26 +218,30 @@ test("entries are erased after 30 days, but not within a week of a jump of the c
   await waitUntil("the erasure", () => !isOnVolume(dataDir, third), SOON);
 });
 
-test("what was withdrawn elsewhere meanwhile stays hidden in a restored collection, and can be restored too", async () => {
-  await using cleanUp = new AsyncDisposableStack();
-  const { library } = await MirrorArchive.startAll(cleanUp, "library");
-  const { place, api } = library;
-  await place.ask("collection-add", { name: "papers", access: "Public" });
-  for (const name of ["default", "papers"]) await library.upload(name, first, second);
-  await place.ask("collection-remove", { name: "papers", trash: true });
-  expect((await api.withdraw(first.sha256)).headers["archive-still-in"]).toBe("papers");
-  for (const address of [second.urls[0] ?? "", "http://example.org/never"])
-    await place.ask("withdraw-page", { collection: "default", address, reason: "privacy" });
+test(
+  "what was withdrawn elsewhere meanwhile stays hidden in a restored collection, and can be restored too",
+  SYSTEM,
+  async () => {
+    await using cleanUp = new AsyncDisposableStack();
+    const { library } = await MirrorArchive.startAll(cleanUp, "library");
+    const { place, api } = library;
+    await place.ask("collection-add", { name: "papers", access: "Public" });
+    for (const name of ["default", "papers"]) await library.upload(name, first, second);
+    await place.ask("collection-remove", { name: "papers", trash: true });
+    expect((await api.withdraw(first.sha256)).headers["archive-still-in"]).toBe("papers");
+    for (const address of [second.urls[0] ?? "", "http://example.org/never"])
+      await place.ask("withdraw-page", { collection: "default", address, reason: "privacy" });
 
-  await place.ask("trash-restore-collection", { collection: "papers" });
-  const shown = () => Promise.all([first.urls[0], ...second.urls].map((url) => library.shows("papers", url)));
-  expect(await shown()).toEqual([false, false, true]);
-  expect((await output(library, "audit")).match(/while this one was deleted/g)).toHaveLength(2);
-  await restore(api, first, "papers");
-  expect(await shown()).toEqual([true, false, true]);
-});
+    await place.ask("trash-restore-collection", { collection: "papers" });
+    const shown = () => Promise.all([first.urls[0], ...second.urls].map((url) => library.shows("papers", url)));
+    expect(await shown()).toEqual([false, false, true]);
+    expect((await output(library, "audit")).match(/while this one was deleted/g)).toHaveLength(2);
+    await restore(api, first, "papers");
+    expect(await shown()).toEqual([true, false, true]);
+  },
+);
 
-test("a peer's requests reach the files and pages of collections and files in the trash", async () => {
+test("a peer's requests reach the files and pages of collections and files in the trash", SYSTEM, async () => {
   await using cleanUp = new AsyncDisposableStack();
   const { library, partner } = await MirrorArchive.startAll(cleanUp, "library", "partner");
   const { place, api } = library;
@@ -261,7 +270,7 @@ test("a peer's requests reach the files and pages of collections and files in th
   expect(await Promise.all(third.urls.map((url) => library.shows("default", url)))).toEqual([false, true]);
 });
 
-test("of a restore and an erasure at the same moment, exactly one succeeds", async () => {
+test("of a restore and an erasure at the same moment, exactly one succeeds", SYSTEM, async () => {
   await using cleanUp = new AsyncDisposableStack();
   const { library } = await MirrorArchive.startAll(cleanUp, "library");
   const { place, api } = library;
@@ -279,28 +288,32 @@ test("of a restore and an erasure at the same moment, exactly one succeeds", asy
   }
 });
 
-test("a collection that a rollback puts into the trash again is kept while its holder knows better", async () => {
-  await using cleanUp = new AsyncDisposableStack();
-  const { owner, holder } = await MirrorArchive.startAll(cleanUp, "owner", "holder");
-  const until = (what: string, condition: () => Promise<boolean>) => waitUntil(what, condition, SOON);
-  await owner.place.ask("collection-add", { name: "news", access: "Public" });
-  await owner.upload("news", first);
-  await holder.addMirror("news", owner, { consent: { deletions: true, opening: true } });
-  await until("the copy", () => holder.shows("news", first.urls[0]));
-  await owner.place.ask("collection-remove", { name: "news", trash: true });
-  await until("the closure", async () => !(await holder.shows("news", first.urls[0])));
-  const rollBack = await owner.snapshot();
-  await owner.place.ask("trash-restore-collection", { collection: "news" });
-  await until("the opening", () => holder.shows("news", first.urls[0]));
-  await rollBack();
-  await world.pass("2m");
-  for (let days = 0; days < 40; days += 2) await world.skip("2d");
-  expect(await listed(owner.api)).toEqual(["news"]);
-  expect(await output(owner, "status")).toContain("the trash of news is kept");
-  expect([await owner.stores(first), await holder.stores(first)]).toEqual([true, true]);
-});
+test(
+  "a collection that a rollback puts into the trash again is kept while its holder knows better",
+  SYSTEM,
+  async () => {
+    await using cleanUp = new AsyncDisposableStack();
+    const { owner, holder } = await MirrorArchive.startAll(cleanUp, "owner", "holder");
+    const until = (what: string, condition: () => Promise<boolean>) => waitUntil(what, condition, SOON);
+    await owner.place.ask("collection-add", { name: "news", access: "Public" });
+    await owner.upload("news", first);
+    await holder.addMirror("news", owner, { consent: { deletions: true, opening: true } });
+    await until("the copy", () => holder.shows("news", first.urls[0]));
+    await owner.place.ask("collection-remove", { name: "news", trash: true });
+    await until("the closure", async () => !(await holder.shows("news", first.urls[0])));
+    const rollBack = await owner.snapshot();
+    await owner.place.ask("trash-restore-collection", { collection: "news" });
+    await until("the opening", () => holder.shows("news", first.urls[0]));
+    await rollBack();
+    await world.pass("2m");
+    for (let days = 0; days < 40; days += 2) await world.skip("2d");
+    expect(await listed(owner.api)).toEqual(["news"]);
+    expect(await output(owner, "status")).toContain("the trash of news is kept");
+    expect([await owner.stores(first), await holder.stores(first)]).toEqual([true, true]);
+  },
+);
 
-test("a file that no user has put into the trash is kept and reported until one decides", async () => {
+test("a file that no user has put into the trash is kept and reported until one decides", SYSTEM, async () => {
   await using cleanUp = new AsyncDisposableStack();
   const { library } = await MirrorArchive.startAll(cleanUp, "library");
   await library.place.ask("collection-add", { name: "news", access: "Public" });
@@ -318,7 +331,7 @@ test("a file that no user has put into the trash is kept and reported until one 
   expect((await library.place.ask("status", {})).problems.map(({ code }) => code)).toContain("trash-unreviewed");
 });
 
-test("an entry that a rollback brings back is kept for a week, which restarts do not prolong", async () => {
+test("an entry that a rollback brings back is kept for a week, which restarts do not prolong", SYSTEM, async () => {
   await using cleanUp = new AsyncDisposableStack();
   const { library } = await MirrorArchive.startAll(cleanUp, "library");
   const pass = async (days: number) => {
@@ -339,59 +352,67 @@ test("an entry that a rollback brings back is kept for a week, which restarts do
   await waitUntil("the erasure", async () => !(await library.stores(first)), SOON);
 });
 
-test("users are asked to review the trash after a rollback or a pause, and stopped time is no part of that week", async () => {
-  await using cleanUp = new AsyncDisposableStack();
-  const { library } = await MirrorArchive.startAll(cleanUp, "library");
-  const isAsked = async () => {
+test(
+  "users are asked to review the trash after a rollback or a pause, and stopped time is no part of that week",
+  SYSTEM,
+  async () => {
+    await using cleanUp = new AsyncDisposableStack();
+    const { library } = await MirrorArchive.startAll(cleanUp, "library");
+    const isAsked = async () => {
+      await world.pass("1s");
+      return (await output(library, "status")).includes("restore what you want to keep");
+    };
+    const pass = async (days: number) => {
+      for (let left = days; left > 0; left -= 2) await world.skip(`${Math.min(left, 2)}d`);
+    };
+    await library.upload("default", first);
+    await trash(library.api, first);
+    await world.skip("0.1d");
+    const rollBack = await library.snapshot();
+    expect(await isAsked(), "after a restart").toBe(false);
+    await restore(library.api, first);
+    await rollBack();
+    expect(await isAsked(), "in a copied folder").toBe(true);
+    await pass(7.1);
+    expect(await isAsked(), "a week later").toBe(false);
+
+    // The snapshot of a volume looks like this.
+    await library.restart(() => world.skip("0.2d"));
+    expect(await isAsked(), "after a pause").toBe(true);
+    await pass(6);
+    await library.restart(() => world.skip("2d"));
+    expect(await isAsked(), "with a day left").toBe(true);
+    await pass(1.1);
+    expect(await isAsked(), "after that day").toBe(false);
+  },
+);
+
+test(
+  "a rebuild keeps the trash, also what the journal has lost, and users are asked to review it",
+  SYSTEM,
+  async () => {
+    await using cleanUp = new AsyncDisposableStack();
+    const { library } = await MirrorArchive.startAll(cleanUp, "library");
+    const { dataDir } = library.place;
+    await library.upload("default", first);
+    await trash(library.api, first);
+    await world.skip("0.1d");
+    await library.restart();
     await world.pass("1s");
-    return (await output(library, "status")).includes("restore what you want to keep");
-  };
-  const pass = async (days: number) => {
-    for (let left = days; left > 0; left -= 2) await world.skip(`${Math.min(left, 2)}d`);
-  };
-  await library.upload("default", first);
-  await trash(library.api, first);
-  await world.skip("0.1d");
-  const rollBack = await library.snapshot();
-  expect(await isAsked(), "after a restart").toBe(false);
-  await restore(library.api, first);
-  await rollBack();
-  expect(await isAsked(), "in a copied folder").toBe(true);
-  await pass(7.1);
-  expect(await isAsked(), "a week later").toBe(false);
-
-  // The snapshot of a volume looks like this.
-  await library.restart(() => world.skip("0.2d"));
-  expect(await isAsked(), "after a pause").toBe(true);
-  await pass(6);
-  await library.restart(() => world.skip("2d"));
-  expect(await isAsked(), "with a day left").toBe(true);
-  await pass(1.1);
-  expect(await isAsked(), "after that day").toBe(false);
-});
-
-test("a rebuild keeps the trash, also what the journal has lost, and users are asked to review it", async () => {
-  await using cleanUp = new AsyncDisposableStack();
-  const { library } = await MirrorArchive.startAll(cleanUp, "library");
-  const { dataDir } = library.place;
-  await library.upload("default", first);
-  await trash(library.api, first);
-  await world.skip("0.1d");
-  await library.restart();
-  await world.pass("1s");
-  expect(await output(library, "status")).not.toContain("nothing is erased");
-  await library.restart(async () => {
-    const { journal } = dataFiles(dataDir);
-    const lines = (await readFile(journal, "utf8")).split("\n");
-    await writeFile(journal, lines.filter((line) => !line.includes(first.sha256)).join("\n"));
-    const rebuild = (name: string) => runCommandInProcess("rebuild", "--data", dataDir, "--adopt", name);
-    expect((await rebuild("trash.default")).stderr).toContain("no such collection");
-    await rebuild("default");
-  });
-  expect([await library.api.hashes(), await listed(library.api)]).toEqual([[], [first.sha256]]);
-  await world.pass("1s");
-  expect(await output(library, "status")).toContain("restore what you want to keep");
-});
+    expect(await output(library, "status")).not.toContain("nothing is erased");
+    await library.restart(async () => {
+      const { journal } = dataFiles(dataDir);
+      const lines = (await readFile(journal, "utf8")).split("\n");
+      await writeFile(journal, lines.filter((line) => !line.includes(first.sha256)).join("\n"));
+      const rebuild = (name: string) => runCommandInProcess("rebuild", "--data", dataDir, "--adopt", name);
+      expect((await rebuild("trash.default")).stderr).toContain("no such collection");
+      await rebuild("default");
+    });
+    expect([await library.api.hashes(), await listed(library.api)]).toEqual([[], [first.sha256]]);
+    await world.pass("1s");
+    expect(await output(library, "status")).toContain("restore what you want to keep");
+  },
+);
 
 test("the later record of a mirror does not empty the trash of an owner that was rolled back", async () => {
   await using cleanUp = new AsyncDisposableStack();
@@ -410,7 +431,7 @@ test("the later record of a mirror does not empty the trash of an owner that was
   await restore(owner.api, first, "news");
 });
 
-test("a read replica hides and restores with its primary", async () => {
+test("a read replica hides and restores with its primary", SYSTEM, async () => {
   await using members = await archiveMembers(2, {}, { isInProcess: true });
   const [, replica] = members.places as [SyncNode, SyncNode];
   await using atPrimary = new NodeArchive(await members.startNewPrimary());
@@ -429,7 +450,7 @@ test("a read replica hides and restores with its primary", async () => {
   await waitUntil("the erasure at the replica", () => !isOnVolume(replica.dataDir, first), SOON);
 });
 
-test("a former primary hands over what it moved to the trash, restored and erased", async () => {
+test("a former primary hands over what it moved to the trash, restored and erased", SYSTEM, async () => {
   await using archive = await operatedArchive(2);
   const [zero, one] = archive.members as [OperatedMember, OperatedMember];
   const [before, atReplica] = await Promise.all([zero.start(), one.start()]);
@@ -457,7 +478,7 @@ test("a former primary hands over what it moved to the trash, restored and erase
   expect((await api.content(last.sha256, "news")).status).toBe(200);
 });
 
-test("an erasure from the trash wins over a restore, whichever of two primaries made it", async () => {
+test("an erasure from the trash wins over a restore, whichever of two primaries made it", SYSTEM, async () => {
   await using archive = await operatedArchive(2);
   const [zero, one] = archive.members as [OperatedMember, OperatedMember];
   const [before, atReplica] = await Promise.all([zero.start(), one.start()]);
@@ -482,28 +503,32 @@ test("an erasure from the trash wins over a restore, whichever of two primaries 
   expect([await api.hashes(), await listed(api)]).toEqual([[third.sha256], []]);
 });
 
-test("the administrator of a collection learns that bytes remain, but not at which source of another one", async () => {
-  await using folder = await sourceFolder(first);
-  await using node = await inPlaceNode({ sources: [folder.source], allowInBrowser: { folders: [folder.path] } });
-  await waitUntil("the file", () => node.archive.state(first.sha256), SOON);
-  await sendNodeCommand(node.dataDir, "collection-add", { name: "news", access: "Public" });
-  await sendNodeCommand(node.dataDir, "source-add", { ...folder.source, name: "own", collection: "news" });
-  await node.check("own");
-  const grant = { name: "curator", role: "administrator", collection: "news", days: 1 } as const;
-  const curator = node.archive.withToken(await sendNodeCommand(node.dataDir, "token-create", grant));
-  const notes = async (api: NodeArchive, operation: string) => {
-    const input = { collection: "news", hash: first.sha256 };
-    const { json } = await api.send("POST", `${OPERATIONS_PATH}/${operation}${PREVIEW_SUFFIX}`, input);
-    return (json as { result: { notes: unknown[] } }).result.notes;
-  };
-  expect.soft(await notes(curator, "withdraw")).toContainEqual({ code: "bytes-remain", subject: "own" });
-  const { headers } = await curator.send("DELETE", `${pathOf(first, "news")}?trash=true`);
-  expect.soft(headers["archive-remains-at"]).toBe("own");
-  for (const operation of ["withdraw", "trash-erase-file"]) {
-    expect.soft(await notes(curator, operation)).toContainEqual({ code: "bytes-remain", subject: "own" });
-    expect.soft(await notes(node.archive, operation)).toContainEqual({ code: "bytes-remain", subject: "old" });
-  }
-});
+test(
+  "the administrator of a collection learns that bytes remain, but not at which source of another one",
+  SYSTEM,
+  async () => {
+    await using folder = await sourceFolder(first);
+    await using node = await inPlaceNode({ sources: [folder.source], allowInBrowser: { folders: [folder.path] } });
+    await waitUntil("the file", () => node.archive.state(first.sha256), SOON);
+    await sendNodeCommand(node.dataDir, "collection-add", { name: "news", access: "Public" });
+    await sendNodeCommand(node.dataDir, "source-add", { ...folder.source, name: "own", collection: "news" });
+    await node.check("own");
+    const grant = { name: "curator", role: "administrator", collection: "news", days: 1 } as const;
+    const curator = node.archive.withToken(await sendNodeCommand(node.dataDir, "token-create", grant));
+    const notes = async (api: NodeArchive, operation: string) => {
+      const input = { collection: "news", hash: first.sha256 };
+      const { json } = await api.send("POST", `${OPERATIONS_PATH}/${operation}${PREVIEW_SUFFIX}`, input);
+      return (json as { result: { notes: unknown[] } }).result.notes;
+    };
+    expect.soft(await notes(curator, "withdraw")).toContainEqual({ code: "bytes-remain", subject: "own" });
+    const { headers } = await curator.send("DELETE", `${pathOf(first, "news")}?trash=true`);
+    expect.soft(headers["archive-remains-at"]).toBe("own");
+    for (const operation of ["withdraw", "trash-erase-file"]) {
+      expect.soft(await notes(curator, operation)).toContainEqual({ code: "bytes-remain", subject: "own" });
+      expect.soft(await notes(node.archive, operation)).toContainEqual({ code: "bytes-remain", subject: "old" });
+    }
+  },
+);
 
 test("a source does not bring back a file that stays in place, and a restore reads it there again", async () => {
   await using folder = await sourceFolder(first);

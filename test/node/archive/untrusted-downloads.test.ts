@@ -1,4 +1,8 @@
-/** Anonymous clients that hold many downloads open block neither other networks nor trusted peers. */
+/**
+ * Anonymous clients that hold many downloads open block neither other networks nor trusted peers.
+ *
+ * @module-tag system
+ */
 
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";

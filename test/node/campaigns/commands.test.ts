@@ -1,4 +1,8 @@
-/** `archive-node campaign` at an owner and a participant. Nobody has capacity, so nothing is fetched. */
+/**
+ * `archive-node campaign` at an owner and a participant. Nobody has capacity, so nothing is fetched.
+ *
+ * @module-tag system
+ */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { writeFile } from "node:fs/promises";

@@ -1,4 +1,8 @@
-/** The start of Chromium. Scripts stand in for one that fails, because root runs it without a sandbox. */
+/**
+ * The start of Chromium. Scripts stand in for one that fails, because root runs it without a sandbox.
+ *
+ * @module-tag system
+ */
 import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
 import { createServer } from "node:http";

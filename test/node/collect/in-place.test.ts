@@ -1,4 +1,8 @@
-/** A node serves the files of a folder from where they are, whatever happens to them there. */
+/**
+ * A node serves the files of a folder from where they are, whatever happens to them there.
+ *
+ * @module-tag system
+ */
 
 import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
@@ -140,36 +144,32 @@ test("an unreachable folder and an empty mount point lose nothing", async () => 
   expect(node.log()).not.toContain("a stored file is missing or damaged");
 });
 
-test.skipIf(!canMount)(
-  "files that are written into a mount point do not make those of its volume lost",
-  { tags: "system" },
-  async () => {
-    const inNode = (...command: string[]) => execFileSync("nsenter", ["-t", String(node.pid), "--mount", ...command]);
-    await put({ "first.warc.gz": warc("mounted") });
-    for (const name of ["volume", "point"]) await mkdir(at(name));
-    inNode("mount", "-t", "tmpfs", "tmpfs", at("volume"));
-    inNode("cp", "-p", at("first.warc.gz"), at("volume"));
-    inNode("mount", "--bind", at("volume"), at("point"));
-    await add("point");
-    inNode("umount", "--lazy", at("point"));
-    await put({ "point/stray.warc.gz": warc("stray") });
-    await node.check("point");
-    expect((await node.check("point")).inPlace).toMatchObject({
-      missingFiles: 0,
-      unreachable: expect.stringContaining("no longer a mount point") as unknown,
-    });
+test.skipIf(!canMount)("files that are written into a mount point do not make those of its volume lost", async () => {
+  const inNode = (...command: string[]) => execFileSync("nsenter", ["-t", String(node.pid), "--mount", ...command]);
+  await put({ "first.warc.gz": warc("mounted") });
+  for (const name of ["volume", "point"]) await mkdir(at(name));
+  inNode("mount", "-t", "tmpfs", "tmpfs", at("volume"));
+  inNode("cp", "-p", at("first.warc.gz"), at("volume"));
+  inNode("mount", "--bind", at("volume"), at("point"));
+  await add("point");
+  inNode("umount", "--lazy", at("point"));
+  await put({ "point/stray.warc.gz": warc("stray") });
+  await node.check("point");
+  expect((await node.check("point")).inPlace).toMatchObject({
+    missingFiles: 0,
+    unreachable: expect.stringContaining("no longer a mount point") as unknown,
+  });
 
-    // Once all its files are there, it is an ordinary folder.
-    await rename(at("first.warc.gz"), at("point/first.warc.gz"));
-    await node.check("point");
-    expect(await node.check("point")).toMatchObject({ state: "current", inPlace: { files: 2 } });
-    await rm(at("point/first.warc.gz"));
-    expect((await node.check("point")).inPlace?.missingFiles).toBe(1);
-    await node.archive.withdraw(sha256Of(warc("mounted")));
-  },
-);
+  // Once all its files are there, it is an ordinary folder.
+  await rename(at("first.warc.gz"), at("point/first.warc.gz"));
+  await node.check("point");
+  expect(await node.check("point")).toMatchObject({ state: "current", inPlace: { files: 2 } });
+  await rm(at("point/first.warc.gz"));
+  expect((await node.check("point")).inPlace?.missingFiles).toBe(1);
+  await node.archive.withdraw(sha256Of(warc("mounted")));
+});
 
-test.skipIf(!canMount)("inode numbers above 2^53 hide nothing", { tags: "system" }, async ({ skip }) => {
+test.skipIf(!canMount)("inode numbers above 2^53 hide nothing", async ({ skip }) => {
   const inNode = (script: string) =>
     execFileSync("nsenter", ["-t", String(node.pid), "--mount", "sh", "-ec", `cd "$0"; ${script}`, root], {
       encoding: "utf8",

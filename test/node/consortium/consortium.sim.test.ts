@@ -1,4 +1,8 @@
-/** The scenario in the simulation, where the seed decides the steps and all their timing. */
+/**
+ * The scenario in the simulation, where the seed decides the steps and all their timing.
+ *
+ * @module-tag system
+ */
 import { expect, test } from "vitest";
 import { chosenSeed } from "../../testkit/seeded-random.ts";
 import { world } from "../../testkit/simulation/world.ts";
@@ -15,10 +19,10 @@ async function run(seed: number, size: Size) {
   return { trace: world.trace(), logs };
 }
 
-test("short: every claim agrees with the model and the disks", () => run(SEED, SHORT));
-
-test("two runs of a seed have the same events and logs", { tags: "system", timeout: 900_000 }, async () => {
-  expect(await run(SEED + 1, SHORT)).toEqual(await run(SEED + 1, SHORT));
+test("short: every claim agrees with the model and the disks, and two runs have the same events and logs", {
+  timeout: 900_000,
+}, async () => {
+  expect(await run(SEED, SHORT)).toEqual(await run(SEED, SHORT));
 });
 
 test.for(FURTHER_SEEDS)("short, with seed %i", { tags: "full" }, (seed) => run(seed, SHORT));

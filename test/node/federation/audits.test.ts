@@ -1,4 +1,8 @@
-/** Audits and promises between archives: who may request them, how often, and how false ones are handled. */
+/**
+ * Audits and promises between archives: who may request them, how often, and how false ones are handled.
+ *
+ * @module-tag system
+ */
 import { createHash } from "node:crypto";
 import { writeFile } from "node:fs/promises";
 import { Readable } from "node:stream";

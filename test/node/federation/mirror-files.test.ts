@@ -1,4 +1,8 @@
-/** The files of mirrors move between archives. The test takes the place of the owner's record. */
+/**
+ * The files of mirrors move between archives. The test takes the place of the owner's record.
+ *
+ * @module-tag system
+ */
 import { hash as digestOf, randomBytes } from "node:crypto";
 import { afterEach, expect, test } from "vitest";
 import type { MirrorPlan } from "../../../node/src/federation/sync/mirrors/mirror-source.ts";

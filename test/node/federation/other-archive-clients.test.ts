@@ -1,4 +1,8 @@
-/** The client against servers that behave as the services document it, and against hostile ones. */
+/**
+ * The client against servers that behave as the services document it, and against hostile ones.
+ *
+ * @module-tag system
+ */
 import { text } from "node:stream/consumers";
 import { gzipSync } from "node:zlib";
 import { describe, expect, test } from "vitest";

@@ -1,4 +1,8 @@
-/** What holders notice when the owner's configuration takes a collection over, or lacks it for a while. */
+/**
+ * What holders notice when the owner's configuration takes a collection over, or lacks it for a while.
+ *
+ * @module-tag system
+ */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { sampleFile } from "../../testkit/clients/uploads.ts";
 import { DeclaredCampaign } from "../../testkit/federation/campaign-archives.ts";

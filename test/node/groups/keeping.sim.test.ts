@@ -1,4 +1,8 @@
-/** What a member does with the collections that it keeps for others: show, restrict, refuse and free them. */
+/**
+ * What a member does with the collections that it keeps for others: show, restrict, refuse and free them.
+ *
+ * @module-tag system
+ */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";

@@ -1,4 +1,8 @@
-/** What stays protected when members block each other, lose an approval or leave. */
+/**
+ * What stays protected when members block each other, lose an approval or leave.
+ *
+ * @module-tag system
+ */
 import { rm } from "node:fs/promises";
 import { expect, test } from "vitest";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";

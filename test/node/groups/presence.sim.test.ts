@@ -1,4 +1,8 @@
-/** What whole nodes know of the other members of their group. */
+/**
+ * What whole nodes know of the other members of their group.
+ *
+ * @module-tag system
+ */
 import { expect, test } from "vitest";
 import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
 import { GROUP } from "../../testkit/federation/group-archives.ts";

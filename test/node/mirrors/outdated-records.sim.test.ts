@@ -1,4 +1,8 @@
-/** A record that lacks the owner's last decisions makes nobody erase, adopt or show more than the owner wanted. */
+/**
+ * A record that lacks the owner's last decisions makes nobody erase, adopt or show more than the owner wanted.
+ *
+ * @module-tag system
+ */
 import { expect, test } from "vitest";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";

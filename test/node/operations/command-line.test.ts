@@ -1,4 +1,8 @@
-/** The command line with an archive on a server or in a folder: targets, errors, uploads, help and completion. */
+/**
+ * The command line with an archive on a server or in a folder: targets, errors, uploads, help and completion.
+ *
+ * @module-tag system
+ */
 import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";

@@ -1,4 +1,8 @@
-/** `kubectl archive` runs the commands of the command line against a real node, through a stand-in for kubectl. */
+/**
+ * `kubectl archive` runs the commands of the command line against a real node, through a stand-in for kubectl.
+ *
+ * @module-tag system
+ */
 import { readFile, writeFile } from "node:fs/promises";
 import { connect } from "node:net";
 import { join } from "node:path";

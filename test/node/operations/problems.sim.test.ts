@@ -1,4 +1,8 @@
-/** Problems appear in the status, on the status page and in the metric, and go away again when they are solved. */
+/**
+ * Problems appear in the status, on the status page and in the metric, and go away again when they are solved.
+ *
+ * @module-tag system
+ */
 import { statfsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { expect, test } from "vitest";

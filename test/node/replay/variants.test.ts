@@ -1,4 +1,8 @@
-/** In every replay mode, a browser gets the variant that it asks for, or is told that it sees another one. */
+/**
+ * In every replay mode, a browser gets the variant that it asks for, or is told that it sees another one.
+ *
+ * @module-tag system
+ */
 import { describe, expect, test } from "vitest";
 import type { ReplayMode } from "../../../node/src/contract/replay-mode.ts";
 import { hasBrowser, openBrowser } from "../../testkit/clients/browser.ts";
@@ -81,7 +85,7 @@ describe.skipIf(!hasBrowser())(
   { timeout: 90_000 },
   () => {
     test("with rewriting", () => read("Rewriting"));
-    test("on site hosts", { tags: "system" }, () => read("SiteHosts"));
+    test("on site hosts", () => read("SiteHosts"));
     test("on the replay host", { tags: "full" }, () => read("ReplayHost"));
   },
 );

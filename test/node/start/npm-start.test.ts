@@ -1,4 +1,8 @@
-/** `npm start` as a user runs it: interrupted, twice at once, and again with its ports taken. */
+/**
+ * `npm start` as a user runs it: interrupted, twice at once, and again with its ports taken.
+ *
+ * @module-tag system
+ */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createServer } from "node:net";

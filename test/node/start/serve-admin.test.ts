@@ -1,4 +1,8 @@
-/** The admin port as the operator uses it: mutual TLS, status with ETag, sequenced documents, shutdown; and `--config`. */
+/**
+ * The admin port as the operator uses it: mutual TLS, status with ETag, sequenced documents, shutdown; and `--config`.
+ *
+ * @module-tag system
+ */
 import { createHash } from "node:crypto";
 import { cp, mkdir, readdir, readFile, rename, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";

@@ -1,4 +1,8 @@
-/** SIGTERM during uploads and queries: acknowledged uploads persist, and all other requests complete or are aborted in time. */
+/**
+ * SIGTERM during uploads and queries: acknowledged uploads persist, and all other requests complete or are aborted in time.
+ *
+ * @module-tag system
+ */
 import { expect, test } from "vitest";
 import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
 import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";

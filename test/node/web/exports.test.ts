@@ -1,4 +1,8 @@
-/** Exports of collections and searches as JSON Lines. */
+/**
+ * Exports of collections and searches as JSON Lines.
+ *
+ * @module-tag system
+ */
 import { once } from "node:events";
 import { get, type IncomingMessage } from "node:http";
 import { gzipSync } from "node:zlib";

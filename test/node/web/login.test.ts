@@ -1,4 +1,8 @@
-/** Logging in with a browser, by the link that a node prints or by the access token, and the access it grants. */
+/**
+ * Logging in with a browser, by the link that a node prints or by the access token, and the access it grants.
+ *
+ * @module-tag system
+ */
 import { writeFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import { join } from "node:path";

@@ -29,7 +29,7 @@ const REJECTIONS = [...USUAL_REJECTIONS, "413", "414", "431"];
 const SEED = process.env["ARCHIVE_TEST_SEED"] ?? "20261124";
 /**
  * With generated input, these would make the node contact other hosts, or remove what the other requests need.
- * `test/node/operations` and `test/node/campaigns/api.test.ts` test them.
+ * `test/node/operations` and `test/node/campaigns/api.sim.test.ts` test them.
  */
 const DISABLED = [
   "POST /api/v1/campaigns",

@@ -1,4 +1,8 @@
-/** The sites of a collection: which hosts count, how they are listed and described, and what restrictions hide. */
+/**
+ * The sites of a collection: which hosts count, how they are listed and described, and what restrictions hide.
+ *
+ * @module-tag system
+ */
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";

@@ -1,4 +1,8 @@
-/** Thumbnails show exactly their capture, and nothing that their collection hides. */
+/**
+ * Thumbnails show exactly their capture, and nothing that their collection hides.
+ *
+ * @module-tag system
+ */
 import { existsSync } from "node:fs";
 import { readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";

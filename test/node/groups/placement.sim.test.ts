@@ -1,4 +1,8 @@
-/** An owner places its collections in a group of real archives, and follows what becomes of them and of the members. */
+/**
+ * An owner places its collections in a group of real archives, and follows what becomes of them and of the members.
+ *
+ * @module-tag system
+ */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { GroupCollection } from "../../../node/src/contract/group-view.ts";
 import { sampleFile } from "../../testkit/clients/uploads.ts";

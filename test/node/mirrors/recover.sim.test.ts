@@ -6,57 +6,25 @@
 import { readFile } from "node:fs/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
-import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
-import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
-import { type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
-import { killable, MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import {
+  collection,
+  entryOf,
+  mirrored,
+  pageText,
+  recover,
+  refusal,
+  remove,
+  sample,
+  untilReported,
+  untilStored,
+  withdraw,
+} from "./recovery-steps.ts";
 
 const cleanUp = new AsyncDisposableStack();
 let owner: MirrorArchive;
 let holder: MirrorArchive;
 let custodian: MirrorArchive;
-
-const sample = (name: string) => sampleFile({ name, pages: 3 });
-const untilStored = (at: MirrorArchive, file: SampleFile, isStored = true) =>
-  at.until(`${file.word} to be ${isStored ? "stored" : "deleted"}`, async () => (await at.stores(file)) === isStored);
-const collection = (at: MirrorArchive, ...args: readonly string[]) =>
-  runCommandInProcess("collection", ...args, "--data", at.place.dataDir);
-const pageText = async (at: MirrorArchive, path: string) => (await (await at.user()).get(path)).text;
-const entryOf = async (at: MirrorArchive, name: string) =>
-  (await at.place.ask("collection-list", {})).find(({ key }) => key === name)?.value;
-const withdraw = (at: MirrorArchive, name: string, { sha256 }: SampleFile) =>
-  at.api.send("DELETE", `/api/v1/collections/${name}/warcs/${sha256}`);
-
-async function mirrored(from: MirrorArchive, to: MirrorArchive, name: string, ...files: readonly SampleFile[]) {
-  await from.place.ask("collection-add", { name, access: "Public" });
-  await from.upload(name, ...files);
-  await to.addMirror(name, from);
-  for (const file of files) await to.untilShown(name, file.urls[0]);
-}
-
-async function remove(at: MirrorArchive, name: string, ...files: readonly SampleFile[]): Promise<void> {
-  await at.place.ask("collection-remove", { name });
-  for (const file of files) await untilStored(at, file, false);
-}
-
-/** Holders cache their numbers of files. */
-const untilReported = (at: MirrorArchive, name: string, count: number) =>
-  at.until(`a holder to report ${count} files`, async () => {
-    const found = (await at.place.ask("collection-recoverable", {})).find((one) => one.collection === name);
-    return Math.max(...(found?.holders.map(({ files }) => Math.min(files, 1)) ?? [])) === count;
-  });
-
-async function recover(at: MirrorArchive, ...args: readonly string[]): Promise<string> {
-  const { exitCode, stdout, stderr } = await collection(at, "recover", ...args);
-  expect(exitCode, stderr).toBe(0);
-  return stdout;
-}
-
-async function refusal(at: MirrorArchive, ...args: readonly string[]): Promise<string> {
-  const { exitCode, stdout, stderr } = await collection(at, ...args);
-  expect(exitCode, stdout).not.toBe(0);
-  return stderr;
-}
 
 beforeAll(async () => {
   ({ owner, holder, custodian } = await MirrorArchive.startAll(cleanUp, "owner", "holder", "custodian"));
@@ -309,24 +277,4 @@ test("a recovery outlasts a restore, and giving it up withdraws only what was wi
   await owner.until("the recovery to count as given up", async () =>
     (await owner.place.ask("collection-recoverable", {})).some((one) => one.collection === "halves" && one.isGivenUp),
   );
-});
-
-test("a holder of a release gives a collection back, and a file after its consent", { timeout: 600_000 }, async () => {
-  await using stack = new AsyncDisposableStack();
-  const program = await releasedProgram("9619e632");
-  const { current, released } = await MirrorArchive.startAll(stack, "current", killable("released", program));
-  const file = sample("old");
-  await mirrored(current, released, "old", file);
-  await remove(current, "old", file);
-  await released.untilShown("old", file.urls[0], false);
-  await untilReported(current, "old", 1);
-  await recover(current, "old");
-  await released.consent("old", await released.untilPending("old", { kind: "opening" }));
-  await released.untilShown("old", file.urls[0]);
-
-  await withdraw(current, "old", file);
-  await released.untilPending("old", { kind: "deletions" });
-  expect(await refusal(current, "recover", "old", "--file", file.sha256)).toContain("accepted the opening");
-  await released.consent("old", await released.untilPending("old", { kind: "opening" }));
-  await current.untilShown("old", file.urls[0]);
 });

@@ -1,4 +1,8 @@
-/** Members that leave together, refuse a copy, or remove the group and join it again. */
+/**
+ * Members that leave together, refuse a copy, or remove the group and join it again.
+ *
+ * @module-tag system
+ */
 import { expect, test } from "vitest";
 import { type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
 import { formGroup, GROUP, joinGroup, untilGroup, untilMember } from "../../testkit/federation/group-archives.ts";

@@ -1,4 +1,8 @@
-/** The owner's rules reach every holder of its files, whatever that holder may still copy. The tests share three archives. */
+/**
+ * The owner's rules reach every holder of its files, whatever that holder may still copy. The tests share three archives.
+ *
+ * @module-tag system
+ */
 
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { CopyHolder } from "../../../node/src/contract/copy-map.ts";

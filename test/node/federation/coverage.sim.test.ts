@@ -16,6 +16,7 @@ import { killable, MirrorArchive } from "../../testkit/federation/mirror-archive
 import { scriptedPeer } from "../../testkit/federation/scripted-peer.ts";
 import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
 import { gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
+import { isSimulated } from "../../testkit/simulation/core/simulation.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 
 const WITHDRAWAL = { collection: "default", reason: "asked for", tellReaders: false };
@@ -220,55 +221,58 @@ test("a peer with an invalid answer, or without the feature, leaves sites unknow
   for (const { nodeId } of [surplus, earlier]) await here.place.command("peer", "remove", nodeId);
 });
 
-test("a peer of an earlier release is asked by CDX, under the same restrictions", { tags: "full" }, async () => {
-  await using folder = await tempDir("coverage");
-  const config = join(folder.path, "config.json");
-  const collections = [
-    { name: "default", access: "Public" },
-    { name: "members", access: "Federation" },
-    { name: "dark", access: "Private" },
-  ].map((collection) => ({ ...collection, embargoSeconds: 0, exclude: [] }));
-  const dataDir = join(folder.path, "data");
-  const { files: _own, ...defaults } = embeddedConfig(dataDir);
-  await writeFile(config, JSON.stringify({ ...defaults, collections }));
-  await using released = await startArchiveNode({
-    dataDir,
-    program: await releasedProgram("d9011c4e"),
-    args: ["--config", config],
+if (!isSimulated())
+  test("a peer of an earlier release is asked by CDX, under the same restrictions", { tags: "full" }, async () => {
+    await using folder = await tempDir("coverage");
+    const config = join(folder.path, "config.json");
+    const collections = [
+      { name: "default", access: "Public" },
+      { name: "members", access: "Federation" },
+      { name: "dark", access: "Private" },
+    ].map((collection) => ({ ...collection, embargoSeconds: 0, exclude: [] }));
+    const dataDir = join(folder.path, "data");
+    const { files: _own, ...defaults } = embeddedConfig(dataDir);
+    await writeFile(config, JSON.stringify({ ...defaults, collections }));
+    await using released = await startArchiveNode({
+      dataDir,
+      program: await releasedProgram("d9011c4e"),
+      args: ["--config", config],
+    });
+    await using api = new NodeArchive(released);
+    const upload = async (collection: string, ...records: readonly Buffer[]) =>
+      expect((await api.upload(gzipEach(records), collection)).status).toBe(201);
+    await upload(
+      "default",
+      ...["www.old.org/about", "old.org/blog", "old.org/blogroll", "old.org/view?id=7"].map((one) =>
+        capture(one, 2015),
+      ),
+      capture("old.org/blog", 2021, { type: "revisit" }),
+      capture("old.org/", 2024, { status: 404 }),
+      capture("images.org/logo.png", 2020, { mime: "image/png" }),
+      ...["banned.org/", "taken.org/kept"].map((one) => capture(one, 2001)),
+      ...manyPages("vast.org", 2_001),
+    );
+    await upload("members", capture("club.org/", 2020));
+    await upload("dark", capture("dark.org/", 2020));
+    const copy = capture("taken.org/", 2022);
+    await upload("default", copy);
+    await here.api.withdraw(await store(here, "default", copy));
+    await addPeer(released, here.node);
+    await addPeer(here.place, released);
+    await using _removal = { [Symbol.asyncDispose]: () => here.place.command("peer", "remove", released.nodeId) };
+    await expectResults({
+      "old.org": "held, peer 4 2021",
+      "https://old.org/blog/": "held, peer 1 2021",
+      "old.org/view?id=7": "held, peer 1 2015",
+      "vast.org": "held, peer 2000+ 2020",
+      "club.org": "held, peer 1 2020",
+      "taken.org": "held, peer 1 2001",
+      ...Object.fromEntries(["images.org", "banned.org", "dark.org", "nobody.org"].map((site) => [site, "missing"])),
+    });
+    const grant = { name: "Guest", collection: "default", days: 1, role: "contributor" } as const;
+    const guest = { ...here.node, token: await here.place.ask("token-create", grant) };
+    await expectResults({ "club.org": "missing", "old.org": "held, peer 4 2021" }, guest);
   });
-  await using api = new NodeArchive(released);
-  const upload = async (collection: string, ...records: readonly Buffer[]) =>
-    expect((await api.upload(gzipEach(records), collection)).status).toBe(201);
-  await upload(
-    "default",
-    ...["www.old.org/about", "old.org/blog", "old.org/blogroll", "old.org/view?id=7"].map((one) => capture(one, 2015)),
-    capture("old.org/blog", 2021, { type: "revisit" }),
-    capture("old.org/", 2024, { status: 404 }),
-    capture("images.org/logo.png", 2020, { mime: "image/png" }),
-    ...["banned.org/", "taken.org/kept"].map((one) => capture(one, 2001)),
-    ...manyPages("vast.org", 2_001),
-  );
-  await upload("members", capture("club.org/", 2020));
-  await upload("dark", capture("dark.org/", 2020));
-  const copy = capture("taken.org/", 2022);
-  await upload("default", copy);
-  await here.api.withdraw(await store(here, "default", copy));
-  await addPeer(released, here.node);
-  await addPeer(here.place, released);
-  await using _removal = { [Symbol.asyncDispose]: () => here.place.command("peer", "remove", released.nodeId) };
-  await expectResults({
-    "old.org": "held, peer 4 2021",
-    "https://old.org/blog/": "held, peer 1 2021",
-    "old.org/view?id=7": "held, peer 1 2015",
-    "vast.org": "held, peer 2000+ 2020",
-    "club.org": "held, peer 1 2020",
-    "taken.org": "held, peer 1 2001",
-    ...Object.fromEntries(["images.org", "banned.org", "dark.org", "nobody.org"].map((site) => [site, "missing"])),
-  });
-  const grant = { name: "Guest", collection: "default", days: 1, role: "contributor" } as const;
-  const guest = { ...here.node, token: await here.place.ask("token-create", grant) };
-  await expectResults({ "club.org": "missing", "old.org": "held, peer 4 2021" }, guest);
-});
 
 test("a peer that is down leaves sites unknown", async () => {
   await expectResults({ "nobody.org": "missing" });

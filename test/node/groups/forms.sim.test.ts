@@ -1,4 +1,8 @@
-/** Administrators set up a group with nothing but the forms that its pages show, and few of them. */
+/**
+ * Administrators set up a group with nothing but the forms that its pages show, and few of them.
+ *
+ * @module-tag system
+ */
 import { expect, test } from "vitest";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { sampleFile } from "../../testkit/clients/uploads.ts";

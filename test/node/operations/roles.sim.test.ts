@@ -1,4 +1,8 @@
-/** Every operation against every role, by its name and by its REST route. The cases are generated from the declarations. */
+/**
+ * Every operation against every role, by its name and by its REST route. The cases are generated from the declarations.
+ *
+ * @module-tag system
+ */
 import type { TObject, TSchema } from "typebox";
 import Value from "typebox/value";
 import { afterAll, beforeAll, expect, test } from "vitest";

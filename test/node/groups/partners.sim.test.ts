@@ -1,4 +1,8 @@
-/** A campaign that invites a group, and what the partners of an archive see after it has changed its key. */
+/**
+ * A campaign that invites a group, and what the partners of an archive see after it has changed its key.
+ *
+ * @module-tag system
+ */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { formGroup, GROUP, joinGroup, untilMember } from "../../testkit/federation/group-archives.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";

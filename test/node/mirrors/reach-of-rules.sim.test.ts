@@ -1,4 +1,8 @@
-/** The rules of a mirror apply to the files of its collection, wherever they are read from, and to nothing else. */
+/**
+ * The rules of a mirror apply to the files of its collection, wherever they are read from, and to nothing else.
+ *
+ * @module-tag system
+ */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type SampleFile, sampleFile, sha256Of } from "../../testkit/clients/uploads.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
@@ -89,7 +93,7 @@ test("a withdrawn file does not hide another file's capture with the same addres
 });
 
 // The owner must start within the ten seconds for which it is asked.
-test("the collection of an owner that is just restarting cannot be adopted", { tags: "system" }, async () => {
+test("the collection of an owner that is just restarting cannot be adopted", async () => {
   await holder.untilMirror("dark", { state: "Following" });
   await owner.stop();
   await holder.untilMirror("dark", { state: "OwnerUnreachable" });

@@ -1,4 +1,8 @@
-/** A withdrawal names the files that still show its captures, and spares those that are only said to be its versions. */
+/**
+ * A withdrawal names the files that still show its captures, and spares those that are only said to be its versions.
+ *
+ * @module-tag system
+ */
 
 import { appendFile, readdir, writeFile } from "node:fs/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";

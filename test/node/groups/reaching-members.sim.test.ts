@@ -1,4 +1,8 @@
-/** How members find each other when addresses are filtered or change, and after a failover. */
+/**
+ * How members find each other when addresses are filtered or change, and after a failover.
+ *
+ * @module-tag system
+ */
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";

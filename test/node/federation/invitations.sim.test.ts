@@ -25,6 +25,7 @@ import {
 import { freePort } from "../../testkit/free-port.ts";
 import { operatedArchive } from "../../testkit/nodes/operated-archive.ts";
 import { hasNginx, nginx } from "../../testkit/servers/nginx.ts";
+import { isSimulated } from "../../testkit/simulation/core/simulation.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
@@ -162,31 +163,32 @@ describe("two archives", { shuffle: false }, () => {
     });
   });
 
-  test.skipIf(!hasNginx())(
-    "invitations work through a tunnel, without an entrance, and through a relay",
-    { tags: "system" },
-    async () => {
-      const [port, web] = [await freePort(), await freePort()];
-      const entrance = ["--web", `127.0.0.1:${web}`, "--public-url", `https://127.0.0.1:${port}/wayback`];
-      const noPort = ["--advertise", "none"];
-      const [hub, hidden] = await Promise.all([startSyncNode([...entrance, ...noPort]), startSyncNode(noPort)]);
-      const uses = (from: SyncNode, to: SyncNode, route: string) =>
-        waitUntil(`the route ${route}`, async () => (await rowOf(from, to.node.nodeId))?.route === route, SOON);
-      const ofHub = await invite(hub);
-      await expect(b.ask("peer-accept", { text: ofHub })).rejects.toThrow("the inviter cannot be reached");
-      await using _balancer = await nginx({ upstream: `http://127.0.0.1:${web}`, port, prefix: "/wayback" });
-      await b.ask("peer-accept", { text: ofHub });
-      await hidden.ask("peer-accept", { text: await invite(hub) });
-      await Promise.all([uses(b, hub, "tunnel"), uses(hub, b, "reverse"), uses(hub, hidden, "reverse")]);
+  if (!isSimulated())
+    test.skipIf(!hasNginx())(
+      "invitations work through a tunnel, without an entrance, and through a relay",
+      { tags: "system" },
+      async () => {
+        const [port, web] = [await freePort(), await freePort()];
+        const entrance = ["--web", `127.0.0.1:${web}`, "--public-url", `https://127.0.0.1:${port}/wayback`];
+        const noPort = ["--advertise", "none"];
+        const [hub, hidden] = await Promise.all([startSyncNode([...entrance, ...noPort]), startSyncNode(noPort)]);
+        const uses = (from: SyncNode, to: SyncNode, route: string) =>
+          waitUntil(`the route ${route}`, async () => (await rowOf(from, to.node.nodeId))?.route === route, SOON);
+        const ofHub = await invite(hub);
+        await expect(b.ask("peer-accept", { text: ofHub })).rejects.toThrow("the inviter cannot be reached");
+        await using _balancer = await nginx({ upstream: `http://127.0.0.1:${web}`, port, prefix: "/wayback" });
+        await b.ask("peer-accept", { text: ofHub });
+        await hidden.ask("peer-accept", { text: await invite(hub) });
+        await Promise.all([uses(b, hub, "tunnel"), uses(hub, b, "reverse"), uses(hub, hidden, "reverse")]);
 
-      const text = await invite(hidden);
-      await expect(b.ask("peer-accept", { text })).rejects.toThrow("no peer relays to it");
-      expect((await runCommandInProcess("relay", "on", "--data", hub.dataDir)).exitCode).toBe(0);
-      await waitUntil("the relay to be known", () => b.ask("peer-accept", { text }), SOON);
-      await Promise.all([uses(b, hidden, "relay"), uses(hidden, b, "relay")]);
-      await Promise.all([hub.end(), hidden.end()]);
-    },
-  );
+        const text = await invite(hidden);
+        await expect(b.ask("peer-accept", { text })).rejects.toThrow("no peer relays to it");
+        expect((await runCommandInProcess("relay", "on", "--data", hub.dataDir)).exitCode).toBe(0);
+        await waitUntil("the relay to be known", () => b.ask("peer-accept", { text }), SOON);
+        await Promise.all([uses(b, hidden, "relay"), uses(hidden, b, "relay")]);
+        await Promise.all([hub.end(), hidden.end()]);
+      },
+    );
 
   test("the operator has an invitation accepted, and takes over an invited peer", async () => {
     await using archive = await operatedArchive(1);

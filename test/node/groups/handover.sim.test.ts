@@ -1,4 +1,8 @@
-/** Owners hand collections to other members of a group of real archives, and the holders follow. */
+/**
+ * Owners hand collections to other members of a group of real archives, and the holders follow.
+ *
+ * @module-tag system
+ */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { nodeClient } from "../../testkit/clients/node-client.ts";
 import { sampleFile } from "../../testkit/clients/uploads.ts";

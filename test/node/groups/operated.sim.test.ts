@@ -1,6 +1,8 @@
 /**
  * The one-off decisions in a group that the operator manages. `kubectl archive` runs the commands in this way, with the
  * archive's token over its web port. The tests build on each other.
+ *
+ * @module-tag system
  */
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";

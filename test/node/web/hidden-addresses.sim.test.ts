@@ -1,6 +1,8 @@
 /**
  * Two archives have the same rules and the same visible captures, but only one has the captures that these rules hide.
  * Readers and peers must get the same responses from both.
+ *
+ * @module-tag system
  */
 
 import { createHash } from "node:crypto";

@@ -1,0 +1,24 @@
+import { expect, test } from "vitest";
+import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
+import { killable, MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { mirrored, recover, refusal, remove, sample, untilReported, withdraw } from "./recovery-steps.ts";
+
+test("a holder of a release gives a collection back, and a file after its consent", { timeout: 600_000 }, async () => {
+  await using stack = new AsyncDisposableStack();
+  const program = await releasedProgram("9619e632");
+  const { current, released } = await MirrorArchive.startAll(stack, "current", killable("released", program));
+  const file = sample("old");
+  await mirrored(current, released, "old", file);
+  await remove(current, "old", file);
+  await released.untilShown("old", file.urls[0], false);
+  await untilReported(current, "old", 1);
+  await recover(current, "old");
+  await released.consent("old", await released.untilPending("old", { kind: "opening" }));
+  await released.untilShown("old", file.urls[0]);
+
+  await withdraw(current, "old", file);
+  await released.untilPending("old", { kind: "deletions" });
+  expect(await refusal(current, "recover", "old", "--file", file.sha256)).toContain("accepted the opening");
+  await released.consent("old", await released.untilPending("old", { kind: "opening" }));
+  await current.untilShown("old", file.urls[0]);
+});
