@@ -73,3 +73,16 @@ test("an announcement starts the next run immediately, at most every five second
   nightly.runEarly();
   expect(nightly.isDue).toBe(false);
 });
+
+test("an announcement during a run, which may have read the list already, starts one more", () => {
+  let nowMs = MIDNIGHT_MS;
+  const clock = new RunClock({ name: "hourly", intervalSeconds: 3_600 }, { nowMs: () => nowMs, random: () => 0 });
+  clock.begin();
+  clock.runEarly();
+  clock.planNext();
+  expect(clock.idleMs(undefined, 0)).toBe(5_000);
+  nowMs += 5_000;
+  clock.begin();
+  clock.planNext();
+  expect(clock.idleMs(undefined, 0)).toBe(HOUR_MS);
+});

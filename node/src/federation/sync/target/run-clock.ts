@@ -26,6 +26,8 @@ export class RunClock {
   readonly #parts: ClockParts;
   readonly #timetable: Timetable;
   #begunMs = 0;
+  /** Whether `runEarly` was called since the last run began, which may have read the peer's list before that. */
+  #isRequested = false;
   /** Since when transfers have been allowed in the current run. */
   #openSinceMs: number | undefined;
 
@@ -64,12 +66,14 @@ export class RunClock {
   }
 
   begin(): void {
+    this.#isRequested = false;
     this.#begunMs = this.#parts.nowMs();
     this.#openSinceMs = this.isOpen ? this.#begunMs : undefined;
   }
 
   planNext(): void {
     this.#timetable.ran(this.#begunMs);
+    if (this.#isRequested) this.runEarly();
   }
 
   /**
@@ -78,6 +82,7 @@ export class RunClock {
    */
   runEarly(): void {
     if (this.#policy.intervalSeconds === undefined) return;
+    this.#isRequested = true;
     this.#timetable.advanceTo(Math.max(this.#parts.nowMs(), this.#begunMs + MIN_INTERVAL_MS));
   }
 
