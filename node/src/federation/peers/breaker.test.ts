@@ -31,3 +31,15 @@ test("opens when every second call fails, though never three in a row", () => {
   }
   expect(calls).toBe(19);
 });
+
+test("a reset during a trial call, which began too early, allows one more at once", () => {
+  const breaker = new Breaker();
+  for (const _ of [1, 2, 3]) breaker.failed(0, "late");
+  breaker.enter(5_000);
+  breaker.resetBackoff(6_000);
+  expect(breaker.refusesCalls(6_000)).toBe(true);
+  breaker.failed(7_000, "late");
+  expect(breaker.enter(7_000)).toBeUndefined();
+  breaker.failed(8_000, "late");
+  expect(breaker.enter(8_000)).toMatchObject({ waitMs: 20_000 });
+});

@@ -19,6 +19,8 @@ export class Breaker {
   #failedProbes = 0;
   #openUntilMs: number | undefined;
   #isProbing = false;
+  /** Since the trial call began. Its failure then says nothing about the present. */
+  #wasReset = false;
   #last = "";
 
   state(nowMs: number): BreakerState {
@@ -37,6 +39,7 @@ export class Breaker {
     const waitMs = this.#openUntilMs - nowMs;
     if (waitMs > 0 || this.#isProbing) return { waitMs: Math.max(1, waitMs), last: this.#last };
     this.#isProbing = true;
+    this.#wasReset = false;
     return undefined;
   }
 
@@ -59,7 +62,7 @@ export class Breaker {
       if (!this.#isProbing) return;
       this.#isProbing = false;
       this.#failedProbes += 1;
-      this.#openUntilMs = nowMs + backoffMs(PAUSE, this.#failedProbes + 1);
+      this.#openUntilMs = this.#wasReset ? nowMs : nowMs + backoffMs(PAUSE, this.#failedProbes + 1);
     } else if (this.#failures >= FAILURES || this.#calls.filter(Boolean).length >= HALF) {
       this.#openUntilMs = nowMs + backoffMs(PAUSE, this.#failedProbes + 1);
     }
@@ -72,9 +75,11 @@ export class Breaker {
 
   /** The peer has called this node, so it may be called again at once. */
   resetBackoff(nowMs: number): void {
+    this.#wasReset = true;
     this.#failures = Math.min(this.#failures, FAILURES - 1);
     if (this.#openUntilMs !== undefined && !this.#isProbing) this.#openUntilMs = nowMs;
   }
+
   #note(isFailure: boolean): void {
     this.#calls.push(isFailure);
     if (this.#calls.length > WINDOW_CALLS) this.#calls.shift();

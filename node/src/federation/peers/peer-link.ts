@@ -162,14 +162,16 @@ export class PeerLink {
     signal: AbortSignal,
     take: (response: OutgoingResponse) => Promise<T>,
   ): Promise<T> {
-    const result = await this.#guarded(signal, async () => {
+    const send = async (): Promise<T> => {
       const open = await this.#opened(signal);
       const response = await this.#sendOnce(open, request, signal);
       if (response !== undefined && response.status !== 401) return take(response);
       await response?.body.dump();
       if (this.#open === open) this.#drop();
       return take(await this.#send(await this.#opened(signal), request, signal));
-    });
+    };
+    // A host cannot tell a connection that was never attempted from an outage, and would back off in turn.
+    const result = await this.#guarded(signal, send, { ignoresBreaker: request.upgrade !== undefined });
     this.respondedMs = this.#parts.nowMs();
     return result;
   }
@@ -231,7 +233,7 @@ export class PeerLink {
   }
 
   /** Checks trust and the breaker first, then records the outcome in the table and the breaker. */
-  async #guarded<T>(signal: AbortSignal, work: () => Promise<T>): Promise<T> {
+  async #guarded<T>(signal: AbortSignal, work: () => Promise<T>, { ignoresBreaker = false } = {}): Promise<T> {
     signal.throwIfAborted();
     const { trust, nowMs } = this.#parts;
     const admission = trust.admits(this.#nodeId);
@@ -241,7 +243,8 @@ export class PeerLink {
     }
     if (this.#pause !== undefined && nowMs() < this.#pause.untilMs) throw this.#pause.error;
     const closed = this.#breaker.enter(nowMs());
-    if (closed !== undefined) throw new PeerError("BREAKER_OPEN", { retryAfterMs: closed.waitMs, last: closed.last });
+    if (closed !== undefined && !ignoresBreaker)
+      throw new PeerError("BREAKER_OPEN", { retryAfterMs: closed.waitMs, last: closed.last });
     try {
       const result = await work();
       const wasUnreachable = this.breaker !== "closed";
