@@ -15,6 +15,7 @@ import { memberName } from "../platform/config/env.ts";
 import { missingFilesProblem } from "../platform/config/missing-files.ts";
 import { untilWritten } from "../platform/files/durable-file.ts";
 import { keepReserve } from "../platform/files/space-reserve.ts";
+import { anySignal } from "../platform/lifecycle/any-signal.ts";
 import { tuneEngineForFiles } from "../platform/lifecycle/engine-flags.ts";
 import { releaseMemoryWhenIdle } from "../platform/lifecycle/idle-memory.ts";
 import { Supervisor } from "../platform/lifecycle/supervisor.ts";
@@ -99,7 +100,7 @@ async function run(loaded: Role, live: LiveConfig, logger: Logger, { stop, ready
     started: (component) => logger.debug({ component }, "component started"),
     stopFailed: (component, error) => logger.error({ component, err: error }, "component did not stop cleanly"),
   });
-  const ending = AbortSignal.any([stop, node.outdated, file.outdated, roleChanged(loaded, node.identity)]);
+  const ending = anySignal([stop, node.outdated, file.outdated, roleChanged(loaded, node.identity)]);
   try {
     await supervisor.start(ending, STOP_MS);
   } catch (error) {

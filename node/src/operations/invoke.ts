@@ -5,6 +5,7 @@ import Value from "typebox/value";
 import { type AccessPolicy, requireRole, requireRoleInAnyCollection } from "../archive/access.ts";
 import { authorOf, type Caller, hasRole } from "../archive/caller.ts";
 import type { AuditLogService } from "../archive/edits/audit-log.ts";
+import { anySignal } from "../platform/lifecycle/any-signal.ts";
 import { type Permit, Semaphore } from "../platform/limits/semaphore.ts";
 import { OperationError } from "./errors.ts";
 import { type AnyOperation, type Call, isUnchanged, type Operation, timeoutOf } from "./operation.ts";
@@ -46,7 +47,7 @@ export async function invoke<Needs, Input extends TObject, Result>(
   const isReading = audit === "read-only";
   const timeout = AbortSignal.timeout(timeoutOf(operation));
   // A change is completed even if its caller has gone.
-  const signal = isReading && left !== undefined ? AbortSignal.any([left, timeout]) : timeout;
+  const signal = isReading && left !== undefined ? anySignal([left, timeout]) : timeout;
   using _turn = isReading || version === undefined ? undefined : await turnOf(version, input, signal);
   const etag = (): string | undefined => etagOf(version?.read(services, input));
   if (precondition?.(etag()) === false) throw new OperationError("CHANGED_MEANWHILE", {});

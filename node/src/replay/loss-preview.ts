@@ -5,6 +5,7 @@ import type { StoredCapture } from "../archive/catalog/stored-capture.ts";
 import type { FileSource } from "../archive/warc/byte-source.ts";
 import { digestKey } from "../archive/warc/digest.ts";
 import { type Loss, summaryOf } from "../archive/withdrawals/hidden-preview.ts";
+import { anySignal } from "../platform/lifecycle/any-signal.ts";
 import { losesOriginal } from "./raw-capture.ts";
 
 export interface LossDeps {
@@ -66,7 +67,7 @@ class Count {
 
   constructor({ limitMs = LIMIT_MS }: LossDeps, caller: AbortSignal) {
     this.#caller = caller;
-    this.signal = AbortSignal.any([caller, AbortSignal.timeout(limitMs)]);
+    this.signal = anySignal([caller, AbortSignal.timeout(limitMs)]);
   }
 
   /** Something was not counted, because the time is up or a file cannot be read. */

@@ -9,6 +9,7 @@ import { mkdir, readdir, readFile, rm, stat, truncate } from "node:fs/promises";
 import { join } from "node:path";
 import { uploadedBy } from "../../contract/file-origin.ts";
 import { writeDurably } from "../../platform/files/durable-file.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { Scheduler } from "../../platform/scheduling/scheduler.ts";
@@ -221,7 +222,7 @@ export class PartialUploads implements Component {
     before?.abort.abort(new DOMException("another request has resumed this upload", "AbortError"));
     try {
       await before?.ended;
-      return await work(AbortSignal.any([signal, abort.signal, this.#stopped.signal]));
+      return await work(anySignal([signal, abort.signal, this.#stopped.signal]));
     } finally {
       resolve();
     }

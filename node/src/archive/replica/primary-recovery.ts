@@ -5,6 +5,7 @@
  */
 import { rm } from "node:fs/promises";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { NodeState, Report } from "../../platform/lifecycle/node-state.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
@@ -208,7 +209,7 @@ export class PrimaryRecovery implements Component {
   }
 
   async #query(replica: ReplicaSource, place: JournalPosition, signal: AbortSignal): Promise<ReplicaState> {
-    const within = AbortSignal.any([signal, AbortSignal.timeout(RESPONSE_MS)]);
+    const within = anySignal([signal, AbortSignal.timeout(RESPONSE_MS)]);
     try {
       const page = await replica.page(place, false, within);
       if (page !== undefined)

@@ -6,6 +6,7 @@ import { hash } from "node:crypto";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { MEMBER_PATHS, type MemberCredentials } from "../../contract/member-api.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { PeerError } from "../../platform/outgoing/errors.ts";
 import type { MemberConnection } from "../../platform/outgoing/member-connection.ts";
@@ -48,7 +49,7 @@ export function withSecrets<P extends Primary>(member: P, parts: ExchangeParts):
     if (found === undefined) return undefined;
     isDue ||= Buffer.from(found.lines).includes(`"kind":"${KIND}"`);
     try {
-      if (isDue) await exchange(parts, AbortSignal.any([signal, AbortSignal.timeout(EXCHANGE_MS)]));
+      if (isDue) await exchange(parts, anySignal([signal, AbortSignal.timeout(EXCHANGE_MS)]));
       isDue = false;
     } catch (error) {
       if (!signal.aborted)

@@ -1,5 +1,6 @@
 /** A withdrawal applies to one file. Finds the others that show its captures, such as a longer upload or an export. */
 import { messageOf } from "../../contract/coded-error.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { type AccessScope, isVisible } from "../catalog/access.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
@@ -37,7 +38,7 @@ const BATCH = 1_000;
 export async function otherFiles(index: Index, search: Search, signal?: AbortSignal): Promise<OtherFiles> {
   const files = new Map<string, FileName>();
   const limit = AbortSignal.timeout(search.limitMs ?? LIMIT_MS);
-  const within = signal === undefined ? limit : AbortSignal.any([signal, limit]);
+  const within = signal === undefined ? limit : anySignal([signal, limit]);
   const found = (): readonly FileName[] => [...files.values()].slice(0, MAX_FILES);
   try {
     const isCut = search.scopes.length > 0 && (await collect(index, search, files, within));

@@ -15,6 +15,7 @@ import type { Scheduled } from "../../contract/time-zone.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { NodeState, Report } from "../../platform/lifecycle/node-state.ts";
 import { isCausedBy } from "../../platform/lifecycle/unless-aborted.ts";
@@ -278,7 +279,7 @@ class ScheduledBackups implements Backups {
       return undefined;
     }
     this.#checking = new AbortController();
-    const interrupted = AbortSignal.any([signal, this.#checking.signal]);
+    const interrupted = anySignal([signal, this.#checking.signal]);
     return (await this.#bucket.checkIfDue(this.#inspected, interrupted)) ? 0 : undefined;
   }
 
@@ -326,7 +327,7 @@ class ScheduledBackups implements Backups {
     const onFindings = (findings: BucketFindings) => this.#bucket.record(findings);
     const cancel = new AbortController();
     const run = { ...this.#inspected, at: begun, supersede, sent, onFindings, onComplete: this.#followNewestBackup };
-    const recorded = this.#attempt(run, AbortSignal.any([signal, cancel.signal])).then(async (outcome) => {
+    const recorded = this.#attempt(run, anySignal([signal, cancel.signal])).then(async (outcome) => {
       this.#running = undefined;
       // A backup that the stop of the node has interrupted is still due at the next start.
       if (!signal.aborted || cancel.signal.aborted)

@@ -27,6 +27,7 @@ import { COLLECTIONS, DEFAULT_COLLECTION } from "../../contract/settings/collect
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import { syncFolder } from "../../platform/files/folder-sync.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { type BackupReader, readBackups } from "./backup-reader.ts";
 import { filesFolder } from "./bucket-layout.ts";
@@ -135,7 +136,7 @@ async function mayBeContinuedByReplica(
   end: JournalPosition,
   signal: AbortSignal,
 ): Promise<boolean> {
-  const within = AbortSignal.any([signal, AbortSignal.timeout(REPLICA_RESPONSE_MS)]);
+  const within = anySignal([signal, AbortSignal.timeout(REPLICA_RESPONSE_MS)]);
   const responses = replicas().map(async (replica) => {
     try {
       const page = await replica.page(end, false, within);

@@ -9,6 +9,7 @@ import {
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { isCausedBy, unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
@@ -126,11 +127,11 @@ export class Restores implements Component {
       this.#queued = undefined;
       const due = this.#dueRequest();
       if (queued !== undefined) {
-        const cancellable = AbortSignal.any([signal, this.#cancel.signal]);
+        const cancellable = anySignal([signal, this.#cancel.signal]);
         this.#manual = await this.#run(queued, (report) => (this.#manual = report), cancellable);
         this.#manualEnd.resolve(endingOf(this.#manual));
       } else if (due === undefined) {
-        await background.pause(RETRY_MS, { signal: AbortSignal.any([signal, this.#wake.signal]) }).catch(() => {});
+        await background.pause(RETRY_MS, { signal: anySignal([signal, this.#wake.signal]) }).catch(() => {});
       } else {
         await this.#runRequested(due, signal);
       }

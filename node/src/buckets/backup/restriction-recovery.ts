@@ -7,6 +7,7 @@ import { rm } from "node:fs/promises";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { readIfExists } from "../../platform/files/durable-file.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
@@ -66,7 +67,7 @@ export class RestrictionRecovery implements Component {
     const { storedRestrictions } = await import("./restriction-backup.ts");
     const { journal } = dataFiles(config.dataDir);
     if (this.#state === "volume-lost" && !(await namesFiles(createReadStream(journal)))) return false;
-    const within = waitMs === undefined ? signal : AbortSignal.any([signal, AbortSignal.timeout(waitMs)]);
+    const within = waitMs === undefined ? signal : anySignal([signal, AbortSignal.timeout(waitMs)]);
     const lines = await storedRestrictions({ journal, destination: config.backup.destination, ownIds }, within);
     if (lines !== undefined) await this.#apply(lines);
     this.#state = lines === undefined ? "volume-lost" : "complete";

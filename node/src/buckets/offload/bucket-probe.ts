@@ -5,6 +5,7 @@ import type { Bucket } from "../../archive/bucket/bucket.ts";
 import { openBucket } from "../../archive/bucket/open-bucket.ts";
 import type { AdminObjectStore } from "../../contract/admin-api.ts";
 import type { ObjectStoreConfig } from "../../contract/config-schema.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { background } from "../../platform/scheduling/background.ts";
@@ -57,7 +58,7 @@ export class BucketProbe implements Component {
       if (signal.aborted) return;
       this.#status = status;
       changed(status);
-      const due = AbortSignal.any([signal, AbortSignal.timeout(INTERVAL.longestMs)]);
+      const due = anySignal([signal, AbortSignal.timeout(INTERVAL.longestMs)]);
       await background.pause(INTERVAL.shortestMs, { signal }).catch(() => undefined);
       if (status.isWell === true) await untilAborted(fileChange, due);
     }
@@ -67,7 +68,7 @@ export class BucketProbe implements Component {
     const { objectStore, identity } = this.#parts;
     const limit = AbortSignal.timeout(SLOW_MS);
     try {
-      await bucket.find(`${possibleFolders(identity())[0]}none`, AbortSignal.any([signal, limit]), true);
+      await bucket.find(`${possibleFolders(identity())[0]}none`, anySignal([signal, limit]), true);
       return { isWell: true };
     } catch (error) {
       if (!limit.aborted) return { isWell: false, message: reasonOf(error) };

@@ -6,6 +6,7 @@ import type { AdminObjectStore } from "../../contract/admin-api.ts";
 import type { NodeConfig, ObjectStoreConfig } from "../../contract/config-schema.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
@@ -95,7 +96,7 @@ export function createOffloading(parts: OffloadingParts): Offloading {
       } catch (error) {
         if (!signal.aborted) reportResult(error);
       }
-      await unlessAborted(fileChange, AbortSignal.any([signal, AbortSignal.timeout(pauseMs)])).catch(() => undefined);
+      await unlessAborted(fileChange, anySignal([signal, AbortSignal.timeout(pauseMs)])).catch(() => undefined);
     }
   };
   return {
@@ -105,7 +106,7 @@ export function createOffloading(parts: OffloadingParts): Offloading {
       if (objectStore === undefined || metrics === undefined) return false;
       const { folder } = await readOffloadState(parts);
       await using opened = await openCopies(objectStore, { ...parts, sink: metrics }, folder);
-      const mark = await opened.copies.checked(file, AbortSignal.any([signal, requested]));
+      const mark = await opened.copies.checked(file, anySignal([signal, requested]));
       return mark !== undefined && (await parts.services.offloads.offload(file.hash, mark));
     },
     start: async () => {

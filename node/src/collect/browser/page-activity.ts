@@ -1,6 +1,7 @@
 /** Waits until a page has finished: no request is running, and neither its scripts nor its workers are computing. */
 import { setTimeout as delay } from "node:timers/promises";
 import type { Page, Worker } from "playwright-core";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { evaluateIn } from "./tab.ts";
 
 export interface ActivityParts {
@@ -88,7 +89,7 @@ export class PageActivity {
       if ((await timed(worker.evaluate(TIMERS))) < SLOW_TIMERS_MS) busy.delete(worker);
     });
     const answered = new AbortController();
-    const signal = AbortSignal.any([this.#parts.signal, answered.signal]);
+    const signal = anySignal([this.#parts.signal, answered.signal]);
     const tookMs = await timed(Promise.race([Promise.all(answers), delay(this.#workersLeftMs, undefined, { signal })]));
     answered.abort();
     if (busy.size === 0) return 0;

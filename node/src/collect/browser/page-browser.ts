@@ -6,6 +6,7 @@ import type { BrowserSettings } from "../../contract/browser-settings.ts";
 import { messageOf } from "../../contract/coded-error.ts";
 import type { CrawlConfig } from "../../contract/settings/crawls.ts";
 import type { BrowserPod } from "../../platform/config/env.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { repeatAfterPause } from "../../platform/lifecycle/pauses.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { CrawlError } from "../crawl/errors.ts";
@@ -217,9 +218,9 @@ export class PageBrowser {
     const { steps = [], interact = true, nowMs } = this.#parts;
     const isLoggedIn = this.#isLoggedIn(url);
     const ended = new AbortController();
-    const during = AbortSignal.any([signal, ended.signal]);
+    const during = anySignal([signal, ended.signal]);
     const within = <T>(work: Promise<T>, ms: number) =>
-      unlessAborted(work, AbortSignal.any([during, AbortSignal.timeout(ms)]));
+      unlessAborted(work, anySignal([during, AbortSignal.timeout(ms)]));
     try {
       const page = await within(this.#tab(context, url), TIMES_MS.reading);
       // A control whose responses are cached would seem to load nothing.

@@ -10,6 +10,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { type StorageError, storageErrorOf } from "../../archive/storage/errors.ts";
 import type { HeaderField } from "../../archive/warc/record.ts";
 import { fieldOf } from "../../contract/header-field.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { SiteClient, SiteResponse } from "../../platform/outgoing/sites/site-client.ts";
 import type { WebRequest } from "../../platform/outgoing/web-client.ts";
 import type { CookieJar } from "../crawl/fetch/cookies.ts";
@@ -261,7 +262,7 @@ export class PageRecorder {
     };
     response.once("close", abandon);
     try {
-      await this.#fetch(running, response, AbortSignal.any([this.#lifetime.signal, ending.signal]));
+      await this.#fetch(running, response, anySignal([this.#lifetime.signal, ending.signal]));
     } catch (error) {
       if (!ending.signal.aborted) gaps.addRequest("failed-request", request, "no response");
       throw error;
@@ -363,7 +364,7 @@ export class PageRecorder {
       if (!(await this.#waitFor(host, endMs, signal))) return undefined;
       const date = new Date(nowMs());
       const refused = new AbortController();
-      const response = await client.send(request, AbortSignal.any([signal, refused.signal]));
+      const response = await client.send(request, anySignal([signal, refused.signal]));
       const wait = this.#waits.note(host, response, tries);
       if (wait === "named") pauseHost?.(host, this.#waits.leftMs(host));
       // After status 503, the site may have acted on the request.

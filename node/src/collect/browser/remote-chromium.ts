@@ -14,6 +14,7 @@ import type { Browser } from "playwright-core";
 import { messageOf } from "../../contract/coded-error.ts";
 import { type NodeKeys, readNodeKeys } from "../../federation/identity/key-files.ts";
 import type { BrowserPod } from "../../platform/config/env.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { CrawlError } from "../crawl/errors.ts";
 import { ALPN, type LaunchRequest, LINK_HEADERS, LINK_PATHS, pipeBothWays, proofOf } from "./browser-link.ts";
@@ -71,10 +72,7 @@ async function open(pod: BrowserPod, request: RemoteRequest, signal: AbortSignal
   const keys = await readNodeKeys(pod.keys);
   const socket = await dial(pod, signal);
   try {
-    return await unlessAborted(
-      startSession(socket, keys, request),
-      AbortSignal.any([signal, AbortSignal.timeout(START_MS)]),
-    );
+    return await unlessAborted(startSession(socket, keys, request), anySignal([signal, AbortSignal.timeout(START_MS)]));
   } catch (error) {
     socket.destroy();
     throw error;
@@ -88,7 +86,7 @@ async function dial({ host, port }: BrowserPod, signal: AbortSignal): Promise<TL
   socket.setNoDelay(true);
   socket.setKeepAlive(true, KEEP_ALIVE_MS);
   try {
-    await once(socket, "secureConnect", { signal: AbortSignal.any([signal, AbortSignal.timeout(CONNECT_MS)]) });
+    await once(socket, "secureConnect", { signal: anySignal([signal, AbortSignal.timeout(CONNECT_MS)]) });
   } catch (error) {
     socket.destroy();
     throw error;

@@ -3,6 +3,7 @@ import { randomBytes } from "node:crypto";
 import { type ArchiveCopy, COPY_LIMITS, type CopyRequest, isCopyActive } from "../../contract/archive-copies.ts";
 import { messageOf } from "../../contract/coded-error.ts";
 import { dateProblemText, parseBounds } from "../../contract/date-input.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { isCausedBy } from "../../platform/lifecycle/unless-aborted.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
@@ -120,7 +121,7 @@ export class ArchiveCopies implements Component {
   async #run(saved: SavedCopy, cancelled: AbortSignal): Promise<void> {
     const { status, author } = saved;
     const { store, logger } = this.#parts;
-    const signal = AbortSignal.any([cancelled, this.#lifetime.signal]);
+    const signal = anySignal([cancelled, this.#lifetime.signal]);
     let end: Pick<ArchiveCopy, "state" | "problem">;
     try {
       status.state = "waiting";

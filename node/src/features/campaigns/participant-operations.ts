@@ -8,6 +8,7 @@ import { entryProblem } from "../../contract/settings/accept-entries.ts";
 import { RESERVED_COLLECTION_NAMES } from "../../contract/settings/collections.ts";
 import { type Participation, ParticipationSchema } from "../../contract/settings/participations.ts";
 import { freeName as freeCollectionName } from "../../federation/mirrors/follow/binding.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { PeerError } from "../../platform/outgoing/errors.ts";
 import type { CampaignRef, SignedDefinition } from "../../protocol/campaign.ts";
 import { seedLines } from "../../protocol/campaign-seeds.ts";
@@ -41,7 +42,7 @@ export class ParticipantOperations {
   readonly offers = async (signal: AbortSignal, peer?: string): Promise<CampaignOffers> => {
     const { peers } = this.#parts;
     const asked = peer === undefined ? peers.possibleOwners() : [this.#trusted(peer)];
-    const limited = AbortSignal.any([signal, AbortSignal.timeout(OFFERS_MS)]);
+    const limited = anySignal([signal, AbortSignal.timeout(OFFERS_MS)]);
     const found = await Promise.all(asked.map((one) => this.#offersOf(one, limited).catch(() => undefined)));
     return { offers: found.flatMap((one) => one ?? []), unanswered: asked.filter((_, at) => found[at] === undefined) };
   };

@@ -22,6 +22,7 @@ import { routeOf, withoutRoute } from "../../contract/page-route.ts";
 import type { ReplayMode } from "../../contract/replay-mode.ts";
 import { epochSecondsOf } from "../../contract/timestamp.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { repeatAfterPause } from "../../platform/lifecycle/pauses.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
@@ -327,7 +328,7 @@ export class Comparisons implements Component {
 
   /** @returns false if the page has to wait for a browser */
   async #comparePage({ isThorough = false, ...page }: WaitingPage, parts: ComparingParts): Promise<boolean> {
-    const signal = AbortSignal.any([this.#lifetime.signal, AbortSignal.timeout(PAGE_MS)]);
+    const signal = anySignal([this.#lifetime.signal, AbortSignal.timeout(PAGE_MS)]);
     const { missingResources } = this.#parts.services;
     const about = { ...page, missing: 0, comparedAt: new Date().toISOString() };
     try {

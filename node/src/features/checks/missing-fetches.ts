@@ -29,6 +29,7 @@ import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { CrawlConfig } from "../../contract/settings/crawls.ts";
 import { timestampOf } from "../../contract/timestamp.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { Networks } from "../../platform/outgoing/web-client.ts";
@@ -146,7 +147,7 @@ export class MissingFetches implements Component {
     const { running, page } = task;
     const limit = AbortSignal.timeout(LONGEST_MS);
     try {
-      await new Fetching(this.#parts, task).run(AbortSignal.any([this.#lifetime.signal, limit]));
+      await new Fetching(this.#parts, task).run(anySignal([this.#lifetime.signal, limit]));
     } catch (error) {
       running.error = limit.aborted
         ? `it took longer than ${LONGEST_MS / 60_000} minutes`

@@ -14,6 +14,7 @@ import { emptyTab, evaluateIn, screenshotOf } from "../../collect/browser/tab.ts
 import { TriedControls } from "../../collect/browser/tried-controls.ts";
 import type { Cause } from "../../collect/safety/request-rule.ts";
 import type { BrowserPod } from "../../platform/config/env.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { PagePlace, ShownPage } from "./compare-calls.ts";
 import { CAUSE_HEADER } from "./failed-requests.ts";
@@ -160,7 +161,7 @@ export class ReplayBrowser {
     const { collection, origin, isThorough } = shown;
     const site = `${collection} ${origin}`;
     if (isThorough || this.#tried.site !== site) this.#tried = { site, controls: new TriedControls() };
-    const signal = AbortSignal.any([this.#lifetime.signal, AbortSignal.timeout(TIMES_MS.controlsLimit)]);
+    const signal = anySignal([this.#lifetime.signal, AbortSignal.timeout(TIMES_MS.controlsLimit)]);
     const origins = [origin, URL.parse(page.url())?.origin];
     // What the page then requests keeps the cause of the last control.
     const reader = { settle: activity.settle, guard: (press: () => Promise<void>) => press() };

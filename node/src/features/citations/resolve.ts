@@ -10,6 +10,7 @@ import type { PageService } from "../../archive/services/page-service.ts";
 import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
 import type { View } from "../../archive/services/view.ts";
 import { ALL_ARCHIVES } from "../../contract/replay-path.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { Citation } from "./link.ts";
@@ -153,7 +154,7 @@ async function readAtPeer(lookup: Lookup, view: ViewReader, cited: Citation): Pr
 /** Only the cited content counts. Whatever else a member sends, it cannot make a citation look wrong. */
 async function readAtMembers(lookup: Lookup, all: ViewReader, cited: Citation) {
   const timeout = AbortSignal.timeout(MEMBERS_MS);
-  const hurried = { ...lookup, signal: AbortSignal.any([lookup.signal, timeout]) };
+  const hurried = { ...lookup, signal: anySignal([lookup.signal, timeout]) };
   const { holders, others, viewOf, counts } = await listAtPeers(lookup, all, "unapproved-members", cited);
   const readings = await readOverlapping(hurried, [...holders, ...others].map(viewOf), cited);
   const copy = readings.find((one) => isCited(one, cited));
@@ -170,7 +171,7 @@ async function readAtMembers(lookup: Lookup, all: ViewReader, cited: Citation) {
 /** In the order of the views, until one has the cited content or the signal aborts. A slow one holds up no other. */
 async function readOverlapping(lookup: Lookup, views: readonly ViewReader[], cited: Citation) {
   const found = new AbortController();
-  const signal = AbortSignal.any([lookup.signal, found.signal]);
+  const signal = anySignal([lookup.signal, found.signal]);
   const readOne = async (view: ViewReader): Promise<Reading> => {
     // It throws only when the signal has aborted.
     const reading = await readAtPeer({ ...lookup, signal }, view, cited).catch(() => "unreadable" as const);

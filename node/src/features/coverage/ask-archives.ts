@@ -12,6 +12,7 @@ import { messageOf } from "../../contract/coded-error.ts";
 import { type ArchiveState, START_PAGES } from "../../contract/coverage.ts";
 import { timestampOf } from "../../contract/timestamp.ts";
 import type { KnownPeer, PeerCalls, PeerDirectory } from "../../federation/peers/peer-calls.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import { COVERAGE } from "../../protocol/coverage-messages.ts";
 import type { Answers } from "./answers.ts";
@@ -82,7 +83,7 @@ export class Asking {
     const timer = setTimeout(() => ended.abort(new Error("it did not finish in time")), ARCHIVE_MS);
     try {
       this.#signal.throwIfAborted();
-      answers.state = await ask(AbortSignal.any([this.#signal, ended.signal]));
+      answers.state = await ask(anySignal([this.#signal, ended.signal]));
     } catch (error) {
       answers.state = "failed";
       answers.problem = this.#signal.aborted ? "the check was stopped" : messageOf(error);

@@ -10,6 +10,7 @@ import { requestedWaitMs } from "../../contract/retry-after.ts";
 import { withScheme } from "../../contract/with-scheme.ts";
 import type { PeerCall, PeerCalls } from "../../federation/peers/peer-calls.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { CAPTURE_LIST, CaptureListSchema } from "../../protocol/capture-messages.ts";
 import {
   COVERAGE,
@@ -123,7 +124,7 @@ export class PeerSites {
     tolerated: readonly number[] = [],
   ): Promise<unknown> {
     for (let retries = 0; ; retries += 1) {
-      const deadline = AbortSignal.any([signal, AbortSignal.timeout(CALL_MS)]);
+      const deadline = anySignal([signal, AbortSignal.timeout(CALL_MS)]);
       const { status, headers, body } = await this.#calls.json(this.#nodeId, call, { maxBytes, signal: deadline });
       if (status === 200) return body;
       if (tolerated.includes(status)) return undefined;

@@ -4,6 +4,7 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyRequest } from "fastify";
 import { isKnownOrMember } from "../../archive/caller.ts";
 import { FEDERATION_PATH } from "../../contract/federation-url.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import { READ, type Validity, type VersionLine } from "../../protocol/read-messages.ts";
@@ -72,7 +73,7 @@ async function* versionLines(
 ): AsyncGenerator<Uint8Array, void> {
   const { versions, monotonicMs } = options;
   const startedMs = monotonicMs();
-  const ended = AbortSignal.any([...ends]);
+  const ended = anySignal([...ends]);
   let wake = (): void => {};
   using _listening = versions.onChange(() => wake());
   let sent = { version: "", elapsed_ms: 0 } satisfies VersionLine;

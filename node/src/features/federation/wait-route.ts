@@ -6,6 +6,7 @@ import Type from "typebox";
 import { isKnownOrMember } from "../../archive/caller.ts";
 import { FEDERATION_PATH } from "../../contract/federation-url.ts";
 import type { DocumentWaits } from "../../federation/documents/document-tags.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import { DOCUMENTS, WaitQuerySchema } from "../../protocol/document-messages.ts";
 import type { CallerOf } from "../../web/requests/authenticate.ts";
@@ -49,7 +50,7 @@ export const waitRoute: FastifyPluginAsyncTypebox<WaitRouteOptions> = async (
       const permit = waiting.tryAcquire([{ key: caller.nodeId, limit: WAITING.perPeer }, ...untrusted]);
       if (permit === undefined) throw new HttpProblem("overloaded", "too many requests are already waiting");
       const seconds = Math.min(request.query.seconds ?? DOCUMENTS.waitSeconds, DOCUMENTS.maxWaitSeconds);
-      const signal = AbortSignal.any([deadlineSignal(request, seconds * 1000), draining]);
+      const signal = anySignal([deadlineSignal(request, seconds * 1000), draining]);
       // The head is sent at once: the caller measures round trips by it.
       const body = new PassThrough();
       body.write(" ");

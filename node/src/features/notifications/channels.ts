@@ -7,6 +7,7 @@ import type { NodeConfig } from "../../contract/config-schema.ts";
 import { allowanceOf, allowsSite } from "../../contract/settings/allowances.ts";
 import { type NotificationEntry, secretOf } from "../../contract/settings/notifications.ts";
 import { readSavedFile } from "../../platform/files/saved-file.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { PeerError } from "../../platform/outgoing/errors.ts";
 import { WebClient } from "../../platform/outgoing/web-client.ts";
 import { heloNameOf } from "./helo-name.ts";
@@ -61,7 +62,7 @@ async function post(
   };
   const body = Buffer.from(JSON.stringify(webhookPayload(new URL(url), webhookFormat, message)));
   const headers = { "content-type": "application/json", "content-length": String(body.length) };
-  const signal = AbortSignal.any([stopped, AbortSignal.timeout(SEND_MS)]);
+  const signal = anySignal([stopped, AbortSignal.timeout(SEND_MS)]);
   try {
     const response = await client.send({ method: "POST", url, headers, body }, signal);
     await response.body.dump();

@@ -10,6 +10,7 @@ import {
   MEMBER_NAME_HEADER,
   MEMBER_PATHS,
 } from "../../contract/member-api.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
@@ -65,7 +66,7 @@ export const memberRoutes: FastifyPluginAsyncTypebox<MemberRoutesOptions> = asyn
         // With an empty response, the replica would poll in a tight loop.
         if (draining.aborted)
           throw new HttpProblem("draining", "there are no new journal lines, and the primary is shutting down");
-        await untilAborted(appended, AbortSignal.any([signal, draining, AbortSignal.timeout(wait * 1_000)]));
+        await untilAborted(appended, anySignal([signal, draining, AbortSignal.timeout(wait * 1_000)]));
         page = await journal.page({ bytes, mark }, signal);
       }
       if (page === undefined) {

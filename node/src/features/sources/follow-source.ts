@@ -6,6 +6,7 @@ import type { SavedSecrets } from "../../collect/sessions/saved-secrets.ts";
 import { messageOf } from "../../contract/coded-error.ts";
 import { type Allowance, allowanceOf } from "../../contract/settings/allowances.ts";
 import { confinementOf, type SourceConfig } from "../../contract/settings/sources.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { PeerError } from "../../platform/outgoing/errors.ts";
 import { cronOf, scheduleProblem } from "../../platform/scheduling/schedule.ts";
 import { Scheduler } from "../../platform/scheduling/scheduler.ts";
@@ -130,7 +131,7 @@ export class FollowedSource {
   async #check(stopped: AbortSignal): Promise<number | undefined> {
     const source = this.#entry.value;
     this.#interruption = new AbortController();
-    const signal = AbortSignal.any([stopped, this.#interruption.signal]);
+    const signal = anySignal([stopped, this.#interruption.signal]);
     await this.#credentialsWatch?.stop();
     if (!this.#hasCollection) {
       const problems = [`there is no collection "${source.collection}": create it, or choose another one`];

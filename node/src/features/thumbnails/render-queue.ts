@@ -2,6 +2,7 @@
 import { mkdir, rm } from "node:fs/promises";
 import { surt } from "../../archive/captures/surt.ts";
 import type { BrowserLimit, BrowserPermit } from "../../collect/browser/browser-limit.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { repeatAfterPause } from "../../platform/lifecycle/pauses.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { background } from "../../platform/scheduling/background.ts";
@@ -135,7 +136,7 @@ export class RenderQueue {
   /** @throws if no browser can be started */
   async #render(page: ThumbnailKey, { thread, replay, permit }: Session): Promise<Uint8Array | undefined> {
     const { lifetime, logger } = this.#parts;
-    const within = (ms: number) => AbortSignal.any([lifetime, AbortSignal.timeout(ms)]);
+    const within = (ms: number) => anySignal([lifetime, AbortSignal.timeout(ms)]);
     await thread.call("start", permit.pod, within(CALL_MS.start));
     const substituted = new Set<string>();
     const place = replay.show(page, ({ url, insteadOf }) => {

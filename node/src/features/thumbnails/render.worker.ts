@@ -1,5 +1,6 @@
 /** The thread that renders thumbnails of archived pages. It and its browser run at the lowest priority. */
 import { useTemporaryFolder } from "../../platform/config/env.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { lowerThreadPriority } from "../../platform/threads/low-priority.ts";
 import { threadMain } from "../../platform/threads/this-thread.ts";
@@ -21,7 +22,7 @@ export const main = await threadMain(({ source, folder, interrupt }: RenderData)
   const calls: RenderCalls = {
     start: async (pod) => void (await unlessAborted(browser.start(pod), interrupted.signal)),
     render: async (page) => {
-      const signal = AbortSignal.any([interrupted.signal, AbortSignal.timeout(PAGE_MS)]);
+      const signal = anySignal([interrupted.signal, AbortSignal.timeout(PAGE_MS)]);
       try {
         const picture = await unlessAborted(browser.photograph(page), signal);
         return picture && thumbnailOf(picture);

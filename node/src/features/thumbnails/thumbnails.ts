@@ -10,6 +10,7 @@ import type { NodeConfig } from "../../contract/config-schema.ts";
 import { DAY_MS } from "../../contract/time-units.ts";
 import { epochSecondsOf } from "../../contract/timestamp.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { unlessAborted, untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { background, type Timer } from "../../platform/scheduling/background.ts";
@@ -140,7 +141,7 @@ export class Thumbnails implements Component {
     const logged = scaling.catch((error: unknown) => {
       if (!this.#lifetime.signal.aborted) logger.warn({ err: error }, "could not make a thumbnail of a screenshot");
     });
-    await untilAborted(logged, AbortSignal.any([signal, AbortSignal.timeout(SCALING_WAIT_MS)]));
+    await untilAborted(logged, anySignal([signal, AbortSignal.timeout(SCALING_WAIT_MS)]));
     const made = await this.#store.read(key);
     return made === undefined ? "pending" : made.image;
   }
@@ -171,7 +172,7 @@ export class Thumbnails implements Component {
   };
 
   #jobSignal(): AbortSignal {
-    return AbortSignal.any([this.#lifetime.signal, AbortSignal.timeout(JOB_MS)]);
+    return anySignal([this.#lifetime.signal, AbortSignal.timeout(JOB_MS)]);
   }
 }
 

@@ -6,6 +6,7 @@ import type { Settings } from "../../archive/settings/settings.ts";
 import { messageOf } from "../../contract/coded-error.ts";
 import type { FieldProblem } from "../../contract/settings/entry-kind.ts";
 import type { WatchEntry } from "../../contract/settings/watches.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
@@ -113,7 +114,7 @@ export class Watcher implements Component, Watches {
 
   async #run(watch: WatchEntry) {
     const { services, access, nowMs } = this.#parts;
-    const signal = AbortSignal.any([this.#stopped.signal, AbortSignal.timeout(CHECK_MS)]);
+    const signal = anySignal([this.#stopped.signal, AbortSignal.timeout(CHECK_MS)]);
     const sequence = await services.holdings.lastSequence(signal);
     const pending = await services.pendingText(watchedCollections(watch, access), signal);
     const channels = this.#channelsOf(watch);

@@ -29,6 +29,7 @@ import type { DividedOf } from "../../archive/services/divided-collections.ts";
 import { digestKey } from "../../archive/warc/digest.ts";
 import { CodedError } from "../../contract/coded-error.ts";
 import { earliestTimestamp, epochSecondsOf } from "../../contract/timestamp.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { captureOf, keeping } from "./cached-capture.ts";
 import { dividedIn, isFinal } from "./divided-view.ts";
@@ -311,7 +312,7 @@ async function queryPeers(
   timeoutMs: number,
   signal: AbortSignal,
 ): Promise<readonly PeerCaptureList[]> {
-  const deadline = AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]);
+  const deadline = anySignal([signal, AbortSignal.timeout(timeoutMs)]);
   const responses = await Promise.all(peers.ask(query, deadline));
   signal.throwIfAborted();
   return responses;

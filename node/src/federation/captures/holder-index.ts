@@ -2,6 +2,7 @@
 import { surt } from "../../archive/captures/surt.ts";
 import type { CaptureRange, StoredCapture } from "../../archive/catalog/stored-capture.ts";
 import type { DividedCollection, Holder } from "../../archive/services/divided-collections.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { type IndexPage, type IndexRequest, type IndexRow, READ } from "../../protocol/read-messages.ts";
 import { MementoError } from "./errors.ts";
 import type { PeerReads } from "./peer-reads.ts";
@@ -71,7 +72,7 @@ async function readPage(
     ...(after && { after }),
     limit: after === undefined ? FIRST_ROWS : READ.indexRows,
   };
-  const deadline = AbortSignal.any([signal, AbortSignal.timeout(HOLDER_TIMEOUT_MS)]);
+  const deadline = anySignal([signal, AbortSignal.timeout(HOLDER_TIMEOUT_MS)]);
   const page = await reads.index(holder.nodeId, request, deadline).catch(() => undefined);
   if (page !== undefined && followsRange(page.rows, range, after)) return page;
   signal.throwIfAborted();

@@ -6,6 +6,8 @@
  * is full or refuses this user. The URL and the CA are re-read for each connection, because their Secret may have
  * changed.
  */
+
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { background } from "../../platform/scheduling/background.ts";
@@ -139,7 +141,7 @@ async function connected(options: RedisConnectionOptions, stopping: AbortSignal)
     await client.get(key);
     await options.check?.(client, prefix);
   };
-  const limit = AbortSignal.any([stopping, AbortSignal.timeout(CONNECT_MS)]);
+  const limit = anySignal([stopping, AbortSignal.timeout(CONNECT_MS)]);
   try {
     // The client reports the cause in an event; the connect promise only says that the connection was closed.
     await unlessAborted(Promise.race([failed.promise, tried()]), limit);

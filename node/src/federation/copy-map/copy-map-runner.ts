@@ -6,6 +6,7 @@
 import { existsSync } from "node:fs";
 import type { CopySummary } from "../../contract/copy-map.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { unlessAborted, untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { background } from "../../platform/scheduling/background.ts";
@@ -158,7 +159,7 @@ export class CopyMapRunner implements Component {
   async #map(lifetime: AbortSignal): Promise<void> {
     const { file, logger } = this.#parts;
     const failure = new AbortController();
-    const signal = AbortSignal.any([lifetime, failure.signal]);
+    const signal = anySignal([lifetime, failure.signal]);
     const store = openStore(file, signal, (error) => failure.abort(error));
     const mapping = new Mapping({ ...this.#parts, call: store.call, signal, takeVerified: () => this.#takeVerified() });
     const watching = this.#watchFiles(signal);

@@ -1,5 +1,6 @@
 /** Requests the lists of holders, and starts their verification. All responses are validated. */
 import Value from "typebox/value";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { PeerError } from "../../platform/outgoing/errors.ts";
 import {
   COPY_LISTS,
@@ -77,7 +78,7 @@ export class HolderClient {
   }
 
   #send(peer: string, call: PeerCall, timeoutMs: number): ReturnType<PeerCalls["json"]> {
-    const signal = AbortSignal.any([this.#signal, AbortSignal.timeout(timeoutMs)]);
+    const signal = anySignal([this.#signal, AbortSignal.timeout(timeoutMs)]);
     return this.#calls.json(peer, call, { maxBytes: COPY_LISTS.responseBytes, signal });
   }
 }

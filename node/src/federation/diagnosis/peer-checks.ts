@@ -1,5 +1,6 @@
 /** Tests the connection to a peer step by step. It observes ordinary handshakes, one on each route. */
 import type { PeerCheck, StepResult } from "../../contract/peer-check-result.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { PROBE } from "../../protocol/probe.ts";
 import { REVERSE } from "../../protocol/reverse.ts";
 import type { Peering } from "../create-peering.ts";
@@ -91,7 +92,7 @@ export class PeerChecks {
     const { links } = this.#parts;
     links.resetBackoff(nodeId);
     const call = { method: "POST", path: PROBE.path, body: { node_id: this.#parts.nodeId() } } as const;
-    const within = AbortSignal.any([signal, AbortSignal.timeout(PROBE_MS)]);
+    const within = anySignal([signal, AbortSignal.timeout(PROBE_MS)]);
     const response = await links.json(nodeId, call, { maxBytes: PROBE_BYTES, signal: within }).catch(() => undefined);
     return response === undefined ? [] : incomingSteps(response.status, response.body);
   }

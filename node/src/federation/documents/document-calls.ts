@@ -1,6 +1,7 @@
 /** Requests JSON from a peer, within limits of size and time, and checks its shape. */
 import type { Static, TSchema } from "typebox";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { PeerCalls } from "../peers/peer-calls.ts";
 
 type Query = Readonly<Record<string, string | number | undefined>>;
@@ -51,4 +52,4 @@ export function pathOf(path: string, query: Query): string {
 }
 
 export const limited = (signal: AbortSignal, limitMs = CALL_MS): AbortSignal =>
-  AbortSignal.any([signal, AbortSignal.timeout(limitMs)]);
+  anySignal([signal, AbortSignal.timeout(limitMs)]);

@@ -3,6 +3,7 @@
  * no request while nothing changes, whether the peer has the document, lacks it, or does not respond.
  */
 import { messageOf } from "../../contract/coded-error.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { type Backoff, backoffMs } from "../../platform/scheduling/backoff.ts";
 import { DOCUMENTS } from "../../protocol/document-messages.ts";
 import { type Cursor, type OpenWatch, PEER_RETRY, type PeerWatch, type PeerWatches, pause } from "./peer-watches.ts";
@@ -96,7 +97,7 @@ export class DocumentFollower {
     const watch = this.#watchFor(peer, contact);
     if (atLeastMs > 0) await pause(atLeastMs, signal);
     if (watch === undefined || isOutdated()) return false;
-    const until = AbortSignal.any([signal, this.#woken.signal]);
+    const until = anySignal([signal, this.#woken.signal]);
     const staysValid = await ("cursor" in contact
       ? watch.isUnchanged(contact.cursor.tag, until, forMs)
       : this.#staysUnavailable(watch, request, forMs, until));

@@ -1,6 +1,7 @@
 /** Tells each peer which of the documents that it follows have changed, by an opaque tag for each. */
 import { hash, randomBytes } from "node:crypto";
 import type { PeerCaller } from "../../archive/caller.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { WaitResponse } from "../../protocol/document-messages.ts";
 import { StateWaiters } from "./state-waiters.ts";
 
@@ -85,7 +86,7 @@ export class DocumentWaits {
   readonly next = async (caller: PeerCaller, known: string, signal: AbortSignal): Promise<WaitResponse> => {
     const all = () => this.#sources.map((source) => source.tagsFor(caller));
     const stateOf = (found: readonly Tags[]) => digest(found.map(({ state }) => state).join());
-    await this.#waiters.next(() => stateOf(all()), known, AbortSignal.any([signal, this.#rights.signal]));
+    await this.#waiters.next(() => stateOf(all()), known, anySignal([signal, this.#rights.signal]));
     const found = all();
     const state = stateOf(found);
     return state === known ? { state } : { state, tags: found.flatMap(({ tags }) => [...tags]) };

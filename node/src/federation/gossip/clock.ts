@@ -1,4 +1,6 @@
 /** The clock that gossip uses, so that tests can replace it. */
+
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { background } from "../../platform/scheduling/background.ts";
 
 export interface GossipClock {
@@ -19,6 +21,6 @@ export const SYSTEM_CLOCK: GossipClock = {
   within: (ms, stop) => {
     // Measured times can be fractional, and timers accept only integers.
     const late = AbortSignal.timeout(Math.ceil(ms));
-    return stop === undefined ? late : AbortSignal.any([stop, late]);
+    return stop === undefined ? late : anySignal([stop, late]);
   },
 };

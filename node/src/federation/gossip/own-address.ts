@@ -3,6 +3,8 @@
  * would see no error and simply appear in no peer list. The problem is also shown in the node's status until some peer
  * reaches it.
  */
+
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { Report } from "../../platform/lifecycle/node-state.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
@@ -81,7 +83,7 @@ export class OwnAddress implements Component {
     const peer = able[Math.floor(random() * able.length)];
     if (peer === undefined) return false;
     const call = { method: "POST", path: PROBE.path, body: { node_id: ownNodeId() } } as const;
-    const signal = AbortSignal.any([stopping, AbortSignal.timeout(CALL_MS)]);
+    const signal = anySignal([stopping, AbortSignal.timeout(CALL_MS)]);
     const { status, body } = await links.json(peer, call, { maxBytes: RESPONSE_BYTES, signal });
     if (status === 200) {
       this.#logged = undefined;

@@ -10,6 +10,7 @@ import {
   type InvitationOffer,
   type Inviter,
 } from "../../contract/invitation.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { Scheduler } from "../../platform/scheduling/scheduler.ts";
@@ -225,7 +226,7 @@ export class Invitations implements Component {
   async #connect(nodeId: string, signal: AbortSignal): Promise<boolean> {
     const { links } = this.#parts.peers;
     links.resetBackoff(nodeId);
-    await links.connect(nodeId, AbortSignal.any([signal, AbortSignal.timeout(CONNECT_MS)])).catch(() => undefined);
+    await links.connect(nodeId, anySignal([signal, AbortSignal.timeout(CONNECT_MS)])).catch(() => undefined);
     return links.isConnected(nodeId);
   }
 

@@ -1,6 +1,7 @@
 /** The invitee's side of the exchange: finds the inviter over any route, and sends the secret once it has proved its key. */
 import Value from "typebox/value";
 import type { Invitation } from "../../contract/invitation.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { isPeerError, PeerError } from "../../platform/outgoing/errors.ts";
 import type { DialTarget } from "../../platform/outgoing/tls-dialler.ts";
 import {
@@ -38,13 +39,7 @@ export async function presentInvitation(
   const timeout = AbortSignal.timeout(PRESENT_MS);
   const { working, failures } = await firstWorkingRoute(routes, {
     attempt: (route, { onConnected, signal: lost }) =>
-      exchange(
-        parts,
-        targetOf(route, parts, { onConnected }),
-        nodeId,
-        presented,
-        AbortSignal.any([signal, timeout, lost]),
-      ),
+      exchange(parts, targetOf(route, parts, { onConnected }), nodeId, presented, anySignal([signal, timeout, lost])),
     discard: () => {},
   });
   if (working !== undefined) return working.result;

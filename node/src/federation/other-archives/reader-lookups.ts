@@ -3,6 +3,7 @@
  * last response took longer than that. The request continues, so that its result is in the cache for the next one.
  */
 import { addAbortListener } from "node:events";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { ArchiveClient } from "./archive-client.ts";
 import { OtherArchiveError } from "./errors.ts";
@@ -98,7 +99,7 @@ export class ReaderLookups {
       return { ...head, length, bytesInMemory: length, body: once(bytes), [Symbol.asyncDispose]: async () => {} };
     }
     if (content.kind === "missing") return undefined;
-    const deadline = AbortSignal.any([patience.signal, patience.timeUp ?? AbortSignal.timeout(patience.waitMs)]);
+    const deadline = anySignal([patience.signal, patience.timeUp ?? AbortSignal.timeout(patience.waitMs)]);
     return archive.open(wanted, deadline, true).catch((error: unknown) => {
       throw deadline.aborted && !patience.signal.aborted ? tooSlow(patience.waitMs) : error;
     });

@@ -3,6 +3,7 @@
 import type { Duplex } from "node:stream";
 import { messageOf } from "../../contract/coded-error.ts";
 import { PEER_ROUTES, type PeerRoute } from "../../contract/federation-reports.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { OutgoingResponse } from "../../platform/outgoing/channel.ts";
 import { PeerError, peerText } from "../../platform/outgoing/errors.ts";
 import { parseJsonBody, readUpTo } from "../../platform/outgoing/read-body.ts";
@@ -165,7 +166,7 @@ export class OutgoingPeers implements PeerLinks {
           onSecured?.();
           return undefined;
         },
-        AbortSignal.any([signal, timeout]),
+        anySignal([signal, timeout]),
       );
       await result.channel.destroy();
       return result;

@@ -6,6 +6,7 @@
 import { X509Certificate } from "node:crypto";
 import type { FederationPeerEntry } from "../../contract/documents.ts";
 import type { PeerRoute } from "../../contract/federation-reports.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { Channel, OutgoingRequest, OutgoingResponse } from "../../platform/outgoing/channel.ts";
 import { isPeerError, PeerError, peerFailure } from "../../platform/outgoing/errors.ts";
@@ -186,7 +187,7 @@ export class PeerLink {
       const channel = new outgoing.Channel(targetOf(route, this.#parts));
       channel.accept((spki) => this.#pinned(route.endpoint, spki));
       try {
-        const limit = AbortSignal.any([signal, this.#closed.signal, AbortSignal.timeout(HANDSHAKE_MS)]);
+        const limit = anySignal([signal, this.#closed.signal, AbortSignal.timeout(HANDSHAKE_MS)]);
         const { status, body } = await channel.request({ method: "GET", path, headers: {} }, limit);
         const bytes = await readUpTo(body, maxBytes);
         if (status === 200) return parseJsonBody(bytes);
@@ -412,7 +413,7 @@ export class PeerLink {
     const at = targetOf(route, this.#parts, { onResolved: dialBack?.onResolved, onPlanned, onConnected });
     const timeout = AbortSignal.timeout(HANDSHAKE_MS);
     try {
-      const signal = AbortSignal.any([timeout, lost, this.#closed.signal]);
+      const signal = anySignal([timeout, lost, this.#closed.signal]);
       const checkKey = (spki: string) => {
         onSecured?.();
         return this.#pinned(endpoint, spki);

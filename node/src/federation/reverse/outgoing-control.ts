@@ -1,5 +1,6 @@
 /** Keeps a control connection to one host, and opens a connection for each of its calls. */
 import type { Duplex } from "node:stream";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { background, type Timer } from "../../platform/scheduling/background.ts";
@@ -164,6 +165,6 @@ export class OutgoingControl {
   }
 
   #within(ms: number): AbortSignal {
-    return AbortSignal.any([this.#stopping.signal, AbortSignal.timeout(ms)]);
+    return anySignal([this.#stopping.signal, AbortSignal.timeout(ms)]);
   }
 }

@@ -1,4 +1,6 @@
 /** Calls a peer as soon as there is a new way to it, so that its link finds the best route without waiting for a backoff. */
+
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import { isPeerError } from "../../platform/outgoing/errors.ts";
 import type { OutgoingPeers } from "../peers/outgoing-peers.ts";
@@ -48,7 +50,7 @@ export class RouteProbes {
       try {
         await links.json(nodeId, PROBE, {
           maxBytes: 0,
-          signal: AbortSignal.any([stopping, AbortSignal.timeout(CALL_MS)]),
+          signal: anySignal([stopping, AbortSignal.timeout(CALL_MS)]),
         });
         reached(nodeId);
         return;

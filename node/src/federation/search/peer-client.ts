@@ -5,6 +5,7 @@
 import type { Audience } from "../../archive/services/view.ts";
 import type { Withheld } from "../../archive/withdrawals/withheld.ts";
 import { requestedWaitMs } from "../../contract/retry-after.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { type Clock, Deadline } from "../../platform/lifecycle/deadline.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { PeerError } from "../../platform/outgoing/errors.ts";
@@ -205,7 +206,7 @@ export class PeerClient {
     const delayMs = health.p95LatencyMs(nodeId);
     if (delayMs === undefined || !alternates.isReady(nodeId)) return calls.json(nodeId, call, { maxBytes, signal });
     const finished = new AbortController();
-    const options = { maxBytes, signal: AbortSignal.any([signal, finished.signal]) };
+    const options = { maxBytes, signal: anySignal([signal, finished.signal]) };
     const original = calls.json(nodeId, call, options);
     try {
       using delay = new Deadline(clock, delayMs, signal, noLongerNeeded);

@@ -4,6 +4,7 @@
  * untrusted.
  */
 import type { ParsedQuery } from "../../archive/archive.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { type Clock, Deadline } from "../../platform/lifecycle/deadline.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { isDocument } from "../../search/documents/document-types.ts";
@@ -139,7 +140,7 @@ export class SpotChecks {
   async #fetch(nodeId: string, shown: LeafPresentation, fetchFrom: typeof fetchPage): Promise<FetchedPage | undefined> {
     const { calls, clock } = this.#deps;
     const ended = new AbortController();
-    const stop = AbortSignal.any([this.#closed.signal, ended.signal]);
+    const stop = anySignal([this.#closed.signal, ended.signal]);
     using deadline = new Deadline(clock, FETCH_MS, stop, noLongerNeeded);
     try {
       return await fetchFrom(calls, nodeId, shown, deadline.signal);

@@ -9,6 +9,7 @@ import {
   OTHER_ARCHIVE_ID,
   type OtherArchiveSetting,
 } from "../../contract/settings/other-archives.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { OtherArchiveClients } from "../other-archives/clients.ts";
 import type { ArchiveHealth } from "../other-archives/other-archive.ts";
 import { PeerSettingsError } from "./errors.ts";
@@ -60,7 +61,7 @@ export class OtherArchiveEditor {
     const limit = AbortSignal.timeout(CHECK_MS);
     let isLate = false;
     try {
-      await clients.get(id)?.check(AbortSignal.any([signal, limit]));
+      await clients.get(id)?.check(anySignal([signal, limit]));
     } catch (error) {
       if (!limit.aborted) throw error;
       isLate = true;

@@ -9,6 +9,7 @@ import Value from "typebox/value";
 import type { CachedEdits, EditService } from "../../archive/edits/edits.ts";
 import { messageOf } from "../../contract/coded-error.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { Scheduler } from "../../platform/scheduling/scheduler.ts";
@@ -140,7 +141,7 @@ export class SentRequests implements Component {
     const { nodeId, serviceKey } = signer();
     // The identity may have moved since.
     const body = signWithdrawalRequest({ ...request, from: nodeId }, serviceKey);
-    const signal = AbortSignal.any([this.#stopped.signal, AbortSignal.timeout(CALL_MS)]);
+    const signal = anySignal([this.#stopped.signal, AbortSignal.timeout(CALL_MS)]);
     try {
       const call = { method: "POST", path: WITHDRAWAL_REQUESTS.path, body } as const;
       const answered = await calls.json(to, call, { maxBytes: WITHDRAWAL_REQUESTS.responseBytes, signal });

@@ -7,6 +7,7 @@ import { isIP, type Socket } from "node:net";
 import { callbackify } from "node:util";
 import type { Agent, buildConnector, Dispatcher } from "undici";
 import { messageOf } from "../../contract/coded-error.ts";
+import { anySignal } from "../lifecycle/any-signal.ts";
 import { type AddressRule, forbidden } from "./address-filter.ts";
 import { trustedAuthorities } from "./authorities.ts";
 import {
@@ -179,7 +180,7 @@ export class WebClient {
 /** Most proxies allow `CONNECT` only to port 443, so they get plain HTTP as requests with the whole URL. */
 export async function forwarderFor(target: SocketTarget, signal: AbortSignal): Promise<ChosenProxy | undefined> {
   if (target.url.protocol !== "http:" || !hasProxySetting(target)) return undefined;
-  return (await planConnection(target, AbortSignal.any([signal, AbortSignal.timeout(CONNECT_MS)]))).proxy;
+  return (await planConnection(target, anySignal([signal, AbortSignal.timeout(CONNECT_MS)]))).proxy;
 }
 
 /** The headers of a request that a proxy forwards. */

@@ -5,6 +5,7 @@
  */
 import { type ResourceLimits, Worker } from "node:worker_threads";
 import { CodedError, codedErrorOf, messageOf } from "../../contract/coded-error.ts";
+import { anySignal } from "../lifecycle/any-signal.ts";
 import { releaseMemoryWhenIdle } from "../lifecycle/idle-memory.ts";
 import { unlessAborted } from "../lifecycle/unless-aborted.ts";
 import { ThreadError } from "./errors.ts";
@@ -123,7 +124,7 @@ export class WorkerCalls<S extends Signatures> {
   ): Promise<Awaited<ReturnType<S[N]>>> {
     await this.start();
     const limit = new AbortController();
-    const ended = signal === undefined ? limit.signal : AbortSignal.any([signal, limit.signal]);
+    const ended = signal === undefined ? limit.signal : anySignal([signal, limit.signal]);
     const thread = { worker: this.#running(), name: this.#options.name };
     using _watch = watchWork(thread, limits, (error) => limit.abort(error));
     try {

@@ -18,6 +18,7 @@ import type {
 import type { ListedCapture, RawCapture } from "../../archive/services/raw-capture-service.ts";
 import { WarcError } from "../../archive/warc/errors.ts";
 import { fieldOf } from "../../contract/header-field.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { RecentValues } from "../../platform/limits/recent-values.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
@@ -99,7 +100,7 @@ export class CaptureTexts implements CaptureTextService {
 
   history(origin: TextOrigin, listed: readonly ListedCapture[], budgetMs: number, signal: AbortSignal): TextHistory {
     // Work that has begun outlives the request, so that the next request finds its result.
-    const own = () => AbortSignal.any([this.#closed.signal, AbortSignal.timeout(2 * LIMIT_MS)]);
+    const own = () => anySignal([this.#closed.signal, AbortSignal.timeout(2 * LIMIT_MS)]);
     return new PageHistory(listed, {
       view: origin.view,
       budgetMs,

@@ -18,6 +18,7 @@ import type {
 import type { ListedCapture } from "../../archive/services/raw-capture-service.ts";
 import type { View } from "../../archive/services/view.ts";
 import { foldedWords } from "../../contract/text-words.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { RecentValues } from "../../platform/limits/recent-values.ts";
 import { movesOf } from "./redirects.ts";
@@ -86,7 +87,7 @@ export class PageHistory implements TextHistory {
     this.captures = comparedCaptures(listed);
     this.moves = movesOf(listed, this.captures);
     this.#sources = sourcesOf(this.captures);
-    this.#timeUp = AbortSignal.any([parts.signal, AbortSignal.timeout(parts.budgetMs)]);
+    this.#timeUp = anySignal([parts.signal, AbortSignal.timeout(parts.budgetMs)]);
   }
 
   async change(at: number, since = at - 1): Promise<ChangeAmount | UnknownText> {

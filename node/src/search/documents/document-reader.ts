@@ -3,6 +3,8 @@
  * is then terminated, and only that document has no text. If an extra step such as an embedded file may be the cause, the
  * document is read again without such steps. The thread starts with the first document.
  */
+
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { isFaultOfInput, ThreadError } from "../../platform/threads/errors.ts";
 import { WorkerCalls } from "../../platform/threads/worker-calls.ts";
@@ -80,7 +82,7 @@ export function createDocumentReader(limits: DocumentLimits = DOCUMENT_LIMITS): 
     isUsed = true;
     try {
       const input = { document, bodyChars, headingChars, titleChars, cpuMs, extraFlag };
-      const ended = AbortSignal.any([signal, watched.signal]);
+      const ended = anySignal([signal, watched.signal]);
       return await thread.callWithin("read", input, { cpuMs: cpuMs + graceMs, waitMs }, ended);
     } catch (error) {
       // A library that has reached a limit may be left in any state.

@@ -5,6 +5,7 @@
 
 import { setImmediate, setTimeout } from "node:timers/promises";
 import { messageOf } from "../../contract/coded-error.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { isStall, ThreadError } from "../../platform/threads/errors.ts";
 import { DOCUMENT_LIMITS, type DocumentReader } from "../documents/document-reader.ts";
 import { type DocumentText, unreadText } from "../documents/document-text.ts";
@@ -57,7 +58,7 @@ export interface CursorPlan {
 export async function indexBlob(deps: BlobDeps, work: Work, cursors: CursorPlan, signal: AbortSignal): Promise<void> {
   // Cancels pending documents when the blob is abandoned.
   const abandoned = new AbortController();
-  const run = new BlobRun(deps, work, cursors, AbortSignal.any([signal, abandoned.signal]));
+  const run = new BlobRun(deps, work, cursors, anySignal([signal, abandoned.signal]));
   await using own = new AsyncDisposableStack();
   own.defer(async () => deps.source.release?.());
   const { reader, following } = work.ahead ?? { reader: own.use(new ReadAhead(deps)), following: () => [] };

@@ -5,6 +5,7 @@
 import { existsSync } from "node:fs";
 import type { CaptureIndex } from "../../archive/catalog/capture-index.ts";
 import type { AdminOpenSearch, OpenSearchConfig } from "../../contract/opensearch.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Report } from "../../platform/lifecycle/node-state.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { background } from "../../platform/scheduling/background.ts";
@@ -247,7 +248,7 @@ export class OpenSearchEngine {
         if (!signal.aborted) this.#parts.logger.warn({ err: error }, "could not check the full-text indexes");
       }
       this.#report();
-      await background.pause(PROBE_EVERY_MS, { signal: AbortSignal.any([signal, this.#wake.signal]) }).catch(() => {});
+      await background.pause(PROBE_EVERY_MS, { signal: anySignal([signal, this.#wake.signal]) }).catch(() => {});
     }
   }
 

@@ -2,6 +2,8 @@
  * Copies the changes of the ledger to OpenSearch, verifies the copy, and switches searches to it. Every step can be repeated, and all
  * state is in the ledger or in OpenSearch, so the process may be killed at any point. A failed step is retried without limit.
  */
+
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { background } from "../../platform/scheduling/background.ts";
 import { backoffMs } from "../../platform/scheduling/backoff.ts";
@@ -105,7 +107,7 @@ export class Exporter {
       if (hasFailed) {
         this.#due.inspect = 0;
         await pause(backoffMs(RETRY, failures), signal);
-      } else if (outcome === "idle") await pause(INSPECT_MS, AbortSignal.any([signal, this.#wake.signal]));
+      } else if (outcome === "idle") await pause(INSPECT_MS, anySignal([signal, this.#wake.signal]));
     }
   }
 

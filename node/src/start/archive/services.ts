@@ -51,6 +51,7 @@ import { DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
 import type { ContentReader } from "../../features/exports/content-reader.ts";
 import { createExportService } from "../../features/exports/export-service.ts";
 import { createWatchService } from "../../features/watches/watch-service.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { PackageSigner } from "../../protocol/package-signature.ts";
 import { previewLoss } from "../../replay/loss-preview.ts";
@@ -296,7 +297,7 @@ function withdrawnIn(pages: WithdrawnPages, collection: string): readonly Hiding
 }
 
 async function isTextOut(fullText: FullText, sequence: number, signal: AbortSignal): Promise<boolean> {
-  const limit = AbortSignal.any([signal, AbortSignal.timeout(TEXT_REMOVAL_MS)]);
+  const limit = anySignal([signal, AbortSignal.timeout(TEXT_REMOVAL_MS)]);
   try {
     await fullText.withoutText(sequence, limit);
     return true;

@@ -4,6 +4,7 @@ import type { AdminOtherArchive } from "../../contract/admin-api.ts";
 import { documentDigest } from "../../contract/sequenced-documents.ts";
 import type { OtherArchiveClients } from "../../federation/other-archives/clients.ts";
 import type { OtherArchive } from "../../federation/other-archives/other-archive.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 
 /** An archive is tested only while the operator asks, and only if no other request has shown its state. */
 const CHECK_MS = { reachable: 3_600_000, other: 60_000, limit: 40_000 } as const;
@@ -21,7 +22,7 @@ export function createOtherArchivesReport(
     const waitMs = state === "reachable" ? CHECK_MS.reachable : CHECK_MS.other;
     if (lastMs !== undefined && Date.now() - Math.max(lastMs, answeredAtMs) < waitMs) return;
     checkedAtMs.set(archive, Date.now());
-    archive.check(AbortSignal.any([draining, AbortSignal.timeout(CHECK_MS.limit)])).catch(() => undefined);
+    archive.check(anySignal([draining, AbortSignal.timeout(CHECK_MS.limit)])).catch(() => undefined);
   };
   return () =>
     [...(settings.of("operator", "otherArchives")?.values() ?? [])].map((entry) => {

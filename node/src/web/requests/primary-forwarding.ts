@@ -6,6 +6,7 @@
 import { Readable } from "node:stream";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { READER_PROTOCOL_HEADER } from "../../contract/member-api.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { closeAfterLinger } from "../app.ts";
 import { keepLocation, REMOVED_PREFIX_HEADER } from "../links.ts";
 import { HttpProblem } from "../responses/problem.ts";
@@ -116,7 +117,7 @@ async function tryForward(
   // The timeout ends when the response starts, because the body may be large, such as a video.
   const timeout = new AbortController();
   const timer = setTimeout(() => timeout.abort(), queryTimeoutMs());
-  const signal = AbortSignal.any([requestSignal(request), timeout.signal]);
+  const signal = anySignal([requestSignal(request), timeout.signal]);
   try {
     const response = await send(forwardedRequest(request, reply), signal);
     // The status of a capture is the recorded one.

@@ -14,6 +14,7 @@ import { lastLines } from "../../../archive/replica/line-groups.ts";
 import type { FetchFile } from "../../../archive/services/journal-service.ts";
 import type { BlobStore } from "../../../archive/storage/blob-store.ts";
 import type { NodeConfig, ObjectStoreConfig } from "../../../contract/config-schema.ts";
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { SLOW_MS } from "../bucket-probe.ts";
 import { MIN_FILE_BYTES } from "../evict-files.ts";
 import { type Identity, possibleFolders } from "../own-folder.ts";
@@ -81,7 +82,7 @@ async function locate(
     if (await blobs.locations.has(file.hash)) return;
     const fits = file.size < MIN_FILE_BYTES || file.size <= room;
     if (fits) room -= file.size;
-    const object = await objects.find(file, AbortSignal.any([signal, AbortSignal.timeout(SLOW_MS)])).catch(nothing);
+    const object = await objects.find(file, anySignal([signal, AbortSignal.timeout(SLOW_MS)])).catch(nothing);
     if (object === undefined) return;
     if (fits) return void found.set(file.hash, object);
     const mark = await verifiedMark(bucket, { file, object, localEtag: undefined }, signal).catch(nothing);

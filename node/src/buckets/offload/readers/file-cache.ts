@@ -14,6 +14,7 @@ import type { OffloadMark } from "../../../archive/locations/offload-mark.ts";
 import type { Primary } from "../../../archive/replica/primary.ts";
 import type { ObjectStoreConfig } from "../../../contract/config-schema.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
@@ -75,7 +76,7 @@ export class FileCache implements Component {
       });
       await background.pause(PAUSE.firstMs, { signal }).catch(() => undefined);
       const due = AbortSignal.timeout(isUnfinished ? backoffMs(PAUSE, retries) : PAUSE.maxMs);
-      const hasChanged = await untilAborted(changed, AbortSignal.any([signal, due]));
+      const hasChanged = await untilAborted(changed, anySignal([signal, due]));
       retries = hasChanged === true ? 1 : retries + 1;
     }
   }

@@ -12,6 +12,7 @@ import type { NodeConfig, ObjectStoreConfig } from "../../../contract/config-sch
 import type { IndexSnapshot, SnapshotResponse } from "../../../contract/member-api.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";
 import { readIfExists, writeDurably } from "../../../platform/files/durable-file.ts";
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
@@ -118,7 +119,7 @@ export class IndexSnapshots implements Component, SnapshotSource {
         (error: unknown) => this.#failed(error, signal),
       );
       await background.pause(PAUSE.shortestMs, { signal }).catch(() => undefined);
-      if (!isWaiting) await untilAborted(changed, AbortSignal.any([signal, AbortSignal.timeout(PAUSE.idleMs)]));
+      if (!isWaiting) await untilAborted(changed, anySignal([signal, AbortSignal.timeout(PAUSE.idleMs)]));
     }
   }
 

@@ -2,6 +2,7 @@
 import { createHash, randomUUID } from "node:crypto";
 import { join } from "node:path";
 import type { HeaderField } from "../../../archive/warc/record.ts";
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import type { EarlyEnd, ResponseHead } from "../../../platform/outgoing/sites/exchange.ts";
 import type { SiteClient, Transport } from "../../../platform/outgoing/sites/site-client.ts";
 import { discardBody, type HeldBody, holdBody } from "../warc/held-body.ts";
@@ -73,7 +74,7 @@ export async function fetchPage(
   signal: AbortSignal,
 ): Promise<FetchedPage> {
   const failed = new AbortController();
-  const within = AbortSignal.any([signal, failed.signal, AbortSignal.timeout(LONGEST_MS)]);
+  const within = anySignal([signal, failed.signal, AbortSignal.timeout(LONGEST_MS)]);
   const date = now();
   const cookie = cookies === "" ? {} : { cookie: cookies };
   const response = await client.send({ method: "GET", url, headers: { ...requestHeaders.sent, ...cookie } }, within);

@@ -6,6 +6,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { isLimit } from "../../../contract/crawl-requests.ts";
 import { urlMatcher } from "../../../platform/config/url-patterns.ts";
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { HostThrottle } from "../fetch/host-throttle.ts";
 import { Frontier, type Run } from "../frontier/frontier.ts";
 import { FRONTIER_FILE } from "../frontier/frontier-schema.ts";
@@ -229,7 +230,7 @@ export class Crawler {
     const stopping = new AbortController();
     let haltedAs: CrawlState = "stopped";
     const ended = run
-      .run(AbortSignal.any([this.#lifetime.signal, stopping.signal]))
+      .run(anySignal([this.#lifetime.signal, stopping.signal]))
       .then((state) => {
         // A lost file may have put URLs back into the queue while the run was ending.
         if (!EXTENDABLE.has(state)) frontier.end(state, this.#parts.nowMs());

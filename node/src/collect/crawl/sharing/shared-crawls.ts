@@ -5,6 +5,7 @@
 import Value from "typebox/value";
 import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
 import type { KnownPeer, PeerCalls, PeerDirectory } from "../../../federation/peers/peer-calls.ts";
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { cronOf, nextRunMs, scheduleProblem } from "../../../platform/scheduling/schedule.ts";
 import { campaignOf, SHARED_CRAWL, type SharedCrawl, SharedCrawlSchema } from "../../../protocol/shared-crawl.ts";
 import { seedListOf } from "../frontier/seed-list.ts";
@@ -198,7 +199,7 @@ export class SharedCrawls {
   async #pollPeer(shared: Shared, nodeId: string, signal: AbortSignal): Promise<void> {
     const { calls, monotonicMs } = this.#parts;
     const call = { method: "GET", path: `${SHARED_CRAWL.path}/${shared.campaign}` } as const;
-    const waiting = AbortSignal.any([signal, AbortSignal.timeout(SHARED_CRAWL.responseMs)]);
+    const waiting = anySignal([signal, AbortSignal.timeout(SHARED_CRAWL.responseMs)]);
     const response = await calls
       .json(nodeId, call, { maxBytes: SHARED_CRAWL.responseBytes, signal: waiting })
       .catch(() => undefined);

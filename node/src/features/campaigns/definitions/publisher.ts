@@ -16,6 +16,7 @@ import { CAMPAIGN_LIMITS, invitedBy } from "../../../contract/settings/campaign.
 import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
 import type { NodeIdentity } from "../../../federation/identity/node-identity.ts";
 import { EXACT, exactStats } from "../../../platform/files/exact-stats.ts";
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import { Scheduler } from "../../../platform/scheduling/scheduler.ts";
 import {
@@ -267,7 +268,7 @@ export class Publisher {
     const { settings, peers } = this.#parts;
     this.#asked.add(name);
     const invited = invitedBy(settings.get("crawls", name)?.value.campaign, peers).map(peers.current);
-    const signal = AbortSignal.any([this.#lifetime.signal, AbortSignal.timeout(ASK_MS)]);
+    const signal = anySignal([this.#lifetime.signal, AbortSignal.timeout(ASK_MS)]);
     const ask = async (peer: string) => ({ peer, signed: await this.#definitionAt(peer, name, signal) });
     for (const result of await Promise.allSettled(invited.filter(peers.isTrusted).map(ask))) {
       const { peer = "", signed } = result.status === "fulfilled" ? result.value : {};

@@ -8,6 +8,7 @@ import type { ListedCapture } from "../../../archive/services/raw-capture-servic
 import { digestKey } from "../../../archive/warc/digest.ts";
 import type { HeldPayload } from "../../../collect/crawl/sites/site-source.ts";
 import type { FetchOutcome } from "../../../federation/sync/download/reported-files.ts";
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import type { HeldCampaign } from "../definitions/interfaces.ts";
 import type { ContributionParts } from "./parts.ts";
@@ -64,7 +65,7 @@ async function fetchMissing(
   const missing = new Set(hashes.filter((hash) => !held.has(hash)));
   if (missing.size === 0) return;
   const division = { self: nodeId(), owner: ref.owner, members, live: reports.live(name) };
-  const limited = AbortSignal.any([signal, AbortSignal.timeout(FETCH_MS)]);
+  const limited = anySignal([signal, AbortSignal.timeout(FETCH_MS)]);
   const { allowed } = withinAllowance(reports.files(name), definition.terms.limits.bytes);
   const wanted = allowed.filter(({ hash }) => missing.has(hash));
   const copies = allowed.filter(({ crawler, holders }) => crawler !== division.self && holders.includes(division.self));
@@ -121,7 +122,7 @@ async function heldTargets(
   { collection, targets, waitMs }: { collection: string; targets: readonly RevisitTarget[]; waitMs: number },
   signal: AbortSignal,
 ): Promise<readonly RevisitTarget[]> {
-  const deadline = AbortSignal.any([signal, AbortSignal.timeout(waitMs)]);
+  const deadline = anySignal([signal, AbortSignal.timeout(waitMs)]);
   const open = new Set(targets);
   do {
     const changed = holdings.nextChange();

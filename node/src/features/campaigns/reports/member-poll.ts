@@ -6,6 +6,7 @@ import {
   type PeerWatches,
   pause,
 } from "../../../federation/documents/peer-watches.ts";
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { type Backoff, backoffMs } from "../../../platform/scheduling/backoff.ts";
 import { CAMPAIGN_REPORTS } from "../../../protocol/campaign-report-messages.ts";
 import type { Outage } from "./campaign-statuses.ts";
@@ -92,7 +93,7 @@ export class MemberPoll {
       this.#noteOutage();
       this.#parts.polled();
       await pause(this.#failures === 0 ? PAUSE_MS : RETRY.firstMs, signal);
-      await this.#wait(AbortSignal.any([signal, this.#waiting.signal]));
+      await this.#wait(anySignal([signal, this.#waiting.signal]));
     }
     this.#open?.[Symbol.dispose]();
   }

@@ -1,4 +1,6 @@
 /** Fetches from one member what this archive lacks of a campaign's reports, and verifies it. */
+
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import { countOf, type LogHead, type Summary, tagOf } from "../../../protocol/campaign-report-messages.ts";
 import {
@@ -78,7 +80,7 @@ export class ReportIntake {
     const isWanted = () => logs.get(head)?.startsWith(head.mark) !== true && this.#hasRoom(head);
     if (!this.#acceptsLogOf(member, peer)) return;
     for (let reached: string[] = [], left = countOf(head.mark); left > 0 && isWanted(); ) {
-      const turn = AbortSignal.any([signal, AbortSignal.timeout(TURN_MS)]);
+      const turn = anySignal([signal, AbortSignal.timeout(TURN_MS)]);
       using _turn = await this.#turns.acquire(`${member} ${run}`, turn).catch(() => undefined);
       if (!isWanted()) return;
       const marks = [...reached, ...(logs.get(head)?.marks() ?? [])].join(".");

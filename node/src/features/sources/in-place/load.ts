@@ -5,6 +5,7 @@ import { ReadProgress } from "../../../archive/ingest/hashing-source.ts";
 import { StorageError } from "../../../archive/storage/errors.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
 import type { SourceConfig } from "../../../contract/settings/sources.ts";
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { type OutcomeParts, outcomeOf } from "../file-outcome.ts";
 import type { SkippedEntry } from "../source-file.ts";
 import { nameOf } from "../url-source.ts";
@@ -68,7 +69,7 @@ export class Load implements Disposable {
     using turns = this.#parts.lanes.join(this.#config.name);
     const running = new Set<Promise<void>>();
     const failure = new AbortController();
-    const ended = AbortSignal.any([signal, failure.signal]);
+    const ended = anySignal([signal, failure.signal]);
     // If a listing finds nothing wrong, the next one is due after twice as many.
     const maxFailures = Math.max(MAX_FAILURES, 2 * this.#failures);
     try {

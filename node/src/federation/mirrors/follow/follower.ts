@@ -9,6 +9,7 @@ import type { MirrorHolder } from "../../../contract/mirror-status.ts";
 import { type Placement, placedMembers } from "../../../contract/placement.ts";
 import { isAmong, type PresentId } from "../../../contract/present-id.ts";
 import type { MirrorSetting } from "../../../contract/settings/mirrors.ts";
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import { unlessAborted, untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
@@ -195,7 +196,7 @@ export class Follower implements Component, FollowedMirrors {
       if (this.#kept.has(key) || this.lifetime.aborted) continue;
       const task = new AbortController();
       this.#kept.set(key, task);
-      const running = run(AbortSignal.any([task.signal, this.lifetime])).finally(() => this.#keptTasks.delete(running));
+      const running = run(anySignal([task.signal, this.lifetime])).finally(() => this.#keptTasks.delete(running));
       this.#keptTasks.add(running);
     }
   }
@@ -338,7 +339,7 @@ export class Follower implements Component, FollowedMirrors {
     };
     progress.watch = this.#watchOf(name, ref, true, update);
     await update(false);
-    await progress.watch.run(AbortSignal.any([signal, ended.signal]));
+    await progress.watch.run(anySignal([signal, ended.signal]));
     delete progress.watch;
     this.refresh();
   }

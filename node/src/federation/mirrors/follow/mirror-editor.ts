@@ -10,6 +10,7 @@ import { areAsStrict, CLOSED_RULES, type CollectionRules, isRestricted } from ".
 import { custodyOf } from "../../../contract/custody.ts";
 import { entryProblem } from "../../../contract/settings/accept-entries.ts";
 import { localRulesOf, type MirrorSetting } from "../../../contract/settings/mirrors.ts";
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { timeoutWithoutPauses } from "../../../platform/lifecycle/pauses.ts";
 import { background } from "../../../platform/scheduling/background.ts";
 import type { CollectionRecord } from "../../../protocol/collection-record.ts";
@@ -273,7 +274,7 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
     const { presentId, peerName, isKnownPeer } = this.#parts;
     const owner = presentId(peer);
     if (!isKnownPeer(owner)) throw new PeerSettingsError("PEER_UNKNOWN", { nodeId: peer });
-    const limit = AbortSignal.any([signal, AbortSignal.timeout(ASK_OWNER_MS)]);
+    const limit = anySignal([signal, AbortSignal.timeout(ASK_OWNER_MS)]);
     const offers = await offersOf(this.#parts, owner, limit).catch((error: unknown) => {
       if (error instanceof MirrorError && error.code === "MIRROR_PEER_UNREACHABLE") return undefined;
       throw error;
@@ -318,7 +319,7 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
   async #askOwner(state: MirrorState, signal: AbortSignal): Promise<OwnerContact> {
     const { client, calls, presentId } = this.#parts;
     using timeout = timeoutWithoutPauses(ASK_OWNER_MS);
-    const limit = AbortSignal.any([signal, timeout.signal]);
+    const limit = anySignal([signal, timeout.signal]);
     while (!limit.aborted) {
       // After an outage, the circuit breaker would fail the request for minutes without sending it.
       calls.resetBackoff(presentId(state.owner));

@@ -6,6 +6,7 @@ import { gzip } from "node:zlib";
 import { firstIndexRecord, indexRecord } from "../../../archive/captures/index-records.ts";
 import type { MirrorHolder } from "../../../contract/mirror-status.ts";
 import { lazyValidator } from "../../../platform/lazy-validator.ts";
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import type { Throttle } from "../../../platform/limits/throttle.ts";
 import { PeerError } from "../../../platform/outgoing/errors.ts";
 import { FILE_INDEX, type FileIndexPage, FileIndexPageSchema } from "../../../protocol/file-index.ts";
@@ -90,7 +91,7 @@ async function readPage(
   const { status, body } = await calls.json(
     source.nodeID,
     { method: "GET", path: `${FILE_INDEX.path}?${query.toString()}` },
-    { maxBytes: FILE_INDEX.responseBytes, signal: AbortSignal.any([signal, AbortSignal.timeout(PAGE_MS)]) },
+    { maxBytes: FILE_INDEX.responseBytes, signal: anySignal([signal, AbortSignal.timeout(PAGE_MS)]) },
   );
   if (status === 404 || status >= 500) return undefined;
   if (status !== 200) throw new PeerError("BAD_ANSWER", { reason: `status ${status}` });

@@ -8,6 +8,7 @@ import { areAsStrict, type CollectionRules } from "../../../contract/collection-
 import { typedAddress } from "../../../contract/federation-url.ts";
 import { isAmong } from "../../../contract/present-id.ts";
 import { checkImage } from "../../../contract/raster-image.ts";
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import {
   beforeDeletion,
   type CollectionRecord,
@@ -203,7 +204,7 @@ export class CollectionRestorer {
         asked.add(current(mirror.node_id));
         if (mayTrust && (await this.#trust(mirror, request.author ?? ""))) added.push(mirror.node_id);
       }
-      const waiting = AbortSignal.any([signal, AbortSignal.timeout(ASK_MS)]);
+      const waiting = anySignal([signal, AbortSignal.timeout(ASK_MS)]);
       const asking = mirrors.map(({ node_id }) =>
         this.fetch(current(node_id), request, waiting).catch(() => undefined),
       );

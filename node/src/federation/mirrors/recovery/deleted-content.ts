@@ -14,6 +14,7 @@ import { narrowerCustody } from "../../../contract/custody.ts";
 import type { PresentId } from "../../../contract/present-id.ts";
 import type { Recoverable } from "../../../contract/restore-status.ts";
 import { COLLECTIONS, type CollectionConfig } from "../../../contract/settings/collections.ts";
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import type { CollectionOffer } from "../../../protocol/collection-messages.ts";
 import {
   beforeDeletion,
@@ -132,7 +133,7 @@ export class DeletedContent {
   /** What the connected peers and these ones keep of this archive's collections, as far as they are trusted. */
   async #offers(peers: readonly string[], waitMs: number, signal: AbortSignal): Promise<readonly Offer[]> {
     const { calls, connected, isTrusted, ownIds } = this.#parts;
-    const waiting = AbortSignal.any([signal, AbortSignal.timeout(waitMs)]);
+    const waiting = anySignal([signal, AbortSignal.timeout(waitMs)]);
     const ask = async (peer: string) => {
       const offers = (await calls.offers(peer, waiting).catch(() => undefined)) ?? [];
       return offers.flatMap((offer) => (ownIds().includes(offer.owner) ? { ...offer, peer } : []));
@@ -213,7 +214,7 @@ export class DeletedContent {
     const ref = ownRef(collection);
     this.#checkName(collection);
     const { offers, sources } = await this.#holders(collection, signal);
-    const waiting = AbortSignal.any([signal, AbortSignal.timeout(ASK_MS.recover)]);
+    const waiting = anySignal([signal, AbortSignal.timeout(ASK_MS.recover)]);
     const fetch = ({ peer }: Offer) =>
       this.#restorer.fetch(peer, { collection, peer, author }, waiting).catch(() => []);
     const found = (await Promise.all(offers.map(fetch))).flatMap((one) => one ?? []);

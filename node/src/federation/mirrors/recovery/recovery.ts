@@ -8,6 +8,7 @@ import type { PeerCaller } from "../../../archive/caller.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
 import { typedAddress } from "../../../contract/federation-url.ts";
 import type { Recoverable, RestoreStatus } from "../../../contract/restore-status.ts";
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import { background } from "../../../platform/scheduling/background.ts";
@@ -325,7 +326,7 @@ export class Recovery implements Component {
     services.settings.onChange("collections", changed.wake);
     while (!signal.aborted) {
       await rollback.askHolders(async (collection, peer) => {
-        const limit = AbortSignal.any([signal, AbortSignal.timeout(SURVEY_MS)]);
+        const limit = anySignal([signal, AbortSignal.timeout(SURVEY_MS)]);
         const version = await this.#restorer.checkHolder({ collection, peer }, limit);
         if (version !== undefined && isTrusted(peer)) await this.#compare(collection, peer, version);
       });
@@ -352,7 +353,7 @@ export class Recovery implements Component {
   /** Once for each holder since the start. One that cannot be called must still get the record. */
   async #checkNotice(collection: string, peer: string): Promise<void> {
     if (this.#parts.store.own(collection) === undefined || this.#checked.has(`${collection} ${peer}`)) return;
-    const signal = AbortSignal.any([this.#lifetime.signal, AbortSignal.timeout(SURVEY_MS)]);
+    const signal = anySignal([this.#lifetime.signal, AbortSignal.timeout(SURVEY_MS)]);
     await this.#restorer.checkNotice({ collection, peer }, this.#startedMs, signal).then(
       () => this.#checked.add(`${collection} ${peer}`),
       () => undefined,
@@ -381,7 +382,7 @@ export class Recovery implements Component {
     const failed = new Map<string, string>();
     for (let peers = [first]; peers.length > 0; ) {
       for (const peer of peers) asked.add(peer);
-      const waiting = peers[0] === first ? signal : AbortSignal.any([signal, AbortSignal.timeout(SURVEY_MS)]);
+      const waiting = peers[0] === first ? signal : anySignal([signal, AbortSignal.timeout(SURVEY_MS)]);
       const requestsOf = async (peer: string) =>
         (await this.#ownOffers(peer, waiting).catch(() => [])).map(({ collection }) => ({ collection, peer, author }));
       const requests = (await Promise.all(peers.map(requestsOf))).flat().filter(({ collection }) => {
@@ -412,7 +413,7 @@ export class Recovery implements Component {
   }
 
   async #survey(peers: readonly string[]): Promise<void> {
-    const signal = AbortSignal.any([this.#lifetime.signal, AbortSignal.timeout(SURVEY_MS)]);
+    const signal = anySignal([this.#lifetime.signal, AbortSignal.timeout(SURVEY_MS)]);
     const ask = async (peer: string) => {
       const offers = await this.#ownOffers(peer, signal);
       for (const { collection, version } of offers) {

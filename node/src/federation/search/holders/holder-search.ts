@@ -4,6 +4,7 @@
  */
 import type { FederatedRequest } from "../../../archive/archive.ts";
 import { isIndexPeer } from "../../../contract/peer-roles.ts";
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { type Clock, Deadline } from "../../../platform/lifecycle/deadline.ts";
 import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { SEARCH_LIMITS } from "../../../protocol/search-messages.ts";
@@ -143,12 +144,7 @@ export class HolderSearch {
     const { self, clock } = this.#deps;
     const patienceMs = PATIENCE * limit.leftMs;
     const finished = new AbortController();
-    using deadline = new Deadline(
-      clock,
-      limit.leftMs,
-      AbortSignal.any([limit.signal, finished.signal]),
-      noLongerNeeded,
-    );
+    using deadline = new Deadline(clock, limit.leftMs, anySignal([limit.signal, finished.signal]), noLongerNeeded);
     this.#track(self, undefined, local);
     for (;;) {
       if (!deadline.signal.aborted) for (const peer of this.asked) this.#send(peer, query, deadline);

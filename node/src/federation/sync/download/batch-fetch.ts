@@ -6,6 +6,7 @@
 import { hash as digestOf } from "node:crypto";
 import type { HoldingQueries, IntakeService, SmallOutcome } from "../../../archive/archive.ts";
 import { StorageError } from "../../../archive/storage/errors.ts";
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { BLOB_BATCH, readFrames } from "../../../protocol/blob-batch.ts";
 import { BatchError } from "../../../protocol/errors.ts";
 import type { PeerCalls } from "../../peers/peer-calls.ts";
@@ -232,7 +233,7 @@ export class BatchFetch {
     const sizes = new Map(items.map(({ hash, size }) => [hash, size]));
     const call = { method: "POST", path: BLOB_BATCH.path, headers, body: { hashes: [...sizes.keys()] } } as const;
     try {
-      const response = await calls.stream(peer, call, AbortSignal.any([signal, ended.signal]));
+      const response = await calls.stream(peer, call, anySignal([signal, ended.signal]));
       const isOther = response.status === 200 && response.headers["content-type"] !== BLOB_BATCH.type;
       if (isOther || UNSUPPORTED.has(response.status)) {
         this.#unsupportedAtMs.set(peer, monotonicMs());

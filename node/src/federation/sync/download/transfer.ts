@@ -5,6 +5,7 @@
 import { rm, stat } from "node:fs/promises";
 import { storageErrorOf } from "../../../archive/storage/errors.ts";
 import { PartFile, partPath } from "../../../archive/storage/part-file.ts";
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import type { Throttle } from "../../../platform/limits/throttle.ts";
 import { BLOB_NAME_HEADER } from "../../../protocol/sync-messages.ts";
 import type { PeerCalls, PeerResponse } from "../../peers/peer-calls.ts";
@@ -81,7 +82,7 @@ async function attempt(
   await deps.checkRoom(Math.max(0, (request.size ?? 0) - part.size));
   let filename: string | undefined;
   const ended = new AbortController();
-  const call = AbortSignal.any([signal, ended.signal]);
+  const call = anySignal([signal, ended.signal]);
   try {
     const range = { range: `bytes=${part.size}-`, "if-range": `"${hash}"` };
     const headers = { ...request.headers, "accept-encoding": "identity", ...(part.size > 0 ? range : {}) };

@@ -6,6 +6,7 @@
 import { rename, stat } from "node:fs/promises";
 import { storageErrorOf } from "../../../archive/storage/errors.ts";
 import { partPath } from "../../../archive/storage/part-file.ts";
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import { backoffMs } from "../../../platform/scheduling/backoff.ts";
 import { DIGEST_BYTES, pieceBytesOf } from "../../../protocol/pieces.ts";
@@ -229,7 +230,7 @@ class PieceFetch {
     const group = { key: `peer ${peer}`, limit: this.#deps.maxPerPeer };
     if (peer !== this.#request.peer) return this.#deps.slots.acquire([group], signal);
     const taken = new AbortController();
-    const either = AbortSignal.any([signal, taken.signal]);
+    const either = anySignal([signal, taken.signal]);
     const takes = [this.#ownSlot.acquire("", either), this.#deps.slots.acquire([group], either)];
     const first = await Promise.any(takes);
     taken.abort();

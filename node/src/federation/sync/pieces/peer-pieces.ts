@@ -1,5 +1,6 @@
 /** Requests signed piece lists, piece availability and pieces from peers. */
 import type { KeyObject } from "node:crypto";
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import type { Throttle } from "../../../platform/limits/throttle.ts";
 import { AVAILABILITY_BYTES, readAvailability } from "../../../protocol/availability.ts";
 import { PIECE_LIST_BYTES, type PieceDigests, readPieceList } from "../../../protocol/piece-list.ts";
@@ -42,7 +43,7 @@ export async function listOfPeer(
   const timeout = AbortSignal.timeout(LIST_MS + Math.min(3_600_000, Math.ceil(size / LIST_BYTES_PER_MS)));
   const headers = { accept: "application/json" };
   const path = `/blob/${hash}/pieces`;
-  const options = { maxBytes: PIECE_LIST_BYTES, signal: AbortSignal.any([signal, timeout]) };
+  const options = { maxBytes: PIECE_LIST_BYTES, signal: anySignal([signal, timeout]) };
   const response = await calls.json(peer, { method: "GET", path, headers }, options).catch((error: unknown) => {
     // Nodes that sign no lists send bare digests, which are not JSON.
     if (isPeerFault(error) && missingReasonOf(error) === "failed") return undefined;
@@ -66,7 +67,7 @@ export async function partOfPeer(
   { hash, peer, size }: { readonly hash: string; readonly peer: string; readonly size: number },
   signal: AbortSignal,
 ): Promise<PieceSet | undefined> {
-  const options = { maxBytes: AVAILABILITY_BYTES, signal: AbortSignal.any([signal, AbortSignal.timeout(PART_MS)]) };
+  const options = { maxBytes: AVAILABILITY_BYTES, signal: anySignal([signal, AbortSignal.timeout(PART_MS)]) };
   const { status, body } = await calls.json(peer, { method: "GET", path: `/blob/${hash}/availability` }, options);
   return status === 200 ? readAvailability(body, size) : undefined;
 }
@@ -97,7 +98,7 @@ export async function* piecesOfPeer(
   const headers = { "accept-encoding": "identity", range: `bytes=${start}-${end}`, "if-range": `"${hash}"` };
   try {
     const call = { method: "GET", path: `/blob/${hash}`, headers, isFile: true } as const;
-    const response = await deps.calls.stream(peer, call, AbortSignal.any([signal, ended.signal]));
+    const response = await deps.calls.stream(peer, call, anySignal([signal, ended.signal]));
     checkRange(response, `bytes ${start}-${end}/${size}`);
     const pieceBytes = pieceBytesOf(size);
     const piece = Buffer.allocUnsafeSlow(Math.min(pieceBytes, end + 1 - start));

@@ -3,6 +3,7 @@
  * same code runs in simulations.
  */
 import { addAbortListener } from "node:events";
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import { backoffMs } from "../../../platform/scheduling/backoff.ts";
 import { SyncError } from "../errors.ts";
@@ -100,7 +101,7 @@ export class PieceDownload<P> {
    */
   async run(lifetime: AbortSignal): Promise<void> {
     const over = new AbortController();
-    const signal = AbortSignal.any([lifetime, over.signal]);
+    const signal = anySignal([lifetime, over.signal]);
     using _listening = addAbortListener(signal, () => {
       this.#abortRequests(() => true);
       this.#wakeAll();
@@ -154,7 +155,7 @@ export class PieceDownload<P> {
     this.#wakeups.set(peer, Promise.withResolvers());
     this.#parts.plan.hold(peer, partial && NOTHING);
     const gone = new AbortController();
-    const working = AbortSignal.any([signal, gone.signal]);
+    const working = anySignal([signal, gone.signal]);
     const requests = Array.from({ length: source.requests }, () => this.#requestLoop(source, working));
     const all = partial === undefined ? requests : [...requests, this.#follow(peer, partial, working)];
     const work = Promise.all(all)

@@ -5,6 +5,7 @@
 import type { HoldingQueries } from "../../../archive/archive.ts";
 import type { PolicyEntry } from "../../../contract/documents.ts";
 import type { SyncTarget } from "../../../contract/federation-reports.ts";
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { unlessAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import { background } from "../../../platform/scheduling/background.ts";
@@ -157,7 +158,7 @@ class Announcement {
     const { status, headers } = await this.#parts.calls.json(
       peer,
       { method: "POST", path: "/sync", body: { collection, have } },
-      { maxBytes: SYNC_LIMITS.requestBytes, signal: AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]) },
+      { maxBytes: SYNC_LIMITS.requestBytes, signal: anySignal([signal, AbortSignal.timeout(TIMEOUT_MS)]) },
     );
     if (status !== 200) throw statusError(status, headers["retry-after"]);
     this.#parts.announced(have.length);

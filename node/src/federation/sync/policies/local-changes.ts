@@ -3,6 +3,7 @@
  * damaged, and files that arrive by another way, such as an upload, a repair or another peer.
  */
 import type { HeldFile, HoldingQueries, OffloadService, StoredFiles } from "../../../archive/archive.ts";
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import { background } from "../../../platform/scheduling/background.ts";
@@ -59,7 +60,7 @@ export class LocalChanges {
       } catch (error) {
         if (!signal.aborted) logger.error({ err: error }, "could not update the files that policies want; will retry");
       }
-      await untilAborted(changed, isSettled ? signal : AbortSignal.any([signal, AbortSignal.timeout(RETRY_MS)]));
+      await untilAborted(changed, isSettled ? signal : anySignal([signal, AbortSignal.timeout(RETRY_MS)]));
       await background.pause(PAUSE_MS, { signal, ref: false }).catch(() => undefined);
     }
   }

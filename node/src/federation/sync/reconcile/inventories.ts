@@ -2,6 +2,7 @@
  * Keeps this archive's collections in the form needed for set reconciliation, in a worker thread that exits when idle.
  */
 import type { HoldingQueries } from "../../../archive/archive.ts";
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { unlessAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { WorkerCalls } from "../../../platform/threads/worker-calls.ts";
 import type { Items } from "./item-set.ts";
@@ -66,7 +67,7 @@ export class Inventories {
     input: Parameters<InventoryCalls[N]>[0],
     signal: AbortSignal,
   ): Promise<{ readonly value: ReturnType<InventoryCalls[N]>; readonly place: FeedPosition }> {
-    const waiting = AbortSignal.any([signal, AbortSignal.timeout(CALL_MS)]);
+    const waiting = anySignal([signal, AbortSignal.timeout(CALL_MS)]);
     const work = this.#last.then(async () => {
       waiting.throwIfAborted();
       // Started work is finished even if its caller aborts. Otherwise the next caller would wait for a full rebuild.

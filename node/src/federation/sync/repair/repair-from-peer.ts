@@ -7,6 +7,7 @@ import { createHash, hash as digestOf, type Hash } from "node:crypto";
 import { type FileHandle, mkdir, open, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import type { StoredFiles } from "../../../archive/archive.ts";
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { LONGEST_TIMER_MS } from "../../../platform/lifecycle/longest-timer.ts";
 import type { Throttle } from "../../../platform/limits/throttle.ts";
 import { DIGEST_BYTES, pieceBytesOf } from "../../../protocol/pieces.ts";
@@ -50,7 +51,7 @@ export async function repairFromPeer(
   const { hash, size, copy } = repair;
   await deps.checkRoom(size);
   const abort = new AbortController();
-  const signal = AbortSignal.any([lifetime, abort.signal]);
+  const signal = anySignal([lifetime, abort.signal]);
   try {
     await using own = await openIfReadable(deps.stored.pathOf(hash));
     const local = own && { file: own, digests: await digestsOfPeer(deps, repair, signal) };
@@ -71,7 +72,7 @@ async function digestsOfPeer(
 ): Promise<Buffer> {
   const timeout = AbortSignal.timeout(Math.min(LONGEST_TIMER_MS, LIST_MS + Math.ceil(size / MIN_BYTES_PER_MS)));
   const call = { method: "GET", path: `/blob/${hash}/pieces` } as const;
-  const response = await calls.stream(peer, call, AbortSignal.any([signal, timeout]));
+  const response = await calls.stream(peer, call, anySignal([signal, timeout]));
   if (response.status !== 200) throw statusError(response.status, response.headers["retry-after"]);
   const expected = Math.ceil(size / pieceBytesOf(size)) * DIGEST_BYTES;
   const chunks: Uint8Array[] = [];

@@ -3,6 +3,7 @@ import { randomBytes } from "node:crypto";
 import Value from "typebox/value";
 import type { BlobContents, StoredFiles } from "../../../archive/archive.ts";
 import { isFileFault } from "../../../archive/storage/errors.ts";
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { timeoutWithoutPauses } from "../../../platform/lifecycle/pauses.ts";
 import { AUDIT, type AuditChallenge, AuditResponseSchema, auditDigest } from "../../../protocol/audit.ts";
 import type { PeerCalls } from "../../peers/peer-calls.ts";
@@ -46,7 +47,7 @@ export async function auditPeer(
 ): Promise<AuditOutcome> {
   const { calls, contents } = parts;
   using timeout = timeoutWithoutPauses(AUDIT.responseMs);
-  const options = { maxBytes: AUDIT.responseBytes, signal: AbortSignal.any([signal, timeout.signal]) };
+  const options = { maxBytes: AUDIT.responseBytes, signal: anySignal([signal, timeout.signal]) };
   const call = { method: "POST", path: AUDIT.path, body: challenge } as const;
   const response = await calls.json(peer, call, options).catch((error: unknown) => {
     signal.throwIfAborted();

@@ -13,6 +13,7 @@ import type { IngestReceipt } from "../../../archive/ingest/ingest-service.ts";
 import { isTrash } from "../../../archive/trash/trashed-files.ts";
 import { isFreed, recordFreed, revokeFreed } from "../../../archive/withdrawals/freed-copies.ts";
 import type { LeftToPeers } from "../../../archive/withdrawals/withheld.ts";
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { unlessAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
@@ -269,7 +270,7 @@ export class CopyKeeping {
     const evidence = (await this.#parts.evidence().of(file.collection, [file.hash])).get(file.hash);
     if (evidence?.unreliable.has(peer)) throw new Error("it has failed audits, or does not verify its copies");
     const call = { method: "POST", path: `/blob/${file.hash}/retain`, body: { until_days: RETAIN.days } } as const;
-    const waiting = AbortSignal.any([signal, AbortSignal.timeout(CALL_MS)]);
+    const waiting = anySignal([signal, AbortSignal.timeout(CALL_MS)]);
     const { status, body } = await calls.json(peer, call, { maxBytes: RETAIN.responseBytes, signal: waiting });
     if (status !== 200) throw new Error(`it does not promise to keep it (${status})`);
     const expected = { hash: file.hash, holder: peer, for: signer().nodeId, days: RETAIN.days, nowMs: nowMs() };

@@ -7,6 +7,7 @@ import type { FederationDocument, PolicyEntry } from "../../../contract/document
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import { copyCountsOf } from "../../../contract/settings/policies.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import type { MirrorPlan } from "../mirrors/mirror-source.ts";
 import { matches } from "../policies/plan.ts";
@@ -140,7 +141,7 @@ function custodyOf(parts: CopiesParts, entry: CollectionConfig | undefined): Cus
     restrictedAt: async (peer, hashes) => {
       const source = parts.mirrorOf(entry.name)?.sources.find((one) => one.peer === peer);
       const request = { collection: source?.collection ?? entry.name, hashes: [...hashes] };
-      const signal = AbortSignal.any([lifetime, AbortSignal.timeout(SELECT_MS)]);
+      const signal = anySignal([lifetime, AbortSignal.timeout(SELECT_MS)]);
       try {
         return (await lists.select(peer, request, signal)).restricted;
       } catch (error) {

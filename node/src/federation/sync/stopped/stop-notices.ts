@@ -1,5 +1,6 @@
 /** Tells each peer which of its collections the policies of this node want and may not copy. */
 
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { background } from "../../../platform/scheduling/background.ts";
 import { STOP_NOTICE } from "../../../protocol/sync-messages.ts";
 import type { PeerCalls } from "../../peers/peer-calls.ts";
@@ -31,7 +32,7 @@ export async function sendStopNotices(parts: StopNoticesParts, signal: AbortSign
     if (names === "") sent.delete(peer);
     else sent.set(peer, { names, atMs: monotonicMs() });
     const call = { method: "POST", path: STOP_NOTICE.path, body: { collections } } as const;
-    const limit = AbortSignal.any([signal, AbortSignal.timeout(CALL_MS)]);
+    const limit = anySignal([signal, AbortSignal.timeout(CALL_MS)]);
     // Released nodes lack the route, and a notice that is lost is repeated or expires.
     await calls.json(peer, call, { maxBytes: RESPONSE_BYTES, signal: limit }).catch(() => undefined);
   };

@@ -2,6 +2,7 @@
 import type { Static, TSchema } from "typebox";
 import Value from "typebox/value";
 import type { RevisitTarget } from "../../../archive/services/file-selection.ts";
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import {
   FILE_SELECTION,
   OriginalsResponseSchema,
@@ -96,7 +97,7 @@ export class PeerLists {
     const { status, headers, body } = await this.#calls.json(
       peer,
       { method: "GET", path: `/sync/changes?${query.toString()}` },
-      { maxBytes: SYNC_LIMITS.pageBytes, signal: AbortSignal.any([signal, AbortSignal.timeout(LIST_MS)]) },
+      { maxBytes: SYNC_LIMITS.pageBytes, signal: anySignal([signal, AbortSignal.timeout(LIST_MS)]) },
     );
     if (status === 410) return undefined;
     if (status !== 200) throw statusError(status, headers["retry-after"]);
@@ -149,7 +150,7 @@ export class PeerLists {
   ): Promise<{ readonly message: Uint8Array; readonly cursor: string } | undefined> {
     const path = `/sync/reconcile?${new URLSearchParams({ collection }).toString()}`;
     const headers = { "content-type": RECONCILE_TYPE };
-    const limit = AbortSignal.any([signal, AbortSignal.timeout(LIST_MS)]);
+    const limit = anySignal([signal, AbortSignal.timeout(LIST_MS)]);
     const response = await this.#calls.stream(peer, { method: "POST", path, headers, body: message }, limit);
     const reply = await bytesOf(response.body, RECONCILE_LIMITS.messageBytes);
     if (UNSUPPORTED.has(response.status)) return undefined;
@@ -203,7 +204,7 @@ export class PeerLists {
     const { status, headers, body } = await this.#calls.json(
       peer,
       { method: "POST", ...call },
-      { maxBytes: FILE_SELECTION.responseBytes, signal: AbortSignal.any([signal, AbortSignal.timeout(SEARCH_MS)]) },
+      { maxBytes: FILE_SELECTION.responseBytes, signal: anySignal([signal, AbortSignal.timeout(SEARCH_MS)]) },
     );
     if (status !== 200) throw statusError(status, headers["retry-after"]);
     if (!Value.Check(schema, body)) throw badList(schema, body);
@@ -216,7 +217,7 @@ export class PeerLists {
       { method: "GET", path: "/collections" },
       {
         maxBytes: SYNC_LIMITS.collectionsBytes,
-        signal: AbortSignal.any([this.#lifetime, AbortSignal.timeout(LIST_MS)]),
+        signal: anySignal([this.#lifetime, AbortSignal.timeout(LIST_MS)]),
       },
     );
     if (status === 404) return { collections: undefined, restricted: new Set() };

@@ -12,6 +12,7 @@ import {
   type SyncTarget,
   shortageIn,
 } from "../../../contract/federation-reports.ts";
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import type { Throttle } from "../../../platform/limits/throttle.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
@@ -540,7 +541,7 @@ export class Target implements ReportedTarget {
   /** Fetches files until the deadline of the run. Unfinished transfers resume in the next run. */
   async #fetchWithin(signal: AbortSignal): Promise<void> {
     const deadline = this.#clock.deadline();
-    await this.#fetchDue(deadline === undefined ? signal : AbortSignal.any([signal, deadline]));
+    await this.#fetchDue(deadline === undefined ? signal : anySignal([signal, deadline]));
     if (deadline?.aborted !== true || signal.aborted || this.#files.missing === 0) return;
     const { policy, peer, collection } = this.planned;
     this.#blocked = "deadline";

@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { StorageError } from "../../../archive/storage/errors.ts";
 import { type StoreThread, storeThread } from "../../../archive/storage/store-thread.ts";
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import type { PairName, StoredPair, WantedCalls } from "./calls.ts";
 
 /** A call takes milliseconds. One that takes this long indicates a failing disk. */
@@ -55,7 +56,7 @@ export class WantedStore {
     signal?: AbortSignal,
   ): Promise<Awaited<ReturnType<WantedCalls[N]>>> {
     const limit = AbortSignal.timeout(CALL_MS);
-    return this.#calls.call(name, input, signal === undefined ? limit : AbortSignal.any([signal, limit]));
+    return this.#calls.call(name, input, signal === undefined ? limit : anySignal([signal, limit]));
   }
 
   close(): Promise<void> {

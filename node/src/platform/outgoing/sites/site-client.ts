@@ -5,6 +5,7 @@
 import { validateHeaderName, validateHeaderValue } from "node:http";
 import type { Socket } from "node:net";
 import { TLSSocket } from "node:tls";
+import { anySignal } from "../../lifecycle/any-signal.ts";
 import { type ChosenProxy, planConnection } from "../connection-plan.ts";
 import { isProxyError, siteFields } from "../forwarded-response.ts";
 import { connectAsPlanned, connectToProxy, proxyRefusal } from "../open-socket.ts";
@@ -77,7 +78,7 @@ export class SiteClient {
    */
   async send(request: WebRequest, signal: AbortSignal): Promise<SiteResponse> {
     const url = new URL(request.url);
-    const within = AbortSignal.any([signal, this.#lifetime.signal]);
+    const within = anySignal([signal, this.#lifetime.signal]);
     try {
       const proxy = await forwarderFor(this.#rules.targetOf(url), within);
       if (proxy === undefined) return await this.#exchange(url, undefined, wireRequest(request, ""), within);
@@ -98,7 +99,7 @@ export class SiteClient {
     const url = new URL(request.url);
     const forwarded = wireRequest({ ...request, headers: await forwardingHeaders(proxy, request) }, url.origin);
     const refused = new AbortController();
-    const response = await this.#exchange(url, proxy, forwarded, AbortSignal.any([signal, refused.signal]));
+    const response = await this.#exchange(url, proxy, forwarded, anySignal([signal, refused.signal]));
     if (!isProxyError(response.status, response.fields)) return { ...response, fields: siteFields(response.fields) };
     refused.abort();
     throw proxyRefusal(proxy, request.url, response.status);
@@ -153,7 +154,7 @@ export class SiteClient {
   }
 
   async #dial(url: URL, forwarder: ChosenProxy | undefined, signal: AbortSignal) {
-    const deadline = () => AbortSignal.any([signal, AbortSignal.timeout(this.#timeoutsMs.connect)]);
+    const deadline = () => anySignal([signal, AbortSignal.timeout(this.#timeoutsMs.connect)]);
     const connecting = deadline();
     if (forwarder !== undefined) {
       return { socket: await connectToProxy(forwarder, url.origin, connecting), address: undefined };
