@@ -6,6 +6,7 @@
 import { ConfigError, checkConfig } from "./config/config.ts";
 import { readEnvironment } from "./config/env.ts";
 import { createLogger } from "./observability/logging.ts";
+import { compactHeapWhenIdle } from "./start/heap-compaction.ts";
 import { createOperator } from "./start/operator.ts";
 
 /** The settings are wrong, so a restart does not help. */
@@ -24,6 +25,7 @@ async function main(): Promise<number> {
       stop.abort();
     });
   }
+  using _compaction = compactHeapWhenIdle();
   try {
     log.info({ namespaces: config.watchNamespaces, class: config.className }, "starting");
     await operator.run(stop.signal);

@@ -26,7 +26,6 @@ import { type Config, ConfigError } from "../config/config.ts";
 import { createObjectMetrics } from "../observability/object-metrics.ts";
 import { createRegistry } from "../observability/registry.ts";
 import { addControllers, type PollingOverrides } from "./controllers.ts";
-import { compactHeapWhenIdle } from "./heap-compaction.ts";
 import { missingKinds } from "./missing-kinds.ts";
 import { mountedCertificate, selfSignedCertificate } from "./serving-certificate.ts";
 
@@ -195,7 +194,6 @@ function operatorOf(config: Config, parts: RunParts): Operator {
       port = health.port;
       await using secure = await startSecureMetrics(config, parts);
       securePort = secure?.port;
-      using _compaction = compactHeapWhenIdle();
       try {
         await manager.run(signal);
       } finally {

@@ -6,6 +6,7 @@
 import { checkConfig } from "../../../operator/src/config/config.ts";
 import { readEnvironment } from "../../../operator/src/config/env.ts";
 import { createLogger } from "../../../operator/src/observability/logging.ts";
+import { compactHeapWhenIdle } from "../../../operator/src/start/heap-compaction.ts";
 import { createOperator } from "../../../operator/src/start/operator.ts";
 import { createSkippingClock } from "../clocks/skipping-clock.ts";
 import { reconcileLogger } from "./operator-idle.ts";
@@ -25,5 +26,6 @@ const operator = createOperator(
     ...(process.send === undefined ? {} : { clock }),
   },
 );
+compactHeapWhenIdle();
 await operator.run(stop.signal);
 process.exit(0);
