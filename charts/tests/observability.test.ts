@@ -4,7 +4,7 @@ import { parser } from "@prometheus-io/lezer-promql";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
 import { ARCHIVES_DASHBOARD, OPERATOR_DASHBOARD, queriesOf } from "../../test/alerts/dashboards.ts";
-import { type Manifest, render } from "../../test/testkit/api-server/chart.ts";
+import { type Manifest, renderWithoutCrds } from "../../test/testkit/api-server/chart.ts";
 import { anchors } from "../../tools/scripts/map-paths.mjs";
 
 interface Rule {
@@ -61,7 +61,10 @@ it("an alert has a severity, a description and a remedy", async () => {
 });
 
 it("each alert links to its own section of the manual, wherever that is published", async () => {
-  const manifests = await render("metrics.alerts.enabled=true", "metrics.alerts.manualURL=https://example.org/manual/");
+  const manifests = await renderWithoutCrds(
+    "metrics.alerts.enabled=true",
+    "metrics.alerts.manualURL=https://example.org/manual/",
+  );
   const { spec } = manifests.find(({ kind }) => kind === "PrometheusRule") as RuleManifest;
   const sections = [...anchors(await read("docs/reference/alerts.md"))].filter((name) => /^archive\w{4,}$/.test(name));
   const rules = spec.groups.flatMap((group) => group.rules);
@@ -87,13 +90,13 @@ it.each(DASHBOARDS)("the panels of $title do not overlap", ({ panels }) => {
 });
 
 it("neither is rendered by default", async () => {
-  const kinds = await render();
+  const kinds = await renderWithoutCrds();
   expect(kinds.filter(({ kind }) => kind === "PrometheusRule")).toEqual([]);
   expect(kinds.filter(({ metadata }) => metadata.name.includes("dashboard"))).toEqual([]);
 });
 
 it("alerts are rendered unchanged as a PrometheusRule with the configured labels", async () => {
-  const manifests = await render("metrics.alerts.enabled=true", "metrics.alerts.labels.release=prometheus");
+  const manifests = await renderWithoutCrds("metrics.alerts.enabled=true", "metrics.alerts.labels.release=prometheus");
   const rule = manifests.find(({ kind }) => kind === "PrometheusRule") as RuleManifest;
   expect(rule.metadata.labels?.["release"]).toBe("prometheus");
   // Each installation monitors its own leader.
@@ -106,7 +109,7 @@ it("alerts are rendered unchanged as a PrometheusRule with the configured labels
 });
 
 it("the dashboards are rendered unchanged as a ConfigMap for the sidecar", async () => {
-  const manifests = await render("metrics.dashboard.enabled=true");
+  const manifests = await renderWithoutCrds("metrics.dashboard.enabled=true");
   const map = manifests.find(({ metadata }) => metadata.name === "archive-operator-dashboard") as ConfigMapManifest;
   expect(map.metadata.labels?.["grafana_dashboard"]).toBe("1");
   expect(Object.values(map.data).map((text) => JSON.parse(text) as unknown)).toEqual(DASHBOARDS);

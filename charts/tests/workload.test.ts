@@ -1,7 +1,7 @@
 /** The workload: two restricted operator pods with leader election, reachable only for metrics. */
 import { describe, expect, it } from "vitest";
 import { checkConfig } from "../../operator/src/config/config.ts";
-import { type Manifest, render, renderTests, renderText } from "../../test/testkit/api-server/chart.ts";
+import { type Manifest, renderTests, renderText, renderWithoutCrds } from "../../test/testkit/api-server/chart.ts";
 
 interface PodSpec {
   readonly serviceAccountName: string;
@@ -64,7 +64,7 @@ function configOf({ env }: PodSpec["containers"][number]) {
 }
 
 async function deployment(...values: readonly string[]) {
-  const [found] = only(await render(...values), "Deployment") as Workload[];
+  const [found] = only(await renderWithoutCrds(...values), "Deployment") as Workload[];
   const container = found?.spec.template.spec.containers[0];
   if (found === undefined || container === undefined) throw new Error("the chart renders no Deployment");
   return { replicas: found.spec.replicas, pod: found.spec.template.spec, container };
@@ -164,7 +164,9 @@ describe("the Deployment", () => {
       { secret: { secretName: "login" } },
       { configMap: { name: "cas", items: [{ key: "bundle.pem", path: "ca.crt" }] } },
     ]);
-    await expect(render("outgoingProxy.url=http://user:secret@proxy.example.org")).rejects.toThrow(/outgoingProxy/);
+    await expect(renderWithoutCrds("outgoingProxy.url=http://user:secret@proxy.example.org")).rejects.toThrow(
+      /outgoingProxy/,
+    );
   });
 
   it("selects its image by release, tag or digest; the digest takes precedence", async () => {
@@ -179,8 +181,8 @@ describe("the Deployment", () => {
 
   it("has a disruption budget as soon as there are two pods", async () => {
     const budget = { spec: { unhealthyPodEvictionPolicy: "AlwaysAllow" } };
-    expect(only(await render(), "PodDisruptionBudget")).toMatchObject([budget]);
-    expect(only(await render("replicas=1"), "PodDisruptionBudget")).toEqual([]);
+    expect(only(await renderWithoutCrds(), "PodDisruptionBudget")).toMatchObject([budget]);
+    expect(only(await renderWithoutCrds("replicas=1"), "PodDisruptionBudget")).toEqual([]);
   });
 });
 
@@ -193,25 +195,25 @@ describe("the network", () => {
     );
 
   it("allows ingress for metrics, and egress to DNS, the API server, admin ports and Istio", async () => {
-    const [policy] = only(await render(), "NetworkPolicy");
+    const [policy] = only(await renderWithoutCrds(), "NetworkPolicy");
     expect(policy).toMatchObject({
       spec: { policyTypes: ["Ingress", "Egress"], ingress: [{ ports: [{ protocol: "TCP", port: 9090 }] }, FROM_MESH] },
     });
     expect(portsOut(policy)).toEqual([53, 53, 5353, 5353, 443, 6443, 8444, 15_008, 15_012]);
-    expect(only(await render("networkPolicy.enabled=false"), "NetworkPolicy")).toEqual([]);
+    expect(only(await renderWithoutCrds("networkPolicy.enabled=false"), "NetworkPolicy")).toEqual([]);
   });
 
   it("allows egress to an API server on another port", async () => {
-    const [policy] = only(await render("networkPolicy.apiServerPorts={443,16443}"), "NetworkPolicy");
+    const [policy] = only(await renderWithoutCrds("networkPolicy.apiServerPorts={443,16443}"), "NetworkPolicy");
     expect(portsOut(policy)).toEqual([53, 53, 5353, 5353, 443, 16_443, 8444, 15_008, 15_012]);
   });
 
   it("has a ServiceMonitor if enabled, and only with the Service it scrapes", async () => {
-    expect(only(await render(), "ServiceMonitor")).toEqual([]);
-    const [monitor] = only(await render("metrics.serviceMonitor.enabled=true"), "ServiceMonitor");
+    expect(only(await renderWithoutCrds(), "ServiceMonitor")).toEqual([]);
+    const [monitor] = only(await renderWithoutCrds("metrics.serviceMonitor.enabled=true"), "ServiceMonitor");
     expect(monitor).toMatchObject({ spec: { endpoints: [{ port: "metrics", interval: "30s" }] } });
     const label = "metrics.serviceMonitor.labels.release=prometheus";
-    const [labelled] = only(await render("metrics.serviceMonitor.enabled=true", label), "ServiceMonitor");
+    const [labelled] = only(await renderWithoutCrds("metrics.serviceMonitor.enabled=true", label), "ServiceMonitor");
     expect(labelled?.metadata).toMatchObject({ labels: { release: "prometheus" } });
     await expect(renderText("metrics.serviceMonitor.enabled=true", "metrics.service.enabled=false")).rejects.toThrow(
       /needs metrics\.service\.enabled/,
@@ -225,7 +227,7 @@ describe("authenticated metrics", () => {
     only(manifests, kind).map(({ metadata }) => metadata.name);
 
   it("are on an HTTPS port of their own, which Service, NetworkPolicy and ServiceMonitor follow", async () => {
-    const manifests = await render(SECURE, "metrics.serviceMonitor.enabled=true");
+    const manifests = await renderWithoutCrds(SECURE, "metrics.serviceMonitor.enabled=true");
     const { container } = await deployment(SECURE);
     expect(configOf(container)).toMatchObject({ metricsSecurePort: 8443, metricsCertificateFolder: undefined });
     expect(container).toMatchObject({
@@ -246,7 +248,7 @@ describe("authenticated metrics", () => {
     const { container, pod } = await deployment(...given);
     expect(configOf(container).metricsCertificateFolder).toBe("/metrics-certificate");
     expect(pod.volumes).toContainEqual({ name: "metrics-certificate", secret: { secretName: "tls" } });
-    const [monitor] = only(await render(...given), "ServiceMonitor");
+    const [monitor] = only(await renderWithoutCrds(...given), "ServiceMonitor");
     const tlsConfig = {
       ca: { secret: { name: "tls", key: "ca.crt" } },
       serverName: "archive-operator-metrics.archive-system.svc",
@@ -256,7 +258,7 @@ describe("authenticated metrics", () => {
 
   it("are read with the token of a Secret where Prometheus may not read files", async () => {
     const monitor = async (...values: readonly string[]) =>
-      only(await render(SECURE, "metrics.serviceMonitor.enabled=true", ...values), "ServiceMonitor")[0];
+      only(await renderWithoutCrds(SECURE, "metrics.serviceMonitor.enabled=true", ...values), "ServiceMonitor")[0];
     const bearerTokenFile = "/var/run/secrets/kubernetes.io/serviceaccount/token";
     expect(await monitor()).toMatchObject({ spec: { endpoints: [{ bearerTokenFile }] } });
     const withSecret = await monitor("metrics.serviceMonitor.tokenSecret.name=prometheus-token");
@@ -269,12 +271,12 @@ describe("authenticated metrics", () => {
   it("need cluster-wide permissions, which are opt-in", async () => {
     const scope = "rbac.scope=Namespaced";
     const quiet = "rbac.aggregate=false";
-    expect(names(await render(scope, quiet), "ClusterRole")).toEqual([]);
-    expect(names(await render(scope, quiet, SECURE), "ClusterRole")).toEqual([
+    expect(names(await renderWithoutCrds(scope, quiet), "ClusterRole")).toEqual([]);
+    expect(names(await renderWithoutCrds(scope, quiet, SECURE), "ClusterRole")).toEqual([
       "archive-system-archive-operator-reviews",
       "archive-system-archive-operator-metrics-reader",
     ]);
-    expect(names(await render(scope, SECURE, "rbac.create=false"), "ClusterRole")).toEqual([]);
+    expect(names(await renderWithoutCrds(scope, SECURE, "rbac.create=false"), "ClusterRole")).toEqual([]);
   });
 });
 
@@ -304,7 +306,9 @@ describe("helm test", () => {
 
   it("is not selected by the operator's Service, NetworkPolicy or disruption budget", async () => {
     const [pod] = only(await renderTests(), "Pod") as (Manifest & { metadata: { labels: Record<string, string> } })[];
-    const [service] = only(await render(), "Service") as unknown as { spec: { selector: Record<string, string> } }[];
+    const [service] = only(await renderWithoutCrds(), "Service") as unknown as {
+      spec: { selector: Record<string, string> };
+    }[];
     expect(pod?.metadata.labels["app.kubernetes.io/name"]).not.toBe(service?.spec.selector["app.kubernetes.io/name"]);
   });
 });

@@ -13,14 +13,18 @@ const root = join(import.meta.dirname, "../..");
 const ANNOTATIONS_BYTES = 256 * 1_024;
 /** For the labels and annotations that the chart and GitOps tools add. */
 const ROOM_FOR_METADATA_BYTES = 4 * 1_024;
+const GENERATED = generatedFiles({ release: false });
 
-it.each(Object.keys(generatedFiles({ release: false })))("%s matches what the schemas generate", (path) => {
-  expect(readFileSync(join(root, path), "utf8")).toBe(generatedFiles({ release: false })[path]);
+it.each(Object.keys(GENERATED))("%s matches what the schemas generate", (path) => {
+  expect(readFileSync(join(root, path), "utf8")).toBe(GENERATED[path]);
 });
+
+const parsed: Partial<Record<KindName, CustomResourceDefinition>> = {};
 
 function manifest(kind: KindName): CustomResourceDefinition {
   const text = readFileSync(join(root, "crds", `${KINDS[kind].plural}.yaml`), "utf8");
-  return parse(text) as CustomResourceDefinition;
+  parsed[kind] ??= parse(text) as CustomResourceDefinition;
+  return parsed[kind];
 }
 
 const versionOf = (kind: KindName) => manifest(kind).spec.versions[0];

@@ -44,6 +44,11 @@ export function render(...values: readonly string[]): Promise<readonly Manifest[
   return renderRelease(RELEASE, values);
 }
 
+/** The CRDs are nine tenths of the chart's text, and of the time that rendering it takes. */
+export function renderWithoutCrds(...values: readonly string[]): Promise<readonly Manifest[]> {
+  return render("crds.enabled=false", ...values);
+}
+
 export function renderIn(namespace: string, values: readonly string[]): Promise<readonly Manifest[]> {
   return renderRelease({ ...RELEASE, namespace }, values);
 }
@@ -59,7 +64,7 @@ export async function renderForCluster(...values: readonly string[]): Promise<re
 
 /** The objects that `helm test` creates, runs and deletes. */
 export async function renderTests(...values: readonly string[]): Promise<readonly Manifest[]> {
-  const all = manifestsOf(await template(values, ["template"]));
+  const all = manifestsOf(await template(["crds.enabled=false", ...values], ["template"]));
   return all.filter(({ metadata }) => metadata.annotations?.["helm.sh/hook"] === "test");
 }
 

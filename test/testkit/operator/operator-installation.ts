@@ -5,7 +5,7 @@ import type { KubeClient } from "@archivestream/kube-runtime/client/client.ts";
 import { type KubeObject, keyOf, type ResourceType } from "@archivestream/kube-runtime/client/objects.ts";
 import { parse, parseAllDocuments } from "yaml";
 import { resourceOf } from "../../../operator/src/cluster/resource-types.ts";
-import { type Manifest, renderIn } from "../api-server/chart.ts";
+import { type Manifest, renderWithoutCrds } from "../api-server/chart.ts";
 import { type PolicyRule, untilGranted } from "../api-server/permissions.ts";
 import { waitUntil } from "../wait-until.ts";
 
@@ -73,7 +73,7 @@ export async function shippedRules(): Promise<readonly PolicyRule[]> {
 
 /** What the chart grants in the operator's own namespace, beside {@link shippedRules}. */
 export async function ownNamespaceRules(): Promise<readonly PolicyRule[]> {
-  const role = (await renderIn(OPERATOR_NAMESPACE, [])).find(({ kind }) => kind === "Role");
+  const role = (await renderWithoutCrds()).find(({ kind }) => kind === "Role");
   if (role === undefined) throw new Error("the chart renders no Role");
   return (role as Manifest & { readonly rules: readonly PolicyRule[] }).rules;
 }
