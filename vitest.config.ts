@@ -1,11 +1,14 @@
 /** Test projects: `unit` needs nothing but npm dependencies; the others name the real servers they start. */
 import { join } from "node:path";
 import { configDefaults, defineConfig } from "vitest/config";
+import { FEWER_COLLECTIONS } from "./test/run/engine-flags.mjs";
 import { LongFilesFirst } from "./test/run/long-files-first.ts";
 import { CACHE } from "./tools/cluster/cache-folder.mjs";
 
 // biome-ignore lint/style/noProcessEnv: the environment chooses the size of a test run
 const IS_FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
+// biome-ignore lint/style/noProcessEnv: as above
+const IS_STANDARD = process.env["ARCHIVE_TEST_SUITE"] === "standard";
 
 /** Timeout of `expect.poll`: a browser on a busy machine needs more than the default of one second. */
 const POLL = { poll: { timeout: 30_000 } };
@@ -69,7 +72,7 @@ export default defineConfig({
         ],
         // A test takes a second or less, but shared machines can be slow for minutes.
         120_000,
-        { globalSetup: [BUNDLED_NODE.setup], env: { ARCHIVE_TEST_BUNDLE: "threads" } },
+        { globalSetup: [BUNDLED_NODE.setup], env: { ARCHIVE_TEST_BUNDLE: "threads" }, execArgv: FEWER_COLLECTIONS },
       ),
       project("node", ["test/node/**/*.test.ts", "test/interop/**/*.test.ts", "test/fuzz/**/*.test.ts"], 300_000, {
         globalSetup: [
@@ -95,7 +98,9 @@ export default defineConfig({
           "test/testkit/servers/s3-service.ts",
         ],
         env: BUNDLED_NODE.env,
-        ...waitingTests(2, 3),
+        // Each worker loads the operator, which costs more than most files of `npm test`.
+        ...waitingTests(2, IS_STANDARD ? 1 : 3),
+        execArgv: FEWER_COLLECTIONS,
       }),
       project("e2e", ["test/e2e/**/*.test.ts"], 600_000, {
         // The other files are long scenarios.

@@ -6,6 +6,7 @@ import { CACHE } from "../../tools/cluster/cache-folder.mjs";
 import { output } from "../../tools/scripts/command.mjs";
 import { locked } from "../../tools/scripts/lock.mjs";
 import { PlainError } from "../../tools/scripts/steps.mjs";
+import { FEWER_COLLECTIONS } from "./engine-flags.mjs";
 
 const GENERATOR = "test/docs/write-pages.ts";
 /** Where it writes. */
@@ -35,10 +36,10 @@ async function checkMarked(root, paths) {
 export async function generatedFilesAreCurrent(root, env) {
   if (!existsSync(join(root, GENERATOR))) throw new PlainError(`${GENERATOR} does not exist.`);
   const before = snapshot(root);
-  // The generator starts a node. The tests need its bundle and the compiled modules anyway.
+  // The generator starts a node. The tests reuse its bundle, and the modules that it has compiled with their flags.
   await locked("bundle of the node", () => output("node", ["build/programs.mjs", "node"], { cwd: root, env }));
   const reused = { ARCHIVE_TEST_BUNDLE: "1", NODE_COMPILE_CACHE: join(CACHE, "compiled") };
-  const written = await output("node", [GENERATOR], { cwd: root, env: { ...env, ...reused } });
+  const written = await output("node", [...FEWER_COLLECTIONS, GENERATOR], { cwd: root, env: { ...env, ...reused } });
   const after = snapshot(root);
   const changed = [...after]
     .filter(([path, hash]) => before.get(path) !== hash)
