@@ -35,7 +35,7 @@ test("names the missing table", () => {
   expect(() => navigationOf(new Map([["README.md", "# Home"]]))).toThrow("needs a table of pages");
 });
 
-test("has each page of the manual once", () => {
+test("has each page of the manual once", { tags: "system" }, () => {
   const { pages } = contentsOf(ROOT);
   const expected = [...pages.keys()].slice(1).map((path) => `/${path.replace(/\.md$/, ".html")}`);
   expect(links(navigationOf(pages)).toSorted()).toEqual(expected.toSorted());

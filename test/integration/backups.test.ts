@@ -1,4 +1,8 @@
-/** The buckets that an ArchiveNode names, for backups and for ingest, against a real API server. */
+/**
+ * The buckets that an ArchiveNode names, for backups and for ingest, against a real API server.
+ *
+ * @module-tag system
+ */
 
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";

@@ -1,4 +1,8 @@
-/** ArchiveCollections reach the settings of their ArchiveNode, and show what the pods report. The tests build on each other. */
+/**
+ * ArchiveCollections reach the settings of their ArchiveNode, and show what the pods report. The tests build on each other.
+ *
+ * @module-tag system
+ */
 import { API_VERSION, type ArchiveCollection, type ArchiveCollectionSpec, type SyncPolicy } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { EVENTS } from "@archivestream/kube-runtime/runtime/event-recorder.ts";

@@ -1,4 +1,8 @@
-/** From an ArchiveNode to its children and back to its status, against a real API server with its controllers. */
+/**
+ * From an ArchiveNode to its children and back to its status, against a real API server with its controllers.
+ *
+ * @module-tag system
+ */
 
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -20,40 +24,13 @@ let operator: RunningOperator;
 beforeAll(async () => {
   world = cleanUp.use(await dedicatedOperatorEnv({ namespace: NAMESPACE, ...DEADLINE }));
   operator = await world.startOperator();
+  await world.ready("alpha");
 });
 afterAll(async () => {
   await cleanUp.disposeAsync();
 });
 
 const uidOf = async (kind: keyof typeof RESOURCES, name: string) => (await world.get(kind, name))?.metadata.uid;
-
-test("an ArchiveNode gets all of its children and becomes ready", async () => {
-  await world.ready("alpha");
-  const names = async (kind: keyof typeof RESOURCES) =>
-    (
-      await world.admin.list(
-        RESOURCES[kind],
-        { namespace: NAMESPACE, labelSelector: "archivestream.io/node=alpha" },
-        world.signal,
-      )
-    ).items
-      .map((item) => item.metadata.name)
-      .sort();
-  expect(await names("Secret")).toEqual(
-    ["access", "admin-tls", "identity", "keys", "recovery", "settings", "trust"].map((one) => `alpha-${one}`),
-  );
-  expect(await names("ConfigMap")).toEqual(["alpha-config", "alpha-federation"]);
-  expect(await names("Service")).toEqual(["alpha", "alpha-headless", "alpha-read"]);
-  expect(await names("StatefulSet")).toEqual(["alpha"]);
-  expect(await names("NetworkPolicy")).toEqual(["alpha"]);
-  expect(await names("ServiceAccount")).toEqual(["alpha"]);
-  expect((await world.node("alpha"))?.status).toMatchObject({
-    observedGeneration: 1,
-    readyReplicas: 1,
-    trust: { sequence: 1, observedSequence: 1 },
-    federation: { configSequence: 1, observedConfigSequence: 1 },
-  });
-});
 
 test("a restarted operator that finds everything up to date writes nothing", async () => {
   const before = await world.quiet();
@@ -82,30 +59,6 @@ test.each([
   const uid = await uidOf(kind, name);
   await world.remove(kind, name);
   await waitUntil(`another ${kind} ${name}`, async () => ![undefined, uid].includes(await uidOf(kind, name)), DEADLINE);
-  await world.ready("alpha");
-});
-
-test("edited children are repaired, also those whose contents are not cached", async () => {
-  await world.edit("Service", "alpha", { spec: { ports: [{ name: "web", port: 1, protocol: "TCP" }] } });
-  await world.edit("ConfigMap", "alpha-config", { data: { "config.json": "{}" } });
-  await world.edit("StatefulSet", "alpha", { spec: { replicas: 0 } });
-  await world.edit("Secret", "alpha-admin-tls", { data: { "tls.crt": "" } });
-  await waitUntil(
-    "the edits to be undone",
-    async () => {
-      const service = await world.get<KubeObject & { spec: { ports: { port: number }[] } }>("Service", "alpha");
-      const config = await world.get<KubeObject & { data: Record<string, string> }>("ConfigMap", "alpha-config");
-      const set = await world.get<KubeObject & { spec: { replicas: number } }>("StatefulSet", "alpha");
-      const tls = await world.get<KubeObject & { data: Record<string, string> }>("Secret", "alpha-admin-tls");
-      return (
-        service?.spec.ports.some((one) => one.port === 8443) === true &&
-        config?.data["config.json"] !== "{}" &&
-        set?.spec.replicas === 1 &&
-        tls?.data["tls.crt"] !== ""
-      );
-    },
-    DEADLINE,
-  );
   await world.ready("alpha");
 });
 

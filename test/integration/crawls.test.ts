@@ -1,4 +1,8 @@
-/** Crawls reach the settings of their ArchiveNodes, and show what the pods report. The tests build on each other. */
+/**
+ * Crawls reach the settings of their ArchiveNodes, and show what the pods report. The tests build on each other.
+ *
+ * @module-tag system
+ */
 import { gzipSync } from "node:zlib";
 import { API_VERSION, type Crawl, type CrawlConditionType, type CrawlSpec } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";

@@ -1,4 +1,8 @@
-/** FederationGroups reach the settings of their ArchiveNodes, and show what the pods report. The tests build on each other. */
+/**
+ * FederationGroups reach the settings of their ArchiveNodes, and show what the pods report. The tests build on each other.
+ *
+ * @module-tag system
+ */
 import { API_VERSION, type Crawl, type FederationGroup, type FederationPeer } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { EVENTS } from "@archivestream/kube-runtime/runtime/event-recorder.ts";

@@ -1,4 +1,8 @@
-/** Entries of an ArchiveNode reach its pods without a restart, unless these run a released image. The tests build on each other. */
+/**
+ * Entries of an ArchiveNode reach its pods without a restart, unless these run a released image. The tests build on each other.
+ *
+ * @module-tag system
+ */
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";

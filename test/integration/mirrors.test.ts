@@ -1,4 +1,8 @@
-/** Mirrors, custodians and the copy map in the documents and in the status. The tests build on each other. */
+/**
+ * Mirrors, custodians and the copy map in the documents and in the status. The tests build on each other.
+ *
+ * @module-tag system
+ */
 import type { SyncPolicy, SyncPolicyConditionType } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { EVENTS } from "@archivestream/kube-runtime/runtime/event-recorder.ts";

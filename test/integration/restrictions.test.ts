@@ -1,6 +1,8 @@
 /**
  * Restrictions take effect whatever else is wrong with an ArchiveNode, and mistakes that do not stop its pods are
  * reported. The tests build on each other.
+ *
+ * @module-tag system
  */
 import type { FederationPeer } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";

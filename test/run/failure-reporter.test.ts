@@ -1,4 +1,8 @@
-/** Runs vitest on test files that fail in different ways. */
+/**
+ * Runs vitest on test files that fail in different ways.
+ *
+ * @module-tag system
+ */
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";

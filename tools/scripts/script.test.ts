@@ -2,6 +2,8 @@
  * The entry scripts as processes: what a user sees when running two at once, or stopping one.
  *
  * @module-tag linux
+ *
+ * @module-tag system
  */
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { mkdir, readFile, writeFile } from "node:fs/promises";

@@ -66,7 +66,7 @@ function setUpModel() {
   };
 }
 
-test("after any adds, moves and removals, each key fires once and on time", () => {
+test("after any adds, moves and removals, each key fires once and on time", { tags: "system" }, () => {
   fc.assert(
     fc.property(fc.array(step, { minLength: 100, maxLength: 600 }), (steps) => {
       const model = setUpModel();

@@ -1,3 +1,4 @@
+/** @module-tag system */
 import { execFile } from "node:child_process";
 import { cp, mkdir, readdir, stat, writeFile } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";

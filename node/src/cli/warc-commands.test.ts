@@ -104,23 +104,27 @@ test.each([
   for (const command of [runWarcCheck, runWarcIndex]) expect((await run(command, [], file)).exitCode).toBe(expected);
 });
 
-test.each(["check", "index"])("Ctrl-C ends warc %s with 130 and without a trace", async (command) => {
-  await using folder = await tempDir("cli");
-  const damaged = join(folder.path, "damaged.warc.gz");
-  const clean = join(folder.path, "clean.warc.gz");
-  await writeFile(damaged, CLEAN.subarray(0, -5));
-  await writeFile(clean, CLEAN);
-  // The first file makes either command print something. The others keep it busy until the signal arrives.
-  const files = [damaged, ...Array.from({ length: 3_000 }, () => clean)];
-  const child = spawn(process.execPath, [PROGRAM, "warc", command, ...files], { stdio: ["ignore", "pipe", "pipe"] });
-  const said = { stdout: "", stderr: "" };
-  for (const name of ["stdout", "stderr"] as const) {
-    child[name].on("data", (text: Buffer) => {
-      if (said.stdout + said.stderr === "") child.kill("SIGINT");
-      said[name] += text.toString();
-    });
-  }
-  const [exitCode] = (await once(child, "close")) as [number | null];
-  expect(exitCode).toBe(130);
-  expect(said.stderr).toMatch(command === "check" ? /^$/ : /^.*are damaged: .*\n$/);
-});
+test.each(["check", "index"])(
+  "Ctrl-C ends warc %s with 130 and without a trace",
+  { tags: "system" },
+  async (command) => {
+    await using folder = await tempDir("cli");
+    const damaged = join(folder.path, "damaged.warc.gz");
+    const clean = join(folder.path, "clean.warc.gz");
+    await writeFile(damaged, CLEAN.subarray(0, -5));
+    await writeFile(clean, CLEAN);
+    // The first file makes either command print something. The others keep it busy until the signal arrives.
+    const files = [damaged, ...Array.from({ length: 3_000 }, () => clean)];
+    const child = spawn(process.execPath, [PROGRAM, "warc", command, ...files], { stdio: ["ignore", "pipe", "pipe"] });
+    const said = { stdout: "", stderr: "" };
+    for (const name of ["stdout", "stderr"] as const) {
+      child[name].on("data", (text: Buffer) => {
+        if (said.stdout + said.stderr === "") child.kill("SIGINT");
+        said[name] += text.toString();
+      });
+    }
+    const [exitCode] = (await once(child, "close")) as [number | null];
+    expect(exitCode).toBe(130);
+    expect(said.stderr).toMatch(command === "check" ? /^$/ : /^.*are damaged: .*\n$/);
+  },
+);

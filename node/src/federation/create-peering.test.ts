@@ -63,7 +63,9 @@ async function startedIn(dataDir: string) {
   return { ...peers, edits: archive.services.edits, admitted, forget, stop };
 }
 
-test("trust moves with a node over restarts, and ends for its new identity too when the owner revokes the old one", async () => {
+test("trust moves with a node over restarts, and ends for its new identity too when the owner revokes the old one", {
+  tags: "system",
+}, async () => {
   const folder = await mkdtemp(join(tmpdir(), "federation-"));
   try {
     const first = await startedIn(folder);
@@ -89,7 +91,7 @@ test("trust moves with a node over restarts, and ends for its new identity too w
   }
 });
 
-test("a move and a revocation apply at once when they arrive from another history", async () => {
+test("a move and a revocation apply at once when they arrive from another history", { tags: "system" }, async () => {
   await using one = await tempDir("federation");
   await using other = await tempDir("federation");
   await using running = new AsyncDisposableStack();
@@ -108,7 +110,9 @@ test("a move and a revocation apply at once when they arrive from another histor
   expect(promoted.admitted()).toEqual(["refused", "pending"]);
 });
 
-test("a removed peer does not return after a crash, nor if it was removed while the node was stopped", async () => {
+test("a removed peer does not return after a crash, nor if it was removed while the node was stopped", {
+  tags: "system",
+}, async () => {
   const folder = await mkdtemp(join(tmpdir(), "federation-"));
   const kept = async () => (await readSavedPeers(folder, NOW.getTime())).map(({ nodeId }) => nodeId);
   try {

@@ -1,3 +1,4 @@
+/** @module-tag system */
 import { fullTextDatesCompliance } from "../../../test/compliance/full-text-dates.ts";
 import { fullTextIndexCompliance } from "../../../test/compliance/full-text-index.ts";
 import { fullTextOperatorsCompliance } from "../../../test/compliance/full-text-operators.ts";

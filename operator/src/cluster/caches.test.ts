@@ -30,7 +30,7 @@ test("StatefulSets keep their spec, in which drift is looked for", () => {
   expect(caches.statefulSets.get({ namespace: "archives", name: "node-7" })?.spec.replicas).toBe(1);
 });
 
-test("an ArchiveNode with all its children fits its share of memory", async () => {
+test("an ArchiveNode with all its children fits its share of memory", { tags: "system" }, async () => {
   const bytesPerNode = Number((await promisify(execFile)(process.execPath, [MEASUREMENT])).stdout);
   expect(bytesPerNode).toBeLessThan(BYTES_PER_NODE);
   expect(bytesPerNode).toBeGreaterThan(5_000); // less would mean that nothing was measured

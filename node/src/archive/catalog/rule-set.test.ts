@@ -142,7 +142,7 @@ test("the ranges for the search indexes hide exactly what the evaluator hides", 
   }
 });
 
-test("merged rules, and those for released nodes, show nothing that the originals hide", () => {
+test("merged rules, and those for released nodes, show nothing that the originals hide", { tags: "system" }, () => {
   const revealed = (rules: CollectionRules, original: CollectionRules) =>
     CAPTURES.filter((capture) => shows(rules, capture) && !shows(original, capture));
   const others = [...randomRules(200, 3)];
@@ -157,7 +157,7 @@ test("merged rules, and those for released nodes, show nothing that the original
   }
 });
 
-test("the layers of a mirror show exactly what each of them shows", () => {
+test("the layers of a mirror show exactly what each of them shows", { tags: "system" }, () => {
   const all = [...randomRules(300, 4)];
   for (let at = 0; at < all.length; at += 3) {
     const sets = all.slice(at, at + 3);

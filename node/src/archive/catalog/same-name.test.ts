@@ -1,4 +1,8 @@
-/** Which of several files with the same name keeps it, also after a rebuild from the journal. */
+/**
+ * Which of several files with the same name keeps it, also after a rebuild from the journal.
+ *
+ * @module-tag system
+ */
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";

@@ -60,7 +60,7 @@ test("the last value of a key wins, also after a restart and without the catalog
   await check();
 });
 
-test("cached values follow writes, on the primary and on a read replica", async () => {
+test("cached values follow writes, on the primary and on a read replica", { tags: "system" }, async () => {
   await using primary = await opened();
   await using others = await tempDir("replica");
   await primary.edits.write(note("a", 1));
@@ -99,7 +99,9 @@ test("cached values follow writes, on the primary and on a read replica", async 
 });
 const noFile = async () => undefined;
 
-test("values that an earlier version skipped are there after an upgrade, and files stay readable", async () => {
+test("values that an earlier version skipped are there after an upgrade, and files stay readable", {
+  tags: "system",
+}, async () => {
   const files = catalogFiles(dir.path);
   const file = sampleFile({ name: "page", pages: 1 });
   {
@@ -167,7 +169,9 @@ test("a former primary does not bring back a peer that was removed since", async
   expect(await archive.edits.list({ kind: "peer", limit: 1 })).toHaveLength(1);
 });
 
-test("returned edits read the journal once, and respect the removals before and after that", async () => {
+test("returned edits read the journal once, and respect the removals before and after that", {
+  tags: "system",
+}, async () => {
   const token = (key: string, day: number, value: unknown) => {
     return { kind: "token", key, value, author: "", editedAt: `2026-01-0${day}T00:00:00Z` };
   };
@@ -183,7 +187,9 @@ test("returned edits read the journal once, and respect the removals before and 
   expect(await archive.edits.list({ kind: "token", limit: 9 })).toMatchObject([{ key: "kept" }]);
 });
 
-test("a custodian stays if a former primary has saved it under its new id, also after a restart", async () => {
+test("a custodian stays if a former primary has saved it under its new id, also after a restart", {
+  tags: "system",
+}, async () => {
   const newKey = () => generateKeyPairSync("ed25519").privateKey;
   const move = signSuccession(newKey(), newKey(), 1);
   const { old, new: next } = move.succession;

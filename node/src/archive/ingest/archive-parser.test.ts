@@ -24,7 +24,9 @@ function openArchive(
   return openIngestingArchive(dataDir, limitsOf);
 }
 
-test("the limit of processor time loses that record and later ones, but not the captures before it", async () => {
+test("the limit of processor time loses that record and later ones, but not the captures before it", {
+  tags: "system",
+}, async () => {
   await using dir = await tempDir("endless");
   const { blobs, index, parser, ingest } = await openArchive(dir.path);
   const urls = ["a", "b", "c"].map((path) => `http://endless.example.org/${path}`);
@@ -110,7 +112,7 @@ test("a file whose parser thread dies before the first record counts as damaged 
   await parser.close();
 });
 
-test("a thread that has parsed much ends soon, and the next file starts another", async () => {
+test("a thread that has parsed much ends soon, and the next file starts another", { tags: "system" }, async () => {
   await using dir = await tempDir("bulk");
   using threads = watchThreads();
   const path = join(dir.path, "page.warc");

@@ -76,7 +76,9 @@ async function isInArchive(file: Uint8Array): Promise<boolean> {
   return held.size === 1;
 }
 
-test("an upload resumes after the volume was full, and its file is stored as it was sent", async () => {
+test("an upload resumes after the volume was full, and its file is stored as it was sent", {
+  tags: "system",
+}, async () => {
   const file = pageRecord("http://full.example.org/", randomBytes(66 * MEGABYTE));
   const id = await begin(file.length);
   const filling = async function* () {

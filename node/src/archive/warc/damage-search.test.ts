@@ -1,4 +1,8 @@
-/** Hostile files whose reading would take hours if each false record start caused a search of the bytes after it. */
+/**
+ * Hostile files whose reading would take hours if each false record start caused a search of the bytes after it.
+ *
+ * @module-tag system
+ */
 import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { pageRecord } from "../../../../test/testkit/samples/warc-builder.ts";

@@ -109,7 +109,7 @@ function haltingSource(bytes: Uint8Array, atMost: number): ByteSource {
   };
 }
 
-test("with runs or one by one, sound or damaged, a file gives the same entries", async () => {
+test("with runs or one by one, sound or damaged, a file gives the same entries", { tags: "system" }, async () => {
   await fc.assert(
     fc.asyncProperty(file, fc.integer({ min: 1, max: 5000 }), async (bytes, atMost) => {
       const single = await entriesOf(memorySource(bytes), ONE_BY_ONE, WHOLE_FILE.stored);
@@ -138,7 +138,7 @@ test("a run contains exactly the members of the file", () => {
   );
 });
 
-test("runs and the window's edges: a long file of small members loses nothing", async () => {
+test("runs and the window's edges: a long file of small members loses nothing", { tags: "system" }, async () => {
   const members = Array.from({ length: 3000 }, (_, index) =>
     gzipSync(pageRecord(`http://example.com/${index}`, `${index} `.repeat(index % 500)), { level: 1 }),
   );

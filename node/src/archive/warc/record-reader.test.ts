@@ -112,31 +112,31 @@ describe("every form of file", () => {
 });
 
 describe("cuts", () => {
-  test(
-    "a plain file cut at every byte keeps every record that lacks nothing or a few bytes, and names the rest",
-    async () => {
-      const bytes = Buffer.concat(RECORDS);
-      // Complete without its end mark, too: four bytes before the end.
-      const complete = ends(RECORDS).map((end) => end - 4);
-      const starts = RECORDS.map((record, at) => (ends(RECORDS)[at] ?? 0) - record.length);
-      const blocks = RECORDS.map((record, at) => (starts[at] ?? 0) + record.indexOf("\r\n\r\n") + 4);
-      for (let cut = 1; cut < bytes.length; cut++) {
-        const { records, damaged } = await readAll(bytes.subarray(0, cut));
-        const kept = complete.filter((end, at) => end <= cut || (end - cut <= SHORT_BYTES && cut > (blocks[at] ?? 0)));
-        expect(records.length, `cut at ${cut}`).toBe(kept.length);
-        for (const range of damaged) expect(range.offset + range.length, `cut at ${cut}`).toBe(cut);
-        const inside = complete.every((end) => cut < end || cut > end + 4);
-        if (inside) expect(damaged.length, `cut at ${cut}`).toBe(1);
-      }
-    },
-    EVERY_BYTE_MS,
-  );
+  test("a plain file cut at every byte keeps every record that lacks nothing or a few bytes, and names the rest", {
+    tags: "system",
+    timeout: EVERY_BYTE_MS,
+  }, async () => {
+    const bytes = Buffer.concat(RECORDS);
+    // Complete without its end mark, too: four bytes before the end.
+    const complete = ends(RECORDS).map((end) => end - 4);
+    const starts = RECORDS.map((record, at) => (ends(RECORDS)[at] ?? 0) - record.length);
+    const blocks = RECORDS.map((record, at) => (starts[at] ?? 0) + record.indexOf("\r\n\r\n") + 4);
+    for (let cut = 1; cut < bytes.length; cut++) {
+      const { records, damaged } = await readAll(bytes.subarray(0, cut));
+      const kept = complete.filter((end, at) => end <= cut || (end - cut <= SHORT_BYTES && cut > (blocks[at] ?? 0)));
+      expect(records.length, `cut at ${cut}`).toBe(kept.length);
+      for (const range of damaged) expect(range.offset + range.length, `cut at ${cut}`).toBe(cut);
+      const inside = complete.every((end) => cut < end || cut > end + 4);
+      if (inside) expect(damaged.length, `cut at ${cut}`).toBe(1);
+    }
+  });
 
   test.each([
     ["gzip", gzipSync],
     ["zstd", zstdCompressSync],
   ])(
     "a %s file cut at every byte keeps every complete member and names the rest",
+    { tags: "system", timeout: EVERY_BYTE_MS },
     async (_name, compress) => {
       const members = RECORDS.map((record) => compress(record));
       const bytes = Buffer.concat(members);
@@ -153,7 +153,6 @@ describe("cuts", () => {
         ).toEqual(expected);
       }
     },
-    EVERY_BYTE_MS,
   );
 
   test("a streamed member that is cut off gives its whole records and an error on the last block", async () => {
@@ -177,6 +176,7 @@ describe("flips", () => {
     ["zstd", (bytes: Uint8Array) => zstdCompressSync(bytes, { params: { 201: 1 } })],
   ])(
     "one flipped byte anywhere in a %s file costs at most its record, and the range is named",
+    { tags: "system", timeout: EVERY_BYTE_MS },
     async (_name, compress) => {
       const members = RECORDS.map((record) => compress(record));
       const bytes = Buffer.concat(members);
@@ -192,7 +192,6 @@ describe("flips", () => {
         ).toBe(true);
       }
     },
-    EVERY_BYTE_MS,
   );
 });
 
@@ -238,7 +237,7 @@ describe("hostile headers", () => {
     expect(records[0]?.headers).toContainEqual(["X-Long", "four"]);
   });
 
-  test("a gzip bomb in a member is streamed, not held", async () => {
+  test("a gzip bomb in a member is streamed, not held", { tags: "system" }, async () => {
     const bomb = gzipSync(warcRecord({ uri: "http://bomb/", block: Buffer.alloc(64 << 20), digest: false }));
     const { uris, damaged } = await readAll(Buffer.concat([bomb, gzipEach(RECORDS)]));
     expect(uris).toEqual(["http://bomb/", ...PAGES]);

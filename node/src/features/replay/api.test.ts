@@ -67,7 +67,7 @@ async function answerTo(asked: Asked) {
   return answer;
 }
 
-test("a capture that cannot be found within the deadline results in a problem", async () => {
+test("a capture that cannot be found within the deadline results in a problem", { tags: "system" }, async () => {
   expect((await answerTo({})).body).toBe("wanted");
   const late = await answerTo({ deadlineMs: 1 });
   expect([late.statusCode, late.json()]).toMatchObject([504, { code: "deadline-exceeded" }]);

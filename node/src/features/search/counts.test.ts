@@ -1,4 +1,8 @@
-/** Counts and downloads of searches over two real indexes that hold copies of each other's pages. */
+/**
+ * Counts and downloads of searches over two real indexes that hold copies of each other's pages.
+ *
+ * @module-tag system
+ */
 
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { withReader } from "../../../../test/testkit/components/readers.ts";

@@ -1,3 +1,4 @@
+/** @module-tag system */
 import { expect, test } from "vitest";
 import { sampleFile } from "../../../../test/testkit/clients/uploads.ts";
 import {

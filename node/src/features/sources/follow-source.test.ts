@@ -143,7 +143,7 @@ test("files that were stored in part or rejected are reported, also after a rest
   expect(await noted({})).toBe("");
 });
 
-test("a hundred failing files do not block the others forever", async () => {
+test("a hundred failing files do not block the others forever", { tags: "system" }, async () => {
   await using folder = await tempDir("failing-source");
   const offered = join(folder.path, "offered");
   await mkdir(offered);

@@ -1,3 +1,4 @@
+/** @module-tag system */
 import { copyFile, rm, writeFile } from "node:fs/promises";
 import { expect, onTestFinished, test } from "vitest";
 import {

@@ -1,3 +1,4 @@
+/** @module-tag system */
 import { expect, test } from "vitest";
 import { randomFrom } from "../../../../test/testkit/seeded-random.ts";
 import { SCORER, WINDOW } from "../../search/query/ranking.ts";

@@ -75,17 +75,21 @@ async function paged(service: FederatedSearchService, request: Partial<Federated
 const LIMITS = [20, 20, 20, 30, 20, 90, ...Array.from({ length: 8 }, () => 100)];
 const dated = ({ url, timestamp }: Pick<FederatedHit, "url" | "timestamp">) => `${timestamp} ${url}`;
 
-test.each(SORT_ORDERS)("pages by %s reach the thousandth hit without repeats or gaps", async (sort) => {
-  const hits = await paged(federation(), { sort }, LIMITS);
-  expect(new Set(hits.map(({ url }) => url)).size).toBe(1_000);
-  if (sort === "relevance") {
-    const inLargeSteps = await paged(federation(), { sort }, [100, 100]);
-    expect(inLargeSteps.map(({ url }) => url)).toEqual(hits.slice(0, 200).map(({ url }) => url));
-  } else {
-    const single = await whole.search.search(federatedRequest("fern", { sort, limit: 1_000 }), SIGNAL);
-    expect(hits.map(dated)).toEqual(single.hits.map(dated));
-  }
-});
+test.each(SORT_ORDERS)(
+  "pages by %s reach the thousandth hit without repeats or gaps",
+  { tags: "system" },
+  async (sort) => {
+    const hits = await paged(federation(), { sort }, LIMITS);
+    expect(new Set(hits.map(({ url }) => url)).size).toBe(1_000);
+    if (sort === "relevance") {
+      const inLargeSteps = await paged(federation(), { sort }, [100, 100]);
+      expect(inLargeSteps.map(({ url }) => url)).toEqual(hits.slice(0, 200).map(({ url }) => url));
+    } else {
+      const single = await whole.search.search(federatedRequest("fern", { sort, limit: 1_000 }), SIGNAL);
+      expect(hits.map(dated)).toEqual(single.hits.map(dated));
+    }
+  },
+);
 
 test.each([
   ["newest", 2099],

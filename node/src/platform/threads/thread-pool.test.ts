@@ -36,38 +36,37 @@ test(
   DEADLINE_MS,
 );
 
-test(
-  "limits of work count neither a blocked thread nor a pause, and end loops and hangs",
-  async () => {
-    await using dir = await tempDir("pool");
-    const file = join(dir.path, "thread.mjs");
-    await writeFile(
-      file,
-      `import { handleCalls } from ${JSON.stringify(ANSWERING)};
+test("limits of work count neither a blocked thread nor a pause, and end loops and hangs", {
+  tags: "system",
+  timeout: DEADLINE_MS,
+}, async () => {
+  await using dir = await tempDir("pool");
+  const file = join(dir.path, "thread.mjs");
+  await writeFile(
+    file,
+    `import { handleCalls } from ${JSON.stringify(ANSWERING)};
      const block = (cell) => Atomics.wait(cell, 0, 0, 2000);
      const wait = (cell) => Atomics.waitAsync(cell, 0, 0).value;
      handleCalls(() => ({ block, wait, loop: () => { for (;;); } }), { name: "asked" });`,
-    );
-    type Call = "block" | "wait" | "loop";
-    const options = { url: pathToFileURL(file), name: "asked", workerData: undefined, threads: 1, queue: 1 };
-    const pool = new ThreadPool<Record<Call, (cell: Int32Array) => string>>(options);
-    await using _closed = { [Symbol.asyncDispose]: () => pool.close() };
-    const cell = new Int32Array(new SharedArrayBuffer(8));
-    const run = (call: Call) => pool.runWithin(call, cell, { cpuMs: 200, waitMs: 1_000 });
+  );
+  type Call = "block" | "wait" | "loop";
+  const options = { url: pathToFileURL(file), name: "asked", workerData: undefined, threads: 1, queue: 1 };
+  const pool = new ThreadPool<Record<Call, (cell: Int32Array) => string>>(options);
+  await using _closed = { [Symbol.asyncDispose]: () => pool.close() };
+  const cell = new Int32Array(new SharedArrayBuffer(8));
+  const run = (call: Call) => pool.runWithin(call, cell, { cpuMs: 200, waitMs: 1_000 });
 
-    await expect(run("loop")).rejects.toMatchObject({ code: "TOO_MUCH_WORK" });
-    await expect(run("wait")).rejects.toMatchObject({ code: "STALLED" });
-    // As in a read from a slow disk.
-    expect(await run("block")).toBe("timed-out");
+  await expect(run("loop")).rejects.toMatchObject({ code: "TOO_MUCH_WORK" });
+  await expect(run("wait")).rejects.toMatchObject({ code: "STALLED" });
+  // As in a read from a slow disk.
+  expect(await run("block")).toBe("timed-out");
 
-    const paused = run("wait");
-    // Both threads stand still, after counting has begun.
-    setTimeout(() => Atomics.wait(cell, 1, 0, 2_000), 300);
-    setTimeout(() => {
-      Atomics.store(cell, 0, 1);
-      Atomics.notify(cell, 0);
-    }, 500);
-    await expect(paused).resolves.toMatch(/ok|not-equal/);
-  },
-  DEADLINE_MS,
-);
+  const paused = run("wait");
+  // Both threads stand still, after counting has begun.
+  setTimeout(() => Atomics.wait(cell, 1, 0, 2_000), 300);
+  setTimeout(() => {
+    Atomics.store(cell, 0, 1);
+    Atomics.notify(cell, 0);
+  }, 500);
+  await expect(paused).resolves.toMatch(/ok|not-equal/);
+});

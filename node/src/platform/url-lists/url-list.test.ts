@@ -193,13 +193,14 @@ test("another binary file is refused with advice", () => {
 
 test.each(['"', ",", ',"a', " ", "\n", "(", "a.", "<a ", `${"a".repeat(4_000)} `])(
   "hostile input ends (%#)",
+  { tags: "system" },
   (part) => {
     const text = part.repeat(200_000 / part.length);
     for (const start of ["", "<html>"]) expect(readUrlList(`${start}${text}`).skipped.length).toBeLessThan(1_001);
   },
 );
 
-test("plain addresses are read like those that need the parser", () => {
+test("plain addresses are read like those that need the parser", { tags: "system" }, () => {
   const part = (...choices: readonly string[]) => fc.constantFrom(...choices);
   const host = part("a.org", "www.a-b.co.uk", "a.pdf", "a.lan", "xn--a.org", "1.2.3.org", "a-.org", "a.b.0x");
   const path = fc.array(part(..."/ / . .. a ? = & % %2e ~ + _ - .pdf https".split(" ")), { maxLength: 6 });

@@ -87,7 +87,7 @@ test.each([
   expect(css(before)).toBe(after);
 });
 
-test("a page with very many attributes is still rewritten", () => {
+test("a page with very many attributes is still rewritten", { tags: "system" }, () => {
   const repeated = (text: string) => text.repeat(300_000);
   expect(html(`<meta ${repeated("content=x 0123456789 ")}>`)).toMatch(/^<meta content=x 0123456789 /);
   expect(html(`<link rel="${repeated("a ")}" ${repeated("href=x ")}>`)).toContain(`href="${PREFIX}mp_/`);
@@ -237,7 +237,7 @@ test("a short page that repeats a long URL does not grow without limit", () => {
   expect(length).toBeLessThan(2 ** 22);
 });
 
-test("everything outside of tags stays unchanged, byte for byte", () => {
+test("everything outside of tags stays unchanged, byte for byte", { tags: "system" }, () => {
   const piece = fc.oneof(
     fc.string({ unit: "binary" }).map((text) => text.replaceAll("<", "")),
     fc.constantFrom(

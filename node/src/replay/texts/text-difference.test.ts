@@ -61,7 +61,7 @@ test("marks words of scripts without spaces", () => {
   ]);
 });
 
-test("both texts can be read from a comparison that exceeds the limits", () => {
+test("both texts can be read from a comparison that exceeds the limits", { tags: "system" }, () => {
   const lines = (step: number) => Array.from({ length: 4_000 }, (_, at) => `<p>line ${(at * step) % 4_001}`).join("");
   const words = (step: number) => Array.from({ length: 20_000 }, (_, at) => `w${(at * step) % 97}`).join(" ");
   for (const make of [lines, words]) {

@@ -13,18 +13,17 @@ const signal = new AbortController().signal;
 const HONEST = pdfFile({ pages: [["An honest page"]] });
 const DEADLINE_MS = 120_000;
 
-test(
-  "a document that exceeds the time or memory limit fails, and the next one is read",
-  async () => {
-    const endless = Buffer.from("BT /F1 12 Tf (x) Tj ET\n".repeat(8_000_000), "latin1");
-    const bomb = deflateSync(endless);
-    const read = reader.read(pdfFile({ pages: [[]], packedContent: bomb }), signal);
-    const next = reader.read(HONEST, signal);
-    await expect(read).rejects.toMatchObject({ name: "DocumentError", code: "TOO_MUCH" });
-    expect((await next).body.trim()).toBe("An honest page");
-  },
-  DEADLINE_MS,
-);
+test("a document that exceeds the time or memory limit fails, and the next one is read", {
+  tags: "system",
+  timeout: DEADLINE_MS,
+}, async () => {
+  const endless = Buffer.from("BT /F1 12 Tf (x) Tj ET\n".repeat(8_000_000), "latin1");
+  const bomb = deflateSync(endless);
+  const read = reader.read(pdfFile({ pages: [[]], packedContent: bomb }), signal);
+  const next = reader.read(HONEST, signal);
+  await expect(read).rejects.toMatchObject({ name: "DocumentError", code: "TOO_MUCH" });
+  expect((await next).body.trim()).toBe("An honest page");
+});
 
 test(
   "an aborted read returns at once, and the next document is read",
@@ -54,15 +53,19 @@ test.each([
   ["dictionaries", "3 0 obj\n<< /Type /Page "],
   ["arrays", "3 0 obj\n[ 1 2 3 4 5 6 7 8 "],
   ["strings", "3 0 obj\n(text "],
-])("a PDF with many unclosed %s, whose repair takes quadratic time, is ended at the limit", async (_name, part) => {
-  const strict = createDocumentReader({ ...DOCUMENT_LIMITS, cpuMs: 0, graceMs: 1_000 });
-  await using _end = { [Symbol.asyncDispose]: strict.end };
-  const read = strict.read(Buffer.from(`%PDF-1.7\n${part.repeat(20_000)}`), signal);
-  await expect(read).rejects.toMatchObject({
-    code: "TOO_MUCH",
-    message: expect.stringContaining("processor time") as string,
-  });
-});
+])(
+  "a PDF with many unclosed %s, whose repair takes quadratic time, is ended at the limit",
+  { tags: "system" },
+  async (_name, part) => {
+    const strict = createDocumentReader({ ...DOCUMENT_LIMITS, cpuMs: 0, graceMs: 1_000 });
+    await using _end = { [Symbol.asyncDispose]: strict.end };
+    const read = strict.read(Buffer.from(`%PDF-1.7\n${part.repeat(20_000)}`), signal);
+    await expect(read).rejects.toMatchObject({
+      code: "TOO_MUCH",
+      message: expect.stringContaining("processor time") as string,
+    });
+  },
+);
 
 /** Its second page has no text, and draws a shape a hundred million times. */
 function pdfWithEndlessDrawing(): Buffer {

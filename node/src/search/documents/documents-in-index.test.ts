@@ -1,4 +1,8 @@
-/** Documents among pages, from the indexer's thread to search results. */
+/**
+ * Documents among pages, from the indexer's thread to search results.
+ *
+ * @module-tag system
+ */
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { deflateSync } from "node:zlib";

@@ -1,4 +1,8 @@
-/** Extra threads change how long indexing takes, and nothing else. */
+/**
+ * Extra threads change how long indexing takes, and nothing else.
+ *
+ * @module-tag system
+ */
 import { expect, test } from "vitest";
 import { htmlOf, makePage } from "../../../../test/bench/synthetic-pages.ts";
 import { IDLE_THREAD } from "../../../../test/testkit/search/idle-thread.ts";

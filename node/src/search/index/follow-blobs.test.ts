@@ -1,3 +1,4 @@
+/** @module-tag system */
 import { expect, test } from "vitest";
 import { IDLE_THREAD as THREAD } from "../../../../test/testkit/search/idle-thread.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";

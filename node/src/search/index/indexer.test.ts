@@ -1,4 +1,8 @@
-/** Files that hang or crash the indexer's thread are set aside after three attempts; everything else stays searchable. */
+/**
+ * Files that hang or crash the indexer's thread are set aside after three attempts; everything else stays searchable.
+ *
+ * @module-tag system
+ */
 import { existsSync } from "node:fs";
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";

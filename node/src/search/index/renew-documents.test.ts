@@ -35,43 +35,42 @@ const REPORT = {
 };
 const LATER = { ...REPORT, timestamp: "20250101000000", revisit: true };
 
-test(
-  "after an upgrade, documents get their text, with all their captures, and nothing is found twice",
-  async () => {
-    await using dir = await tempDir("renewal");
-    const file = join(dir.path, "report.pdf");
-    {
-      // Without its bytes, the document is as the earlier version saw it.
-      await writeFile(file, "");
-      await using former = await openFullTextArchive({ dir: dir.path });
-      await former.add([
-        { ...REPORT, file },
-        { url: "https://www.example.org/", timestamp: "20240101000000", digest: "b" },
-      ]);
-      await former.add([LATER]);
-      expect((await former.ask("report")).hits).toHaveLength(1);
-    }
-    using database = new DatabaseSync(join(dir.path, "fulltext.db"));
-    database.exec("DELETE FROM meta WHERE key = 'documents'");
-    await writeFile(file, pdfFile({ pages: [["The lugworms of the harbour"]], title: "Lugworm report" }));
-    await using archive = await openFullTextArchive({ dir: dir.path });
-    const renewing = () => archive.events.flatMap((event) => (event.kind === "renewing" ? [event.files] : []));
-    await waitUntil("documents to be renewed", () => renewing().includes(0), { deadlineMs: DEADLINE_MS });
-    expect(renewing()).toEqual([2, 0]);
-    for (const q of ["lugworms", "report"]) {
-      const { hits, total } = await archive.ask(q);
-      expect([total, hits.length]).toEqual([1, 1]);
-      expect(hits[0]).toMatchObject({ title: "Lugworm report", captures: { count: 2 } });
-    }
-    expect(database.prepare("SELECT count(*) AS n FROM removed_docs WHERE in_postings = 1").get()).toEqual({ n: 0 });
-    // Withdrawing the files removes the text.
-    await archive.withdraw(1);
-    expect((await archive.ask("lugworms")).hits).toEqual([]);
-  },
-  DEADLINE_MS,
-);
+test("after an upgrade, documents get their text, with all their captures, and nothing is found twice", {
+  tags: "system",
+  timeout: DEADLINE_MS,
+}, async () => {
+  await using dir = await tempDir("renewal");
+  const file = join(dir.path, "report.pdf");
+  {
+    // Without its bytes, the document is as the earlier version saw it.
+    await writeFile(file, "");
+    await using former = await openFullTextArchive({ dir: dir.path });
+    await former.add([
+      { ...REPORT, file },
+      { url: "https://www.example.org/", timestamp: "20240101000000", digest: "b" },
+    ]);
+    await former.add([LATER]);
+    expect((await former.ask("report")).hits).toHaveLength(1);
+  }
+  using database = new DatabaseSync(join(dir.path, "fulltext.db"));
+  database.exec("DELETE FROM meta WHERE key = 'documents'");
+  await writeFile(file, pdfFile({ pages: [["The lugworms of the harbour"]], title: "Lugworm report" }));
+  await using archive = await openFullTextArchive({ dir: dir.path });
+  const renewing = () => archive.events.flatMap((event) => (event.kind === "renewing" ? [event.files] : []));
+  await waitUntil("documents to be renewed", () => renewing().includes(0), { deadlineMs: DEADLINE_MS });
+  expect(renewing()).toEqual([2, 0]);
+  for (const q of ["lugworms", "report"]) {
+    const { hits, total } = await archive.ask(q);
+    expect([total, hits.length]).toEqual([1, 1]);
+    expect(hits[0]).toMatchObject({ title: "Lugworm report", captures: { count: 2 } });
+  }
+  expect(database.prepare("SELECT count(*) AS n FROM removed_docs WHERE in_postings = 1").get()).toEqual({ n: 0 });
+  // Withdrawing the files removes the text.
+  await archive.withdraw(1);
+  expect((await archive.ask("lugworms")).hits).toEqual([]);
+});
 
-test("after an upgrade, revisits of other URLs get their text", async () => {
+test("after an upgrade, revisits of other URLs get their text", { tags: "system" }, async () => {
   await using dir = await tempDir("renewal");
   const original = { url: "https://old.example/", timestamp: "20190101000000", digest: "a" };
   const revisit = { ...original, url: "https://new.example/", revisit: true };
@@ -96,7 +95,7 @@ test("after an upgrade, revisits of other URLs get their text", async () => {
   expect(database.prepare("SELECT value FROM meta WHERE key = 'version'").get()?.["value"]).toMatch(/^8:/);
 });
 
-test("after an upgrade, a ledger exports the documents with revisits again", async () => {
+test("after an upgrade, a ledger exports the documents with revisits again", { tags: "system" }, async () => {
   await using dir = await tempDir("renewal");
   const file = join(dir.path, "ledger.db");
   const open = () => new Ledger(file, "source", { encode: () => Buffer.from("{}"), onFlush: () => {} });
@@ -136,7 +135,7 @@ test("after an upgrade, a ledger exports the documents with revisits again", asy
   expect(new Set(changes.map(({ rev }) => rev)).size).toBe(2);
 });
 
-test("after an upgrade, pages and the revisits of other URLs get their new text", async () => {
+test("after an upgrade, pages and the revisits of other URLs get their new text", { tags: "system" }, async () => {
   await using dir = await tempDir("renewal");
   const original = { url: "https://old.example/", timestamp: "20190101000000", digest: "a" };
   const list = join(dir.path, "captures.jsonl");

@@ -107,7 +107,7 @@ test("after any additions and removals, each term has its documents and position
 /** So many documents that the positions of a word are stored in chunks. */
 const MANY = 9_000;
 
-test("positions of common words are read from their chunks, also after merges and removals", () => {
+test("positions of common words are read from their chunks, also after merges and removals", { tags: "system" }, () => {
   const index = new Mirrored();
   const batches = [MANY, 40, MANY, 40, 40, 40, 40, 40];
   for (const [batch, size] of batches.entries()) {

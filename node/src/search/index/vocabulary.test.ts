@@ -33,7 +33,7 @@ test("cached words have the same terms as the analyser produces", () => {
   );
 });
 
-test("long words fill a vocabulary sooner than short ones", () => {
+test("long words fill a vocabulary sooner than short ones", { tags: "system" }, () => {
   const short = new Vocabulary();
   const long = new Vocabulary();
   for (let word = 0; word < 130_000; word += 1) {

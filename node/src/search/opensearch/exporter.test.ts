@@ -1,3 +1,4 @@
+/** @module-tag system */
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { pageEntry } from "../../../../test/testkit/search/page-entry.ts";

@@ -1,6 +1,8 @@
 /**
  * The index combines sets of documents, and skips matches and positions. Its results must be those of reading, testing
  * and scoring every text.
+ *
+ * @module-tag system
  */
 import fc from "fast-check";
 import { expect, test } from "vitest";

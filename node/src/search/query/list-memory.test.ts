@@ -1,3 +1,4 @@
+/** @module-tag system */
 import { expect, test } from "vitest";
 import { commonWords, fillDenseIndex } from "../../../../test/testkit/search/dense-index.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";

@@ -39,7 +39,7 @@ async function found(q: string, { search }: IndexInProcess = index): Promise<rea
   return hits.map(({ url }) => url).sort();
 }
 
-test("a phrase is found in exactly the pages that contain it", async () => {
+test("a phrase is found in exactly the pages that contain it", { tags: "system" }, async () => {
   const phrase = fc.array(fc.constantFrom(...new Set(WORDS)), { minLength: 2, maxLength: 5 });
   const asked = fc.asyncProperty(phrase, fc.boolean(), async (words, isInTitle) => {
     const wanted = ` ${words.join(" ")} `;

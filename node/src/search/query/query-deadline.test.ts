@@ -1,6 +1,8 @@
 /**
  * Any query ends soon after its deadline, and is marked as partial. The clock of these tests is the CPU time of this
  * thread, so that load on the machine does not matter.
+ *
+ * @module-tag system
  */
 import { expect, test } from "vitest";
 import { commonWords, fillDenseIndex } from "../../../../test/testkit/search/dense-index.ts";

@@ -24,7 +24,9 @@ function query(text: string): IndexQuery {
 const ENDLESS = query(Array.from({ length: 1_500_000 }, (_, n) => `w${n.toString(36)}`).join(" "));
 const OPTIONS = { readers: 1, softMs: 100, hardMs: 3_000, queue: 2 };
 
-test("a query past the hard deadline terminates its thread, and a new thread runs the next", async () => {
+test("a query past the hard deadline terminates its thread, and a new thread runs the next", {
+  tags: "system",
+}, async () => {
   await using dir = await tempDir("readers");
   const file = `${dir.path}/fulltext.db`;
   openWriter(file).close();

@@ -1,4 +1,8 @@
-/** Queries whose posting lists exceed the memory limit of one query. */
+/**
+ * Queries whose posting lists exceed the memory limit of one query.
+ *
+ * @module-tag system
+ */
 import { expect, test } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { makeDocument } from "../index/document.ts";

@@ -1,3 +1,4 @@
+/** @module-tag system */
 import { Tokenizer } from "htmlparser2";
 import { expect, test } from "vitest";
 import { visitMarkup } from "./html-tokenizer.ts";

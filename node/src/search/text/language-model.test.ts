@@ -1,3 +1,4 @@
+/** @module-tag system */
 import { createRequire } from "node:module";
 import { expect, test } from "vitest";
 import { loadLanguageModel } from "./language-model.ts";

@@ -89,7 +89,9 @@ async function askSimilar(url: string) {
   return { url: found?.url, characters };
 }
 
-test("a response for a volatile URL is found among long URLs, of which only a part is read", async () => {
+test("a response for a volatile URL is found among long URLs, of which only a part is read", {
+  tags: "system",
+}, async () => {
   const long = "x".repeat(50_000);
   const records = (count: number, path: string) =>
     Array.from({ length: count }, (_, index) => pageRecord(`https://long.example/${path}&${index}=${long}`));

@@ -1,4 +1,8 @@
-/** How a read replica takes lines of the primary's journal, into an archive of its own. */
+/**
+ * How a read replica takes lines of the primary's journal, into an archive of its own.
+ *
+ * @module-tag system
+ */
 import { cp } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";

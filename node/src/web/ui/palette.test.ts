@@ -53,7 +53,7 @@ function failuresOf(color: string): readonly string[] {
   return contrast("#fff", solidShade(color)) >= 4.5 ? ofThemes : [...ofThemes, `${color}: solid shade`];
 }
 
-test("extreme and random colours are readable in both themes", () => {
+test("extreme and random colours are readable in both themes", { tags: "system" }, () => {
   const random = randomFrom(testSeed());
   const steps = ["00", "01", "7f", "80", "fe", "ff"];
   const extremes = steps.flatMap((red) => steps.flatMap((green) => steps.map((blue) => `#${red}${green}${blue}`)));

@@ -31,49 +31,53 @@ test("a peer whose replaced pin still counts is one peer", () => {
 test.each([
   { peers: 4_000, policies: 0 },
   { peers: 1_000, policies: 16 },
-])("the documents of $peers peers with two pins and $policies policies fit into a Secret and a ConfigMap", (size) => {
-  const digest = (text: string) => createHash("sha256").update(text).digest("hex");
-  const ids = Array.from({ length: size.peers }, (_, place) => digest(`peer ${place}`)).sort();
-  const pinsOf = (id: string) => [1, 2].map((place) => `sha256:${digest(`${id} ${place}`)}`).sort();
-  const entries = ids.map((nodeID) => ({ nodeID, pins: pinsOf(nodeID), peerUID: digest(nodeID).slice(0, 36) }));
-  const peers = ids.map((nodeID) => ({
-    nodeID,
-    endpoints: [`https://${digest(nodeID).slice(0, 8)}.archive.example:8443`],
-    pins: pinsOf(nodeID),
-  }));
-  const policies = Array.from({ length: size.policies }, (_, place) => ({
-    name: `policy-${place}`,
-    peers: ids,
-    intervalSeconds: 3_600,
-  }));
-  const documents = new DocumentIssuer().issue({
-    node: effectiveNode(archiveNode({}), SETTINGS),
-    stored: { trust: undefined, federation: undefined, trustFloor: 0, federationFloor: 0 },
-    createdAt: "2026-11-23T00:00:00Z",
-    federation: {
-      trust: { members: { entries, revoked: [] }, trusted: entries, refused: 0 },
-      federation: { peers, policies },
-      policies: [],
-    } satisfies NodeFederation,
-    now: new Date("2026-11-24T00:00:00Z"),
-  });
-  const lengths = [documents.trust, documents.federation].map(({ text }) => text.length);
-  expect(Math.max(...lengths)).toBeGreaterThan(2 ** 20);
-  for (const { text, stored } of [documents.trust, documents.federation]) {
-    expect(stored.length).toBeLessThan(2 ** 20);
-    expect(fromStoredText(stored)).toBe(text);
-  }
-  // Pods of earlier releases end at their start when they find a compressed document under the name that they know.
-  const node = effectiveNode(archiveNode({}), SETTINGS);
-  const secret = trustSecret(node, documents.trust)["data"] as Record<string, string>;
-  const configMap = federationConfigMap(node, documents.federation)["data"] as Record<string, string>;
-  expect(Buffer.from(trustTextIn(secret) ?? "", "base64").toString()).toBe(documents.trust.stored);
-  expect("allowlist.json.br" in secret || "federation.json.br" in configMap).toBe(true);
-  expect([secret["allowlist.json"] ?? "", configMap["federation.json"] ?? ""]).toEqual([
-    "allowlist.json.br" in secret ? "" : Buffer.from(documents.trust.text).toString("base64"),
-    "federation.json.br" in configMap ? "" : documents.federation.text,
-  ]);
-});
+])(
+  "the documents of $peers peers with two pins and $policies policies fit into a Secret and a ConfigMap",
+  { tags: "system" },
+  (size) => {
+    const digest = (text: string) => createHash("sha256").update(text).digest("hex");
+    const ids = Array.from({ length: size.peers }, (_, place) => digest(`peer ${place}`)).sort();
+    const pinsOf = (id: string) => [1, 2].map((place) => `sha256:${digest(`${id} ${place}`)}`).sort();
+    const entries = ids.map((nodeID) => ({ nodeID, pins: pinsOf(nodeID), peerUID: digest(nodeID).slice(0, 36) }));
+    const peers = ids.map((nodeID) => ({
+      nodeID,
+      endpoints: [`https://${digest(nodeID).slice(0, 8)}.archive.example:8443`],
+      pins: pinsOf(nodeID),
+    }));
+    const policies = Array.from({ length: size.policies }, (_, place) => ({
+      name: `policy-${place}`,
+      peers: ids,
+      intervalSeconds: 3_600,
+    }));
+    const documents = new DocumentIssuer().issue({
+      node: effectiveNode(archiveNode({}), SETTINGS),
+      stored: { trust: undefined, federation: undefined, trustFloor: 0, federationFloor: 0 },
+      createdAt: "2026-11-23T00:00:00Z",
+      federation: {
+        trust: { members: { entries, revoked: [] }, trusted: entries, refused: 0 },
+        federation: { peers, policies },
+        policies: [],
+      } satisfies NodeFederation,
+      now: new Date("2026-11-24T00:00:00Z"),
+    });
+    const lengths = [documents.trust, documents.federation].map(({ text }) => text.length);
+    expect(Math.max(...lengths)).toBeGreaterThan(2 ** 20);
+    for (const { text, stored } of [documents.trust, documents.federation]) {
+      expect(stored.length).toBeLessThan(2 ** 20);
+      expect(fromStoredText(stored)).toBe(text);
+    }
+    // Pods of earlier releases end at their start when they find a compressed document under the name that they know.
+    const node = effectiveNode(archiveNode({}), SETTINGS);
+    const secret = trustSecret(node, documents.trust)["data"] as Record<string, string>;
+    const configMap = federationConfigMap(node, documents.federation)["data"] as Record<string, string>;
+    expect(Buffer.from(trustTextIn(secret) ?? "", "base64").toString()).toBe(documents.trust.stored);
+    expect("allowlist.json.br" in secret || "federation.json.br" in configMap).toBe(true);
+    expect([secret["allowlist.json"] ?? "", configMap["federation.json"] ?? ""]).toEqual([
+      "allowlist.json.br" in secret ? "" : Buffer.from(documents.trust.text).toString("base64"),
+      "federation.json.br" in configMap ? "" : documents.federation.text,
+    ]);
+  },
+);
 
 test("a document is issued again above another one that a retained volume has", () => {
   const issuer = new DocumentIssuer();

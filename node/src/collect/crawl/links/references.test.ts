@@ -147,13 +147,13 @@ test.each([
   expect(named("dash", xml)).toBe(expected);
 });
 
-test("a manifest that describes endless segments is cut off, and that is reported", () => {
+test("a manifest that describes endless segments is cut off, and that is reported", { tags: "system" }, () => {
   const { embedded, omissions } = read("dash", mpd(timeline('<S d="1" r="99999999999999999"/>')));
   expect(embedded).toHaveLength(100_000);
   expect(omissions).toEqual([{ kind: "stream", links: 0 }]);
 });
 
-test("a regular expression with endless groups of one name is passed over", () => {
+test("a regular expression with endless groups of one name is passed over", { tags: "system" }, () => {
   expect(named("script", `/${"(?<a>)|".repeat(300_000)}/; import("./a.js")`)).toBe("a.js");
 });
 

@@ -56,6 +56,7 @@ test.each([
 });
 
 test("a file that decompresses to gigabytes, or nests endlessly, is handled quickly", {
+  tags: "system",
   timeout: 60_000,
 }, async () => {
   const before = process.cpuUsage();
@@ -107,7 +108,7 @@ test("a page that shows a feed is not a list", async () => {
   expect((await read(`<!doctype html><textarea>${rss(LINK)}</textarea>`)).kind).toBeUndefined();
 });
 
-test("a sitemap may exceed 50,000 entries, and what does not fit is counted", async () => {
+test("a sitemap may exceed 50,000 entries, and what does not fit is counted", { tags: "system" }, async () => {
   const urls = Array.from({ length: 250_007 }, (_, index) => `https://example.org/${index}`);
   const { pages, omissions } = await read(urls.join("\n"));
   expect([pages.length, omissions]).toEqual([250_000, [{ kind: "list-entries", links: 7 }]]);

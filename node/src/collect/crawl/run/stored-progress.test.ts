@@ -2,6 +2,8 @@
  * What a crawl reports as done is in files that the archive gets, also when files are lost on the way.
  *
  * @module-tag linux
+ *
+ * @module-tag system
  */
 import { cp, readdir, readFile, rm, truncate } from "node:fs/promises";
 import { join } from "node:path";

@@ -19,7 +19,7 @@ function sharesOf(self: string, nodes: readonly string[]): readonly string[] {
   }
 }
 
-test("each site has one node, and sites move only to a node that joins", () => {
+test("each site has one node, and sites move only to a node that joins", { tags: "system" }, () => {
   const nodes = fc.uniqueArray(fc.string({ minLength: 8, maxLength: 8 }), { minLength: 2, maxLength: 9 });
   const property = fc.property(nodes, (all) => {
     const before = all.slice(1);

@@ -258,7 +258,7 @@ test("a member cannot close a site with pages that are in no file, or put its re
   expect(states()).toEqual(["waiting", "waiting", "waiting"]);
 });
 
-test("a file of many sites that changes its holders many times is read in linear time", () => {
+test("a file of many sites that changes its holders many times is read in linear time", { tags: "system" }, () => {
   const sites = names(20_000);
   const campaign = campaignOf(sites);
   campaign.status(A);
@@ -388,7 +388,9 @@ test("the remaining time is known when hundreds of sites end at once", () => {
   expect(campaign.view().progress.remainingSeconds).toBe(300);
 });
 
-test("after any reports, the view that followed them equals that of another member that reads them at once", () => {
+test("after any reports, the view that followed them equals that of another member that reads them at once", {
+  tags: "system",
+}, () => {
   const random = randomFrom(testSeed());
   const oneOf = <T>(all: readonly T[]) => all[Math.floor(random() * all.length)] as T;
   const sites = names(25);
@@ -417,7 +419,9 @@ test("after any reports, the view that followed them equals that of another memb
   }
 });
 
-test("100,000 sites are divided by capacity, a member that leaves moves only its own, and a report is cheap", () => {
+test("100,000 sites are divided by capacity, a member that leaves moves only its own, and a report is cheap", {
+  tags: "system",
+}, () => {
   const campaign = campaignOf(names(100_000));
   for (const [at, id] of MEMBERS.entries()) campaign.status(id, { capacity: at + 1 });
   const startMs = threadCpuMs();

@@ -1,4 +1,8 @@
-/** Members together, with the journal in memory and calls that go straight to a server. */
+/**
+ * Members together, with the journal in memory and calls that go straight to a server.
+ *
+ * @module-tag system
+ */
 
 import { createPublicKey, generateKeyPairSync, hash } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";

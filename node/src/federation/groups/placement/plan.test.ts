@@ -229,7 +229,7 @@ describe("random groups", () => {
     }
   });
 
-  it("come to rest, and a new member moves no copy", () => {
+  it("come to rest, and a new member moves no copy", { tags: "system" }, () => {
     for (let round = 0; round < 2_000; round += 1) {
       const group = randomGroup();
       const second = planPlacements(group, again(planPlacements(group, randomCollections())));

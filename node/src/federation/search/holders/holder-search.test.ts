@@ -1,4 +1,8 @@
-/** Searches of real indexes that hold copies of each other's files, compared with asking every archive. */
+/**
+ * Searches of real indexes that hold copies of each other's files, compared with asking every archive.
+ *
+ * @module-tag system
+ */
 import { hash } from "node:crypto";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";

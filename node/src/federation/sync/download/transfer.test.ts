@@ -47,7 +47,9 @@ function fetched(calls: Pick<ReturnType<typeof peer>, "stream">, windowMs = 60_0
   return fetchFile(deps, request, AbortSignal.timeout(60_000));
 }
 
-test("whichever byte arrives wrong, the file is refused, nothing of it is kept, and the next attempt starts from the beginning", async () => {
+test("whichever byte arrives wrong, the file is refused, nothing of it is kept, and the next attempt starts from the beginning", {
+  tags: "system",
+}, async () => {
   for (let at = 0; at < FILE.length; at += 1) {
     const flipped = Buffer.from(FILE);
     flipped[at] = (flipped[at] ?? 0) ^ 1;
@@ -59,7 +61,7 @@ test("whichever byte arrives wrong, the file is refused, nothing of it is kept, 
   await rm(file.path);
 });
 
-test("wherever the connection ends, the next attempt requests only the rest", async () => {
+test("wherever the connection ends, the next attempt requests only the rest", { tags: "system" }, async () => {
   for (let at = 1; at < FILE.length; at += 1) {
     await expect(fetched(peer(FILE, at)), `byte ${at}`).rejects.toMatchObject({ code: "CUT_OFF" });
     const rest = peer(FILE);
