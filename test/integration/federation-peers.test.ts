@@ -128,33 +128,37 @@ test("a peer whose archive has a new identity reports that, with a manifest that
   expect(made.body["spec"]).toEqual({ ...second?.spec, nodeID: CLAIMED });
 });
 
-test(
-  "a peer that references an ArchiveNode follows its address and, when that node is recreated, its key",
-  async () => {
-    await write("to-beta", { nodeRef: { name: "beta" } });
-    const before = (await world.node("beta"))?.status?.nodeID ?? "";
-    await waitUntil("beta's key", async () => (await trusted()).includes(before), DEADLINE);
-    await world.edit("ArchiveNode", "beta", { spec: { endpoint: { advertised: "https://beta.example" } } });
-    await waitUntil("beta's new address", async () => (await federation()).includes("beta.example"), DEADLINE);
-    await world.remove("ArchiveNode", "beta");
-    expect((await reason("to-beta", "Accepted", "NodeNotFound")).message).toContain("create it or correct the name");
-    await waitUntil("the old key to go", async () => !(await trusted()).includes(before), DEADLINE);
-    const isGone = async () => (await world.get("Secret", "beta-identity")) === undefined;
-    await waitUntil("the identity to be gone", isGone, DEADLINE);
-    await world.ready("beta");
-    const after = (await world.node("beta"))?.status?.nodeID ?? "";
-    expect(after).not.toBe(before);
-    await waitUntil("beta's new key", async () => (await trusted()).includes(after), DEADLINE);
-    await waitUntil("beta's Service again", async () => !(await federation()).includes("beta.example"), DEADLINE);
-  },
-  TEST_MS,
-);
+test("a peer that references an ArchiveNode follows its address and, when that node is recreated, its key", {
+  tags: "system",
+  timeout: TEST_MS,
+}, async () => {
+  await write("to-beta", { nodeRef: { name: "beta" } });
+  const before = (await world.node("beta"))?.status?.nodeID ?? "";
+  await waitUntil("beta's key", async () => (await trusted()).includes(before), DEADLINE);
+  await world.edit("ArchiveNode", "beta", { spec: { endpoint: { advertised: "https://beta.example" } } });
+  await waitUntil("beta's new address", async () => (await federation()).includes("beta.example"), DEADLINE);
+  await world.remove("ArchiveNode", "beta");
+  expect((await reason("to-beta", "Accepted", "NodeNotFound")).message).toContain("create it or correct the name");
+  await waitUntil("the old key to go", async () => !(await trusted()).includes(before), DEADLINE);
+  const isGone = async () => (await world.get("Secret", "beta-identity")) === undefined;
+  await waitUntil("the identity to be gone", isGone, DEADLINE);
+  await world.ready("beta");
+  const after = (await world.node("beta"))?.status?.nodeID ?? "";
+  expect(after).not.toBe(before);
+  await waitUntil("beta's new key", async () => (await trusted()).includes(after), DEADLINE);
+  await waitUntil("beta's Service again", async () => !(await federation()).includes("beta.example"), DEADLINE);
+});
 
 const poll = <T>(read: () => Promise<T> | T) => expect.poll(read, { timeout: DEADLINE.deadlineMs, interval: 100 });
 const statusOf = async (name: string) => (await world.get<FederationPeer & KubeObject>("FederationPeer", name))?.status;
 const trustedBy = async (node: string, place: ArchiveNamespace = world) =>
   (await federationObjects({ ...world, ...place }).trust(node)).entries.map(({ nodeID }) => nodeID);
 const idOf = async (place: ArchiveNamespace, node: string) => (await place.node(node))?.status?.nodeID ?? "";
+
+test("a peer that references an ArchiveNode gets its key", async () => {
+  await write("to-beta", { nodeRef: { name: "beta" } });
+  await poll(() => trustedBy("alpha")).toContain(await idOf(world, "beta"));
+});
 
 test("ArchiveNodes of different namespaces trust each other only while both name each other", async () => {
   await other.ready("museum");
