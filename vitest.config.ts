@@ -88,7 +88,7 @@ export default defineConfig({
         setupFiles: ["test/run/record-processor-time.ts", "test/testkit/setup/buffer-equality.ts"],
         runner: "test/testkit/simulation/runner.ts",
         // Nodes make much short-lived garbage.
-        execArgv: ["--max-semi-space-size=64", "--min-semi-space-size=64", "--single-threaded-gc"],
+        execArgv: ["--max-semi-space-size=64", "--min-semi-space-size=64", "--heap-growing-percent=200"],
         env: { ARCHIVE_NODE_CHROMIUM: "/nonexistent", TZ: "UTC" },
       }),
       project("integration", INTEGRATION_TESTS, 180_000, {

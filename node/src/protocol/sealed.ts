@@ -4,7 +4,7 @@
  * them.
  */
 
-import { createHmac, hkdfSync, type KeyObject, randomBytes, timingSafeEqual } from "node:crypto";
+import { createHmac, createSecretKey, hkdfSync, type KeyObject, randomBytes, timingSafeEqual } from "node:crypto";
 import { DAY_MS } from "../contract/time-units.ts";
 import { ASFP_LIMITS } from "./limits.ts";
 
@@ -37,14 +37,16 @@ export interface SessionOf {
 }
 
 /** The last key of each purpose. A running download checks its session again and again, and deriving a key is slow. */
-const lastKeys = new WeakMap<KeyObject, Partial<Record<Purpose, { readonly day: number; readonly key: Uint8Array }>>>();
+const lastKeys = new WeakMap<KeyObject, Partial<Record<Purpose, { readonly day: number; readonly key: KeyObject }>>>();
 
-function dayKey(serviceKey: KeyObject, purpose: Purpose, day: number): Uint8Array {
+function dayKey(serviceKey: KeyObject, purpose: Purpose, day: number): KeyObject {
   const known = lastKeys.get(serviceKey);
   const last = known?.[purpose];
   if (last?.day === day) return last.key;
   const secret = serviceKey.export({ type: "pkcs8", format: "der" });
-  const key = new Uint8Array(hkdfSync("sha256", secret, "", `asfp-v1/${purpose}-key ${day}`, MAC_BYTES));
+  const key = createSecretKey(
+    new Uint8Array(hkdfSync("sha256", secret, "", `asfp-v1/${purpose}-key ${day}`, MAC_BYTES)),
+  );
   lastKeys.set(serviceKey, { ...known, [purpose]: { day, key } });
   return key;
 }

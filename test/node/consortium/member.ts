@@ -2,12 +2,14 @@
 import { existsSync } from "node:fs";
 import { cp, open, readFile, rm, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { Agent, type Dispatcher, interceptors, request } from "undici";
 import type { CopyMap } from "../../../node/src/contract/copy-map.ts";
 import { ensureLocalIdentity } from "../../../node/src/federation/identity/local-identity.ts";
 import { type LoggedIn, logIn } from "../../testkit/clients/logged-in.ts";
 import { peersOf, sendNodeCommand } from "../../testkit/clients/running-node.ts";
 import { type SampleFile, sha256Of } from "../../testkit/clients/uploads.ts";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { isSimulated } from "../../testkit/simulation/core/simulation.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import type { Audience } from "./model.ts";
 import type { Access, Collection } from "./steps.ts";
@@ -41,6 +43,8 @@ const LOG_CHARS = 2_000;
 /** Each side may call the addresses that it learns of the other. Among the archives, those would bypass the partitions. */
 const HOSTS = { archive: "127.0.0.1", newcomer: "127.0.0.2" } as const;
 
+const newClient = (): Dispatcher => new Agent().compose(interceptors.redirect({ maxRedirections: 20 }));
+
 export class Member {
   readonly dataDir: string;
   /** Has the keys and the access token, which outlive the volumes. */
@@ -51,6 +55,7 @@ export class Member {
   readonly #side: keyof typeof HOSTS;
   #node: ArchiveNodeProcess | undefined;
   #person: LoggedIn | undefined;
+  #client = newClient();
   #newsAccess: Access = "Public";
   nodeId = "";
   /** The present one and all former ones. */
@@ -121,17 +126,19 @@ export class Member {
     this.#formerLog = this.log;
     this.#node = undefined;
     this.#person = undefined;
+    this.#client = newClient();
   }
 
   async call(audience: Audience, path: string, options: Request = {}): Promise<Reply> {
     const { webUrl, token } = await this.start();
     const authorization = audience === "staff" && { authorization: `Bearer ${token}` };
-    // A node that was suspended or busy closes an idle connection without reading the request that has just arrived on it.
-    const headers = { ...options.headers, ...authorization, connection: "close" };
+    // A real node that was suspended or busy closes an idle connection without reading the request that has just arrived on it.
+    const reset = !isSimulated();
+    const headers = { ...options.headers, ...authorization };
     try {
-      const response = await fetch(`${webUrl}${path}`, { ...options, headers });
-      const body = await response.arrayBuffer().catch(() => undefined);
-      return { status: response.status, ...(body && { body: Buffer.from(body) }) };
+      const response = await request(`${webUrl}${path}`, { ...options, headers, dispatcher: this.#client, reset });
+      const body = await response.body.arrayBuffer().catch(() => undefined);
+      return { status: response.statusCode, ...(body && { body: Buffer.from(body) }) };
     } catch (error) {
       const cause = error instanceof Error ? (error.cause ?? error) : error;
       return { status: 0, failure: `${String(cause)}; the log ends with\n${this.log.slice(-LOG_CHARS)}` };
