@@ -2,7 +2,17 @@
 import { output } from "../../tools/scripts/command.mjs";
 import { PlainError } from "../../tools/scripts/steps.mjs";
 
-export const LAYERED_FOLDERS = ["crds", "kube-runtime", "kubectl", "node", "operator", "test"];
+export const LAYERED_FOLDERS = [
+  "build",
+  "crds",
+  "demo",
+  "kube-runtime",
+  "kubectl",
+  "node",
+  "operator",
+  "test",
+  "tools",
+];
 
 /** dependency-cruiser succeeds even if it finds no files; far fewer than this means that it is misconfigured. */
 const FEWEST_MODULES = 60;

@@ -54,6 +54,11 @@ test("an aborted wait names its cause", async () => {
   await expect(delay(60_000, 0, { signal: AbortSignal.timeout(1) })).rejects.toMatchObject(aborted);
 });
 
+test("a module loads within one turn of the event loop", async () => {
+  const loaded = import(new URL("../core/links.ts?again", import.meta.url).href).then(() => "loaded");
+  expect(await Promise.race([loaded, nextTurn("too late")])).toBe("loaded");
+});
+
 test("random values differ, and keys sign", () => {
   expect(randomUUID()).toMatch(/^[\da-f]{8}-[\da-f]{4}-4[\da-f]{3}-[89ab][\da-f]{3}-[\da-f]{12}$/);
   expect(new Set(randomBytes(100_000).subarray(50_000)).size).toBe(256);
