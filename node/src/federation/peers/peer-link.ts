@@ -244,8 +244,9 @@ export class PeerLink {
     }
     if (this.#pause !== undefined && nowMs() < this.#pause.untilMs) throw this.#pause.error;
     const closed = this.#breaker.enter(nowMs());
-    if (closed !== undefined && !ignoresBreaker)
-      throw new PeerError("BREAKER_OPEN", { retryAfterMs: closed.waitMs, last: closed.last });
+    // Its outcome is not recorded, because the breaker would take it for that of its trial call.
+    if (closed !== undefined && ignoresBreaker) return work();
+    if (closed !== undefined) throw new PeerError("BREAKER_OPEN", { retryAfterMs: closed.waitMs, last: closed.last });
     try {
       const result = await work();
       const wasUnreachable = this.breaker !== "closed";
