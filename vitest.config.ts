@@ -87,9 +87,8 @@ export default defineConfig({
         exclude: configDefaults.exclude,
         setupFiles: ["test/run/record-processor-time.ts", "test/testkit/setup/buffer-equality.ts"],
         runner: "test/testkit/simulation/runner.ts",
-        // Nodes make much short-lived garbage.
-        execArgv: ["--max-semi-space-size=64", "--min-semi-space-size=64", "--heap-growing-percent=200"],
-        env: { ARCHIVE_NODE_CHROMIUM: "/nonexistent", TZ: "UTC" },
+        execArgv: FEWER_COLLECTIONS,
+        env: { TZ: "UTC" },
       }),
       project("integration", INTEGRATION_TESTS, 180_000, {
         globalSetup: [

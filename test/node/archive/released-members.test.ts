@@ -36,10 +36,7 @@ async function expectToFollow(primary: SyncNode, replica: SyncNode, name: string
 }
 
 for (const commit of releasesSince("9619e632")) {
-  const tags = commit === "9619e632" ? [] : ["full"];
-
   test(`members of ${commit} and of this version work together, and the secrets, blocks and revocations of the earlier one outlive its volume and token`, {
-    tags,
     timeout: 600_000,
   }, async () => {
     await using site = await startWebsite({ [`/hook/${SECRET_WORD}`]: "ok" });

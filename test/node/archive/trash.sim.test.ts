@@ -270,24 +270,6 @@ test("a peer's requests reach the files and pages of collections and files in th
   expect(await Promise.all(third.urls.map((url) => library.shows("default", url)))).toEqual([false, true]);
 });
 
-test("of a restore and an erasure at the same moment, exactly one succeeds", SYSTEM, async () => {
-  await using cleanUp = new AsyncDisposableStack();
-  const { library } = await MirrorArchive.startAll(cleanUp, "library");
-  const { place, api } = library;
-  for (const [at, file] of [first, second, third, fileOf("fourth")].entries()) {
-    const name = `papers${at}`;
-    await place.ask("collection-add", { name, access: "Public" });
-    await library.upload(name, file);
-    const path = at < 2 ? `/api/v1/trash/${name}` : trashPath(file, name);
-    await (at < 2 ? place.ask("collection-remove", { name, trash: true }) : trash(api, file, name));
-    const restoring = () => api.send("POST", `${path}/restore`);
-    const early = at % 2 === 0 ? restoring() : undefined;
-    const [erased, restored] = await Promise.all([api.send("DELETE", path), early ?? restoring()]);
-    expect([erased.status, restored.status].toSorted((a, b) => a - b)).toEqual([204, 404]);
-    expect(await library.shows(name, file.urls[0])).toBe(restored.status === 204);
-  }
-});
-
 test(
   "a collection that a rollback puts into the trash again is kept while its holder knows better",
   SYSTEM,

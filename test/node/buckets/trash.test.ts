@@ -138,9 +138,7 @@ test("a file in a bucket stays there until it is erased, and goes into the trash
 });
 
 for (const commit of releasesSince("9619e632")) {
-  const tags = commit === "9619e632" ? [] : ["full"];
-
-  test(`a replica of ${commit} hides what is in the trash, and shows it after the restore`, { tags }, async () => {
+  test(`a replica of ${commit} hides what is in the trash, and shows it after the restore`, async () => {
     await using members = await archiveMembers(2);
     const [primary, replica] = members.places as [SyncNode, SyncNode];
     replica.program = await releasedProgram(commit);
@@ -161,7 +159,7 @@ for (const commit of releasesSince("9619e632")) {
     await until(2);
   });
 
-  test(`a mirror of ${commit} hides what is in the trash`, { tags }, async () => {
+  test(`a mirror of ${commit} hides what is in the trash`, async () => {
     await using cleanUp = new AsyncDisposableStack();
     const { owner, holder } = await MirrorArchive.startAll(
       cleanUp,

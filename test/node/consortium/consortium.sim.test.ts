@@ -25,7 +25,7 @@ test("short: every claim agrees with the model and the disks, and two runs have 
   expect(await run(SEED, SHORT)).toEqual(await run(SEED, SHORT));
 });
 
-test.for(FURTHER_SEEDS)("short, with seed %i", { tags: "full" }, (seed) => run(seed, SHORT));
+test.for(FURTHER_SEEDS)("short, with seed %i", { tags: "full" }, async (seed) => void (await run(seed, SHORT)));
 
 test("long: every claim agrees with the model and the disks", { tags: "full", timeout: 3_600_000 }, () =>
   run(SEED, LONG),

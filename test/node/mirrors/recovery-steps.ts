@@ -1,3 +1,4 @@
+/** How the tests of a recovery mirror, delete and recover collections. */
 import { expect } from "vitest";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";

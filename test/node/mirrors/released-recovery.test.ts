@@ -1,3 +1,8 @@
+/**
+ * An owner gets back what it deleted from a mirror that runs a released program.
+ *
+ * @module-tag system
+ */
 import { expect, test } from "vitest";
 import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
 import { killable, MirrorArchive } from "../../testkit/federation/mirror-archives.ts";

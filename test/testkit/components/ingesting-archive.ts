@@ -1,3 +1,4 @@
+/** The parts of an archive that store, parse and list files, with their threads. */
 import { Registry } from "prom-client";
 import { catalogFiles } from "../../../node/src/archive/catalog/calls.ts";
 import { CaptureIndex } from "../../../node/src/archive/catalog/capture-index.ts";

@@ -1,9 +1,18 @@
 /** Vitest's runner for the project `simulation`. Each file gets a simulation, and each failure the command that repeats it. */
 import "./install.ts";
 import { relative } from "node:path";
-import { expect, type RunnerTask, type RunnerTestFile, type RunnerTestSuite, TestRunner } from "vitest";
+import {
+  expect,
+  type RunnerTask,
+  type RunnerTestCase,
+  type RunnerTestFile,
+  type RunnerTestSuite,
+  TestRunner,
+  vi,
+} from "vitest";
 import { shellLine } from "../../../tools/scripts/shell-line.mjs";
 import { chosenSeed } from "../seeded-random.ts";
+import { refuse } from "./builtins/replace.ts";
 import { beginSimulation, endSimulation, type Simulation, simulation } from "./core/simulation.ts";
 import { poll } from "./poll.ts";
 
@@ -11,6 +20,7 @@ import { poll } from "./poll.ts";
 const SETTINGS = ["ARCHIVE_TEST_FULL", "ARCHIVE_TEST_STALLS"];
 
 Object.assign(expect, { poll });
+refuse(vi, ["waitFor", "waitUntil", "useFakeTimers"]);
 
 // biome-ignore lint/style/noDefaultExport: Vitest requires it
 export default class SimulationRunner extends TestRunner {
@@ -31,6 +41,12 @@ export default class SimulationRunner extends TestRunner {
   override onBeforeRunTask(test: RunnerTask): Promise<void> {
     this.#beforeTest = simulation();
     return super.onBeforeRunTask(test);
+  }
+
+  override onAfterTryTask(test: RunnerTestCase): void {
+    const [refusal] = simulation().refusals.splice(0);
+    if (refusal !== undefined) throw refusal;
+    super.onAfterTryTask(test);
   }
 
   override onAfterRunTask(test: RunnerTask): void {

@@ -7,6 +7,7 @@ import { background } from "../../../node/src/platform/scheduling/background.ts"
 import { peersOf } from "../clients/running-node.ts";
 import { sampleFile } from "../clients/uploads.ts";
 import { startNodePair, startSyncNode, stopNodes, untilCopied, upload } from "../federation/sync-nodes.ts";
+import { simulation } from "./core/simulation.ts";
 import { world } from "./world.ts";
 
 afterEach(stopNodes);
@@ -73,4 +74,5 @@ test("a skip runs periodic work once, and leaves the deadline of a request runni
 test("what is not simulated fails", () => {
   expect(() => spawn("true", [])).toThrow("is not simulated");
   expect(() => new Socket().connect(`${tmpdir()}/socket`)).toThrow("is not simulated");
+  expect(simulation().refusals.splice(0)).toHaveLength(2);
 });

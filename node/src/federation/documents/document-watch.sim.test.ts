@@ -1,4 +1,4 @@
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { world } from "../../../../test/testkit/simulation/world.ts";
 import type { PeerCalls } from "../peers/peer-calls.ts";
 import { DocumentTags, DocumentWaits, waitFor } from "./document-tags.ts";
@@ -119,5 +119,5 @@ test("a peer without tags is followed with one long poll of its own route", asyn
   expect((await advance(60)).pulls).toBe(0);
   peers.owner.change("c7");
   expect((await advance(3)).polls).toBe(1);
-  await vi.waitFor(() => expect(held.get("c7")).toBe(2));
+  await expect.poll(() => held.get("c7"), { timeout: 1_000 }).toBe(2);
 });

@@ -7,7 +7,7 @@ import { parentPort, workerData } from "node:worker_threads";
 /** The connection of a worker to the thread that started it. */
 export interface ParentPort {
   postMessage(message: unknown): void;
-  on(event: "message", listener: (message: never) => void): unknown;
+  on<Message>(event: "message", listener: (message: Message) => void): unknown;
   close(): void;
 }
 

@@ -1,6 +1,7 @@
 /** The result of `open` from `node:fs/promises`. */
 import fs, { type ReadStream, type StatOptions, type WriteStream } from "node:fs";
 import { createInterface, type Interface } from "node:readline";
+import { callbackify } from "node:util";
 import type { WorkKind } from "../core/event-loop.ts";
 import { later } from "../core/simulation.ts";
 import { systemError } from "./replace.ts";
@@ -37,7 +38,7 @@ export class FileHandle implements AsyncDisposable {
     return this.writeFile(content);
   }
 
-  readFile(encoding?: BufferEncoding): Promise<string | Buffer> {
+  readFile(encoding: BufferEncoding | null = null): Promise<string | Buffer> {
     return this.#call(() => fs.readFileSync(this.fd, encoding));
   }
 
@@ -85,7 +86,7 @@ export class FileHandle implements AsyncDisposable {
     return this.close();
   }
 
-  readonly #closeStream = (_fd: number, done: (error?: unknown) => void): void => void this.close().then(done, done);
+  readonly #closeStream = callbackify((_fd: number) => this.close());
 
   #call<T>(work: () => T, kind: WorkKind = "file"): Promise<T> {
     const result = later(kind, () => {

@@ -1,6 +1,6 @@
 /** Real files. An asynchronous call does its work synchronously, at a moment that the seed decides. Nothing is flushed. */
 import fs, { type PathLike, type StatOptions } from "node:fs";
-import { currentThread, later, simulation } from "../core/simulation.ts";
+import { callBackLater, currentThread, later, simulation } from "../core/simulation.ts";
 import { type Content, FileHandle } from "./file-handle.ts";
 import { noticeChange, withVirtualTimes } from "./file-times.ts";
 import { type AnyFunction, refuse, replace } from "./replace.ts";
@@ -69,14 +69,14 @@ const writeWith =
     await handle.writeFile(content, encoding);
   };
 
-const callSync = (name: string, args: readonly unknown[]): Promise<unknown> =>
-  later("file", () => (Reflect.get(fs, `${name}Sync`) as AnyFunction)(...args));
+const callSync = (name: string, args: readonly unknown[]): unknown =>
+  (Reflect.get(fs, `${name}Sync`) as AnyFunction)(...args);
 
 const withCallback =
   (name: string) =>
   (...args: unknown[]): void => {
     const done = args.pop() as AnyFunction;
-    callSync(name, args).then((result) => done(null, result, args[1]), done);
+    callBackLater("file", () => [callSync(name, args), args[1]], done);
   };
 
 export function simulateFiles(): void {
@@ -97,7 +97,8 @@ export function simulateFiles(): void {
       withVirtualTimes({ path: openFiles.get(fd)?.path ?? "", fd }, real.fstatSync(fd, options)),
   });
   for (const name of WITH_CALLBACKS) replace(fs, { [name]: withCallback(name) });
-  for (const name of WITH_PROMISES) replace(fs.promises, { [name]: (...args: unknown[]) => callSync(name, args) });
+  for (const name of WITH_PROMISES)
+    replace(fs.promises, { [name]: (...args: unknown[]) => later("file", () => callSync(name, args)) });
   replace(fs.promises, { open, writeFile: writeWith("w"), appendFile: writeWith("a") });
   refuse(fs.promises, ["glob", "opendir", "watch"]);
   refuse(fs, ["openAsBlob", "watch", "watchFile"]);

@@ -17,6 +17,7 @@ interface ServerInternals {
   _connections: number;
   _emitCloseIfDrained: () => void;
   readonly _unref: boolean;
+  readonly allowHalfOpen: boolean;
 }
 
 interface ServerHandle {
@@ -36,6 +37,8 @@ export function setServerHandle(server: Server, { address, close, setReferenced 
     getsockname: (result: object) => void Object.assign(result, address),
   };
 }
+
+export const allowsHalfOpen = (server: Server): boolean => (server as unknown as ServerInternals).allowHalfOpen;
 
 /** Makes `close` wait for the connection. @returns false if the server has `maxConnections` already */
 export function countConnection(server: Server, socket: Duplex): boolean {

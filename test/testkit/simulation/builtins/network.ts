@@ -4,9 +4,9 @@ import dns, { type LookupAddress } from "node:dns";
 import { existsSync, rmSync, writeFileSync } from "node:fs";
 import net, { isIP, isIPv6, type LookupFunction, type Server } from "node:net";
 import { resolve } from "node:path";
-import { currentThread, later, perSimulation, simulation } from "../core/simulation.ts";
+import { callBackLater, currentThread, later, perSimulation, simulation } from "../core/simulation.ts";
 import type { Thread } from "../core/thread.ts";
-import { countConnection, setServerHandle } from "./internals.ts";
+import { allowsHalfOpen, countConnection, setServerHandle } from "./internals.ts";
 import { type AnyFunction, refuse, replace, systemError } from "./replace.ts";
 import { addressInfo } from "./socket.ts";
 import { TcpSocket } from "./tcp-socket.ts";
@@ -48,10 +48,8 @@ const lookup = (host: string, options?: { readonly all?: boolean }): Promise<unk
 function lookupWithCallback(host: string, ...args: unknown[]): void {
   const done = args.pop() as AnyFunction;
   const { all = false } = (args[0] ?? {}) as { readonly all?: boolean };
-  later("network", () => addressOf(host)).then(
-    (found) => (all ? done(null, [found]) : done(null, found.address, found.family)),
-    done,
-  );
+  const resultsOf = (found: LookupAddress): unknown[] => (all ? [[found]] : [found.address, found.family]);
+  callBackLater("network", () => resultsOf(addressOf(host)), done);
 }
 
 /** The arguments of `listen` and `connect`, in any of their forms. */
@@ -132,8 +130,7 @@ function request(client: TcpSocket, findListener: () => Listener | undefined, na
 
 /** The kernel completes the connection, even while the server's process is suspended. */
 function accept(client: TcpSocket, { server, thread }: Listener): void {
-  const socket = Object.assign(new TcpSocket({ allowHalfOpen: Reflect.get(server, "allowHalfOpen") === true }), {
-    server,
+  const socket = Object.assign(new TcpSocket({ allowHalfOpen: allowsHalfOpen(server) }), {
     localAddress: client.remoteAddress,
     localPort: client.remotePort,
     remoteAddress: client.localAddress,

@@ -133,6 +133,7 @@ export function simulateProcesses(program: Program): void {
       );
     });
   replace(childProcess, { spawn, execFile: Object.assign(execFile, { [promisify.custom]: promised }) });
+  // A synchronous child, such as a test's check for a tool, takes no virtual time.
   refuse(childProcess, ["exec", "fork"]);
   simulateOwnProcess();
 }

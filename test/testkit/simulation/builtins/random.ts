@@ -1,7 +1,7 @@
 /** Random numbers and keys from the seed. They are not secret. */
 import crypto, { type KeyPairKeyObjectResult } from "node:crypto";
-import { later, simulation } from "../core/simulation.ts";
-import { notSimulated, replace } from "./replace.ts";
+import { callBackLater, simulation } from "../core/simulation.ts";
+import { type AnyFunction, notSimulated, replace } from "./replace.ts";
 
 /** What precedes the 32 bytes of a private key in PKCS #8 (RFC 8410, RFC 5915). */
 const KEY_PREFIXES: Readonly<Record<string, string>> = {
@@ -30,11 +30,8 @@ function generateKeyPairSync(type: string, options?: { readonly namedCurve?: str
 }
 
 function pbkdf2(...args: unknown[]): void {
-  const done = args.pop() as (error: unknown, key?: Buffer) => void;
-  later("file", () => crypto.pbkdf2Sync(...(args as Parameters<typeof crypto.pbkdf2Sync>))).then(
-    (key) => done(null, key),
-    done,
-  );
+  const done = args.pop() as AnyFunction;
+  callBackLater("file", () => [crypto.pbkdf2Sync(...(args as Parameters<typeof crypto.pbkdf2Sync>))], done);
 }
 
 export function simulateRandomness(): void {

@@ -1,6 +1,6 @@
 /** Replaces members of Node's modules for the times in which a simulation runs. Modules may keep references to them. */
 import { promisify } from "node:util";
-import { isSimulated } from "../core/simulation.ts";
+import { isSimulated, simulation } from "../core/simulation.ts";
 
 export type AnyFunction = (this: unknown, ...args: unknown[]) => unknown;
 type Replacement = ((...args: never[]) => unknown) | (new (...args: never[]) => object);
@@ -44,8 +44,11 @@ export function refuse(owner: object, names: readonly string[]): void {
   }
 }
 
-export const notSimulated = (what: string): Error =>
-  new Error(`${what} is not simulated: move the test to a file whose name does not end in .sim.test.ts`);
+export function notSimulated(what: string): Error {
+  const error = new Error(`${what} is not simulated: move the test to a file whose name does not end in .sim.test.ts`);
+  simulation().refusals.push(error);
+  return error;
+}
 
 export const systemError = (syscall: string, code: string, subject = ""): Error =>
   Object.assign(new Error(`${syscall} ${code} ${subject}`.trim()), { syscall, code });

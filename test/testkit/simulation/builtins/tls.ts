@@ -37,7 +37,7 @@ class TlsSocket extends Socket {
   readonly encrypted = true;
   readonly alpnProtocol = "http/1.1";
   authorized = false;
-  readonly #carrier: Duplex & Partial<Socket>;
+  readonly #carrier: Duplex & Partial<Omit<Socket, keyof Duplex>>;
   readonly #onHello: (hello: Hello) => Hello;
   #received = Buffer.alloc(0);
   #peer: Hello | undefined;
@@ -170,7 +170,7 @@ function accept(server: tls.Server, settings: TlsServerSettings, carrier: Duplex
     socket.off("error", onError).on("error", () => {});
     socket.authorized = isSignedBy(ca, socket.getPeerX509Certificate());
     if (requestCert && rejectUnauthorized && !socket.authorized) socket.destroy();
-    else server.emit("secureConnection", Object.assign(socket, { server }));
+    else server.emit("secureConnection", socket);
   });
 }
 

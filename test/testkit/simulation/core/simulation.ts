@@ -1,6 +1,6 @@
 /** The state of one simulation. A process has at most one at a time, and without one Node's modules work as usual. */
 import { createCipheriv, hash } from "node:crypto";
-import { appendFileSync, mkdtempSync, realpathSync, rmSync, statfsSync } from "node:fs";
+import { accessSync, appendFileSync, constants, mkdtempSync, realpathSync, rmSync, statfsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { randomFrom } from "../../seeded-random.ts";
@@ -13,6 +13,7 @@ import { Trace } from "./trace.ts";
 export const EPOCH_MS = Date.UTC(2027, 0, 4, 9);
 /** Above those of Linux, so that no simulated id names a real process. */
 const FIRST_PID = 5_000_000;
+const KEPT_VARIABLES = /^(?:ARCHIVE_TEST_|ARCHIVE_CACHE$|ARCHIVE_FIXTURES$|VITEST|HOME$)/;
 const MEMORY_FOLDER = { path: "/dev/shm", minFreeBytes: 2 * 1024 ** 3 };
 
 /** For files that must outlive a simulation. */
@@ -25,6 +26,8 @@ export class Simulation {
   readonly trace: Trace;
   readonly loop: EventLoop;
   readonly links = new Links();
+  /** Uses of what is not simulated. They fail the test, even if a node has caught them. */
+  readonly refusals: Error[] = [];
   readonly testThread: Thread;
   readonly random: () => number;
   readonly randomBytes: (count: number) => Buffer;
@@ -38,7 +41,7 @@ export class Simulation {
     this.random = randomFrom(~seed);
     const keyStream = createCipheriv("aes-256-ctr", hash("sha256", String(seed), "buffer"), Buffer.alloc(16));
     this.randomBytes = (count) => keyStream.update(Buffer.alloc(count));
-    this.testThread = this.newProcess({ clockOffsetMs: 0 }, { ...process.env }).mainThread;
+    this.testThread = this.newProcess({ clockOffsetMs: 0 }, ownEnvironment()).mainThread;
   }
 
   /** Each data folder is on a machine of its own. */
@@ -53,8 +56,15 @@ export class Simulation {
   }
 }
 
+/** Without the proxies and other settings of the user, which a repetition elsewhere would lack, and without a browser. */
+function ownEnvironment(): NodeJS.ProcessEnv {
+  const kept = Object.entries(process.env).filter(([name]) => KEPT_VARIABLES.test(name));
+  return { ...Object.fromEntries(kept), ARCHIVE_NODE_CHROMIUM: "/nonexistent" };
+}
+
 function fastestFolder(): string {
   try {
+    accessSync(MEMORY_FOLDER.path, constants.W_OK);
     const { bavail, bsize } = statfsSync(MEMORY_FOLDER.path);
     return bavail * bsize >= MEMORY_FOLDER.minFreeBytes ? MEMORY_FOLDER.path : MACHINE_TMPDIR;
   } catch {
@@ -90,16 +100,27 @@ export function endSimulation(): void {
 
 export const currentThread = (): Thread => runningThread.getStore() ?? simulation().testThread;
 
-/** Does synchronous work as a later event of the calling thread. */
+/** Does synchronous work as a later event of the calling thread, and calls back as Node does, with the error or the results. */
+export function callBackLater(kind: WorkKind, work: () => unknown[], done: (...args: unknown[]) => unknown): void {
+  simulation().loop.soon(kind, currentThread(), () => {
+    let outcome: unknown[];
+    try {
+      outcome = [null, ...work()];
+    } catch (error) {
+      outcome = [error];
+    }
+    done(...outcome);
+  });
+}
+
+/** The same with a promise. */
 export function later<T>(kind: WorkKind, work: () => T): Promise<T> {
   return new Promise((succeed, fail) => {
-    simulation().loop.soon(kind, currentThread(), () => {
-      try {
-        succeed(work());
-      } catch (error) {
-        fail(error);
-      }
-    });
+    callBackLater(
+      kind,
+      () => [work()],
+      (error, result) => (error === null ? succeed(result as T) : fail(error)),
+    );
   });
 }
 
