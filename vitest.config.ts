@@ -1,4 +1,6 @@
 /** Test projects: `unit` needs nothing but npm dependencies; the others name the real servers they start. */
+
+import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { configDefaults, defineConfig } from "vitest/config";
 import { FEWER_COLLECTIONS } from "./test/run/engine-flags.mjs";
@@ -57,7 +59,8 @@ const project = (name: string, include: string[], timeoutMs: number, options = {
 
 export default defineConfig({
   test: {
-    maxWorkers: 2,
+    // Each worker loads and optimizes the code anew, and two projects run at a time.
+    maxWorkers: IS_STANDARD ? Math.min(2, Math.ceil(availableParallelism() / 2)) : 2,
     sequence: { sequencer: LongFilesFirst },
     // Two runs share the terminal in `npm test`, and would overwrite each other's live summary.
     reporters: [["default", { summary: false }]],
@@ -81,7 +84,7 @@ export default defineConfig({
           "test/testkit/servers/s3-service.ts",
         ],
         env: BUNDLED_NODE.env,
-        ...waitingTests(1, 4),
+        ...waitingTests(1, IS_STANDARD ? 2 : 4),
       }),
       project("simulation", [SIMULATED, CONTRACTS], 300_000, {
         exclude: configDefaults.exclude,

@@ -6,7 +6,7 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
 
 /** Short files among those that `npm test` and `npm run test:full` list as the slowest. */
 const LONG =
-  /\/(?:consortium|opensearch|fuzz|openapi-requests|reader-size|reader-damage|swarm|copies|readers|kills|learnt-addresses|packages|rollback|simulation\/[\w-]+)\.test\.ts$/;
+  /\/(?:consortium|opensearch|fuzz|openapi-requests|reader-size|reader-damage|swarm|copies|readers|kills|learnt-addresses|packages|rollback|unsimulated|eight-archives)(?:\.sim)?\.test\.ts$/;
 
 export class LongFilesFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {

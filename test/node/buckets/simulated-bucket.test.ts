@@ -3,8 +3,6 @@
  *
  * @module-tag system
  */
-import { readFile } from "node:fs/promises";
-import { join } from "node:path";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { expect, test } from "vitest";
@@ -16,9 +14,8 @@ import { type Bucket, simulatedBucket } from "../../testkit/simulation/bucket.ts
 
 const { signal } = new AbortController();
 
-async function observe({ secrets: { all: credentials } }: Bucket) {
-  const secret = (name: string) => readFile(join(credentials, name), "utf8");
-  const place = { endpoint: await secret("endpoint"), bucket: await secret("bucket"), prefix: "" };
+async function observe({ endpoint, name, secrets: { all: credentials } }: Bucket) {
+  const place = { endpoint, bucket: name, prefix: "" };
   await using bucket = await openBucket({ provider: "S3", ...place, credentials }, FULL_ACCESS);
   const write = (key: string, content: string) => bucket.write(key, Readable.from([Buffer.from(content)]), signal);
   for (const key of ["b", "a/12:00", "a/1"]) await write(key, `content of ${key}`);

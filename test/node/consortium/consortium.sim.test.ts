@@ -13,16 +13,21 @@ import { SIMULATED_SURROUNDINGS } from "./surroundings.ts";
 const SEED = chosenSeed();
 const FURTHER_SEEDS = Array.from({ length: 19 }, (_, at) => SEED + 1 + at);
 
+/** The frames depend on what the engine has optimized. */
+const STACK = /"stack":"(?:[^"\\]|\\.)*"/g;
+
 async function run(seed: number, size: Size) {
   world.reset(seed);
   const logs = await runScenario(seed, size, SIMULATED_SURROUNDINGS);
-  return { trace: world.trace(), logs };
+  return { trace: world.trace(), logs: logs.map((line) => line.replace(STACK, "")) };
 }
 
 test("short: every claim agrees with the model and the disks, and two runs have the same events and logs", {
   timeout: 900_000,
 }, async () => {
-  expect(await run(SEED, SHORT)).toEqual(await run(SEED, SHORT));
+  const [first, second] = [await run(SEED, SHORT), await run(SEED, SHORT)];
+  expect(second.trace).toBe(first.trace);
+  expect(second.logs).toEqual(first.logs);
 });
 
 test.for(FURTHER_SEEDS)("short, with seed %i", { tags: "full" }, async (seed) => void (await run(seed, SHORT)));

@@ -1,8 +1,4 @@
-/**
- * The client against servers that behave as the services document it, and against hostile ones.
- *
- * @module-tag system
- */
+/** The client against servers that behave as the services document it, and against hostile ones. */
 import { text } from "node:stream/consumers";
 import { gzipSync } from "node:zlib";
 import { describe, expect, test } from "vitest";

@@ -1,8 +1,4 @@
-/**
- * What a member does with the collections that it keeps for others: show, restrict, refuse and free them.
- *
- * @module-tag system
- */
+/** What a member does with the collections that it keeps for others: show, restrict, refuse and free them. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";

@@ -1,4 +1,8 @@
-/** The command line accepts what releases accepted, and prints what they printed. */
+/**
+ * The command line accepts what releases accepted, and prints what they printed.
+ *
+ * @module-tag system
+ */
 import { expect, test } from "vitest";
 import { loadCommands } from "../../../node/src/cli/groups.ts";
 import { parse as parseWith } from "../../../node/src/cli/program.ts";

@@ -1,8 +1,4 @@
-/**
- * The admin port as the operator uses it: mutual TLS, status with ETag, sequenced documents, shutdown; and `--config`.
- *
- * @module-tag system
- */
+/** The admin port as the operator uses it: mutual TLS, status with ETag, sequenced documents, shutdown; and `--config`. */
 import { createHash } from "node:crypto";
 import { cp, mkdir, readdir, readFile, rename, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";

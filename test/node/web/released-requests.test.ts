@@ -1,4 +1,8 @@
-/** Requests from clients that were written for earlier versions or use their responses. */
+/**
+ * Requests from clients that were written for earlier versions or use their responses.
+ *
+ * @module-tag system
+ */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
 import { openFolder } from "../../testkit/components/archive-in-process.ts";

@@ -52,7 +52,10 @@ export async function startArchiveNode(options: ArchiveNodeOptions = {}): Promis
   const announcement = await untilReady(child, exited, () => log, options.readyMs ?? READY_MS);
   const end = async (signal: NodeJS.Signals) => {
     if (child.exitCode === null && child.signalCode === null) child.kill(signal);
-    const timer = setTimeout(() => child.kill("SIGKILL"), STOP_MS);
+    const timer = setTimeout(() => {
+      console.warn(`archive-node did not stop within ${STOP_MS} ms. Its log:\n${log}`);
+      child.kill("SIGKILL");
+    }, STOP_MS);
     const code = await exited;
     clearTimeout(timer);
     await temporary?.remove();

@@ -6,14 +6,13 @@ import { createServer, type IncomingMessage } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
+import type { S3Bucket } from "../servers/s3-bucket.ts";
 import { tempDir } from "../temp-dir.ts";
 
 const NAME = "bucket";
 
-export interface Bucket extends AsyncDisposable {
-  /** A folder like a mounted Secret, with the endpoint, the name and the keys. */
-  readonly secrets: { readonly all: string };
-}
+export type Bucket = Pick<S3Bucket, "endpoint" | "name"> &
+  AsyncDisposable & { readonly secrets: Pick<S3Bucket["secrets"], "all"> };
 
 type Objects = Map<string, { readonly content: Buffer; readonly etag: string }>;
 
@@ -75,6 +74,8 @@ export async function simulatedBucket(): Promise<Bucket> {
   const secret = { endpoint, bucket: NAME, "access-key-id": "archive", "secret-access-key": "secret" };
   for (const [name, value] of Object.entries(secret)) await writeFile(join(folder.path, name), value);
   return {
+    endpoint,
+    name: NAME,
     secrets: { all: folder.path },
     [Symbol.asyncDispose]: () => {
       server.close().closeAllConnections();

@@ -38,8 +38,8 @@ export class FileHandle implements AsyncDisposable {
     return this.writeFile(content);
   }
 
-  readFile(encoding: BufferEncoding | null = null): Promise<string | Buffer> {
-    return this.#call(() => fs.readFileSync(this.fd, encoding));
+  readFile(...options: []): Promise<string | Buffer> {
+    return this.#call(() => fs.readFileSync(this.fd, ...options));
   }
 
   stat(options?: StatOptions): Promise<object> {
