@@ -212,7 +212,10 @@ test("a lost owner is rebuilt from its key and one mirror", { tags: "full", time
   for (const holder of survivors) {
     const user = await holder.user();
     await holder.until("the new title", async () => (await user.get("/town-news/")).text.includes("After the fire"));
-    expect(await holder.mirror("town-news")).toMatchObject({ state: "Following", pending: [] });
+    // The title may have come from another holder, before the next of the owner's polls, which are five seconds apart at most.
+    await expect
+      .poll(() => holder.mirror("town-news"), { timeout: 6_000 })
+      .toMatchObject({ state: "Following", pending: [] });
   }
   watching.abort();
   await watched;

@@ -96,6 +96,11 @@ describe("an archive with an index-only mirror", { tags: "full", timeout: 300_00
     await rename(saved, owner.place.dataDir);
     await owner.place.command("identity", "recover", besideOwner("recovery.pem"));
     await owner.start();
+    // The owner cannot tell the thief's record from one that it has lost, so its administrator decides.
+    await owner.until("the refusal of that record", async () =>
+      owner.node.log().includes("cannot restore a collection"),
+    );
+    await owner.place.ask("collection-reopen", { name: "default" });
     const change = await index.untilPending("news", { kind: "opening", files: 1 });
     expect(await index.shows("news", news.urls[0])).toBe(false);
     await index.consent("news", change);
