@@ -55,7 +55,10 @@ export class OpenSearchClient implements AsyncDisposable {
     signal?.throwIfAborted();
     const content = { ...(body && { body }), ...(lines && { bulkBody: lines }) };
     const sent = this.#client.transport.request({ method, path, querystring: query, ...content }, { headers });
-    const abort = (): void => sent.abort();
+    // Despite its type, `abort` returns the request. Node ends the process if what a listener returns is rejected.
+    const abort = (): void => {
+      sent.abort();
+    };
     const timer = setTimeout(abort, limitMs);
     signal?.addEventListener("abort", abort);
     try {
