@@ -110,7 +110,7 @@ async function runAll({ check, files }, env, signal) {
   );
   parts.push(browser);
   // Neither tests nor nodes may find a browser that does not start.
-  const browserEnv = browser.missing.length === 0 ? {} : { ARCHIVE_NODE_CHROMIUM: "/nonexistent" };
+  const browserEnv = browser.missing.length === 0 ? {} : { ARCHIVE_NODE_CHROMIUM: "/dev/null" };
   const runLane = async (lane, number) => {
     const laneEnv = { ...env, ...browserEnv, ARCHIVE_TEST_FIRST_WORKER: String(number * WORKERS_PER_LANE) };
     for (const project of lane.filter((name) => files.has(name))) {

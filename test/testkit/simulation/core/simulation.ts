@@ -59,7 +59,7 @@ export class Simulation {
 /** Without the proxies and other settings of the user, which a repetition elsewhere would lack, and without a browser. */
 function ownEnvironment(): NodeJS.ProcessEnv {
   const kept = Object.entries(process.env).filter(([name]) => KEPT_VARIABLES.test(name));
-  return { ...Object.fromEntries(kept), ARCHIVE_NODE_CHROMIUM: "/nonexistent" };
+  return { ...Object.fromEntries(kept), ARCHIVE_NODE_CHROMIUM: "/dev/null" };
 }
 
 function fastestFolder(): string {
