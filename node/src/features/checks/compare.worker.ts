@@ -1,4 +1,4 @@
-/** The thread that compares replayed pages with their recordings. It and its browser run at the lowest priority. */
+/** The thread that compares replayed pages with their recordings. It and its browser run at a low priority. */
 import { setTimeout as delay } from "node:timers/promises";
 import { decodeHTML } from "entities";
 import { useTemporaryFolder } from "../../platform/config/env.ts";

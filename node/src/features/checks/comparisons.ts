@@ -72,7 +72,7 @@ const POLL_MS = 200;
 /** Includes starting the browser. The thread has its own shorter limits. */
 const PAGE_MS = 300_000;
 const MAX_SCREENSHOT_BYTES = 32 * 1024 ** 2;
-/** Checks run at the lowest priority, so on a busy machine a sound page can run out of time. */
+/** Checks run at a low priority, so on a busy machine a sound page can run out of time. */
 const RETRY = { everyMs: 60 * 60_000, attempts: 3 };
 const HEAP_MB = 512;
 

@@ -1,4 +1,4 @@
-/** The thread that renders thumbnails of archived pages. It and its browser run at the lowest priority. */
+/** The thread that renders thumbnails of archived pages. It and its browser run at a low priority. */
 import { useTemporaryFolder } from "../../platform/config/env.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
