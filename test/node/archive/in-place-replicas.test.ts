@@ -9,8 +9,8 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { MEMBER_PATHS } from "../../../node/src/contract/member-api.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { type NodeArchive, type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
-import { isOnVolume } from "../../testkit/nodes/archive-with-bucket.ts";
 import { type OperatedArchive, type OperatedMember, operatedArchive } from "../../testkit/nodes/operated-archive.ts";
+import { isOnVolume } from "../../testkit/nodes/stored-files.ts";
 import { grown, sourceFolder } from "../../testkit/samples/source-folder.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 

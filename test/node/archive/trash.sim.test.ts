@@ -9,10 +9,10 @@ import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/clients/
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import type { SyncNode } from "../../testkit/federation/sync-nodes.ts";
 import { archiveMembers } from "../../testkit/nodes/archive-members.ts";
-import { isOnVolume } from "../../testkit/nodes/archive-with-bucket.ts";
 import { inPlaceNode } from "../../testkit/nodes/in-place-node.ts";
 import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
 import { type OperatedMember, operatedArchive } from "../../testkit/nodes/operated-archive.ts";
+import { isOnVolume } from "../../testkit/nodes/stored-files.ts";
 import { sourceFolder } from "../../testkit/samples/source-folder.ts";
 import { world } from "../../testkit/simulation/world.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";

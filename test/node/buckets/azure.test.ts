@@ -23,10 +23,10 @@ import {
   archiveWithBucket,
   BUCKET_WAIT,
   expectServedIntact,
-  isOnVolume,
   offloaded,
 } from "../../testkit/nodes/archive-with-bucket.ts";
 import { configuredNode } from "../../testkit/nodes/node-config.ts";
+import { isOnVolume } from "../../testkit/nodes/stored-files.ts";
 import { type Azurite, FEDERATED_TOKEN, startAzurite } from "../../testkit/servers/azurite.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";

@@ -13,8 +13,8 @@ import {
   BUCKET_WAIT,
   bucketSetup,
   expectServedIntact,
-  isOnVolume,
 } from "../../testkit/nodes/archive-with-bucket.ts";
+import { isOnVolume } from "../../testkit/nodes/stored-files.ts";
 import { S3_PROGRAM } from "../../testkit/servers/s3-service.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 

@@ -6,8 +6,8 @@
  */
 import { test } from "vitest";
 import { testSeed } from "../../testkit/seeded-random.ts";
+import { realSurroundings } from "./real-surroundings.ts";
 import { runScenario, SHORT } from "./scenario.ts";
-import { realSurroundings } from "./surroundings.ts";
 
 const USUAL_SEED = 5;
 

@@ -1,7 +1,4 @@
-/** The network and the buckets of a consortium: real ones, or those of the simulation. */
-import { freePort } from "../../testkit/free-port.ts";
-import { type ThrottlingProxy, throttlingProxy } from "../../testkit/networks/throttling-proxy.ts";
-import { s3Bucket } from "../../testkit/servers/s3-bucket.ts";
+/** The network and the buckets of a consortium, and their simulated form. */
 import { type Bucket, simulatedBucket } from "../../testkit/simulation/bucket.ts";
 import { world } from "../../testkit/simulation/world.ts";
 import type { Member } from "./member.ts";
@@ -16,26 +13,6 @@ export interface Surroundings {
   readonly link: (from: Member, to: Member) => Promise<number>;
   readonly partition: (side: readonly Member[], others: readonly Member[]) => void;
   readonly bucket: () => Promise<Bucket>;
-}
-
-/** Each link is a proxy, which closes and refuses connections during a partition. */
-export function realSurroundings(cleanUp: AsyncDisposableStack): Surroundings {
-  const links: { readonly isCut: () => boolean; readonly proxy: ThrottlingProxy }[] = [];
-  let cutOff: readonly Member[] = [];
-  return {
-    link: async (from, to) => {
-      const closedPort = await freePort();
-      const isCut = (): boolean => cutOff.includes(from) !== cutOff.includes(to);
-      const proxy = cleanUp.use(await throttlingProxy(() => (isCut() ? closedPort : to.port), Infinity));
-      links.push({ isCut, proxy });
-      return proxy.port;
-    },
-    partition: (side) => {
-      cutOff = side;
-      for (const { isCut, proxy } of links) if (isCut()) proxy.cut();
-    },
-    bucket: s3Bucket,
-  };
 }
 
 /** A partition is silent, and no clock is right. */

@@ -1,6 +1,3 @@
-/** A node that evicts each file from its volume once a real S3 bucket has it. The bucket can be made unavailable. */
-import { existsSync } from "node:fs";
-import { join } from "node:path";
 import { expect } from "vitest";
 import { NodeArchive, type SampleFile } from "../clients/uploads.ts";
 import { throttlingProxy } from "../networks/throttling-proxy.ts";
@@ -9,6 +6,7 @@ import { tempDir } from "../temp-dir.ts";
 import { waitUntil } from "../wait-until.ts";
 import { startArchiveNode } from "./archive-node-process.ts";
 import { type ConfiguredNode, type ConfiguredNodeOptions, configuredNode } from "./node-config.ts";
+import { isOnVolume } from "./stored-files.ts";
 
 export const BUCKET_WAIT = { deadlineMs: 120_000 };
 const UNPACED = 1024 ** 3;
@@ -42,9 +40,6 @@ export async function bucketSetup(): Promise<BucketSetup> {
 
 /** The object key of a file. */
 export const objectOf = (nodeId: string, { sha256 }: SampleFile) => `${PREFIX}warcs/${nodeId}/${sha256}`;
-
-export const isOnVolume = (dataDir: string, { sha256 }: Pick<SampleFile, "sha256">): boolean =>
-  existsSync(join(dataDir, "blobs/sha256", sha256.slice(0, 2), sha256.slice(2, 4), sha256));
 
 export const offloaded = (dataDir: string, file: Pick<SampleFile, "sha256" | "word">): Promise<true> =>
   waitUntil(`${file.word} to leave the volume`, () => !isOnVolume(dataDir, file), BUCKET_WAIT);
