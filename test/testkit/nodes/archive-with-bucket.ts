@@ -1,3 +1,4 @@
+/** A node that evicts each file from its volume once a real S3 bucket has it. The bucket can be made unavailable. */
 import { expect } from "vitest";
 import { NodeArchive, type SampleFile } from "../clients/uploads.ts";
 import { throttlingProxy } from "../networks/throttling-proxy.ts";
