@@ -59,7 +59,9 @@ function unfinished({ members, campaign }: Consortium, shown: Awaited<ReturnType
     return [`the campaign is not complete, or its totals are wrong: ${JSON.stringify(shown)}`];
   const { nodeId } = members[OWNER] as Member;
   const held = new Set(sites.flatMap(({ site, holders }) => (holders.includes(nodeId) ? site : [])));
-  const expected = campaign.model.mayHaveLostSeeds ? sites : campaign.sites;
+  const { mayHaveLostSeeds, lostInRestore } = campaign.model;
+  const kept = campaign.sites.filter(({ site }) => !mayHaveLostSeeds && !lostInRestore.has(site));
+  const expected = [...sites, ...kept];
   return expected.flatMap(({ site }) => (held.has(site) ? [] : `the owner does not hold ${site}`));
 }
 

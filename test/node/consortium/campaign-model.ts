@@ -13,6 +13,9 @@ export class CampaignModel {
   mayHaveLostSeeds = false;
   /** A rolled back owner takes the participants' definition, which does not invite those that it had blocked. */
   readonly mayBeUninvited = new Set<number>();
+  /** Sites that are not in the backup from which the owner started again. A restore while it runs brings back no campaigns. */
+  readonly lostInRestore = new Set<string>();
+  #sitesInBackup = 0;
   readonly #onceBlocked = new Set<number>();
   readonly #finished = new Map<string, Finished>();
   /** By archive: the sites that were finished at its last snapshot. */
@@ -30,6 +33,14 @@ export class CampaignModel {
   rollBack(at: number): void {
     for (const site of this.#finished.keys())
       if (this.#snapshots.get(at)?.has(site) !== true) this.#finished.delete(site);
+  }
+
+  backUpOwner(sites: readonly string[]): void {
+    this.#sitesInBackup = sites.length;
+  }
+
+  restoreOwner(sites: readonly string[]): void {
+    for (const site of sites.slice(this.#sitesInBackup)) this.lostInRestore.add(site);
   }
 
   blockAtOwner(at: number): void {

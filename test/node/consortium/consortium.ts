@@ -174,6 +174,10 @@ export class Consortium implements AsyncDisposable {
     if (await this.#life.run(step, member)) this.model.lose(step.at, (file) => before[file] !== "intact");
     if (step.kind === "back-up") this.model.backUp(step.at);
     if (step.kind === "restore") for (const lift of this.model.liftedSinceBackup(step.at)) await this.#perform(lift);
+    if (step.at !== OWNER) return;
+    const sites = this.campaign.sites.map(({ site }) => site);
+    if (step.kind === "back-up") this.campaign.model.backUpOwner(sites);
+    if (step.kind === "restore") this.campaign.model.restoreOwner(sites);
   }
 
   async #connect(from: Member, to: Member): Promise<void> {
