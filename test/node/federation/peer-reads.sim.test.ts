@@ -1,4 +1,8 @@
-/** Reading from peers with the feature `read`: one request for each resource, a cache, and divided collections. */
+/**
+ * Reading from peers with the feature `read`: one request for each resource, a cache, and divided collections.
+ *
+ * @module-tag system
+ */
 import { randomBytes } from "node:crypto";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { MirrorLimit } from "../../../node/src/archive/withdrawals/shown-of-holders.ts";

@@ -1,4 +1,8 @@
-/** The last record of a collection names holders that have changed their keys, or were removed, since it was signed. */
+/**
+ * The last record of a collection names holders that have changed their keys, or were removed, since it was signed.
+ *
+ * @module-tag system
+ */
 import { readdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";

@@ -1,4 +1,8 @@
-/** What happens at a holder when a collection is no longer declared, as after the deletion of an ArchiveCollection. */
+/**
+ * What happens at a holder when a collection is no longer declared, as after the deletion of an ArchiveCollection.
+ *
+ * @module-tag system
+ */
 import { expect, test } from "vitest";
 import { sampleFile } from "../../testkit/clients/uploads.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
