@@ -4,7 +4,7 @@ kind: SyncPolicy
 metadata:
   name: nightly
 spec:
-  # {} matches every ArchiveNode of this namespace; the selector is required.
+  # {} matches every ArchiveNode of this namespace. For only one, set nodeName instead.
   nodeSelector: {}
   peerSelector:
     matchLabels:

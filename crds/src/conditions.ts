@@ -164,10 +164,12 @@ export const FEDERATION_PEER_CONDITIONS = {
 export const SYNC_POLICY_CONDITIONS = {
   Accepted: { meaning: "The spec is valid.", reasons: accepted },
   ResolvedRefs: {
-    meaning: "Both selectors match something, and matched ArchiveNodes have the collections that the policy names.",
+    meaning:
+      "The policy matches an ArchiveNode and a FederationPeer, and matched ArchiveNodes have the collections that the policy names.",
     reasons: {
       Resolved: "Nothing to do.",
-      NoMatchingNode: "`spec.nodeSelector` matches no ArchiveNode. Correct it or label one.",
+      NoMatchingNode:
+        "`spec.nodeName` or `spec.nodeSelector` matches no ArchiveNode. Correct it, or create or label one.",
       NoMatchingPeer:
         "`spec.peerSelector` matches no FederationPeer, or `spec.mirror.peerRef` names none with a node id. Correct it, or create or label one.",
       NoMatchingCollection:

@@ -1,7 +1,7 @@
 /** Kind SyncPolicy: which nodes exchange which collections with which peers, when and how fast. */
 import type { Static } from "typebox";
 import type { DeepReadonly, KindDefinition, KubernetesObject } from "./kind.ts";
-import { cron, duration, labelSelector, timeZone } from "./schema/formats.ts";
+import { cron, duration, labelSelector, objectName, timeZone } from "./schema/formats.ts";
 import { cronRule, selectorRule } from "./schema/meaning.ts";
 import { boolean, type CelRule, cel, enumOf, integer, object, set, string } from "./schema/structure.ts";
 import { TRANSFER_COLUMN } from "./schema/transfer-progress.ts";
@@ -12,10 +12,17 @@ import { conflict, failure, limits, replication, verification, windows } from ".
 const SPEC_RULES: readonly CelRule[] = [
   cel({
     id: "policy-node-selector-required",
-    rule: "has(self.nodeSelector)",
-    message: "nodeSelector is required, since an absent one matches nothing: set it; {} matches every ArchiveNode",
+    rule: "has(self.nodeSelector) || has(self.nodeName)",
+    message: "nodeName or nodeSelector is required: name one ArchiveNode, or select several; {} matches all",
     fieldPath: ".nodeSelector",
     reason: "FieldValueRequired",
+  }),
+  cel({
+    id: "policy-node-name-or-selector",
+    rule: "!has(self.nodeName) || !has(self.nodeSelector)",
+    message: "nodeName and nodeSelector exclude each other: remove one of them",
+    fieldPath: ".nodeName",
+    reason: "FieldValueForbidden",
   }),
   cel({
     id: "policy-peer-selector-required",
@@ -45,9 +52,13 @@ export const SyncPolicySpecSchema = object(
   },
   {
     optional: {
+      nodeName: objectName({
+        description: "The one ArchiveNode of this namespace that runs the policy.",
+        absent: "`nodeSelector` must be set.",
+      }),
       nodeSelector: labelSelector({
-        description: "ArchiveNodes of this namespace; `{}` matches all.",
-        absent: "The object is rejected.",
+        description: "Instead of `nodeName`: the ArchiveNodes of this namespace that run it; `{}` matches all.",
+        absent: "`nodeName` must be set.",
         cel: [selectorRule("policy-node-selector-expressions", "nodeSelector")],
       }),
       peerSelector: labelSelector({

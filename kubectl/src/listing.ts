@@ -51,7 +51,7 @@ export async function operatorLeases(cluster: Lister): Promise<Listing> {
 export function archiveOf({ kind, metadata, spec = {}, status = {} }: KubeObject): string | undefined {
   const nameIn = (reference: unknown) => (reference as { readonly name?: string } | undefined)?.name;
   if (kind === "ArchiveNode") return metadata.name;
-  if (kind !== "FederationPeer") return nameIn(spec["nodeRef"] ?? status["owner"]);
+  if (kind !== "FederationPeer" && kind !== "SyncPolicy") return nameIn(spec["nodeRef"] ?? status["owner"]);
   const { nodeName } = (spec["membership"] ?? spec) as { readonly nodeName?: string };
   return nodeName ?? nameIn(spec["invitedBy"]);
 }

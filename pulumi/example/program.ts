@@ -17,7 +17,6 @@ function archive(name: string): ArchiveNodeObject {
     name,
     {
       namespace,
-      labels: { archive: name },
       spec: { storage: { size: "2Gi" }, collections: [{ name: "manuals", access: "Public" }] },
     },
     { dependsOn: operator },
@@ -32,7 +31,7 @@ function peer(name: string, nodeID: pulumi.Input<string>, trustedBy: string): Fe
     spec: {
       nodeID,
       endpoints: [{ name: "main", url: pulumi.interpolate`https://${name}.${namespace}.svc:8443` }],
-      nodeSelector: { matchLabels: { archive: trustedBy } },
+      nodeName: trustedBy,
     },
   });
 }
@@ -46,7 +45,7 @@ new SyncPolicyObject(
   {
     namespace,
     spec: {
-      nodeSelector: { matchLabels: { archive: "annex" } },
+      nodeName: "annex",
       peerSelector: { matchLabels: { archive: "library" } },
       collections: { include: ["manuals"] },
       interval: config.get("interval") ?? "10m",

@@ -9,6 +9,8 @@ export interface ShownManifest {
   readonly place: string;
   readonly kind: KindName;
   readonly spec: object;
+  /** Shown with its kind, so it must be valid as printed. */
+  readonly isWhole: boolean;
 }
 
 const DOCS = join(import.meta.dirname, "../../docs");
@@ -36,7 +38,7 @@ function objectsIn(yaml: string): readonly Omit<ShownManifest, "place">[] {
     const { kind, spec } = document.toJS() as ShownObject;
     if (spec === undefined) return [];
     const name = kind ?? kindWith(spec);
-    return name in KINDS ? [{ kind: name as KindName, spec }] : [];
+    return name in KINDS ? [{ kind: name as KindName, spec, isWhole: kind !== undefined }] : [];
   });
 }
 

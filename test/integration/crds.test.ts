@@ -349,8 +349,9 @@ it.each(samples)("%s is accepted as it is", async (name) => {
   expect([status, body.message, warnings]).toEqual([201, undefined, []]);
 });
 
-it.each(manifestsOfTheManual())("what the manual shows at $place is accepted", async ({ kind, spec }) => {
-  const isComplete = ["nodeRef", "invitationRef", "url", "mirror", "collection"].some((field) => field in spec);
+it.each(manifestsOfTheManual())("what the manual shows at $place is accepted", async ({ kind, spec, isWhole }) => {
+  const isComplete =
+    isWhole || ["nodeRef", "invitationRef", "url", "mirror", "collection"].some((field) => field in spec);
   const { status, body, warnings } = await create(
     kind,
     `manual-${crypto.randomUUID().slice(0, 8)}`,

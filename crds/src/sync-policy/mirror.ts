@@ -92,7 +92,7 @@ const consent = object(
 export const mirror = object(
   {
     description:
-      "Makes the policy a mirror: a read-only collection that follows one collection of a peer, with its description, rules and withdrawals. Of the other fields, it can have `nodeSelector`, `limits.bandwidth`, `priority` and `suspend`. A suspended mirror copies no files, but still follows rules and withdrawals.",
+      "Makes the policy a mirror: a read-only collection that follows one collection of a peer, with its description, rules and withdrawals. Of the other fields, it can have `nodeName`, `nodeSelector`, `limits.bandwidth`, `priority` and `suspend`. A suspended mirror copies no files, but still follows rules and withdrawals.",
     absent: "Files are merged into the collections of the same names.",
     cel: [
       cel({

@@ -19,6 +19,10 @@ export const SYNC_POLICY_CASES: Readonly<Record<string, RuleCases>> = {
     [{ why: "empty matches all", spec: policy({}) }],
     [{ why: "absent", spec: { peerSelector: {}, interval: "1h" } }],
   ),
+  "policy-node-name-or-selector": spol(
+    [{ why: "a name", spec: { nodeName: "library", peerSelector: {}, interval: "1h" } }],
+    [{ why: "both", spec: policy({ nodeName: "library" }) }],
+  ),
   "policy-peer-selector-required": spol(
     [{ why: "empty matches all", spec: policy({}) }],
     [{ why: "absent", spec: { nodeSelector: {}, interval: "1h" } }],

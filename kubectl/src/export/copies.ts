@@ -1,12 +1,8 @@
 /** Turns the mirrors and policies of users into SyncPolicies, and their groups into FederationGroups. */
-import { GROUP } from "@archivestream/crds";
 import { rulesOf } from "./collections.ts";
 import type { Draft, Manifest, Valued } from "./draft.ts";
 import { type KnownPeer, PEER_LABEL, peerLabelOf } from "./peers.ts";
 import { durationOf, objectName, quantityOf, setOf, unlessEmpty } from "./values.ts";
-
-/** A SyncPolicy can select archives only by labels. */
-const ARCHIVE_LABEL = `${GROUP}/archive`;
 
 export function exportCopies(draft: Draft, peers: readonly KnownPeer[]): void {
   for (const setting of draft.open("mirrors")) exportMirror(draft, setting, peers);
@@ -15,9 +11,7 @@ export function exportCopies(draft: Draft, peers: readonly KnownPeer[]): void {
 }
 
 function addPolicy(draft: Draft, setting: Valued<"mirrors" | "policies">, manifest: Omit<Manifest, "kind">): void {
-  const spec = { nodeSelector: { matchLabels: { [ARCHIVE_LABEL]: draft.name } }, ...manifest.spec };
-  const isAdded = draft.add(setting, { ...manifest, kind: "SyncPolicy", spec });
-  if (isAdded) draft.set(["metadata", "labels", ARCHIVE_LABEL], draft.name);
+  draft.add(setting, { ...manifest, kind: "SyncPolicy", spec: { nodeName: draft.name, ...manifest.spec } });
 }
 
 /** A bound with a time of day is not a valid date, so that the mirror is left out. */

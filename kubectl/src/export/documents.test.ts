@@ -184,7 +184,7 @@ test("only decisions of people become peers, and blocks stay", () => {
 test("a mirror and a policy select only this archive and their peers", () => {
   const mirror = { name: "theirs", collection: "news", rules: { access: "Private" as const, embargoSeconds: 60 } };
   const peerSelector = { matchExpressions: [{ key: "archivestream.io/peer", operator: "DoesNotExist" }] };
-  const { objects, changes } = exported(
+  const { objects } = exported(
     [
       setting("peers", CITY, { nodeID: CITY, endpoints: ["https://city.example"] }),
       setting("mirrors", "theirs", { ...mirror, peer: CITY, from: "201405", to: "20151231235959" }),
@@ -194,7 +194,7 @@ test("a mirror and a policy select only this archive and their peers", () => {
     [{ kind: "SyncPolicy", metadata: { name: "others" }, spec: { nodeSelector: {}, peerSelector } }],
   );
   const [peer, ...policies] = objects;
-  const nodeSelector = { matchLabels: changes.metadata.labels };
+  const nodeName = "library";
   const matchExpressions = Object.entries(peer?.metadata.labels ?? {}).map(([key, value]) => ({
     key,
     operator: "In",
@@ -203,18 +203,18 @@ test("a mirror and a policy select only this archive and their peers", () => {
   expect(peer?.spec).toMatchObject({ nodeID: CITY, nodeName: "library" });
   expect(policies.map(({ spec }) => spec)).toEqual([
     {
-      nodeSelector,
+      nodeName,
       mirror: {
         ...{ ...mirror, peerRef: { name: peer?.metadata.name }, from: "2014-05", to: "2015-12-31" },
         rules: { access: "Private", embargo: "1m" },
       },
     },
-    { nodeSelector, peerSelector: { matchExpressions }, interval: "5m", limits: { dailyQuota: "1Gi" } },
+    { nodeName, peerSelector: { matchExpressions }, interval: "5m", limits: { dailyQuota: "1Gi" } },
   ]);
 });
 
-test("what would get more as an object is left out", () => {
-  const everyone = { kind: "SyncPolicy", metadata: { name: "all" }, spec: { nodeSelector: {}, peerSelector: {} } };
+test.each([{ nodeSelector: {} }, { nodeName: "library" }])("what would get more as an object is left out: %j", (at) => {
+  const everyone = { kind: "SyncPolicy", metadata: { name: "all" }, spec: { ...at, peerSelector: {} } };
   const { objects, leftOut } = exported(
     [setting("peers", CITY, { nodeID: CITY }), setting("crawls", "a", CRAWL)],
     { allowInCrawls: { networks: ["10.0.0.0/8"] } },

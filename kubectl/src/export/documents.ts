@@ -70,7 +70,7 @@ function hidesPages(spec: object): boolean {
 
 /** Without `apiVersion`, so that `kubectl apply` refuses it: that would remove all other fields of the ArchiveNode. */
 function patchOf({ name, patch, patchNotes }: Draft): string {
-  const { metadata = {}, spec } = patch as { readonly metadata?: object; readonly spec?: object };
+  const { spec } = patch as { readonly spec?: object };
   const allows = Object.keys(spec ?? {}).some((field) => field.startsWith("allowIn"));
   const notes = [
     `Changes of the ArchiveNode ${name}. Add them to its manifest, or use this file as a patch in Kustomize.`,
@@ -79,5 +79,5 @@ function patchOf({ name, patch, patchNotes }: Draft): string {
       : []),
     ...patchNotes,
   ];
-  return notes.map(comment).join("") + yamlOf({ kind: "ArchiveNode", metadata: { name, ...metadata }, spec });
+  return notes.map(comment).join("") + yamlOf({ kind: "ArchiveNode", metadata: { name }, spec });
 }

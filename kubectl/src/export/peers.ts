@@ -189,6 +189,8 @@ function policiesSelecting(draft: Draft, labels: Labels): readonly string[] {
   return draft
     .existing<SyncPolicy>("SyncPolicy")
     .filter(({ spec }) => spec.peerSelector && matches(spec.peerSelector, labels))
-    .filter(({ spec }) => spec.nodeSelector && matches(spec.nodeSelector, draft.archive.metadata.labels))
+    .filter(({ spec }) =>
+      spec.nodeSelector ? matches(spec.nodeSelector, draft.archive.metadata.labels) : spec.nodeName === draft.name,
+    )
     .map(({ metadata }) => metadata.name);
 }

@@ -7,6 +7,7 @@ import { anyOf, labelsChanged, specChanged } from "@archivestream/kube-runtime/r
 import type { Reflector } from "@archivestream/kube-runtime/runtime/reflector.ts";
 import { Topic } from "@archivestream/kube-runtime/runtime/topic.ts";
 import { proposes } from "./admission-rule.ts";
+import { labelsWithName, nodeSelectorOf } from "./node-selection.ts";
 import { isOtherArchive, type OtherArchivePeer } from "./other-archives.ts";
 import { PeerIndex } from "./peer-index.ts";
 import { isApproved, peersWith, type ResolvedPeer, resolvePeer } from "./resolved-peers.ts";
@@ -55,7 +56,7 @@ const storedOwner = (policy: KubeObject) => JSON.stringify((policy as Partial<Sy
 /** The status of a mirror remembers its owner. */
 const ownerChanged = (change: Change<KubeObject>) =>
   change.type === "updated" && storedOwner(change.object) !== storedOwner(change.previous);
-const nodesWithLabels = indexByLabels(({ labels }: NodeKey) => labels);
+const nodesWithLabels = indexByLabels<NodeKey>(labelsWithName);
 const peersWithLabels = indexByLabels(({ object }: ResolvedPeer) => object.metadata.labels);
 
 export class Neighbourhoods {
@@ -139,7 +140,8 @@ export class Neighbourhoods {
   ofPolicy(object: SyncPolicy): Neighbourhood & { readonly nodes: readonly ArchiveNode[] } {
     const { metadata, spec } = object;
     const { peers, policies } = this.of(metadata.namespace);
-    const nodes = spec.nodeSelector === undefined ? [] : this.nodes(metadata.namespace, spec.nodeSelector);
+    const selector = nodeSelectorOf(spec);
+    const nodes = selector === undefined ? [] : this.nodes(metadata.namespace, selector);
     const selecting = new Set(nodes.flatMap((node) => policiesOf(node, policies)));
     const others = [...selecting].filter(({ uid }) => uid !== metadata.uid);
     const selected = spec.peerSelector === undefined ? [] : peersWithLabels(peers, spec.peerSelector);

@@ -9,6 +9,7 @@ import type { MirrorSetting, PolicyEntry } from "@archivestream/node/contract";
 import { isTimeZone } from "@archivestream/node/contract";
 import { NEVER_BEGINS, neverBegins } from "../cluster/schedule.ts";
 import { type ResolvedMirror, resolveMirror } from "./mirror-entry.ts";
+import { labelsWithName, nodeSelectorOf } from "./node-selection.ts";
 import { limitsOf } from "./policy-limits.ts";
 import { type PolicyTiming, timingOf } from "./policy-timing.ts";
 import { isApproved, peersWith, type ResolvedPeer } from "./resolved-peers.ts";
@@ -34,15 +35,15 @@ export function resolvePolicies(policies: readonly SyncPolicy[]): readonly Resol
 }
 
 export function selectsNode({ object }: ResolvedPolicy, { metadata }: ArchiveNode): boolean {
-  const { nodeSelector } = object.spec;
-  return nodeSelector !== undefined && matchesLabels(nodeSelector, metadata.labels);
+  const nodeSelector = nodeSelectorOf(object.spec);
+  return nodeSelector !== undefined && matchesLabels(nodeSelector, labelsWithName(metadata));
 }
 
-const policiesSelecting = indexBySelector(({ object }: ResolvedPolicy) => object.spec.nodeSelector);
+const policiesSelecting = indexBySelector(({ object }: ResolvedPolicy) => nodeSelectorOf(object.spec));
 
 /** The policies that select the node. */
 export function policiesOf(node: ArchiveNode, policies: readonly ResolvedPolicy[]): readonly ResolvedPolicy[] {
-  return policiesSelecting(policies, node.metadata.labels);
+  return policiesSelecting(policies, labelsWithName(node.metadata));
 }
 
 export function selectsPeer({ object }: ResolvedPolicy, peer: ResolvedPeer): boolean {

@@ -88,9 +88,9 @@ function ofPeer(object: FederationPeer, archives: ReadonlyMap<string, ArchiveNod
 }
 
 function ofPolicy(object: SyncPolicy): Unhealthy {
-  const { suspend, mode, nodeSelector } = object.spec;
+  const { suspend, mode, nodeName, nodeSelector } = object.spec;
   const conditions = suspend === true || mode === "DryRun" ? [] : conditionsOf(object).filter(isUnready);
-  return { object, conditions, at: nodeSelector ?? [] };
+  return { object, conditions, at: nodeName === undefined ? (nodeSelector ?? []) : [nodeName] };
 }
 
 function ofCrawl(object: Crawl): Unhealthy {

@@ -3,6 +3,7 @@ import { API_VERSION, type ArchiveNode, type FederationPeer, type SyncPolicy } f
 import { type LabelSelector, matchesLabels } from "@archivestream/kube-runtime/client/label-selector.ts";
 import { expect, test } from "vitest";
 import { proposes } from "../model/admission-rule.ts";
+import { labelsWithName } from "../model/node-selection.ts";
 import { resolvePeer } from "../model/resolved-peers.ts";
 import { resolvePolicies } from "../model/resolved-policies.ts";
 import { nodesOfPeer, nodesOfPolicy, peersOfNode, policiesOfNode } from "./affected-objects.ts";
@@ -21,7 +22,7 @@ const NODES = [node("a", "one"), node("b", "two"), node("c", "three")];
 
 function selectFrom(nodes: readonly ArchiveNode[]) {
   return (_namespace: string, selector: LabelSelector = {}) =>
-    nodes.filter(({ metadata }) => matchesLabels(selector, metadata.labels));
+    nodes.filter(({ metadata }) => matchesLabels(selector, labelsWithName(metadata)));
 }
 
 /** @param twins - other objects for the same archive */
@@ -53,6 +54,7 @@ test("a policy concerns the nodes that it selects", () => {
   const names = (spec: object) => nodesOfPolicy(policy(spec), { nodes: selectFrom(NODES) }).map(({ name }) => name);
   expect(names(only("one"))).toEqual(["a"]);
   expect(names({ nodeSelector: {} })).toEqual(["a", "b", "c"]);
+  expect(names({ nodeName: "b" })).toEqual(["b"]);
   expect(names({})).toEqual([]);
 });
 

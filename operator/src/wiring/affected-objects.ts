@@ -5,6 +5,7 @@
 import type { ArchiveNode, FederationPeer, SyncPolicy } from "@archivestream/crds";
 import type { ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import type { Neighbourhood, Neighbourhoods } from "../model/neighbourhoods.ts";
+import { nodeSelectorOf } from "../model/node-selection.ts";
 import { peersOf } from "../model/resolved-peers.ts";
 import { policiesOf } from "../model/resolved-policies.ts";
 
@@ -24,7 +25,7 @@ export function nodesOfPeer(peer: FederationPeer, around: Around): readonly Obje
 
 /** Nodes that the policy selects. */
 export function nodesOfPolicy({ metadata, spec }: SyncPolicy, around: Pick<Around, "nodes">): readonly ObjectKey[] {
-  const { nodeSelector } = spec;
+  const nodeSelector = nodeSelectorOf(spec);
   if (nodeSelector === undefined) return [];
   return keysOf(around.nodes(metadata.namespace, nodeSelector));
 }

@@ -83,10 +83,20 @@ spec:
               type: object
               description: What to exchange. Where two policies cover the same node, peer and collection, the higher `priority` wins, then the older, then the lexically smaller name.
               properties:
+                nodeName:
+                  type: string
+                  minLength: 1
+                  maxLength: 253
+                  pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                  description: "The one ArchiveNode of this namespace that runs the policy. Absent: `nodeSelector` must be set."
+                  x-kubernetes-validations:
+                    - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                      message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                      reason: FieldValueInvalid
                 nodeSelector:
                   type: object
                   x-kubernetes-map-type: atomic
-                  description: "ArchiveNodes of this namespace; `{}` matches all. Absent: The object is rejected."
+                  description: "Instead of `nodeName`: the ArchiveNodes of this namespace that run it; `{}` matches all. Absent: `nodeName` must be set."
                   properties:
                     matchLabels:
                       type: object
@@ -197,7 +207,7 @@ spec:
                     - name
                     - peerRef
                     - collection
-                  description: "Makes the policy a mirror: a read-only collection that follows one collection of a peer, with its description, rules and withdrawals. Of the other fields, it can have `nodeSelector`, `limits.bandwidth`, `priority` and `suspend`. A suspended mirror copies no files, but still follows rules and withdrawals. Absent: Files are merged into the collections of the same names."
+                  description: "Makes the policy a mirror: a read-only collection that follows one collection of a peer, with its description, rules and withdrawals. Of the other fields, it can have `nodeName`, `nodeSelector`, `limits.bandwidth`, `priority` and `suspend`. A suspended mirror copies no files, but still follows rules and withdrawals. Absent: Files are merged into the collections of the same names."
                   properties:
                     name:
                       type: string
@@ -656,10 +666,14 @@ spec:
                   type: boolean
                   description: "Starts no runs, and stops running transfers. Absent: false."
               x-kubernetes-validations:
-                - rule: has(self.nodeSelector)
-                  message: "nodeSelector is required, since an absent one matches nothing: set it; {} matches every ArchiveNode"
+                - rule: has(self.nodeSelector) || has(self.nodeName)
+                  message: "nodeName or nodeSelector is required: name one ArchiveNode, or select several; {} matches all"
                   fieldPath: .nodeSelector
                   reason: FieldValueRequired
+                - rule: "!has(self.nodeName) || !has(self.nodeSelector)"
+                  message: "nodeName and nodeSelector exclude each other: remove one of them"
+                  fieldPath: .nodeName
+                  reason: FieldValueForbidden
                 - rule: has(self.peerSelector) || has(self.mirror)
                   message: "peerSelector is required, since an absent one matches nothing: set it; {} matches every FederationPeer"
                   fieldPath: .peerSelector

@@ -60,7 +60,7 @@ kind: SyncPolicy
 metadata:
   name: NAME
 spec:
-  nodeSelector: {}
+  nodeName: ${archive}
   mirror: { name: ${collection}, collection: ${collection}, peerRef: { name: PEER }, takeOver: true }`,
     diagnoseNode: `kubectl describe archivenode ${archive}`,
     backUp: `kubectl archive backup ${archive}`,
@@ -87,7 +87,7 @@ kind: SyncPolicy
 metadata:
   name: NAME
 spec:
-  nodeSelector: {}
+  nodeName: ${archive}
   peerSelector: {}
   collections:
     include: [COLLECTION]

@@ -142,12 +142,15 @@ function adjustedValues({ interval, limits }: SyncPolicy["spec"]): readonly stri
 }
 
 function resolvedCondition({ policy, nodes, matchedPeers, unknownCollections }: PolicyStatusInput): PolicyVerdict {
+  const { nodeName } = policy.object.spec;
   if (nodes.length === 0)
     return verdict(
       "ResolvedRefs",
       "False",
       "NoMatchingNode",
-      "spec.nodeSelector matches no ArchiveNode; correct it or label one",
+      nodeName === undefined
+        ? "spec.nodeSelector matches no ArchiveNode; correct it or label one"
+        : `spec.nodeName matches no ArchiveNode; correct it, or create ArchiveNode ${nodeName}`,
     );
   const owner = policy.object.spec.mirror?.peerRef.name;
   if (matchedPeers === 0 && owner !== undefined) {
