@@ -11,8 +11,18 @@ export interface OpenIdProvider extends AsyncDisposable {
 
 export const CLIENT = { id: "archive", secret: "a secret of the archive" } as const;
 
+export interface ProviderBehaviour {
+  /** By default, only UserInfo has the groups. */
+  readonly hasGroupsInIdToken?: boolean;
+  /** Replaces the response of UserInfo. */
+  readonly userInfo?: { readonly status: number; readonly headers?: Record<string, string>; readonly body?: object };
+}
+
 /** @param groups - of each account, by its name */
-export async function openIdProvider(groups: Readonly<Record<string, readonly string[]>>): Promise<OpenIdProvider> {
+export async function openIdProvider(
+  groups: Readonly<Record<string, readonly string[]>>,
+  { hasGroupsInIdToken = false, userInfo }: ProviderBehaviour = {},
+): Promise<OpenIdProvider> {
   const port = await freePort();
   const issuer = `http://localhost:${port}`;
   let server: Server | undefined;
@@ -29,12 +39,19 @@ export async function openIdProvider(groups: Readonly<Record<string, readonly st
           },
         ],
         claims: { openid: ["sub"], profile: ["preferred_username", "groups"], email: ["email"] },
+        conformIdTokenClaims: !hasGroupsInIdToken,
         cookies: { keys: ["of a test"] },
         pkce: { required: () => true },
         findAccount: async (_context: unknown, id: string) => ({
           accountId: id,
           claims: async () => ({ sub: id, preferred_username: id, groups: groups[id] ?? [] }),
         }),
+      });
+      provider.use(async (context, next) => {
+        if (userInfo === undefined || context.path !== "/me") return next();
+        context.status = userInfo.status;
+        context.set(userInfo.headers ?? {});
+        context.body = userInfo.body ?? "";
       });
       await new Promise<void>((listening) => {
         server = provider.listen(port, "127.0.0.1", () => listening());

@@ -52,6 +52,12 @@ export function decideRoles(claims: Claims, { roles, groupsClaim = DEFAULT_CLAIM
   return { grants: grantsOfRules(matching), groupIds, hasTooManyGroups, explanation };
 }
 
+/** An empty list counts: it says that the person is in no group. */
+export function hasGroupsClaim(claims: Claims, groupsClaim: string = DEFAULT_CLAIM): boolean {
+  const value = claimAt(claims, groupsClaim);
+  return typeof value === "string" || Array.isArray(value);
+}
+
 /**
  * What the rules grant now to a person who logged in earlier.
  *

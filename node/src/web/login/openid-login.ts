@@ -11,7 +11,7 @@ import { readSavedFile } from "../../platform/files/saved-file.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { configuredSites, headersOf, WebClient } from "../../platform/outgoing/web-client.ts";
 import { clientAuthentications, isClientRejection } from "./client-authentication.ts";
-import { type Claims, decideRoles, type RoleDecision } from "./group-roles.ts";
+import { type Claims, decideRoles, hasGroupsClaim, type RoleDecision } from "./group-roles.ts";
 import type { PendingLogin } from "./person.ts";
 
 export type OpenIdConfig = Omit<NonNullable<NodeConfig["login"]>, "roles">;
@@ -111,16 +111,29 @@ export class OpenIdLogin implements Component {
     const tokens = await this.#redeemCode(provider.serverMetadata(), url, pending);
     const claims = tokens.claims();
     if (claims === undefined || tokens.id_token === undefined) throw new Error("the provider sent no ID token");
-    const hasUserInfo = provider.serverMetadata().userinfo_endpoint !== undefined;
-    // Providers that keep ID tokens small return groups only from the UserInfo endpoint.
-    const userInfo = hasUserInfo ? await client.fetchUserInfo(provider, tokens.access_token, claims.sub) : {};
-    const all: Claims = { ...claims, ...userInfo };
+    const all: Claims = { ...claims, ...(await this.#userInfo(provider, tokens.access_token, claims)) };
     return {
       name: nameIn(all, claims.sub),
       identity: `${claims.iss} ${claims.sub}`,
       idToken: tokens.id_token,
       ...decideRoles(all, { roles: this.#roleRules(), groupsClaim: this.#config.groupsClaim }),
     };
+  }
+
+  /**
+   * Providers that keep ID tokens small return groups only from the UserInfo endpoint. That of AD FS answers 401 to an
+   * access token for any other resource, which does not matter if the ID token has the groups.
+   */
+  async #userInfo(provider: client.Configuration, accessToken: string, verified: client.IDToken): Promise<Claims> {
+    if (provider.serverMetadata().userinfo_endpoint === undefined) return {};
+    try {
+      return await client.fetchUserInfo(provider, accessToken, verified.sub);
+    } catch (cause) {
+      if (statusOf(cause) !== 401) throw cause;
+      if (hasGroupsClaim(verified, this.#config.groupsClaim)) return {};
+      const advice = "make the provider add it to the ID token, or correct groupsClaim";
+      throw new Error(`UserInfo answered 401, and the ID token lacks the groups claim: ${advice}`, { cause });
+    }
   }
 
   /**
@@ -212,6 +225,12 @@ export class OpenIdLogin implements Component {
       headers: headersOf(response).map(([name, value]) => [name, value]),
     });
   }
+}
+
+/** The library's error depends on whether the response has `WWW-Authenticate`. */
+function statusOf(error: unknown): number | undefined {
+  if (error instanceof client.WWWAuthenticateChallengeError) return error.status;
+  return error instanceof client.ClientError && error.cause instanceof Response ? error.cause.status : undefined;
 }
 
 /** For the audit log. Some providers let users choose it. */
