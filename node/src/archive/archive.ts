@@ -12,6 +12,7 @@ import type { CatalogInventory } from "./catalog/inventory.ts";
 import type { ChecksumThread } from "./checksums/checksums.ts";
 import type { CollectionList } from "./collections/collection-list.ts";
 import type { TotalsService } from "./collections/collection-totals.ts";
+import type { HiddenCollections } from "./collections/hidden-collections.ts";
 import type { MirrorStates } from "./collections/mirror-states.ts";
 import type { NameCheck } from "./collections/new-collection.ts";
 import type { LacksFiles } from "./collections/partial-mirrors.ts";
@@ -217,7 +218,7 @@ export interface HoldingQueries {
   heldOf(collection: string, hashes: readonly string[], signal: AbortSignal): Promise<ReadonlySet<string>>;
   /** Those captures whose file any collection holds. Captures without a file are matched by key and time or digest. */
   heldAmong(captures: readonly CaptureOfPeer[], signal: AbortSignal): Promise<readonly LocalCapture[]>;
-  /** Those captures that were withdrawn from any collection, with the withdrawn files. */
+  /** Those captures that were withdrawn from any collection, with their files. Without file and time, the key counts. */
   withdrawnAmong(captures: readonly CaptureOfPeer[], signal: AbortSignal): Promise<readonly LocalCapture[]>;
   /** Those of these hashes that were withdrawn from the collection and are not held again. */
   withdrawnOf(collection: string, hashes: readonly string[], signal: AbortSignal): Promise<ReadonlySet<string>>;
@@ -289,6 +290,7 @@ export interface ArchiveServices extends CaptureServices {
   readonly invitationStore: InvitationStore;
   readonly collectionList: CollectionList;
   readonly nameConflictOf: NameCheck;
+  readonly hiddenCollections: HiddenCollections;
   readonly mirrorStates: MirrorStates;
   readonly lacksFiles: LacksFiles;
   readonly contents: BlobContents;

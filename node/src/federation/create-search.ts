@@ -51,7 +51,7 @@ export interface SearchParts {
     | "leaf"
     | "withdrawals"
     | "withdrawnPages"
-    | "collectionList"
+    | "hiddenCollections"
     | "captures"
     | "captureLists"
   >;
@@ -131,8 +131,8 @@ export function createSearch(parts: SearchParts): SearchComponents {
       alternates: peers.others,
       health,
       withheld,
-      hasRestrictions: (audience) =>
-        hasRestrictions(services.collectionList.withTrashed(), services.withdrawnPages.hidden, audience),
+      hasRestrictions: async (audience) =>
+        hasRestrictions(await services.hiddenCollections.withKnown(), services.withdrawnPages.hidden, audience),
       clock,
       metrics,
     }),

@@ -30,7 +30,7 @@ test("a withdrawn file's capture is withheld, even from another file of a peer, 
     ];
     const left = new Set<string>();
     const search = createWithheld({
-      collections: () => config.collections,
+      collections: async () => config.collections,
       holdings,
       leftToPeers: async () => left,
       withdrawnPages: { hidden: [], hiddenIn: () => undefined },
@@ -42,7 +42,7 @@ test("a withdrawn file's capture is withheld, even from another file of a peer, 
     // A peer that does not name the file is matched by URL and time.
     const closed = config.collections.map((collection) => ({ ...collection, access: "Private" as const }));
     const whenPrivate = createWithheld({
-      collections: () => closed,
+      collections: async () => closed,
       holdings,
       leftToPeers: async () => left,
       withdrawnPages: { hidden: [], hiddenIn: () => undefined },

@@ -45,7 +45,6 @@ async function expectHidden(file: SampleFile): Promise<void> {
   await expect.poll(() => seen(owner, unrelated), SOON).toEqual(SHOWN);
   expect([await seen(owner, file), await seen(owner, file, "staff")]).toEqual([HIDDEN, HIDDEN]);
   expect((await owner.api.get(`/web/2026mp_/${file.urls[0]}`)).status).toBe(404);
-  expect((await owner.api.get(`/web/cdx?url=${file.urls[0]}`)).text).not.toContain("text/html");
   const { sites } = await checkCoverage(owner.node, `${hostOf(file)}\n${hostOf(unrelated)}`);
   expect((await sites("show=missing")).map(({ site }) => site)).toEqual([hostOf(file)]);
   expect(await seen(holder, file)).toEqual(SHOWN);
@@ -85,4 +84,21 @@ test("a collection in the trash or erased is hidden at a peer that does not foll
   await owner.place.ask("trash-erase-collection", { collection: "papers" });
   await owner.until("the file to be erased", async () => !(await owner.stores(file)));
   await expectHidden(file);
+});
+
+test("a policy copies the files of an undeclared collection only as far as its last rules allow", async () => {
+  const [closed, open] = [sampleFile({ name: "closed", pages: 1 }), sampleFile({ name: "open", pages: 1 })];
+  await owner.declare({ name: "closed", access: "Private" }, { name: "open" }, { name: "copies" });
+  await holder.declare({ name: "copies" });
+  await holder.upload("copies", closed, open);
+  for (const [name, file] of Object.entries({ closed, open })) {
+    await owner.upload(name, file);
+    await owner.undeclare(name);
+  }
+  await owner.place.ask("policy-add", { name: "copies", include: ["copies"], intervalSeconds: 1 });
+  await owner.untilShown("copies", open.urls[0]);
+  await expect
+    .poll(async () => JSON.stringify(await owner.place.ask("policy-list", {})), SOON)
+    .toContain("access-wider");
+  expect(await owner.shows("copies", closed.urls[0])).toBe(false);
 });

@@ -123,7 +123,7 @@ export function federationOf(
       alternates,
       health,
       withheld: options.withheld ?? nothingWithheld,
-      hasRestrictions: () => options.hasRestrictions === true,
+      hasRestrictions: async () => options.hasRestrictions === true,
       clock,
       metrics,
     }),

@@ -339,6 +339,8 @@ export type CatalogReads = JournalReads & {
   readonly count: () => { readonly blobs: number; readonly captures: number };
   /** One entry per non-empty collection. Reads only an index, so it is fast enough for every start. */
   readonly fileCounts: () => readonly FileCount[];
+  /** The names of the same collections. Its time does not grow with the number of files. */
+  readonly namesWithFiles: () => readonly string[];
   /** One entry per non-empty collection. Reads the rows of all files. */
   readonly totals: () => readonly CatalogTotals[];
   /** The size of the files of these collections. With an earlier result, it usually reads only the newer files. */

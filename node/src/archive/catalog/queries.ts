@@ -24,7 +24,7 @@ import { inventoryOf } from "./inventory.ts";
 import { originalFiles } from "./original-files.ts";
 import { sameCaptureReads } from "./same-captures.ts";
 import type { StoredCapture } from "./stored-capture.ts";
-import { fileCountsOf, sizeQueries, totalsOf } from "./totals.ts";
+import { fileCountsOf, namesWithFiles, sizeQueries, totalsOf } from "./totals.ts";
 
 const CAPTURE_COLUMNS = `t.id, t.urlkey, t.timestamp, t.url, t.mime, t.status, t.digest, t.offset, t.length, t.skip,
   t.type, t.method, t.request_body, t.redirect, b.hash, b.filename, b.format, b.compression,
@@ -195,12 +195,17 @@ const AMONG = {
 
 /**
  * Input: captures as [key, time, file, digest]. Finds those whose key and time were in a withdrawn file, or whose file was
- * withdrawn. A file also leaves the trash when it is restored, so only its collection counts.
+ * withdrawn. Without time and file, the key is enough. A file also leaves the trash when it is restored, so only its
+ * collection counts.
  */
 const WITHDRAWN_CAPTURES = `
   SELECT asked.key AS place, n.name AS collection_name, w.hash FROM json_each(?1) asked CROSS JOIN withdrawn_captures c
     ON c.urlkey = asked.value ->> 0 AND c.timestamp = asked.value ->> 1
     JOIN withdrawn w ON w.sequence = c.withdrawal JOIN collections n ON n.id = w.collection WHERE ${IS_GONE}
+  UNION
+  SELECT asked.key, n.name, w.hash FROM json_each(?1) asked CROSS JOIN withdrawn_captures c ON c.urlkey = asked.value ->> 0
+    JOIN withdrawn w ON w.sequence = c.withdrawal JOIN collections n ON n.id = w.collection
+    WHERE asked.value ->> 1 = 0 AND asked.value ->> 2 IS NULL AND ${IS_GONE}
   UNION
   SELECT asked.key, n.name, w.hash FROM json_each(?1) asked CROSS JOIN withdrawn w INDEXED BY withdrawn_by_hash
     ON w.hash = asked.value ->> 2 JOIN collections n ON n.id = w.collection
@@ -417,6 +422,7 @@ export function catalogQueries(
       return { blobs: Number(row?.["blobs"]), captures: Number(row?.["captures"]) };
     },
     ...sizeQueries(database),
+    namesWithFiles: () => namesWithFiles(database),
     fileCounts: () => fileCountsOf(database),
     totals: () => totalsOf(database),
     edit: (input) => editOf(database, input),

@@ -14,6 +14,12 @@ export function fileCountsOf(database: DatabaseSync): readonly FileCount[] {
   return rows.all().map((row) => ({ collection: String(row["collection"]), files: Number(row["files"]) }));
 }
 
+export function namesWithFiles(database: DatabaseSync): readonly string[] {
+  return prepared(database, "SELECT name FROM collections c WHERE EXISTS (SELECT 1 FROM blobs WHERE collection = c.id)")
+    .all()
+    .map(({ name }) => String(name));
+}
+
 export function totalsOf(database: DatabaseSync): readonly CatalogTotals[] {
   const rows = prepared(
     database,

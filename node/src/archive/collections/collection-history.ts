@@ -2,6 +2,7 @@
  * What earlier settings still decide about collections: pins and earlier rules. They apply on every member. The primary
  * runs this as a component, which writes them to the journal as soon as settings change.
  */
+import type { CollectionRules } from "../../contract/collection-rules.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { CollectionCause, NodeState, Report } from "../../platform/lifecycle/node-state.ts";
@@ -79,6 +80,8 @@ export class CollectionHistory implements Component {
   }
 
   readonly hasInheritedRules = (name: string): boolean => this.#rules.applyTo(name);
+
+  readonly lastRulesOf = (name: string): CollectionRules | undefined => this.#rules.of(name);
 
   #notes(): readonly (string | CollectionCause)[] {
     return [...this.#rules.notes(), ...this.#pins.notes(), ...mistypedRuleNotes(this.#parts.settings)];

@@ -177,7 +177,7 @@ export class CollectionList {
     return this.trashed().some((collection) => collection.name === name);
   }
 
-  /** For decisions about copies of this archive's files, which stay hidden while their collection is in the trash. */
+  /** Those in the trash show nothing. Decisions about the answers of peers need `HiddenCollections`. */
   readonly withTrashed = (): readonly CollectionConfig[] => {
     const trashed = this.trashed();
     return trashed.length === 0

@@ -53,6 +53,10 @@ export class EarlierRules {
     return this.#stored.get(name) !== undefined;
   }
 
+  of(name: string): CollectionRules | undefined {
+    return this.#remembered(name)?.rules;
+  }
+
   /** The key of each edit is the name of a collection. */
   unsaved(): readonly NewEdit[] {
     const names = new Set([...this.#wanted.keys(), ...this.#stored.all().map(({ key }) => key)]);

@@ -16,7 +16,7 @@ test("captures of peers are hidden if any collection excludes or withdrew them",
   ];
   const hidden = [hidingOf(hiddenCaptures({ address: "open.example/page", from: "2020" }))];
   const withheld = createWithheld({
-    collections: () => collections,
+    collections: async () => collections,
     holdings: { withdrawnAmong, heldAmong: async () => [] },
     leftToPeers: async () => new Set(),
     withdrawnPages: { hidden, hiddenIn: () => undefined },
@@ -48,7 +48,7 @@ test("captures of a freed copy are shown, unless they were withdrawn with anothe
     { place: 2, collection: "news", hash: left },
   ];
   const withheld = createWithheld({
-    collections: () => [],
+    collections: async () => [],
     holdings: { withdrawnAmong: async () => found, heldAmong: async () => [] },
     leftToPeers: async (collection, hashes) =>
       new Set(collection === "web" ? hashes.filter((hash) => hash === left) : []),
@@ -66,7 +66,7 @@ test("a freed copy keeps the access level and the embargo of its collection", as
   ];
   const freed = ["closed", "late", "late"].map((collection, place) => ({ place, collection, hash: "a" }));
   const withheld = createWithheld({
-    collections: () => collections,
+    collections: async () => collections,
     holdings: { withdrawnAmong: async () => freed, heldAmong: async () => [] },
     leftToPeers: async (_collection, hashes) => new Set(hashes),
     withdrawnPages: { hidden: [], hiddenIn: () => undefined },
@@ -80,7 +80,7 @@ test("a freed copy keeps the access level and the embargo of its collection", as
 test("an allow list hides the copies of its own files, and not what else peers have", async () => {
   const visibilityRules = ["exclude *", "allow open.example", "exclude open.example/staff"];
   const withheld = createWithheld({
-    collections: () => [{ name: "web", access: "Public", embargoSeconds: 0, exclude: [], visibilityRules }],
+    collections: async () => [{ name: "web", access: "Public", embargoSeconds: 0, exclude: [], visibilityRules }],
     holdings: {
       withdrawnAmong: async () => [],
       heldAmong: async () => [0, 2].map((place) => ({ place, collection: "web", hash: "a" })),
@@ -92,4 +92,23 @@ test("an allow list hides the copies of its own files, and not what else peers h
   const keys = ["example,other)/copy", "example,open)/staff", "example,open)/copy", "example,other)/theirs"];
   const captures = keys.map((urlkey) => ({ urlkey, timestamp: "20200101000000" }));
   expect([...(await withheld(captures, signal))]).toEqual(captures.slice(0, 2));
+});
+
+test("a hit with only the address of a withdrawn capture is withheld if the same answer has a withdrawn file", async () => {
+  const withheld = createWithheld({
+    collections: async () => [],
+    holdings: {
+      withdrawnAmong: async (asked) =>
+        asked.flatMap(({ urlkey, file = "a" }, place) =>
+          urlkey.startsWith("erased") && file === "a" ? { place, collection: "erased", hash: "a" } : [],
+        ),
+      heldAmong: async () => [],
+    },
+    leftToPeers: async () => new Set(),
+    withdrawnPages: { hidden: [], hiddenIn: () => undefined },
+    signedOf: async () => new Set(),
+  });
+  const answerWith = (file: string) => [{ urlkey: "erased)/1", file }, { urlkey: "erased)/2" }, { urlkey: "other)/" }];
+  expect([...(await withheld(answerWith("a"), signal))]).toEqual(answerWith("a").slice(0, 2));
+  expect([...(await withheld(answerWith("b"), signal))]).toEqual([]);
 });

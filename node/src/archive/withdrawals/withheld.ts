@@ -55,7 +55,8 @@ export type Withheld = <C extends CheckedCapture>(
 ) => Promise<ReadonlySet<C>>;
 
 export interface WithheldParts {
-  readonly collections: () => readonly CollectionConfig[];
+  /** Also those that are hidden. */
+  readonly collections: () => Promise<readonly CollectionConfig[]>;
   readonly holdings: Pick<HoldingQueries, "withdrawnAmong" | "heldAmong">;
   readonly leftToPeers: LeftToPeers;
   readonly withdrawnPages: {
@@ -70,12 +71,14 @@ export function createWithheld(parts: WithheldParts): Withheld {
   const { collections, holdings, leftToPeers, withdrawnPages } = parts;
   return async (captures, signal, audience = "public") => {
     if (captures.length === 0) return new Set();
-    const all = collections();
+    const all = await collections();
     const mirrors = all.filter(({ mirror }) => mirror !== undefined);
-    const found = (await withdrawnAmong(holdings, captures, signal)).filter((one) =>
+    const found = (await withdrawnAmong(holdings, captures, isIdentified, signal)).filter((one) =>
       withdrawalApplies(one, captures, mirrors),
     );
     const { withdrawn, freed } = await withoutFreed(found, leftToPeers);
+    const copied = found.filter(({ place, collection }) => withdrawn.has(place) && !isOfMirror(collection, mirrors));
+    const suspected = await suspectedPlaces(parts, captures, copied, signal);
     const restricting = mirrors.filter(
       (one) => !isReadable(one, audience) || hidesCaptures(one) || withdrawnPages.hiddenIn(one.name) !== undefined,
     );
@@ -83,7 +86,7 @@ export function createWithheld(parts: WithheldParts): Withheld {
     // A freed file still belongs to its collection.
     const own = isOpen ? [] : [...freed, ...(await holdings.heldAmong(captures.map(identityOf), signal))];
     const signed = await signedAmong(parts, restricting, captures, signal);
-    const restricted = restrictedPlaces(parts, captures, [...own, ...signed], audience);
+    const restricted = restrictedPlaces({ all, withdrawnPages }, captures, [...own, ...signed], audience);
     const pagesOfMirrors = mirrors.flatMap(({ name }) => withdrawnPages.hiddenIn(name) ?? []);
     const isHiddenByMirror = hiddenByAddress(mirrors, pagesOfMirrors);
     const isHiddenHere = hiddenByAddress(
@@ -92,7 +95,8 @@ export function createWithheld(parts: WithheldParts): Withheld {
     );
     const isHidden = (one: CheckedCapture): boolean =>
       isHiddenHere(one) || (one.lacksFile === true && isHiddenByMirror(one));
-    return new Set(captures.filter((one, place) => withdrawn.has(place) || restricted.has(place) || isHidden(one)));
+    const places = new Set([...withdrawn, ...suspected, ...restricted]);
+    return new Set(captures.filter((one, place) => places.has(place) || isHidden(one)));
   };
 }
 
@@ -111,8 +115,31 @@ function withdrawalApplies(
   captures: readonly CaptureOfPeer[],
   mirrors: readonly CollectionConfig[],
 ): boolean {
-  const isOfMirror = mirrors.some(({ name }) => collection === name || collection === quarantineOf(name));
-  return !isOfMirror || (captures[place]?.file ?? hash) === hash;
+  return !isOfMirror(collection, mirrors) || (captures[place]?.file ?? hash) === hash;
+}
+
+function isOfMirror(collection: string, mirrors: readonly CollectionConfig[]): boolean {
+  return mirrors.some(({ name }) => collection === name || collection === quarantineOf(name));
+}
+
+/**
+ * Indexes of the hits that have only their address in common with a withdrawn capture. They are withheld if the same answer
+ * proves that the peer shows withdrawn files of that collection. Otherwise erasing a collection would hide, for good, the
+ * captures that others have made of its pages.
+ *
+ * @param copied - the withdrawn captures that were identified in the answer
+ */
+async function suspectedPlaces(
+  { holdings, leftToPeers }: WithheldParts,
+  captures: readonly CaptureOfPeer[],
+  copied: readonly LocalCapture[],
+  signal: AbortSignal,
+): Promise<ReadonlySet<number>> {
+  if (copied.length === 0 || captures.every(isIdentified)) return new Set();
+  const names = new Set(copied.map(({ collection }) => collection));
+  const byAddress = await withdrawnAmong(holdings, captures, (one) => !isIdentified(one), signal);
+  const found = byAddress.filter(({ collection }) => names.has(collection));
+  return (await withoutFreed(found, leftToPeers)).withdrawn;
 }
 
 /** A mirror lacks the files with hidden captures unless it is a custodian, and may hold only a part of the others. */
@@ -143,12 +170,15 @@ const identityOf = ({ urlkey, timestamp, file, digest }: CaptureOfPeer): Capture
 });
 
 /** Withdrawn captures are found by their time or file. Most search hits are sent only to be ranked, and have neither. */
+const isIdentified = ({ timestamp, file }: CaptureOfPeer): boolean => (timestamp ?? file) !== undefined;
+
 async function withdrawnAmong(
   holdings: Pick<HoldingQueries, "withdrawnAmong">,
   captures: readonly CaptureOfPeer[],
+  isAsked: (capture: CaptureOfPeer) => boolean,
   signal: AbortSignal,
 ): Promise<readonly LocalCapture[]> {
-  const asked = [...captures.entries()].filter(([, { timestamp, file }]) => (timestamp ?? file) !== undefined);
+  const asked = [...captures.entries()].filter(([, capture]) => isAsked(capture));
   const found = await holdings.withdrawnAmong(
     asked.map(([, capture]) => identityOf(capture)),
     signal,
@@ -195,7 +225,7 @@ function isReadable({ access }: CollectionConfig, audience: Audience): boolean {
 
 /** Indexes of the captures that belong to collections of this archive, none of which shows them to the audience. */
 function restrictedPlaces(
-  { collections, withdrawnPages }: WithheldParts,
+  { all, withdrawnPages }: { readonly all: readonly CollectionConfig[] } & Pick<WithheldParts, "withdrawnPages">,
   captures: readonly CaptureOfPeer[],
   own: readonly LocalCapture[],
   audience: Audience,
@@ -204,7 +234,7 @@ function restrictedPlaces(
   const restricted = new Set<number>();
   const shown = new Set<number>();
   for (const [name, ofCollection] of Map.groupBy(own, ({ collection }) => collection)) {
-    const collection = collections().find((one) => one.name === name);
+    const collection = all.find((one) => one.name === name);
     if (collection === undefined) continue;
     const scope = scopeOf(collection, now, withdrawnPages.hiddenIn(name));
     for (const { place } of ofCollection) {

@@ -16,7 +16,7 @@ export const COVERAGE = {
     const collections = services.collectionList.all;
     const summaries = new SiteReader({
       database: dataFiles(config.dataDir).catalog,
-      collections: services.collectionList.withTrashed,
+      collections: services.hiddenCollections.withKnown,
       withdrawnPages,
     });
     const coverage = new CoverageChecks({

@@ -53,7 +53,7 @@ function clientFor(primary: Json, alternate: Json) {
     alternates: { json: recording("alternate", alternate), isReady: () => true },
     health,
     withheld: nothingWithheld,
-    hasRestrictions: () => false,
+    hasRestrictions: async () => false,
     clock,
     metrics: { asked: () => {} },
   });

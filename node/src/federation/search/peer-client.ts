@@ -77,7 +77,7 @@ export interface PeerClientDeps {
   /** Finds the hits of peers that this archive does not show. */
   readonly withheld: Withheld;
   /** Whether it could also withhold matches that a peer counts and does not send. */
-  readonly hasRestrictions: (audience: Audience) => boolean;
+  readonly hasRestrictions: (audience: Audience) => Promise<boolean>;
   readonly clock: Clock;
   readonly metrics: Pick<FederatedMetrics, "asked">;
 }
@@ -138,7 +138,7 @@ export class PeerClient {
   async #shown(sent: Leaf, { message, mirrors }: PeerQuery, signal: AbortSignal): Promise<Leaf> {
     const { withheld, hasRestrictions } = this.#deps;
     const audience = message.audience === "member" ? "member" : "public";
-    const checked = hasRestrictions(audience) ? withUncheckedMatches(sent) : sent;
+    const checked = (await hasRestrictions(audience)) ? withUncheckedMatches(sent) : sent;
     const leaf = (await mirrors?.shown(checked, signal)) ?? checked;
     if (mirrors?.isOnlyMirrors === true) return leaf;
     return withoutWithheld(leaf, (hits) => withheld(hits, signal, audience), signal);

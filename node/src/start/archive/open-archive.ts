@@ -14,6 +14,7 @@ import { ChecksumThread } from "../../archive/checksums/checksums.ts";
 import { CollectionHistory } from "../../archive/collections/collection-history.ts";
 import { CollectionList } from "../../archive/collections/collection-list.ts";
 import { polledSizes } from "../../archive/collections/collection-sizes.ts";
+import { HiddenCollections } from "../../archive/collections/hidden-collections.ts";
 import { createCollectionMetrics } from "../../archive/collections/metrics.ts";
 import { MirrorStates, quarantineOf } from "../../archive/collections/mirror-states.ts";
 import { undeclaredMessage, undeclaredOf } from "../../archive/collections/undeclared.ts";
@@ -331,6 +332,12 @@ export function openArchive(parts: ArchiveParts): Archive {
       peerMarks: new PeerMarks(edits),
       invitationStore: new InvitationStore(edits, config.dataDir),
       collectionList,
+      hiddenCollections: new HiddenCollections({
+        known: collectionList.withTrashed,
+        namesWithFiles: () => index.read("namesWithFiles", undefined as never),
+        lastRulesOf: collectionHistory.lastRulesOf,
+        nextChange: () => fileEvents.next,
+      }),
       mirrorStates,
       tags,
       siteList,

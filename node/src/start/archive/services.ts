@@ -9,6 +9,7 @@ import type { FilesWithCapturesInput } from "../../archive/catalog/files-with-ca
 import type { ChecksumThread } from "../../archive/checksums/checksums.ts";
 import type { CollectionList } from "../../archive/collections/collection-list.ts";
 import { createTotals } from "../../archive/collections/collection-totals.ts";
+import type { HiddenCollections } from "../../archive/collections/hidden-collections.ts";
 import type { MirrorStates } from "../../archive/collections/mirror-states.ts";
 import { nameCheck } from "../../archive/collections/new-collection.ts";
 import { createLacksFiles } from "../../archive/collections/partial-mirrors.ts";
@@ -86,6 +87,7 @@ export interface Engines extends FileEngines {
   readonly peerMarks: PeerMarks;
   readonly invitationStore: InvitationStore;
   readonly collectionList: CollectionList;
+  readonly hiddenCollections: HiddenCollections;
   readonly mirrorStates: MirrorStates;
   readonly pages: PageService;
   readonly texts: ArchiveServices["texts"];
@@ -132,6 +134,7 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
       const first = await blobs.blobs(name, { limit: 1, after: undefined }, signal);
       return first?.blobs.length !== 0;
     }),
+    hiddenCollections: engines.hiddenCollections,
     mirrorStates: engines.mirrorStates,
     lacksFiles,
     tags: engines.tags,

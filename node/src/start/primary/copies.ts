@@ -107,7 +107,7 @@ export function addCopies(node: WithPeers) {
   const { holdings, withdrawnPages } = services;
   const dividedOf = dividedCollections({ services, mirrors: followed, federation, leftToPeers, nodeId });
   const withheld = createWithheld({
-    collections: services.collectionList.withTrashed,
+    collections: services.hiddenCollections.withKnown,
     holdings,
     withdrawnPages,
     leftToPeers: withReplacedFiles(services, leftToPeers),

@@ -25,7 +25,7 @@ export type SiteCalls = {
 export interface SiteReaderDeps {
   /** The file of the catalog. */
   readonly database: string;
-  readonly collections: () => readonly CollectionConfig[];
+  readonly collections: () => Promise<readonly CollectionConfig[]>;
   readonly withdrawnPages: Pick<PageWithdrawalService, "hidden" | "hiddenIn">;
 }
 
@@ -44,18 +44,20 @@ export class SiteReader {
   }
 
   /** Of the first sites, at least one: as many as fit into the time and size of one call. */
-  of({ collections: names, ...request }: SiteSummaryRequest, signal: AbortSignal): Promise<readonly SiteSummary[]> {
+  async of(
+    { collections: names, ...request }: SiteSummaryRequest,
+    signal: AbortSignal,
+  ): Promise<readonly SiteSummary[]> {
     // An index preserves nothing, so it does not make a site archived.
-    const collections = this.#deps
-      .collections()
+    const collections = (await this.#deps.collections())
       .filter(({ name, mirror }) => names.includes(name) && mirror?.isIndexOnly !== true)
       .map((config) => ({ config, withdrawn: this.#deps.withdrawnPages.hiddenIn(config.name)?.ranges() }));
     return this.#thread.run("summaries", { ...request, collections }, { signal, limitMs: LIMIT_MS });
   }
 
   /** For each site, whether this archive may withhold captures of peers from the audience (`withheld.ts`). */
-  restricted(keys: readonly string[], audience: Audience, signal: AbortSignal): Promise<readonly boolean[]> {
-    const all = this.#deps.collections();
+  async restricted(keys: readonly string[], audience: Audience, signal: AbortSignal): Promise<readonly boolean[]> {
+    const all = await this.#deps.collections();
     const now = new Date();
     const hidings = [...this.#deps.withdrawnPages.hidden, ...all.map((one) => ruleSetOf(one, now))];
     const hidden = hidings.flatMap((hiding) => hiding.ranges());

@@ -6,6 +6,7 @@ import type { HoldingQueries } from "../../../archive/archive.ts";
 import type { LocalCapture } from "../../../archive/catalog/calls.ts";
 import { excludedPrefixes } from "../../../archive/catalog/exclusion.ts";
 import type { CollectionList } from "../../../archive/collections/collection-list.ts";
+import type { HiddenCollections } from "../../../archive/collections/hidden-collections.ts";
 import { withoutQuarantine } from "../../../archive/collections/mirror-states.ts";
 import type { EditService } from "../../../archive/edits/edits.ts";
 import type { PageWithdrawalService } from "../../../archive/services/withdrawal-service.ts";
@@ -23,13 +24,14 @@ export type ExposedFiles = (
 
 export interface ExposureSources {
   readonly collectionList: Pick<CollectionList, "all" | "withTrashed" | "allAsWritten">;
+  readonly hiddenCollections: Pick<HiddenCollections, "formerlyRestricted">;
   readonly edits: Pick<EditService, "get" | "presentId">;
   readonly holdings: Pick<HoldingQueries, "filesOf" | "withdrawnAmong">;
   readonly withdrawnPages: Pick<PageWithdrawalService, "restrictedOf">;
 }
 
 export function createExposedFiles(archive: ExposureSources, leftToPeers: LeftToPeers): ExposedFiles {
-  const { collectionList, edits, holdings, withdrawnPages } = archive;
+  const { collectionList, hiddenCollections, edits, holdings, withdrawnPages } = archive;
   const restrictedIn = async (
     source: CollectionConfig,
     name: string,
@@ -60,11 +62,14 @@ export function createExposedFiles(archive: ExposureSources, leftToPeers: LeftTo
     const own = Map.groupBy([...freed, ...(await holdings.filesOf(hashes, signal))], ({ collection }) => collection);
     const restricted = new Set(hashes.filter((_hash, place) => withdrawn.has(place)));
     const shown = new Set<string>();
-    for (const source of collectionList.withTrashed()) {
+    // Only their last rules count, so that a policy can fill a collection that replaces one of them.
+    const undeclared = await hiddenCollections.formerlyRestricted();
+    for (const source of [...collectionList.withTrashed(), ...undeclared]) {
       const held = own.get(source.name);
       if (held === undefined) continue;
       const hidden = await restrictedIn(source, name, hashesOf(held), signal);
-      for (const { hash } of held) (hidden.has(hash) ? restricted : shown).add(hash);
+      const decided = held.filter(({ hash }) => hidden.has(hash) || !undeclared.includes(source));
+      for (const { hash } of decided) (hidden.has(hash) ? restricted : shown).add(hash);
     }
     return new Set([...restricted].filter((hash) => !shown.has(hash)));
   };
