@@ -145,7 +145,7 @@ async function reader({ features = ["read"], limit = {}, holders = [PEER] }: Rea
   });
   const withheld = createWithheld({
     ...services,
-    collections: () => all,
+    collections: async () => all,
     leftToPeers,
     signedOf: async () => new Set(),
   });

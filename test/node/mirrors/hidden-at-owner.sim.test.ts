@@ -52,7 +52,9 @@ async function expectHidden(file: SampleFile): Promise<void> {
 
 async function untilHolderAnswers({ word }: SampleFile): Promise<void> {
   const answer = async () => (await owner.api.get(`/api/v1/search?q=${word}&timeout_ms=10000`)).json;
-  await expect.poll(answer, SOON).toMatchObject({ peers: [{ status: expect.stringMatching(/^(ok|covered)$/) }] });
+  await expect
+    .poll(answer, SOON)
+    .toMatchObject({ peers: [{ status: expect.stringMatching(/^(ok|covered)$/) as unknown }] });
 }
 
 test("a collection that is no longer declared stays hidden after a restart, until it is declared again", async () => {

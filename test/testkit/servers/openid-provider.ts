@@ -47,7 +47,7 @@ export async function openIdProvider(
           claims: async () => ({ sub: id, preferred_username: id, groups: groups[id] ?? [] }),
         }),
       });
-      provider.use(async (context, next) => {
+      provider.use(async (context, next: () => Promise<void>) => {
         if (userInfo === undefined || context.path !== "/me") return next();
         context.status = userInfo.status;
         context.set(userInfo.headers ?? {});
