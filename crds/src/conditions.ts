@@ -183,7 +183,8 @@ export const SYNC_POLICY_CONDITIONS = {
       Propagating: "See `status.targets` for the nodes that lag. Wait.",
       Pending: READY_PENDING,
       NotAccepted: "See the Accepted condition.",
-      NoPairs: "No matched node trusts a matched peer. See the FederationPeers.",
+      NoPairs:
+        "No matched node trusts a matched peer, or one has no active FederationPeer for the mirror's owner. Correct the FederationPeers, or select other nodes.",
       NameTaken: "Another mirror with the same `spec.mirror.name` has precedence. See the Conflicted condition.",
       ReleaseTooOld:
         "Pods of a matched node run a release without mirrors, and copy nothing for this policy. Upgrade the ArchiveNode.",

@@ -181,8 +181,8 @@ function programmedCondition(input: PolicyStatusInput, targets: readonly Target[
   if (policy.refused !== undefined) return no("NotAccepted", policy.refused.message);
   if (policy.object.spec.suspend === true) return no("Suspended", "spec.suspend is true; set it to false to resume");
   if (isDryRun(policy) && nodes.some(({ pairs }) => pairs > 0)) return no("DryRun", dryRunMessage(dryRunOf(input)));
-  if (nodes.every(({ pairs }) => pairs === 0))
-    return no("NoPairs", "no matched node trusts a matched peer; see kubectl get fpeer for why");
+  const unpaired = missingPair(nodes, targets);
+  if (unpaired !== undefined) return no("NoPairs", unpaired);
   const unsupported = unsupportedMirror(input, targets);
   if (unsupported !== undefined) return unsupported;
   if (nodesWithPolicy(input).some(({ isIssued, observed }) => !isIssued || observed === undefined))
@@ -194,6 +194,23 @@ function programmedCondition(input: PolicyStatusInput, targets: readonly Target[
       `ArchiveNode ${lagging.node} lags: it has not loaded the policy yet; this takes up to two minutes`,
     );
   return verdict("Programmed", "True", "Programmed", `every matched node has loaded the policy (${targets.length})`);
+}
+
+/** A policy needs a peer at some node, and a mirror needs its owner at each. */
+function missingPair(nodes: readonly PolicyAtNode[], targets: readonly Target[]): string | undefined {
+  if (nodes.every(({ pairs }) => pairs === 0))
+    return (
+      (nodes.find(({ hasMirror }) => hasMirror) ?? nodes[0])?.notConnected ??
+      "no matched node trusts a matched peer; check that the FederationPeers are approved, and apply to the same ArchiveNodes as this policy"
+    );
+  // An archive may reach the owner without the FederationPeer, for example as a peer that its administrator added.
+  const answered = new Set(
+    targets
+      .filter(({ mirror }) => mirror?.state === "Following" || mirror?.state === "Refused")
+      .map(({ node }) => node),
+  );
+  return nodes.find(({ node, hasMirror, notConnected }) => hasMirror && notConnected && !answered.has(node))
+    ?.notConnected;
 }
 
 /** The nodes that should have a mirror, but run a release that ignores it. */

@@ -18,6 +18,7 @@ import {
   selectsPeer,
 } from "../../model/resolved-policies.ts";
 import { type Conflicts, conflictsOf } from "./conflicts.ts";
+import { whyNotConnected } from "./owner-connection.ts";
 
 export interface PolicyAtNode {
   readonly node: string;
@@ -41,6 +42,8 @@ export interface PolicyAtNode {
   readonly transfers?: readonly TransferProgress[] | undefined;
   /** The node gets the policy as a mirror, whether or not it can reach the owner. */
   readonly hasMirror?: boolean;
+  /** Why the node does not connect to the owner of the mirror. */
+  readonly notConnected?: string | undefined;
   /** Undefined until a pod has reported it. */
   readonly mirror?: MirrorReport | undefined;
   readonly hasResponded?: boolean;
@@ -140,6 +143,7 @@ function atNode(node: ArchiveNode, policy: ResolvedPolicy, input: PolicyViewInpu
     isDown: node.status?.readyReplicas === 0 || hasUnreachablePod,
     hasResponded: answered.length > 0,
     releasedPod,
+    notConnected: policy.mirror && whyNotConnected(policy, node, input.neighbourhood.peers),
     ignoresQuota:
       policy.mirror?.entry.quota !== undefined &&
       [...input.facts(key).pods.values()].some((pod) => pod.state === "answered" && predatesGroups(pod.status)),
