@@ -5,6 +5,7 @@ import { describe, expect, it } from "vitest";
 import { NOT_IMPLEMENTED } from "./implemented.ts";
 import { KINDS, type KindName } from "./kinds.ts";
 import { referencePages } from "./reference.ts";
+import { SELECTIONS } from "./reference-selection.ts";
 import { type JsonSchema, walk } from "./schema/json-schema.ts";
 
 const pages = referencePages();
@@ -22,6 +23,17 @@ describe.each(Object.keys(KINDS) as KindName[])("%s", (kind) => {
   it("says of every field without effect that it is deprecated", () => {
     const marked = section.split("\n").filter((line) => line.includes("Deprecated, and has no effect"));
     expect(marked).toHaveLength(NOT_IMPLEMENTED[kind].length);
+  });
+
+  it("begins with at most a dozen fields, which include the required ones, and with Ready", () => {
+    const [, first = ""] = section.split("\n## ");
+    const { required = [] } = KINDS[kind].spec as unknown as JsonSchema;
+    for (const name of [...required, "Ready"]) expect(first).toContain(`| \`${name}\` |`);
+    expect(first.match(/^\| `[a-z]/gm)?.length).toBeLessThanOrEqual(12);
+  });
+
+  it("marks each older spelling once", () => {
+    expect(section.match(/Older spelling/g) ?? []).toHaveLength(Object.keys(SELECTIONS[kind].older ?? {}).length);
   });
 
   it("names every field of the spec", () => {

@@ -11,6 +11,7 @@ import {
 import type { KindDefinition } from "./kind.ts";
 import { KINDS, type KindName } from "./kinds.ts";
 import { API_VERSION, CATEGORY } from "./labels.ts";
+import { SELECTIONS } from "./reference-selection.ts";
 import { formatRows, isSelector, typeOf } from "./reference-types.ts";
 import { type JsonSchema, walk } from "./schema/json-schema.ts";
 import type { CelRule } from "./schema/structure.ts";
@@ -54,8 +55,20 @@ ${Object.values(KINDS).map(kindRow).join("\n")}
 | \`kubectl explain archivenode.spec\` | the reference in a terminal |
 | \`kubectl wait --for=condition=Ready archivenode/NAME\` | waits until an archive serves |
 
+## What is stable
+
+**A manifest that a release accepted keeps working with later releases**, although the version is named \`v1alpha1\`.
+
+- Kinds, fields and the values of enumerations are not removed or renamed. No field becomes required, and validation does not become stricter for existing fields.
+- Releases add optional fields, values, conditions and reasons. Programs should tolerate those that they do not know, and should not parse messages.
+- A change of behaviour for which you may have to act is in the [upgrade guide](../operate/upgrade.md#changes-to-check). An earlier release does not know newer fields: see [Before you go back](../operate/upgrade.md#before-you-go-back).
+
+Tests compare the CRDs with released ones, and apply the sample manifests of each release. There is one API version, so stored objects need no conversion.
+
 ## How to read the reference
 
+- Each page begins with the fields and conditions that most users need. A nested field is required only if its parent is set.
+- An **older spelling** still works, and its row says what to prefer in new manifests.
 - A field of \`spec\` is required only where the page says so. The operator never writes into \`spec\`: an absent field stays absent, and the column
   *when absent* says what applies then.
 - A deprecated field is accepted, but has no effect. An object that sets one has the reason \`NotImplementedFields\` in its condition \`Accepted\`.
@@ -78,9 +91,12 @@ function pageOf(kind: string): string {
   return `${kind.toLowerCase()}.md`;
 }
 
+function sampleLinks(kind: KindName): string {
+  return SAMPLES[kind].map((file) => `[${file}](../../crds/samples/${file})`).join(" or ");
+}
+
 function kindRow({ kind, description }: (typeof KINDS)[KindName]): string {
-  const samples = SAMPLES[kind].map((file) => `[${file}](../../crds/samples/${file})`).join(", ");
-  return `| [${kind}](${pageOf(kind)}) | ${description} | ${samples} |`;
+  return `| [${kind}](${pageOf(kind)}) | ${description} | ${sampleLinks(kind)} |`;
 }
 
 function kindPage(name: KindName): string {
@@ -90,9 +106,10 @@ function kindPage(name: KindName): string {
     `${GENERATED} [How to read this page](${OVERVIEW}#how-to-read-the-reference).\n`,
     `${definition.description}\n`,
     `${definition.shortNames.map((short) => `Short name: \`${short}\`. `).join("")}Subresources: status${definition.scale === undefined ? "" : ", scale"}.\n`,
+    essentials(name),
     columnsTable(definition),
     conditionTables(CONDITIONS[name]),
-    fieldTables("spec", definition.spec as JsonSchema),
+    fieldTables("spec", markedSpec(name)),
     fieldTables("status", definition.status as JsonSchema),
     rulesTable(definition),
   ].join("\n");
@@ -101,6 +118,50 @@ function kindPage(name: KindName): string {
 function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
   const line = (cells: readonly string[]) => `| ${cells.map((cell) => cell.replaceAll("|", "\\|")).join(" | ")} |`;
   return `${[line(head), line(head.map(() => "---")), ...rows.map(line)].join("\n")}\n`;
+}
+
+/** @throws {Error} the schema has no such field */
+function fieldAt(spec: JsonSchema, path: string): JsonSchema {
+  const found = walk(spec, "spec").find((one) => one.path === path);
+  if (found === undefined) throw new Error(`reference-selection.ts names the unknown field ${path}`);
+  return found.schema;
+}
+
+/** The spec, with a note in the description of each older spelling. */
+function markedSpec(name: KindName): JsonSchema {
+  // Unlike structuredClone, this gives fields that share a schema a copy each.
+  const spec = JSON.parse(JSON.stringify(KINDS[name].spec)) as JsonSchema;
+  for (const [path, instead] of Object.entries(SELECTIONS[name].older ?? {})) {
+    const field = fieldAt(spec, `spec.${path}`);
+    Object.assign(field, { description: `**Older spelling:** prefer ${instead}. ${field.description}` });
+  }
+  return spec;
+}
+
+function essentials(name: KindName): string {
+  const { spec }: KindDefinition = KINDS[name];
+  const fields = SELECTIONS[name].fields.map((path) => {
+    const parents = ["spec", ...path.split(".")];
+    const last = parents.pop() ?? "";
+    const isRequired = fieldAt(spec as JsonSchema, parents.join(".")).required?.includes(last) === true;
+    const [shown = "", type = "", absent = "", meaning = ""] = fieldRow(
+      path,
+      fieldAt(spec as JsonSchema, `spec.${path}`),
+      isRequired,
+    );
+    return [shown, type, isRequired && path !== last ? `Required in \`${parents.at(-1)}\`.` : absent, meaning];
+  });
+  const conditions = SELECTIONS[name].conditions.map((type) => {
+    const meaning = CONDITIONS[name][type]?.meaning;
+    if (meaning === undefined) throw new Error(`reference-selection.ts names the unknown condition ${type}`);
+    return [`\`${type}\``, meaning];
+  });
+  return [
+    "## What most users need\n",
+    `Begin with ${sampleLinks(name)}. All [fields](#spec) and [conditions](#conditions) follow below.\n`,
+    table(FIELD_HEAD, fields),
+    table(["condition", "meaning"], conditions),
+  ].join("\n");
 }
 
 function columnsTable({ columns }: KindDefinition): string {
