@@ -19,8 +19,10 @@ export const LABELS = {
   origin: `${GROUP}/origin`,
   /** Followed by the name of a group, on the FederationPeers of its members: `true`. */
   groupPrefix: `group.${GROUP}/`,
-  /** On discovered peers that `AutoAdmit` approved: `rule`. */
+  /** On discovered peers that an allow list or `AutoAdmit` approved: `rule`. */
   admittedBy: `${GROUP}/admitted-by`,
+  /** Beside `admittedBy`, unless `AutoAdmit` approved the peer: `allow-list`. */
+  admittedFor: `${GROUP}/admitted-for`,
   /** On an ArchiveNode, by users: its wave, one of the chart's `upgrade.waves`. */
   wave: `${GROUP}/wave`,
   appName: "app.kubernetes.io/name",
@@ -43,6 +45,7 @@ export const LABEL_VALUES = {
   originInvited: "invited",
   originGroup: "group",
   admittedByRule: "rule",
+  admittedForList: "allow-list",
 } as const;
 
 export const ANNOTATIONS = {
@@ -102,7 +105,7 @@ export const FIELD_MANAGERS = {
 
 /** Types of Secrets with a fixed format. */
 export const SECRET_TYPES = {
-  /** Created by users: key `node-ids`, one node id per line, `#` starts a comment. */
+  /** Optional for allow lists, which may have any type. */
   allowList: `${GROUP}/allow-list`,
   /** Created by the operator: keys `allowlist.json` and `ca.pem`. */
   trust: `${GROUP}/trust`,

@@ -124,13 +124,13 @@ test("an id is removed from a list that has a mistake in another line", async ()
   await trustMessage("Synced");
 });
 
-test("a list that is damaged, of another type or gone is reported, and removes no peer", async () => {
+test("a list that is damaged or gone is reported, and removes no peer", async () => {
   await objects.allowList("friends", "# friends\nnot a node id\n");
   expect(await trustMessage("SecretInvalid")).toContain("friends: line 2 is not a node id");
   await world.remove("Secret", "friends");
   expect(await trustMessage("SecretNotFound")).toContain("friends is not there; create it");
-  await objects.allowList("friends", C, "Opaque");
-  expect(await trustMessage("SecretInvalid")).toContain("its type is Opaque");
+  await objects.allowList("friends", "a password", "Opaque");
+  expect(await trustMessage("SecretInvalid")).not.toContain("password");
   expect(await entries()).toEqual([A, C, D]);
   expect((await world.condition("alpha", "Ready"))?.reason).toBe("TrustNotSynced");
 });

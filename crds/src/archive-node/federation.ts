@@ -5,6 +5,7 @@ import {
   dataKey,
   duration,
   labelSelector,
+  network,
   nodeID,
   objectName,
   quantity,
@@ -123,7 +124,7 @@ export const trust = object(
       allowListRefs: mapList(
         {
           description:
-            "Secrets of type `archivestream.io/allow-list`, key `node-ids`: one node id per line, `#` starts a comment.",
+            "Whitelists: Secrets whose key `node-ids` has one trusted node id per line; `#` starts a comment.",
         },
         "name",
         object(
@@ -184,15 +185,24 @@ export const discovery = object(
       mode: enumOf(
         {
           description:
-            "`Observe` counts them (metric `archivestream_discovered_peers` of the node), `Propose` creates Pending FederationPeers, `AutoAdmit` also approves those that `admitSelector` matches and that present a certificate from a CA in `trust.caBundleRefs`.",
+            "`Observe` counts them (metric `archivestream_discovered_peers` of the node), `Propose` creates FederationPeers and approves those of `trust.allowListRefs`, `AutoAdmit` also approves those that `admitSelector` matches and that present a certificate from a CA in `trust.caBundleRefs`.",
           absent: "`Disabled`.",
         },
         ["Disabled", "Observe", "Propose", "AutoAdmit"],
       ),
       seeds: set(
-        { description: "Addresses to contact first.", absent: "The approved peers." },
+        { description: "Addresses to contact first. They may be private.", absent: "The approved peers." },
         address({ description: "https URL.", cel: peerAddressRules("discovery-seed", "discovery.seeds[]") }),
         { maxItems: 16 },
+      ),
+      allowNetworks: set(
+        {
+          description:
+            "Private networks in which the addresses that peers advertise may lie, as with `--allow-net`. It does not apply to crawls or sources.",
+          absent: "Only public addresses, seeds and configured endpoints.",
+        },
+        network,
+        { maxItems: 64 },
       ),
       maxPeers: integer(
         { description: "Maximum number of discovered peers.", absent: "200." },

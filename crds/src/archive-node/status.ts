@@ -138,6 +138,14 @@ export const ArchiveNodeStatusSchema = object(
       version,
       rollout,
       nodeID: nodeID({ description: "The identity that peers know: SHA-256 of the identity key." }),
+      formerNodeIDs: set(
+        {
+          description: "Its ids before the last changes of its key. Allow lists that have one of them still apply.",
+          absent: "None.",
+        },
+        nodeID({ description: "Node id." }),
+        { maxItems: 16 },
+      ),
       endpoints: mapList(
         { description: "The node's endpoints." },
         "name",

@@ -259,6 +259,8 @@ export const FederationDocumentSchema = Type.Object({
         Type.Literal("AutoAdmit"),
       ]),
       maxPeers: Type.Optional(Type.Integer({ minimum: 1, maximum: 2000 })),
+      /** Networks in CIDR notation that the address filter allows for peers, besides those of `--allow-net`. */
+      allowNetworks: Type.Optional(Type.Array(Type.String({ maxLength: 64 }), { maxItems: 64 })),
       /** Node ids that are never reported. */
       deny: Type.Optional(Type.Array(NodeIdSchema, { maxItems: 256 })),
     }),

@@ -84,7 +84,7 @@ const InvitedPeerSchema = Type.Object({
 });
 export type InvitedPeer = Static<typeof InvitedPeerSchema>;
 
-/** GET peers: the peers of the federation document, and the results for its `addresses`. */
+/** GET peers: the peers of the federation document, the other trusted ones that are known, and the results for `addresses`. */
 export const AdminPeersSchema = Type.Object({
   peers: Type.Array(
     Type.Object({

@@ -34,6 +34,7 @@ import { OwnRecord } from "./peers/own-record.ts";
 import type { PeerLinkParts } from "./peers/peer-link.ts";
 import { PeerTable, type TRUST_LEVELS } from "./peers/peer-table.ts";
 import { Revocations, readRevocations } from "./peers/revocations.ts";
+import { SeedRoutes } from "./peers/seed-routes.ts";
 import { PeerSessions } from "./peers/sessions.ts";
 import { SignedCalls } from "./peers/signed-calls.ts";
 import { Successions } from "./peers/successions.ts";
@@ -139,11 +140,14 @@ export function createPeering(parts: PeeringParts): Peering {
   const trustListeners: (() => void)[] = [];
   const reachableListeners: ((nodeId: string) => void)[] = [];
   const shared = { nodeId, serviceKey, own, trust, table, nowMs };
+  const seeds = () => [...loaded.federation.seeds, ...(document()?.seeds ?? [])];
+  const allowedNetworks = () => [...loaded.federation.allowNets, ...(document()?.discovery?.allowNetworks ?? [])];
   const { links, linkParts, others, ...outgoing } = outgoingLinks(logger, {
     ...shared,
     authored,
     indirect: (id) => indirect?.(id) ?? [],
-    allowedNetworks: loaded.federation.allowNets,
+    allowedNetworks,
+    seeds: new SeedRoutes(seeds, (id) => successions.current(id)),
     dialBacks: new DialBacks(() => performance.now()),
     onOtherNode: (found, at) => {
       if (successions.learn(found.record)) table.learn(found, "proven", "handshake");
@@ -179,7 +183,10 @@ export function createPeering(parts: PeeringParts): Peering {
     for (const listener of trustListeners) listener();
   };
   const expiry = new TrustExpiry(() => settings.current().trust, endRefused, SYSTEM_EXPIRY_CLOCK);
+  let filter = loaded.federation.allowNets.join();
   settings.onChange(() => {
+    if (filter !== allowedNetworks().join()) links.reconnect();
+    filter = allowedNetworks().join();
     trustChanged();
     expiry.watch();
   });
@@ -187,6 +194,7 @@ export function createPeering(parts: PeeringParts): Peering {
     name: "peers",
     start: async () => {
       await persistent.restore();
+      filter = allowedNetworks().join();
       expiry.watch();
     },
     stop: async () => {

@@ -18,7 +18,7 @@ function contentOf(spec: ArchiveNode["spec"], peer: FederationPeer["spec"] = {})
   const node = archiveNode({ spec });
   const metadata = { namespace: node.metadata.namespace, name: "index", uid: "index" };
   const object = { metadata, spec: { nodeID: "2".repeat(64), ...peer } } as FederationPeer;
-  return nodeFederation(node, { peers: [resolvePeer(object, () => undefined)], policies: [] }, []).federation;
+  return nodeFederation(node, { peers: [resolvePeer(object, () => undefined)], policies: [] }).federation;
 }
 
 test("the role index reaches the node with the other roles, and only if the peer lists it", () => {

@@ -47,19 +47,28 @@ export interface NodeFederation {
 
 /** Limits of the federation document. */
 const MAX_ADDRESSES = 64;
+const MAX_ENDPOINTS = 8;
 const MAX_POLICIES = 256;
 const SHORTEST_TIMEOUT_MS = 50;
 const LONGEST_TIMEOUT_MS = 10_000;
 
-/** @param invitationFiles - where the pods find the invitations that they accept, by the name of the peer */
+/** What the documents of a node need besides its peers and policies. Absent: none. */
+export interface FederationInputs {
+  readonly allowList?: readonly string[];
+  /** The Service addresses of the listed ArchiveNodes, by node id. */
+  readonly services?: ReadonlyMap<string, readonly string[]>;
+  readonly authorities?: Authorities;
+  readonly reports?: readonly FederationReports[];
+  /** Where the pods find the invitations that they accept, by the name of the peer. */
+  readonly invitationFiles?: ReadonlyMap<string, string>;
+}
+
 export function nodeFederation(
   node: ArchiveNode,
   neighbourhood: Neighbourhood,
-  allowList: readonly string[],
-  authorities: Authorities = NO_AUTHORITIES,
-  reports: readonly FederationReports[] = [],
-  invitationFiles: ReadonlyMap<string, string> = new Map(),
+  inputs: FederationInputs = {},
 ): NodeFederation {
+  const { allowList = [], services = [], authorities = NO_AUTHORITIES, reports = [], invitationFiles } = inputs;
   const peers = peersOf(node, neighbourhood.peers);
   const trust = trustContent(node, peers, allowList, authorities);
   const trusted = new Set(trust.trusted.map(({ nodeID }) => nodeID));
@@ -81,9 +90,10 @@ export function nodeFederation(
   return {
     trust,
     federation: {
-      peers: connected
-        .map((peer) => peerEntry(peer, region, invitationFiles.get(peer.name)))
-        .toSorted((a, b) => (a.nodeID < b.nodeID ? -1 : 1)),
+      peers: withServices(
+        connected.map((peer) => peerEntry(peer, region, invitationFiles?.get(peer.name))),
+        [...services].filter(([nodeID]) => trusted.has(nodeID)),
+      ),
       policies: (filling === undefined ? copying : [filling, ...copying]).slice(0, MAX_POLICIES),
       ...(dryRuns.length === 0 ? {} : { dryRuns }),
       ...(announcements.length === 0 ? {} : { announcements }),
@@ -130,6 +140,20 @@ function peerEntry(
   };
 }
 
+/** Sorted by node id. The addresses that a person gave are tried first. */
+function withServices(
+  entries: readonly FederationPeerEntry[],
+  services: readonly (readonly [nodeID: string, urls: readonly string[]])[],
+): FederationPeerEntry[] {
+  const byId = new Map(entries.map((entry) => [entry.nodeID, entry]));
+  for (const [nodeID, urls] of services) {
+    const entry = byId.get(nodeID);
+    const endpoints = [...new Set([...(entry?.endpoints ?? []), ...urls])].slice(0, MAX_ENDPOINTS);
+    byId.set(nodeID, { ...entry, nodeID, endpoints });
+  }
+  return [...byId.values()].sort((a, b) => (a.nodeID < b.nodeID ? -1 : 1));
+}
+
 function writeBackOf(
   node: ArchiveNode,
   peers: readonly ResolvedPeer[],
@@ -158,11 +182,12 @@ export function isKnownByAddress({ nodeID, nodeRef, invitationSecret, admission 
 
 /** Pods only report the peers they met; the operator decides whether `AutoAdmit` approves them. */
 function discoveryOf({ spec }: ArchiveNode): NonNullable<FederationDocument["discovery"]> {
-  const { mode = "Disabled", maxPeers, deny = [] } = spec.discovery ?? {};
+  const { mode = "Disabled", maxPeers, deny = [], allowNetworks = [] } = spec.discovery ?? {};
   return {
     mode: mode === "AutoAdmit" ? "Propose" : mode,
     ...(maxPeers === undefined ? {} : { maxPeers }),
     ...(deny.length === 0 ? {} : { deny: deny.toSorted() }),
+    ...(allowNetworks.length === 0 ? {} : { allowNetworks: allowNetworks.toSorted() }),
   };
 }
 

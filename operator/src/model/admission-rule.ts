@@ -1,9 +1,9 @@
 /**
- * Approves discovered peers by a rule (`spec.discovery.mode: AutoAdmit`) when no person has decided on them. Pure.
+ * Approves discovered peers by a rule when no person has decided on them. There are two rules: an allow list has the
+ * peer's id, or the peer has a certificate and `spec.discovery.mode` is `AutoAdmit`. Pure.
  *
- * The object of such a peer has a label. An ArchiveNode whose own rule covers the peer asks it for a certificate each
- * time, and connects to it at public addresses only, because no person has reviewed its addresses. An ArchiveNode whose
- * rule does not cover the peer ignores the approval, because another owner decided that.
+ * The object of such a peer has a label, and counts only for ArchiveNodes whose own rule covers it. No person has
+ * reviewed its addresses, so they pass the address filter.
  */
 import { type ArchiveNode, type FederationPeer, LABEL_VALUES, LABELS } from "@archivestream/crds";
 import { matchesLabels } from "@archivestream/kube-runtime/client/label-selector.ts";
@@ -24,8 +24,13 @@ export function isAdmittedByRule(peer: FederationPeer): boolean {
   return peer.spec.admission === "Approved" && isMarked(peer);
 }
 
+/** No pod has seen a certificate of the peer, so the approval counts only for ArchiveNodes that list it. */
+export function isAdmittedByListOnly(peer: FederationPeer): boolean {
+  return isAdmittedByRule(peer) && peer.metadata.labels?.[LABELS.admittedFor] === LABEL_VALUES.admittedForList;
+}
+
 /** Whether the node's owner wants peers with these labels admitted, once they prove a certificate. */
-export function ruleCovers({ spec }: ArchiveNode, { metadata, spec: { nodeID } }: FederationPeer): boolean {
+export function certificateRuleCovers({ spec }: ArchiveNode, { metadata, spec: { nodeID } }: FederationPeer): boolean {
   const { mode, admitSelector, deny = [] } = spec.discovery ?? {};
   if (mode !== "AutoAdmit" || admitSelector === undefined) return false;
   return matchesLabels(admitSelector, metadata.labels) && (nodeID === undefined || !deny.includes(nodeID));

@@ -16,6 +16,8 @@ export type IdentityFact =
   | {
       readonly state: "present";
       readonly nodeID: string;
+      /** The ids from which signed moves lead to this one, the oldest first. */
+      readonly formerIDs?: readonly string[];
       readonly certificate: CertificateFact;
       /** Why the identity key is not the one that `spec.identity.rotation` asks for. */
       readonly rotationRefused?: string;

@@ -6,7 +6,8 @@ import type { Change } from "@archivestream/kube-runtime/runtime/cache.ts";
 import { anyOf, labelsChanged, specChanged } from "@archivestream/kube-runtime/runtime/predicates.ts";
 import type { Reflector } from "@archivestream/kube-runtime/runtime/reflector.ts";
 import { Topic } from "@archivestream/kube-runtime/runtime/topic.ts";
-import { proposes } from "./admission-rule.ts";
+import { isAdmittedByRule, proposes } from "./admission-rule.ts";
+import { ListedIds } from "./listed-ids.ts";
 import { labelsWithName, nodeSelectorOf } from "./node-selection.ts";
 import { isOtherArchive, type OtherArchivePeer } from "./other-archives.ts";
 import { PeerIndex } from "./peer-index.ts";
@@ -62,10 +63,11 @@ const peersWithLabels = indexByLabels(({ object }: ResolvedPeer) => object.metad
 export class Neighbourhoods {
   readonly #caches: NeighbourhoodCaches;
   readonly #isOurs: (node: ArchiveNode) => boolean;
+  readonly #listed: ListedIds;
   readonly #known = new Map<string, Known>();
   /**
-   * Names a namespace when a peer in it has changed although its spec has not: its invitation was read, or another
-   * namespace has changed.
+   * Names a namespace when a peer in it has changed although its spec has not: its invitation was read, or an
+   * allow list or another namespace has changed.
    */
   readonly peersChanged = new Topic<string>();
 
@@ -73,6 +75,7 @@ export class Neighbourhoods {
   constructor(caches: NeighbourhoodCaches, isOurs: (node: ArchiveNode) => boolean) {
     this.#caches = caches;
     this.#isOurs = isOurs;
+    this.#listed = new ListedIds(isOurs);
     const follow = (
       kind: Parameters<NeighbourhoodCaches["reflectorsOf"]>[0],
       changed: (change: Change<KubeObject>, known: Known) => void,
@@ -93,7 +96,31 @@ export class Neighbourhoods {
       const { namespace = "" } = change.object.metadata;
       for (const other of known.peers.referencedNamespaces) this.#resolveReferences(namespace, other);
       for (const other of known.referencedBy) this.#resolveReferences(other, namespace);
+      this.#idsChanged(change as Change<KubeObject & ArchiveNode>);
     });
+  }
+
+  #idsChanged(change: Change<KubeObject & ArchiveNode>): void {
+    const isGone = change.type === "deleted";
+    const previous = change.type === "updated" ? change.previous : undefined;
+    const listing = this.#listed.nodeChanged(isGone ? change.object : previous, isGone ? undefined : change.object);
+    for (const namespace of listing) this.peersChanged.publish(namespace);
+  }
+
+  get listed(): Pick<ListedIds, "of" | "addressesFor"> {
+    return this.#listed;
+  }
+
+  /** Records what a node's allow lists contain. @param ids - undefined if it has none, or is gone */
+  putListed(node: ObjectKey, ids: readonly string[] | undefined): void {
+    const changed = this.#listed.put(node, ids);
+    if (changed === undefined) return;
+    const affected = new Set([node.namespace]);
+    for (const id of changed) {
+      this.#in(node.namespace).peers.listingChanged(id);
+      for (const { metadata } of this.#listed.nodesWith(id)) affected.add(metadata.namespace);
+    }
+    for (const namespace of affected) this.peersChanged.publish(namespace);
   }
 
   #peerChanged(change: Change<KubeObject>, known: Known): void {
@@ -115,11 +142,13 @@ export class Neighbourhoods {
   }
 
   #resolve(object: FederationPeer): ResolvedPeer {
-    return resolvePeer(
+    const peer = resolvePeer(
       object,
       (key) => this.#caches.archiveNodes.get(key),
       (from, to) => (this.#caches.watches(from) ? (this.#known.get(from)?.peers.referencing(to) ?? []) : undefined),
     );
+    if (!isAdmittedByRule(object) || peer.nodeID === undefined) return peer;
+    return { ...peer, listedBy: this.#listed.listing(object.metadata.namespace, peer.nodeID) };
   }
 
   /** Returns the same object until something other than a status changes, so the statuses in it may be stale. */

@@ -28,3 +28,26 @@ export function isBlockedAt(pods: readonly FederationReports[], nodeID: string):
 }
 
 const SILENT: PeerFailure = { reason: "DialFailed", message: "it stopped answering" };
+
+/** What to do about each failure. */
+export const REMEDIES = {
+  DialFailed: "check spec.endpoints, and that the peer is running",
+  TLSFailed: "check that spec.endpoints points to an archive whose certificate this node accepts",
+  IdentityMismatch: "correct spec.endpoints, or create a new FederationPeer with the other node id",
+  PinMismatch: "ask its administrator, then add the new pin to spec.trust.pins",
+  AddressForbidden: "set another address in spec.endpoints",
+  NotAdmitted: "give its administrator this node's id, status.nodeID of the ArchiveNode",
+  ProtocolTooOld: "ask its administrator to upgrade",
+  ProtocolTooNew: "upgrade this ArchiveNode",
+} as const;
+
+/** The same for a peer whose address no person has configured. */
+export const LEARNT_REMEDIES = {
+  ...REMEDIES,
+  DialFailed: "check that the peer is running, and the address that it advertises",
+  TLSFailed: "check that the peer advertises the address of an archive whose certificate this node accepts",
+  IdentityMismatch: "ask its administrator for its current address and node id",
+  AddressForbidden:
+    "add its address to the ArchiveNode's spec.discovery.seeds, or its network to spec.discovery.allowNetworks; an ArchiveNode of another namespace must list this one in turn",
+  NotAdmitted: "the peer's allow list needs this node's id, status.nodeID of the ArchiveNode",
+} as const;

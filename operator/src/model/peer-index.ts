@@ -95,6 +95,11 @@ export class PeerIndex {
     return this.#resolveAgain(this.#sameNamespace.get(namespace));
   }
 
+  /** Call this when an allow list has gained or lost the id. */
+  listingChanged(nodeID: string): void {
+    this.#resolveAgain(this.#sameNodeID.get(nodeID));
+  }
+
   #resolveAgain(names: ReadonlySet<string> | undefined): boolean {
     let hasChanged = false;
     for (const before of this.#named(names)) {
@@ -150,8 +155,8 @@ function scopeOf({ origin, onlyFor, object }: ResolvedPeer): string {
   return JSON.stringify([onlyFor, origin === "Invited" && object.spec.invitedBy]);
 }
 
-function outcomeOf({ nodeID, onlyFor, endpoints, region, refused }: ResolvedPeer): string {
-  return JSON.stringify([nodeID, onlyFor, endpoints, region, refused]);
+function outcomeOf({ nodeID, onlyFor, listedBy, endpoints, region, refused }: ResolvedPeer): string {
+  return JSON.stringify([nodeID, onlyFor, listedBy, endpoints, region, refused]);
 }
 
 /** The parts of an object on which the resolved peer, selectors and owners depend. */

@@ -8,7 +8,7 @@ import type { ArchiveNode, FederationPeer, FederationPeerReason } from "@archive
 import { matchesLabels } from "@archivestream/kube-runtime/client/label-selector.ts";
 import type { ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import { advertisedUrl, baseUrl, serviceUrl } from "../cluster/peer-address.ts";
-import { isAdmittedByRule, ruleCovers } from "./admission-rule.ts";
+import { certificateRuleCovers, isAdmittedByListOnly, isAdmittedByRule } from "./admission-rule.ts";
 import { inDialOrder, regionOfPeer } from "./regions.ts";
 import { indexBySelector } from "./selector-index.ts";
 
@@ -29,6 +29,8 @@ export interface ResolvedPeer {
   readonly invitationSecret: string | undefined;
   /** Names of the only ArchiveNodes that may peer with it; absent: those that its selector matches. */
   readonly onlyFor: readonly string[] | undefined;
+  /** For a peer that a rule admitted: names of the ArchiveNodes whose allow lists have its id. */
+  readonly listedBy?: readonly string[];
   /** Base URLs, in the order to dial. */
   readonly endpoints: readonly string[];
   /** Absent if not specified. */
@@ -55,11 +57,33 @@ export type ReferenceLookup = (from: string, to: string) => readonly FederationP
  * ignores peers that only the rule of another node approved.
  */
 export function peersWith(node: ArchiveNode, peer: ResolvedPeer): boolean {
-  if (isAdmittedByRule(peer.object) && !ruleCovers(node, peer.object)) return false;
+  if (isAdmittedByRule(peer.object) && !ruleCovers(node, peer)) return false;
   const { name, namespace } = node.metadata;
   const isReferenced = peer.nodeRef?.name === name && peer.nodeRef.namespace === namespace;
-  const isSelf = isReferenced || (peer.nodeID !== undefined && peer.nodeID === node.status?.nodeID);
+  const isSelf = isReferenced || (peer.nodeID !== undefined && idsOf(node).includes(peer.nodeID));
   return !isSelf && (peer.onlyFor?.includes(name) ?? true) && selects(peer.object, node);
+}
+
+function ruleCovers(node: ArchiveNode, { object, listedBy = [] }: ResolvedPeer): boolean {
+  return (
+    listedBy.includes(node.metadata.name) || (!isAdmittedByListOnly(object) && certificateRuleCovers(node, object))
+  );
+}
+
+/** The node's id, and those that it had before its key changed. */
+export function idsOf({ status }: ArchiveNode): readonly string[] {
+  return status?.nodeID === undefined ? [] : [status.nodeID, ...(status.formerNodeIDs ?? [])];
+}
+
+/** A discovered peer whose object adds no trust of its own: it awaits a decision, or only repeats an allow list. */
+export function isOnlyReported({ origin, admission, object }: ResolvedPeer): boolean {
+  return origin === "Discovered" && (admission === "Pending" || isAdmittedByListOnly(object));
+}
+
+/** A listed member of a group has two objects. @param peers - in order of precedence */
+export function onePerArchive<P extends { readonly nodeID: string }>(peers: readonly P[]): readonly P[] {
+  const seen = new Set<string>();
+  return peers.filter(({ nodeID }) => !seen.has(nodeID) && seen.add(nodeID));
 }
 
 /** Whether the object is meant for this ArchiveNode. */
@@ -91,8 +115,7 @@ function withOneForEachArchive(peers: readonly ResolvedPeer[]): readonly Resolve
   const winners = new Map<string, string>();
   return peers.map((peer) => {
     // The archive has approved the member, whatever discovery proposes.
-    const isProposal = ({ name, origin, admission }: ResolvedPeer) =>
-      origin === "Discovered" && admission === "Pending" && name === winners.get(peer.nodeID ?? "");
+    const isProposal = (one: ResolvedPeer) => isOnlyReported(one) && one.name === winners.get(peer.nodeID ?? "");
     if (peer.origin === "Group" && winners.has(peer.nodeID ?? "") && peers.some(isProposal)) return peer;
     // A discovered peer that a user has blocked stays blocked, whatever is invited later.
     const isLastingBlock = peer.origin === "Discovered" && blocks(peer);

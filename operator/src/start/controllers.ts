@@ -65,6 +65,7 @@ export function addControllers(deps: ControllersDeps): void {
   const allotments = new Allotments({
     neighbourhood: (namespace) => neighbourhoods.of(namespace),
     reports: (node) => federationReports(facts, node),
+    listed: (node) => neighbourhoods.listed.of(node),
     clock,
   });
   const references = watchReferences(context, {
@@ -101,7 +102,11 @@ export function addControllers(deps: ControllersDeps): void {
     groupMembersController(context),
     discoveryController(context, allotments),
   ];
-  for (const controller of controllers) add(deps, controller);
+  for (const { reconcile, ...controller } of controllers)
+    add(deps, {
+      ...controller,
+      reconcile: (key, signal) => references.firstAllowLists(signal).then(() => reconcile(key, signal)),
+    });
   deps.manager.addBackground(logMissingKinds(caches, clock, deps.log));
   deps.manager.addBackground({
     name: "admin-poller",
@@ -110,7 +115,8 @@ export function addControllers(deps: ControllersDeps): void {
 }
 
 function hasPeering({ caches, facts, neighbourhoods }: ControllerContext, node: ObjectKey): boolean {
-  const { discovery: { mode = "Disabled" } = {}, crawl = [] } = caches.archiveNodes.get(node)?.spec ?? {};
+  const { discovery: { mode = "Disabled" } = {}, crawl = [], trust } = caches.archiveNodes.get(node)?.spec ?? {};
+  if ((trust?.allowListRefs ?? []).length > 0) return true;
   if (crawl.length > 0 || facts.of("crawls", keyText(node)).size > 0) return true;
   if (facts.of("collections", keyText(node)).size > 0) return true;
   if (mode !== "Disabled" || neighbourhoods.of(node.namespace).peers.length > 0) return true;

@@ -10,7 +10,7 @@ const TARGET_MIB_PER_SECOND = 100;
 
 function by(kind: "direct" | "tunnel", address: string): Method {
   const route = { kind, endpoint: federationUrl(address) ?? address, isAuthored: true };
-  return (_node, blob) => fetched(targetOf(route, { allowedNetworks: [] }), blob);
+  return (_node, blob) => fetched(targetOf(route, { allowedNetworks: () => [] }), blob);
 }
 
 export async function run(): Promise<void> {

@@ -182,7 +182,7 @@ function linksTo(real: RealMember, { nodeId: self, keys, own }: ScriptedPeer, ha
     table: new PeerTable(() => true),
     authored: (nodeID) => ({ nodeID, endpoints: [real.endpoint] }),
     dialBacks: new DialBacks(() => performance.now()),
-    allowedNetworks: [],
+    allowedNetworks: () => [],
     ...{ certificate: () => undefined, successorOf: () => undefined, onOtherNode: () => undefined },
   });
 }

@@ -183,7 +183,7 @@ function render(objects: readonly StoredObject[]) {
   const groups = groupEntries(find<FederationGroup>(objects, "FederationGroup"), object);
   const peers = [resolvePeer(find<FederationPeer>(objects, "FederationPeer"), () => undefined)];
   const policies = resolvePolicies([find<SyncPolicy>(objects, "SyncPolicy")]);
-  const federation = nodeFederation(object, { peers, policies }, []);
+  const federation = nodeFederation(object, { peers, policies });
   const documents = new DocumentIssuer().issue({
     node,
     federation,

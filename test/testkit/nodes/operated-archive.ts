@@ -40,9 +40,9 @@ export interface OperatedArchive extends AsyncDisposable {
   /** None runs yet. */
   readonly members: readonly OperatedMember[];
   /** Stores the next federation document where members read it at start, and pushes it to those that run. */
-  readonly publish: (
-    content: Partial<Pick<FederationDocument, "primary" | "requests" | "peers" | "takenOver" | "mirrors">>,
-  ) => Promise<void>;
+  readonly publish: (content: Partial<FederationDocument>) => Promise<void>;
+  /** The same for a trust document with these node ids. */
+  readonly trust: (nodeIds: readonly string[]) => Promise<void>;
 }
 
 /** @param environment - of the member with this name */
@@ -104,18 +104,26 @@ export async function operatedArchive(
   };
   const members = await Promise.all(ports.map(member));
   let sequence = 0;
+  const deliver = async (kind: "trust" | "federation", given: object) => {
+    sequence += 1;
+    const content = { node: NAME, ...given };
+    const issue = { sequence, issuedAt: wholeSeconds(new Date()), digest: documentDigest(content) };
+    const body = JSON.stringify({ ...content, ...issue });
+    await writeFile(at(kind, DOCUMENT_FILES[kind]), body);
+    const push = { method: "PUT", headers: { "content-type": "application/json" }, body } as const;
+    await Promise.allSettled(members.map(({ client }) => client.call(ADMIN_PATHS[kind], push)));
+  };
   return {
     keys: at("keys"),
     members,
-    publish: async (given) => {
-      sequence += 1;
-      const content = { node: NAME, peers: [], policies: [], ...given };
-      const issue = { sequence, issuedAt: wholeSeconds(new Date()), digest: documentDigest(content) };
-      const body = JSON.stringify({ ...content, ...issue });
-      await writeFile(at("federation", DOCUMENT_FILES.federation), body);
-      const push = { method: "PUT", headers: { "content-type": "application/json" }, body } as const;
-      await Promise.allSettled(members.map(({ client }) => client.call(ADMIN_PATHS.federation, push)));
-    },
+    publish: (given) => deliver("federation", { peers: [], policies: [], ...given }),
+    trust: (ids) =>
+      deliver("trust", {
+        mode: "Private",
+        require: "Key",
+        entries: ids.map((nodeID) => ({ nodeID, pins: [] })),
+        revoked: [],
+      }),
     [Symbol.asyncDispose]: () => cleanUp.disposeAsync(),
   };
 }

@@ -17,7 +17,7 @@ export function reportHealthy({ reports }: PodSimulator): void {
 
 const NO_DISCOVERIES: AdminDiscoveries = { discoveries: [], overBudget: false };
 
-function peersReached({ peers }: FederationDocument): AdminPeers {
+export function peersReached({ peers }: FederationDocument): AdminPeers {
   return {
     peers: peers
       .filter(({ suspend }) => suspend !== true)

@@ -1653,7 +1653,7 @@ spec:
                       x-kubernetes-list-type: map
                       x-kubernetes-list-map-keys:
                         - name
-                      description: "Secrets of type `archivestream.io/allow-list`, key `node-ids`: one node id per line, `#` starts a comment."
+                      description: "Whitelists: Secrets whose key `node-ids` has one trusted node id per line; `#` starts a comment."
                       items:
                         type: object
                         required:
@@ -1750,12 +1750,12 @@ spec:
                         - Propose
                         - AutoAdmit
                       maxLength: 9
-                      description: "`Observe` counts them (metric `archivestream_discovered_peers` of the node), `Propose` creates Pending FederationPeers, `AutoAdmit` also approves those that `admitSelector` matches and that present a certificate from a CA in `trust.caBundleRefs`. Absent: `Disabled`."
+                      description: "`Observe` counts them (metric `archivestream_discovered_peers` of the node), `Propose` creates FederationPeers and approves those of `trust.allowListRefs`, `AutoAdmit` also approves those that `admitSelector` matches and that present a certificate from a CA in `trust.caBundleRefs`. Absent: `Disabled`."
                     seeds:
                       type: array
                       maxItems: 16
                       x-kubernetes-list-type: set
-                      description: "Addresses to contact first. Absent: The approved peers."
+                      description: "Addresses to contact first. They may be private. Absent: The approved peers."
                       items:
                         type: string
                         maxLength: 2048
@@ -1767,6 +1767,20 @@ spec:
                             reason: FieldValueInvalid
                           - rule: "!self.startsWith('https://') || self.matches('^https://([^\\\\[\\\\]/?#@:\\\\s]+|\\\\[[0-9A-Fa-f:.]+\\\\])(:([0-9]{1,4}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5]))?(/[^?#\\\\s]*)?$')"
                             message: "discovery.seeds[] must consist of https://, a host, and a port if it is not 443: no user, query, fragment or space"
+                            reason: FieldValueInvalid
+                    allowNetworks:
+                      type: array
+                      maxItems: 64
+                      x-kubernetes-list-type: set
+                      description: "Private networks in which the addresses that peers advertise may lie, as with `--allow-net`. It does not apply to crawls or sources. Absent: Only public addresses, seeds and configured endpoints."
+                      items:
+                        type: string
+                        maxLength: 64
+                        pattern: ^([0-9.]+/([12]?[0-9]|3[0-2])|[0-9a-fA-F:]+/([0-9]{1,2}|1[01][0-9]|12[0-8]))$
+                        description: Network, such as `192.0.2.0/24`.
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^([0-9.]+/([12]?[0-9]|3[0-2])|[0-9a-fA-F:]+/([0-9]{1,2}|1[01][0-9]|12[0-8]))$')
+                            message: must be an address with a prefix length, such as 192.0.2.0/24 or 192.0.2.7/32
                             reason: FieldValueInvalid
                     maxPeers:
                       type: integer
@@ -5923,6 +5937,17 @@ spec:
                   maxLength: 128
                   pattern: ^[0-9a-fA-F]{64}$
                   description: "The identity that peers know: SHA-256 of the identity key."
+                formerNodeIDs:
+                  type: array
+                  maxItems: 16
+                  x-kubernetes-list-type: set
+                  description: "Its ids before the last changes of its key. Allow lists that have one of them still apply. Absent: None."
+                  items:
+                    type: string
+                    minLength: 64
+                    maxLength: 128
+                    pattern: ^[0-9a-fA-F]{64}$
+                    description: Node id.
                 endpoints:
                   type: array
                   maxItems: 6

@@ -62,7 +62,9 @@ export class AddressBook {
   }
 
   #seeds(): readonly string[] {
-    return [...this.#parts.seeds, ...(this.#parts.documents().federation?.seeds ?? [])];
+    const { seeds = [], advertised } = this.#parts.documents().federation ?? {};
+    // All archives of a federation may have the same list, in which the seed finds itself.
+    return [...this.#parts.seeds, ...seeds].filter((address) => address !== advertised);
   }
 
   #isReported(address: string): boolean {

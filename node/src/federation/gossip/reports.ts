@@ -42,7 +42,10 @@ export function peersReport(
   addresses: readonly AddressResult[],
 ): AdminPeers {
   const blocked = new Set(trust?.revoked);
-  const peers = (federation?.peers ?? []).slice(0, MAX_REPORTED_PEERS).map(({ nodeID }) => {
+  // An allow list has no addresses, so its peers count once their records have arrived.
+  const isKnown = ({ nodeID }: { readonly nodeID: string }) => entryOf(currentId(nodeID))?.signed !== undefined;
+  const named = [...(federation?.peers ?? []), ...(trust?.entries ?? []).filter(isKnown)];
+  const peers = [...new Set(named.map(({ nodeID }) => nodeID))].slice(0, MAX_REPORTED_PEERS).map((nodeID) => {
     const successor = currentId(nodeID);
     const entry = entryOf(successor);
     const state = stateOf(successor);

@@ -105,7 +105,7 @@ export interface CertificateCallsParts {
   /** PEM, both: this node's certificate. */
   readonly tls: () => { readonly key: string; readonly cert: string };
   /** Networks in CIDR notation allowed for learnt endpoints. */
-  readonly allowedNetworks: readonly string[];
+  readonly allowedNetworks: () => readonly string[];
   readonly lookup?: Lookup;
 }
 
@@ -128,7 +128,7 @@ export async function callsByCertificate(
   { nodeId, nowMs, tls, allowedNetworks, lookup }: CertificateCallsParts,
   keyOn: (channel: Channel) => (spki: string) => PeerError | undefined,
 ): Promise<CertificateCalls | undefined> {
-  const target = certificateTarget(peer, allowedNetworks);
+  const target = certificateTarget(peer, allowedNetworks());
   if (target === undefined) return undefined;
   const outgoing = await import("../../platform/outgoing/channel.ts");
   const resolved = lookup === undefined ? {} : { lookup };

@@ -23,7 +23,7 @@ export class OtherAddresses {
     };
     // A separate table keeps a dead alternative address from counting as a failure of the peer.
     const table = new PeerTable(() => true);
-    this.#links = new OutgoingPeers({ ...usual, authored: this.#others, table, indirect: undefined });
+    this.#links = new OutgoingPeers({ ...usual, authored: this.#others, table, seeds: undefined, indirect: undefined });
     this.json = (...call) => this.#links.json(...call);
   }
 

@@ -108,13 +108,21 @@ export class OutgoingPeers implements PeerLinks {
     this.#links.get(nodeId)?.endSession();
   }
 
+  /** For a change of the address filter, which a session applies as it was at its handshake. */
+  reconnect(): void {
+    for (const link of this.#links.values()) {
+      link.endSession();
+      link.resetBackoff();
+    }
+  }
+
   /** The route in use; `undefined` without a session. */
   routeOf(nodeId: string): PeerRoute | undefined {
     return this.#links.get(nodeId)?.route;
   }
 
   async identify(endpoint: string, isAuthored: boolean, signal: AbortSignal): Promise<IdentifiedPeer> {
-    const { table, handshakeEnded, dialBacks } = this.#parts;
+    const { table, handshakeEnded, dialBacks, seeds } = this.#parts;
     const { working, failures } = await firstWorkingRoute(routesAt(endpoint, isAuthored), {
       attempt: (route, { onConnected }) => this.#identifyAt(targetOf(route, this.#parts, { onConnected }), signal),
       discard: () => undefined,
@@ -122,6 +130,7 @@ export class OutgoingPeers implements PeerLinks {
     for (const { error } of significantFailures(failures, working?.route)) handshakeEnded(handshakeResultOf(error));
     if (working === undefined) throw reportedError(failures);
     const { admission, nodeId, signed } = working.result;
+    if (isAuthored && seeds?.proven(nodeId, working.route) === true) this.resetBackoff(nodeId);
     table.learn(signed, "verified", "handshake");
     handshakeEnded("identified");
     const announced = working.route.kind === "tunnel" ? signed.record.tunnel_endpoint : undefined;

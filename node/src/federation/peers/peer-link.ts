@@ -24,6 +24,7 @@ import type { PeerTable } from "./peer-table.ts";
 import { handshakeResultOf, reportedError, significantFailures } from "./route-failures.ts";
 import { firstWorkingRoute, type RaceResult, type RouteProgress } from "./route-race.ts";
 import { betterThan, type Route, rememberedFirst, routesTo, targetOf } from "./routes.ts";
+import type { SeedRoutes } from "./seed-routes.ts";
 import { needsCertificate, type Trust } from "./trust.ts";
 
 /** Timeout of a complete handshake on one route. */
@@ -61,6 +62,7 @@ export interface PeerLinkParts extends HandshakeClientParts, CertificateCallsPar
   readonly table: PeerTable;
   /** Of the federation document. */
   readonly authored: (nodeId: string) => FederationPeerEntry | undefined;
+  readonly seeds?: SeedRoutes | undefined;
   readonly dialBacks: DialBacks;
   /** The routes in the reverse direction and through relays, as they are now. */
   readonly indirect?: ((nodeId: string) => readonly Route[]) | undefined;
@@ -345,10 +347,11 @@ export class PeerLink {
   }
 
   routes(): readonly Route[] {
-    const { authored, table, indirect, trust } = this.#parts;
+    const { authored, seeds, table, indirect, trust } = this.#parts;
     const nodeId = this.#nodeId;
     return routesTo({
       authored: authored(nodeId)?.endpoints ?? [],
+      seeds: seeds?.to(nodeId),
       entry: table.get(nodeId),
       named: trust.signedAddressesOf(nodeId),
       indirect: indirect?.(nodeId),

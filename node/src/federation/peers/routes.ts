@@ -18,6 +18,8 @@ export interface Route {
 export interface KnownRoutes {
   /** The configured endpoints. */
   readonly authored: readonly string[];
+  /** The seeds at which the peer has proved its key. */
+  readonly seeds?: readonly Route[] | undefined;
   readonly entry?: Pick<PeerEntry, "signed" | "lastWorked" | "route"> | undefined;
   /** The addresses that the owner of a campaign or the coordinator of a group has signed. The address filter applies to them. */
   readonly named?: readonly string[] | undefined;
@@ -26,13 +28,15 @@ export interface KnownRoutes {
 }
 
 /** The best first. A configured endpoint may be a web address, so it is also tried as a tunnel. */
-export function routesTo({ authored, entry, named = [], indirect = [] }: KnownRoutes): readonly Route[] {
+export function routesTo({ authored, seeds = [], entry, named = [], indirect = [] }: KnownRoutes): readonly Route[] {
   const { endpoint, tunnel_endpoint: announced } = entry?.signed?.record ?? {};
   const lastWorked = entry?.lastWorked;
-  const at = (kind: PeerRoute, learnt: readonly (string | undefined)[]): readonly Route[] =>
-    [...new Set([...authored, ...learnt, ...(authored.length === 0 ? named : [])])]
+  const at = (kind: PeerRoute, learnt: readonly (string | undefined)[]): readonly Route[] => {
+    const configured = [...authored, ...seeds.flatMap((seed) => (seed.kind === kind ? seed.endpoint : []))];
+    return [...new Set([...configured, ...learnt, ...(authored.length === 0 ? named : [])])]
       .filter((url): url is string => url !== undefined && url !== NO_ADDRESS && URL.canParse(url))
-      .map((url) => ({ kind, endpoint: url, isAuthored: authored.includes(url) }));
+      .map((url) => ({ kind, endpoint: url, isAuthored: configured.includes(url) }));
+  };
   return [
     ...at("direct", [lastWorked === announced ? undefined : lastWorked, endpoint]),
     ...at("tunnel", [entry?.route === "tunnel" ? lastWorked : undefined, announced]),
@@ -56,7 +60,7 @@ export function betterThan(current: PeerRoute, routes: readonly Route[]): readon
 
 export interface DialRules {
   /** Networks in CIDR notation allowed for learnt endpoints. */
-  readonly allowedNetworks: readonly string[];
+  readonly allowedNetworks: () => readonly string[];
   readonly lookup?: Lookup;
 }
 
@@ -67,7 +71,7 @@ export function targetOf(
 ): DialTarget {
   const target: DialTarget = {
     endpoint,
-    rule: isAuthored === true ? { kind: "authored" } : { kind: "learnt", allowed: allowedNetworks },
+    rule: isAuthored === true ? { kind: "authored" } : { kind: "learnt", allowed: allowedNetworks() },
     ...(lookup === undefined ? {} : { lookup }),
     ...progress,
   };

@@ -40,7 +40,7 @@ const parsedNetworks = new WeakMap<readonly string[], readonly Network[]>();
 function networksOf(allowed: readonly string[]): readonly Network[] {
   const before = parsedNetworks.get(allowed);
   if (before !== undefined) return before;
-  const networks = allowed.map((cidr) => ipaddr.parseCIDR(cidr));
+  const networks = allowed.filter((cidr) => ipaddr.isValidCIDR(cidr)).map((cidr) => ipaddr.parseCIDR(cidr));
   parsedNetworks.set(allowed, networks);
   return networks;
 }

@@ -10,6 +10,8 @@ import { peersWith, type ResolvedPeer } from "../../model/resolved-peers.ts";
 export interface AllotmentInput {
   readonly node: ArchiveNode;
   readonly reports: readonly FederationReports[];
+  /** The ids in its allow lists. */
+  readonly listed?: ReadonlySet<string> | undefined;
   /** The peers of the namespace. */
   readonly peers: readonly ResolvedPeer[];
   /** Discovered objects of the namespace that were created but are not in `peers` yet. */
@@ -18,8 +20,8 @@ export interface AllotmentInput {
 
 export interface Allotment {
   /**
-   * Node ids for which the node may own an object: first those that a person decided on, then the others that it owns,
-   * then those that its pods report.
+   * Node ids for which the node may own an object: first those that a person decided on, then the listed ones, the
+   * others that it owns, and those that its pods report.
    */
   readonly kept: ReadonlySet<string>;
   /** Some peers exceed the limit; undefined until a pod has reported. */
@@ -42,7 +44,9 @@ export function allotmentOf(input: AllotmentInput): Allotment {
     ...(node.spec.discovery?.deny ?? []),
   ]);
   const reported = pages.flatMap(({ discoveries }) => discoveries.map(({ nodeID }) => nodeID)).sort();
-  const wanted = [...new Set([...pending, ...reported])].filter((id) => !refused.has(id) && !decided.has(id));
+  const known = [...pending, ...reported];
+  const listed = known.filter((id) => input.listed?.has(id));
+  const wanted = [...new Set([...listed, ...known])].filter((id) => !refused.has(id) && !decided.has(id));
   const freeSlots = Math.max(0, maxDiscoveredPeers(node) - decided.size);
   const isOver = wanted.length > freeSlots || pages.some(({ overBudget }) => overBudget);
   return {

@@ -10,11 +10,13 @@ import type { FederationReports } from "../../model/federation-facts.ts";
 import type { Neighbourhood } from "../../model/neighbourhoods.ts";
 import { type Allotment, type AllotmentInput, allotmentOf } from "./allotment.ts";
 import type { DesiredPeer } from "./desired-peer.ts";
+import { withListedPeers } from "./listed-discoveries.ts";
 import { LAG_MS } from "./reconciler.ts";
 
 export interface AllotmentsDeps {
   readonly neighbourhood: (namespace: string) => Neighbourhood;
   readonly reports: (node: string) => readonly FederationReports[];
+  readonly listed: (node: ArchiveNode) => ReadonlySet<string> | undefined;
   readonly clock: Pick<Clock, "monotonicMs">;
 }
 
@@ -30,13 +32,18 @@ export class Allotments {
     this.#writes = new LastResponses(deps.clock, LAG_MS);
   }
 
+  /** What the node's pods report, with the peers of its allow lists among the discoveries. */
+  reportsOf(node: ArchiveNode): readonly FederationReports[] {
+    return this.#deps.reports(keyText(node.metadata)).map((one) => withListedPeers(one, this.#deps.listed(node)));
+  }
+
   of(node: ArchiveNode): Allotment {
     const { namespace } = node.metadata;
     const { peers } = this.#deps.neighbourhood(namespace);
-    const reports = this.#deps.reports(keyText(node.metadata));
+    const reports = this.reportsOf(node);
     const known = this.#cache.get(node);
     const inFlight = this.#notYetCached(namespace, peers);
-    const input = { node, reports, peers, inFlight };
+    const input = { node, reports, peers, inFlight, listed: this.#deps.listed(node) };
     if (known !== undefined && isSame(known.input, input)) return known.allotment;
     const allotment = allotmentOf(input);
     this.#cache.set(node, { input, allotment });
@@ -66,5 +73,10 @@ const NO_VERSION = "";
 function isSame(one: AllotmentInput, other: AllotmentInput): boolean {
   const sameItems = (a: readonly unknown[], b: readonly unknown[]) =>
     a.length === b.length && a.every((part, index) => part === b[index]);
-  return one.peers === other.peers && sameItems(one.reports, other.reports) && sameItems(one.inFlight, other.inFlight);
+  return (
+    one.peers === other.peers &&
+    one.listed === other.listed &&
+    sameItems(one.reports, other.reports) &&
+    sameItems(one.inFlight, other.inFlight)
+  );
 }

@@ -1,7 +1,7 @@
 /** Which stored peers the discovery of peers deletes or changes. */
 import { expect, test } from "vitest";
 import { createFakeClock } from "../../../../test/testkit/clocks/fake-clock.ts";
-import { FactBoard } from "../../model/facts.ts";
+import { FactBoard, federationReports } from "../../model/facts.ts";
 import type { FederationReports } from "../../model/federation-facts.ts";
 import type { ControllerContext } from "../../wiring/wiring.ts";
 import type { Allotments } from "./allotments.ts";
@@ -40,10 +40,18 @@ async function writes(nodes: readonly object[], ours = false): Promise<readonly 
     },
     clock: createFakeClock(),
     facts,
-    neighbourhoods: { nodes: () => (ours ? nodes : []), sameArchive: () => [], isLeftToOthers: () => false },
+    neighbourhoods: {
+      nodes: () => (ours ? nodes : []),
+      sameArchive: () => [],
+      isLeftToOthers: () => false,
+      listed: { of: () => new Set() },
+    },
     isOurs: () => ours,
   } as unknown as ControllerContext;
-  const allotments = { of: () => ({ kept: new Set([PEER.spec.nodeID]), isExceeded: false }) };
+  const allotments = {
+    reportsOf: () => federationReports(facts, "archives/alpha"),
+    of: () => ({ kept: new Set([PEER.spec.nodeID]), isExceeded: false }),
+  };
   const { reconcile } = discoveryController(context, allotments as unknown as Allotments);
   await reconcile(PEER.metadata, new AbortController().signal);
   return written;

@@ -1,12 +1,13 @@
 /** Wires peer discovery: a pod's report triggers a reconcile of the object for that peer. */
 import { type FederationPeer, FIELD_MANAGERS } from "@archivestream/crds";
-import { type KubeObject, keyOf, keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
+import { type KubeObject, keyOf, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import { anyOf, labelsChanged, type Predicate, specChanged } from "@archivestream/kube-runtime/runtime/predicates.ts";
 import { type BoundSource, source, topicSource } from "@archivestream/kube-runtime/runtime/sources.ts";
 import type { AdminDiscoveries } from "@archivestream/node/contract";
 import { RESOURCES } from "../../cluster/resource-types.ts";
-import { type FactChange, federationReports } from "../../model/facts.ts";
+import type { FactChange } from "../../model/facts.ts";
 import { discoveredName } from "../../model/generated-names.ts";
+import { hasAllowLists } from "../../model/listed-ids.ts";
 import { inNamespaceOf, nodeSources } from "../../wiring/watches.ts";
 import type { ControllerContext, WiredController } from "../../wiring/wiring.ts";
 import type { Allotments } from "./allotments.ts";
@@ -20,11 +21,10 @@ const RESOURCE = RESOURCES.FederationPeer;
 /** @param allotments - counts the objects created here, and tracks whether each ArchiveNode has room for more */
 export function discoveryController(context: ControllerContext, allotments: Allotments): WiredController {
   const { caches, clock, neighbourhoods, resyncMs } = context;
-  const reports = (node: ObjectKey) => federationReports(context.facts, keyText(node));
   const pagesIn = (namespace: string) =>
     neighbourhoods
       .proposingNodes(namespace)
-      .flatMap(({ metadata }) => reports(metadata))
+      .flatMap((node) => allotments.reportsOf(node))
       .flatMap(({ discoveries }) => discoveries ?? []);
   const reportedIn = (namespace: string) => pagesIn(namespace).flatMap((page) => [...idsByName(page).keys()]);
   const discovered = (namespace: string) =>
@@ -46,7 +46,8 @@ export function discoveryController(context: ControllerContext, allotments: Allo
     const peers = neighbourhoods.sameArchive(key.namespace, nodeID);
     const reporters = neighbourhoods.nodes(key.namespace).map((node) => ({
       node,
-      reports: reports(node.metadata),
+      reports: allotments.reportsOf(node),
+      listed: neighbourhoods.listed.of(node),
       allotment: allotments.of(node),
     }));
     return { nodeID, namespace: key.namespace, reporters, peers, stored };
@@ -70,7 +71,10 @@ export function discoveryController(context: ControllerContext, allotments: Allo
       ...freedSlotSources(context, waitingIn),
       ...settingSources(context, keysIn),
       ...nodeSources(caches, keysIn),
-      topicSource(context.facts.changes, (change) => (isAboutDiscoveries(change) ? keysIn(change.node.namespace) : [])),
+      topicSource(neighbourhoods.peersChanged, keysIn),
+      topicSource(context.facts.changes, (change) =>
+        isAboutDiscoveries(context, change) ? keysIn(change.node.namespace) : [],
+      ),
     ],
   };
 }
@@ -86,10 +90,11 @@ function isOfOtherOperator({ caches, isOurs }: ControllerContext, { metadata }: 
   });
 }
 
-function isAboutDiscoveries(change: FactChange): boolean {
-  return (
-    change.kind === "federation" && change.now !== undefined && change.now.discoveries !== change.before?.discoveries
-  );
+function isAboutDiscoveries({ archiveNodes }: ControllerContext, change: FactChange): boolean {
+  if (change.kind !== "federation" || change.now === undefined) return false;
+  if (change.now.discoveries !== change.before?.discoveries) return true;
+  const node = archiveNodes.get(change.node);
+  return node !== undefined && hasAllowLists(node) && change.now.peers !== change.before?.peers;
 }
 
 /** Node id of the peer whose object has this name. */

@@ -6,7 +6,7 @@ import { API_VERSION, type ArchiveNode, type FederationPeer, LABEL_VALUES, LABEL
 import type { KubeObject, OwnerReference } from "@archivestream/kube-runtime/client/objects.ts";
 import type { AdminDiscoveries, PeerState } from "@archivestream/node/contract";
 import { isOwnedBy, ownerReference } from "../../cluster/ownership.ts";
-import { isAdmittedByRule, proposes } from "../../model/admission-rule.ts";
+import { isAdmittedByListOnly, isAdmittedByRule, proposes } from "../../model/admission-rule.ts";
 import type { FederationReports } from "../../model/federation-facts.ts";
 import { discoveredName } from "../../model/generated-names.ts";
 import { discoveriesById, peersById } from "../../model/report-index.ts";
@@ -23,6 +23,8 @@ export interface DesiredPeer extends KubeObject {
 export interface Reporter {
   readonly node: ArchiveNode;
   readonly reports: readonly FederationReports[];
+  /** The ids in its allow lists; undefined until these have been read. */
+  readonly listed?: ReadonlySet<string> | undefined;
   readonly allotment: Allotment;
 }
 
@@ -138,7 +140,7 @@ function desiredPeer(
   const given = https.slice(0, MAX_ENDPOINTS).map((url, index) => ({ name: `e${index + 1}`, url }));
   // Addresses that a person approved never change, because nodes connect to them without the address filter. Learnt
   // addresses stay while no pod reports others.
-  const isFixed = urls.length === 0 || stored?.spec.admission === "Approved";
+  const isFixed = urls.length === 0 || (stored?.spec.admission === "Approved" && !isAdmittedByListOnly(stored));
   const endpoints = isFixed ? (stored?.spec.endpoints ?? []) : given;
   return {
     apiVersion: API_VERSION,

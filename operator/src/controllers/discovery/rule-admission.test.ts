@@ -54,3 +54,15 @@ test("an approval is kept without another proof, and revoked when the rule is re
   expect(after(reporter({ mode: "Propose" }, true), "Approved", MARK)).toEqual(takenBack);
   expect(after(reporter(RULE, true), "Blocked", MARK)).toEqual(takenBack);
 });
+
+test("a listed peer is approved while it is listed, and a certificate rule does not take the approval over", () => {
+  const labels = { ...MARK, [LABELS.admittedFor]: LABEL_VALUES.admittedForList };
+  const listing = (one: Reporter, ...ids: string[]) => ({ ...one, listed: new Set(ids) });
+  const proposing = reporter({ mode: "Propose" });
+  expect(after(listing(proposing, ID))).toEqual({ spec: { admission: "Approved" }, labels });
+  expect(after(listing(reporter({ mode: "Observe" }), ID))).toBeUndefined();
+  expect(after(listing(proposing, ID), "Blocked")).toBeUndefined();
+  expect(after(proposing, "Approved", labels), "the list is unread").toBeUndefined();
+  expect(after(listing(reporter(RULE)), "Approved", labels)?.spec).toEqual({});
+  expect(after(listing(reporter(RULE, true)), "Approved", labels)?.labels).toEqual(MARK);
+});

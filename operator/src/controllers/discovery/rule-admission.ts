@@ -1,9 +1,15 @@
 /** Decides whether to approve a discovered peer by a node's rule, or to revoke such an approval. Pure. */
 import { API_VERSION, LABEL_VALUES, LABELS } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
-import { isAdmittedByRule, isMarked, ruleCovers } from "../../model/admission-rule.ts";
+import {
+  certificateRuleCovers,
+  isAdmittedByListOnly,
+  isAdmittedByRule,
+  isMarked,
+  proposes,
+} from "../../model/admission-rule.ts";
 import { discoveriesById } from "../../model/report-index.ts";
-import { type DiscoveryView, isForeign, reportStateOf, type StoredPeer } from "./desired-peer.ts";
+import { type DiscoveryView, isForeign, type Reporter, reportStateOf, type StoredPeer } from "./desired-peer.ts";
 
 /** What the rule's own field manager applies: the approval and its label, or neither. */
 export interface RuleAdmission extends KubeObject {
@@ -17,26 +23,45 @@ export interface RuleAdmission extends KubeObject {
  * @returns undefined when the object stays as it is
  */
 export function ruleAdmission(view: DiscoveryView): RuleAdmission | undefined {
-  const { stored, reporters, peers } = view;
+  const { stored, peers } = view;
   if (stored === undefined || isForeign(stored)) return undefined;
   // A user-written object for the same archive takes precedence.
   if (peers.some(({ origin }) => origin === "Authored")) return undefined;
-  const covering = reporters.filter(({ node }) => ruleCovers(node, stored));
-  if (isMarked(stored)) return isAdmittedByRule(stored) && covering.length > 0 ? undefined : applied(stored, false);
   // An explicit `Pending` is a decision too: to wait.
-  if (stored.spec.admission !== undefined) return undefined;
-  const isProven = covering.some(
-    (reporter) =>
-      reportStateOf(reporter, view) === "vouches" &&
-      reporter.reports.some(
-        ({ discoveries }) => discoveries && discoveriesById(discoveries).get(view.nodeID)?.certified === true,
-      ),
-  );
-  return isProven ? applied(stored, true) : undefined;
+  const isDecided = stored.spec.admission !== undefined && !isAdmittedByRule(stored);
+  if (isDecided) return isMarked(stored) ? applied(stored, undefined) : undefined;
+  const ground = groundOf(view, stored);
+  const isSame = ground === storedGround(stored) && isMarked(stored) === (ground !== undefined);
+  return isSame ? undefined : applied(stored, ground);
 }
 
-function applied({ metadata }: StoredPeer, isAdmitted: boolean): RuleAdmission {
+/** An approval for a certificate also counts for the nodes that list the peer. */
+type Ground = "certificate" | "list";
+
+function storedGround(stored: StoredPeer): Ground | undefined {
+  if (!isAdmittedByRule(stored)) return undefined;
+  return isAdmittedByListOnly(stored) ? "list" : "certificate";
+}
+
+function groundOf(view: DiscoveryView, stored: StoredPeer): Ground | undefined {
+  const { reporters, nodeID } = view;
+  const before = storedGround(stored);
+  const sawCertificate = (reporter: Reporter) =>
+    reportStateOf(reporter, view) === "vouches" &&
+    reporter.reports.some(({ discoveries }) => discoveries && discoveriesById(discoveries).get(nodeID)?.certified);
+  const covering = reporters.filter(({ node }) => certificateRuleCovers(node, stored));
+  if (covering.some((reporter) => before === "certificate" || sawCertificate(reporter))) return "certificate";
+  // A list that could not be read changes nothing.
+  const lists = ({ node, listed }: Reporter) => proposes(node) && (listed?.has(nodeID) ?? before === "list");
+  return reporters.some(lists) ? "list" : undefined;
+}
+
+function applied({ metadata }: StoredPeer, ground: Ground | undefined): RuleAdmission {
   const { namespace, name, uid, resourceVersion } = metadata;
+  const labels = {
+    [LABELS.admittedBy]: LABEL_VALUES.admittedByRule,
+    ...(ground === "list" && { [LABELS.admittedFor]: LABEL_VALUES.admittedForList }),
+  };
   return {
     apiVersion: API_VERSION,
     kind: "FederationPeer",
@@ -46,8 +71,8 @@ function applied({ metadata }: StoredPeer, isAdmitted: boolean): RuleAdmission {
       name,
       uid,
       ...(resourceVersion === undefined ? {} : { resourceVersion }),
-      ...(isAdmitted ? { labels: { [LABELS.admittedBy]: LABEL_VALUES.admittedByRule } } : {}),
+      ...(ground === undefined ? {} : { labels }),
     },
-    spec: isAdmitted ? { admission: "Approved" } : {},
+    spec: ground === undefined ? {} : { admission: "Approved" },
   };
 }

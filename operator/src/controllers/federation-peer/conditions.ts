@@ -5,8 +5,9 @@ import type {
   FederationPeerConditionType,
   FederationPeerReason,
 } from "@archivestream/crds";
+import { isAdmittedByRule } from "../../model/admission-rule.ts";
 import type { Kept, Verdict } from "../../model/kstatus.ts";
-import type { Finding } from "../../model/peer-finding.ts";
+import { type Finding, LEARNT_REMEDIES, REMEDIES } from "../../model/peer-finding.ts";
 import { blocks, type Refusal, type ResolvedPeer } from "../../model/resolved-peers.ts";
 import { INVITATION_PENDING, type Invitee, invitationVerdict, isRefusal, type ReadInvitation } from "./invitation.ts";
 import { movedVerdict } from "./successor.ts";
@@ -189,7 +190,10 @@ function refusalOf({ peer, invitation }: PeerView): Refusal | undefined {
   return peer.refused ?? (peer.nodeID === undefined ? invitation?.problem : undefined);
 }
 
-function noNodeMessage({ origin, object: { spec } }: ResolvedPeer): string {
+function noNodeMessage({ origin, object }: ResolvedPeer): string {
+  const { spec } = object;
+  if (isAdmittedByRule(object))
+    return "no running ArchiveNode lists the peer or has a rule for it; add its id to an allow list";
   if (origin === "Invited")
     return "the ArchiveNode of spec.invitedBy is gone, has no pods, or has another identity; restore it, or delete this object";
   return `spec.${spec.nodeName === undefined ? "nodeSelector" : "nodeName"} matches no other ArchiveNode; correct it`;
@@ -237,20 +241,9 @@ function reachableCondition(view: PeerView): PeerDecision {
   if (failed?.finding.state !== "unreachable" || nodes.some(({ finding }) => finding.state === "unknown"))
     return pending("Reachable", "waiting for the nodes to report whether the peer is reachable");
   const { reason, message } = failed.finding.failure;
-  return verdict("Reachable", "False", reason, `from ArchiveNode ${failed.node}: ${message}; ${REMEDIES[reason]}`);
+  const remedy = (isAdmittedByRule(peer.object) ? LEARNT_REMEDIES : REMEDIES)[reason];
+  return verdict("Reachable", "False", reason, `from ArchiveNode ${failed.node}: ${message}; ${remedy}`);
 }
-
-/** What to do about each failure. */
-const REMEDIES = {
-  DialFailed: "check spec.endpoints, and that the peer is running",
-  TLSFailed: "check that spec.endpoints points to an archive whose certificate this node accepts",
-  IdentityMismatch: "correct spec.endpoints, or create a new FederationPeer with the other node id",
-  PinMismatch: "ask its administrator, then add the new pin to spec.trust.pins",
-  AddressForbidden: "set another address in spec.endpoints",
-  NotAdmitted: "give its administrator this node's id, status.nodeID of the ArchiveNode",
-  ProtocolTooOld: "ask its administrator to upgrade",
-  ProtocolTooNew: "upgrade this ArchiveNode",
-} as const;
 
 function compatibleCondition({ nodes }: PeerView): PeerDecision {
   for (const { node, finding } of nodes) {

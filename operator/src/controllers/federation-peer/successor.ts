@@ -3,7 +3,7 @@
  * `spec.nodeID` is user-owned and immutable, and stays valid. The status has a manifest for those who prefer the new id. Pure.
  */
 import { API_VERSION, type FederationPeer, type FederationPeerStatus } from "@archivestream/crds";
-import { isAdmittedByRule } from "../../model/admission-rule.ts";
+import { isAdmittedByListOnly, isAdmittedByRule } from "../../model/admission-rule.ts";
 import type { FederationReports } from "../../model/federation-facts.ts";
 import type { Verdict } from "../../model/kstatus.ts";
 import { userLabels } from "../../model/peer-objects.ts";
@@ -41,7 +41,7 @@ export function movedVerdict(peer: FederationPeer, successors: readonly string[]
       message: `nodes follow it to different node ids: ${successors.join(", ")}; its old key may be stolen. Ask its administrator which one is right, and create a FederationPeer with admission Blocked for the other`,
     };
   const moved = `the archive moved to node id ${successor}, as signed by its former identity key or its recovery key`;
-  if (isManagedByDiscovery(peer))
+  if (isManagedByDiscovery(peer) && !isAdmittedByListOnly(peer))
     return {
       type: "Moved",
       status: "True",

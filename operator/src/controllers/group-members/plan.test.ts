@@ -39,6 +39,14 @@ test("it counts only at its own archive, even beside a proposal of discovery, an
   const peers = resolved([MEMBER, other({ origin: "Discovered" })]);
   expect(peersOf(LIBRARY, peers).filter(isApproved)).toMatchObject([{ origin: "Group" }]);
   expect(peersOf(node("museum"), peers).filter(isApproved)).toEqual([]);
-  const { trust, federation } = nodeFederation(LIBRARY, { peers, policies: [] }, []);
+  const { trust, federation } = nodeFederation(LIBRARY, { peers, policies: [] });
   expect(JSON.stringify([trust, federation])).not.toContain(ID);
+});
+
+test("it stays beside the object of an allow list, because policies may select it", () => {
+  const labels = { "archivestream.io/admitted-by": "rule", "archivestream.io/admitted-for": "allow-list" };
+  const listed = { ...other({ origin: "Discovered", admission: "Approved" }), metadata: { name: "listed", labels } };
+  const peers = resolved([MEMBER, listed]).map((peer) => ({ ...peer, listedBy: ["library"] }));
+  expect(planMembers(LIBRARY, APPROVED, peers, () => false).remove).toEqual([]);
+  expect(peersOf(LIBRARY, peers).filter(isApproved)).toMatchObject([{ origin: "Discovered" }, { origin: "Group" }]);
 });

@@ -3,7 +3,7 @@ import { API_VERSION, type ArchiveNode, type FederationPeer, LABEL_VALUES, LABEL
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import type { AdminGroup } from "@archivestream/node/contract";
 import { isOwnedBy, ownerReference } from "../../cluster/ownership.ts";
-import { memberPeersOf, peersOf, type ResolvedPeer } from "../../model/resolved-peers.ts";
+import { isOnlyReported, memberPeersOf, peersOf, type ResolvedPeer } from "../../model/resolved-peers.ts";
 
 export interface MemberObject extends KubeObject {
   readonly spec: FederationPeer["spec"];
@@ -29,9 +29,7 @@ export function planMembers(
   peers: readonly ResolvedPeer[],
   isTaken: (name: string) => boolean,
 ): MembersPlan {
-  const declared = peersOf(node, peers).filter(
-    ({ origin, admission }) => origin !== "Group" && (origin !== "Discovered" || admission !== "Pending"),
-  );
+  const declared = peersOf(node, peers).filter((peer) => peer.origin !== "Group" && !isOnlyReported(peer));
   const skipped = new Set([node.status?.nodeID, ...declared.map(({ nodeID }) => nodeID)]);
   const seats = groups
     .filter(({ state }) => state !== "Left")

@@ -70,7 +70,7 @@ test("the addresses that a pod reports open nothing in its NetworkPolicy", () =>
   const reported = plan(node, [], { endpoints: ["https://database.other.svc:5432"] }).missing.get(ID)?.spec ?? {};
   const authored = { nodeID: ROTATED, endpoints: [{ name: "main", url: "https://city.example:9443" }] };
   const peers = [resolved(authored, "city"), resolved(reported)];
-  const { federation } = nodeFederation(node, { peers, policies: [] }, []);
+  const { federation } = nodeFederation(node, { peers, policies: [] });
   expect(federation.peers).toHaveLength(2);
   expect(serversOf(federation, peersOf(node, peers)).map(({ port }) => port)).toEqual([9443]);
 });

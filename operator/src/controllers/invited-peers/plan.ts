@@ -3,6 +3,7 @@ import { API_VERSION, type ArchiveNode, type FederationPeer, LABEL_VALUES, LABEL
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { type InvitedPeer, lostPeerId, type PeerObject } from "@archivestream/node/contract";
 import { endpointsAmong } from "../../cluster/peer-address.ts";
+import { isAdmittedByListOnly } from "../../model/admission-rule.ts";
 import type { FederationReports } from "../../model/federation-facts.ts";
 import { invitedName, isGeneratedName } from "../../model/generated-names.ts";
 import { oneLine } from "../../model/peer-names.ts";
@@ -87,7 +88,7 @@ export function planRestoration(
 
 /** Discovery created it, and nobody has decided on it. */
 export function isProposal({ origin, object }: ResolvedPeer): boolean {
-  return origin === "Discovered" && object.spec.admission === undefined;
+  return origin === "Discovered" && (object.spec.admission === undefined || isAdmittedByListOnly(object));
 }
 
 function refusalOf({ spec }: ArchiveNode, { nodeID }: PeerObject, room: number): string | undefined {

@@ -82,6 +82,15 @@ export function movesText(moves: readonly SignedMove[]): string {
   return `${JSON.stringify(moves)}\n`;
 }
 
+/** The ids from which signed moves lead to the identity, the oldest first. */
+export function formerIdsOf(identity: Identity): readonly string[] {
+  const ids = new Set(identity.moves.slice(-MAX_FORMER_IDS).map((move) => endsOf(move).old));
+  return [...ids].filter((id) => id !== identity.nodeID && hasMovedFrom(id, identity));
+}
+
+/** The limit of `status.formerNodeIDs`. */
+const MAX_FORMER_IDS = 16;
+
 /** Whether signed moves lead from a former node id to the identity. */
 export function hasMovedFrom(former: string, { nodeID, moves, recoveryKey }: Identity): boolean {
   const hash = recoveryKey === undefined ? undefined : recoveryKeyHash(recoveryKey);

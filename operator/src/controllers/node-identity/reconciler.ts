@@ -21,7 +21,7 @@ import { forbiddenMessage } from "../../model/kstatus.ts";
 import { type EnsureDeps, ensureSecret, SECRET_LAG_MS } from "./ensure-secret.ts";
 import { certificateFact, type EnsuredKeys, ensureServiceKeys } from "./ensure-service-keys.ts";
 import { IdentityError } from "./errors.ts";
-import { decode, encode } from "./identity-key.ts";
+import { decode, encode, formerIdsOf } from "./identity-key.ts";
 import { isRotationDue } from "./identity-rotation.ts";
 import { ensureIdentity, type FoundIdentity, findIdentity, identitySecretName } from "./identity-secret.ts";
 import { adminTlsRenewal, makeAdminTls, type OperatorAuthority } from "./operator-ca.ts";
@@ -219,13 +219,14 @@ async function reconcileKeys(deps: NodeIdentityDeps, node: ArchiveNode, signal: 
     nodeID,
     certificate: keys.certificate,
     ...refused,
-    ...exportOf(identity),
+    ...detailsOf(identity),
   });
   return { recheckMs: recheckAfter(deps, node, { identity, keys, adminDue }), nodeID };
 }
 
-function exportOf({ isExported }: FoundIdentity): { readonly isExported?: true } {
-  return isExported ? { isExported } : {};
+function detailsOf(identity: FoundIdentity): { readonly isExported?: true; readonly formerIDs?: readonly string[] } {
+  const formerIDs = formerIdsOf(identity);
+  return { ...(identity.isExported && { isExported: true }), ...(formerIDs.length > 0 && { formerIDs }) };
 }
 
 interface EnsuredSecrets {
@@ -265,7 +266,7 @@ async function reportKeys(
       state: "present",
       nodeID,
       certificate: certificateFact(node, keys),
-      ...exportOf(identity),
+      ...detailsOf(identity),
     });
   return { recheckMs: undefined, nodeID };
 }

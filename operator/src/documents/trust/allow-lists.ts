@@ -3,10 +3,10 @@
  * `referenced-lists.ts`.
  */
 
-import { type ArchiveNode, SECRET_TYPES } from "@archivestream/crds";
+import type { ArchiveNode } from "@archivestream/crds";
 import { keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import type { SecretObject } from "@archivestream/kube-runtime/client/secret-object.ts";
-import { parseHash } from "@archivestream/node/contract";
+import { decodeSavedText, parseHash } from "@archivestream/node/contract";
 import type { NamedWatch } from "../../cluster/named-watch.ts";
 import type { AllowedIds } from "../federation-content.ts";
 import { type NamedList, type ReadList, ReferencedLists } from "./referenced-lists.ts";
@@ -55,6 +55,7 @@ export class AllowLists {
   }
 }
 
+/** A node may name any Secret of its namespace, so no message quotes the content. */
 function listOf(name: string, secret: SecretObject | undefined): ReadList {
   const kept = "until then its last valid content applies";
   if (secret === undefined) {
@@ -66,11 +67,10 @@ function listOf(name: string, secret: SecretObject | undefined): ReadList {
     const message = `allow list Secret ${name}: ${problem}; correct it, ${kept}`;
     return { version, problem: { reason: "SecretInvalid", message } };
   };
-  if (secret.type !== SECRET_TYPES.allowList)
-    return invalid(`its type is ${secret.type ?? "Opaque"}; recreate it with type ${SECRET_TYPES.allowList}`);
   const encoded = secret.data?.[ALLOW_LIST_KEY];
-  if (encoded === undefined) return invalid(`it has no key ${ALLOW_LIST_KEY}`);
-  const list = parseAllowList(Buffer.from(encoded, "base64").toString());
+  if (encoded === undefined)
+    return invalid(`it has no key ${ALLOW_LIST_KEY} (kubectl needs --from-file=${ALLOW_LIST_KEY}=FILE)`);
+  const list = parseAllowList(decodeSavedText(Buffer.from(encoded, "base64")));
   if (list.state === "read") return { version, items: list.nodeIDs };
   if (list.nodeIDs.length === 0) return invalid(list.problem);
   // Otherwise a mistake in one line would keep an id trusted that was removed from another.
@@ -94,7 +94,8 @@ export function parseAllowList(text: string): AllowList {
     const typed = line.replace(/#.*$/, "").trim();
     if (typed === "") continue;
     const nodeID = parseHash(typed);
-    if (nodeID === undefined) problem ??= `line ${index + 1} is not a node id (64 hexadecimal digits)`;
+    if (nodeID === undefined)
+      problem ??= `line ${index + 1} is not a node id (64 hexadecimal digits, one id on each line)`;
     else nodeIDs.add(nodeID);
   }
   const sorted = [...nodeIDs].sort();

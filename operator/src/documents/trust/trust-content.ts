@@ -1,9 +1,9 @@
 /** Computes the content of a node's trust document. Pure. */
 import type { ArchiveNode } from "@archivestream/crds";
 import type { ConditionalEntry, TrustDocument, TrustEntry } from "@archivestream/node/contract";
-import { isAdmittedByRule } from "../../model/admission-rule.ts";
+import { isAdmittedByListOnly, isAdmittedByRule } from "../../model/admission-rule.ts";
 import type { Authorities } from "../../model/authorities.ts";
-import { blocks, grantsTrust, peersOf, peersWith, type ResolvedPeer } from "../../model/resolved-peers.ts";
+import { blocks, grantsTrust, idsOf, peersOf, peersWith, type ResolvedPeer } from "../../model/resolved-peers.ts";
 import { authorityDigest } from "./ca-bundle.ts";
 
 export interface TrustContent {
@@ -36,8 +36,9 @@ export function trustContent(
   authorities: Authorities,
 ): TrustContent {
   const revoked = revokedIds(node, peers);
+  const own = idsOf(node);
   const wanted = [...candidates(node, peers, allowList, authorities).values()].filter(
-    ({ nodeID }) => !revoked.has(nodeID) && nodeID !== node.status?.nodeID,
+    ({ nodeID }) => !revoked.has(nodeID) && !own.includes(nodeID),
   );
   // Individually approved peers are added first.
   const ordered = wanted.toSorted(
@@ -83,8 +84,11 @@ function candidates(
   authorities: Authorities,
 ): ReadonlyMap<string, ConditionalEntry> {
   const entries = new Map<string, ConditionalEntry>(allowList.map((nodeID) => [nodeID, { nodeID, pins: [] }]));
+  // The list's own entry stays, by which a new process recognises the content of a lost list.
+  const repeatsList = ({ object, nodeID = "" }: ResolvedPeer) =>
+    isAdmittedByListOnly(object) || (isAdmittedByRule(object) && entries.has(nodeID));
   for (const peer of peers.filter(grantsTrust))
-    if (peersWith(node, peer)) entries.set(peer.nodeID, entryOf(peer, peer.nodeID, authorities));
+    if (peersWith(node, peer) && !repeatsList(peer)) entries.set(peer.nodeID, entryOf(peer, peer.nodeID, authorities));
   return entries;
 }
 

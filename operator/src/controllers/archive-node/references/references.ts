@@ -14,6 +14,7 @@ import { CaBundles, type CaBundlesDeps } from "../../../documents/trust/ca-bundl
 import { PinGrace } from "../../../documents/trust/pin-grace.ts";
 import { peerAuthorityRefs } from "../../../documents/trust/trust-content.ts";
 import type { NodeFacts } from "../../../model/facts.ts";
+import { hasAllowLists } from "../../../model/listed-ids.ts";
 import { watchNamed } from "../../../wiring/named-objects.ts";
 import type { ControllerContext } from "../../../wiring/wiring.ts";
 import type { DefaultedNode } from "../defaults.ts";
@@ -37,6 +38,11 @@ export interface ReferencedSecrets {
 type EntriesIn = EffectiveNode["entriesIn"];
 
 export interface References {
+  /**
+   * Reads the allow lists of all nodes, the first time that it is called. They decide which peers count, so a reconcile
+   * before that would write documents and statuses that it has to take back. A failure is left to the node's reconcile.
+   */
+  readonly firstAllowLists: (signal: AbortSignal) => Promise<unknown>;
   /** The node's peers, and what its pods report about them. It reads nothing that trust does not depend on. */
   peering(node: ArchiveNode, entriesIn: EntriesIn, facts: NodeFacts, signal: AbortSignal): Promise<PeeringInput>;
   secrets(node: DefaultedNode, signal: AbortSignal): Promise<ReferencedSecrets>;
@@ -96,9 +102,20 @@ export function watchReferences(context: ControllerContext, deps: ReferencesDeps
   // Pods of earlier releases can neither accept an invitation nor keep it off their volume.
   const invitationsOf = (node: ArchiveNode, entriesIn: EntriesIn) =>
     entriesIn === "document" ? [...neighbourhoods.invitationsOf(node)] : [];
+  const allowedBy = async (node: ArchiveNode, signal: AbortSignal) => {
+    const allowed = await allowLists.of(node, signal);
+    neighbourhoods.putListed(node.metadata, hasAllowLists(node) ? allowed.nodeIDs : undefined);
+    return allowed;
+  };
+  let firstRead: Promise<unknown> | undefined;
   return {
+    firstAllowLists: (signal) => {
+      const nodes = () => context.caches.archiveNodes.list().filter(context.isOurs).filter(hasAllowLists);
+      firstRead ??= Promise.allSettled(nodes().map((node) => allowedBy(node, signal)));
+      return firstRead;
+    },
     peering: async (node, entriesIn, { reports = [] }, signal) => {
-      const allowed = await allowLists.of(node, signal);
+      const allowed = await allowedBy(node, signal);
       const neighbourhood = neighbourhoods.of(node.metadata.namespace);
       const authorities = await caBundles.of(node, peerAuthorityRefs(node, neighbourhood.peers), signal);
       const invitationFiles = new Map(
@@ -107,7 +124,8 @@ export function watchReferences(context: ControllerContext, deps: ReferencesDeps
           `${MOUNTS.credentials}/${secret}/${INVITATION_KEY}`,
         ]),
       );
-      const wanted = nodeFederation(node, neighbourhood, allowed.nodeIDs, authorities, reports, invitationFiles);
+      const listed = { allowList: allowed.nodeIDs, services: neighbourhoods.listed.addressesFor(node) };
+      const wanted = nodeFederation(node, neighbourhood, { ...listed, authorities, reports, invitationFiles });
       const federation = { ...wanted, trust: await pinGrace.apply(node, wanted.trust, signal) };
       return { node, neighbourhood, federation, allowed, authorities, reports, isOverBudget: isOverBudget(node) };
     },
@@ -124,6 +142,7 @@ export function watchReferences(context: ControllerContext, deps: ReferencesDeps
     forget: (node) => {
       missing.forget(node);
       allowLists.forget(node);
+      neighbourhoods.putListed(node, undefined);
       caBundles.forget(node);
       pinGrace.forget(node);
       redis.forget(node);

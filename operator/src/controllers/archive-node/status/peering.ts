@@ -5,11 +5,12 @@ import type { Authorities } from "../../../model/authorities.ts";
 import type { FederationReports } from "../../../model/federation-facts.ts";
 import type { Verdict } from "../../../model/kstatus.ts";
 import type { Neighbourhood } from "../../../model/neighbourhoods.ts";
-import { type Finding, findingOf } from "../../../model/peer-finding.ts";
-import { displayNameOf } from "../../../model/peer-names.ts";
-import { isApproved, peersOf, type ResolvedPeer } from "../../../model/resolved-peers.ts";
+import { findingOf } from "../../../model/peer-finding.ts";
+import { peersById } from "../../../model/report-index.ts";
+import { isApproved, onePerArchive, peersOf } from "../../../model/resolved-peers.ts";
+import { reachableCondition } from "./reachable-condition.ts";
 import { restoreCondition } from "./restore-condition.ts";
-import { type Decision, storedOrPending, verdict } from "./verdict.ts";
+import { type Decision, verdict } from "./verdict.ts";
 
 export interface PeeringInput {
   readonly node: ArchiveNode;
@@ -35,23 +36,31 @@ export interface Peering {
 
 /** Maximum number of entries in the status. */
 const POLICIES_SHOWN = 16;
-const NAMES_SHOWN = 5;
 
 export function peeringOf(input: PeeringInput): Peering {
   const { node, neighbourhood, federation, reports } = input;
   const mine = peersOf(node, neighbourhood.peers).filter((peer) => peer.shadowedBy === undefined);
   const trusted = new Set(federation.trust.trusted.map(({ nodeID }) => nodeID));
-  const approved = mine.filter(isApproved);
+  const approved = onePerArchive(mine.filter(isApproved));
   const dialled = approved.filter(
     ({ object, origin, nodeID }) => object.spec.suspend !== true && (origin === "Group" || trusted.has(nodeID)),
   );
-  const findings = dialled.map((peer) => ({ peer, finding: findingOf(reports, peer.nodeID) }));
-  const isKnown = findings.every(({ finding }) => finding.state !== "unknown");
+  const withObject = new Set(approved.map(({ nodeID }) => nodeID));
+  const listed = input.allowed.nodeIDs.filter((id) => trusted.has(id) && !withObject.has(id));
+  // A listed archive of which no pod knows an address may not exist yet.
+  const known = listed.filter((id) => reports.some(({ peers }) => peers && peersById(peers).has(id)));
+  const findings = [
+    ...dialled.map((peer) => ({ peer, nodeID: peer.nodeID })),
+    ...known.map((nodeID) => ({ nodeID })),
+  ].map((one) => ({ ...one, finding: findingOf(reports, one.nodeID) }));
+  const awaitsList = listed.length > 0 && node.spec.replicas !== 0 && reports.every(({ peers }) => peers === undefined);
+  const isKnown = !awaitsList && findings.every(({ finding }) => finding.state !== "unknown");
+  const stored = node.status?.federation?.peers;
   const ready = findings.filter(({ finding }) => finding.state === "connected").length;
   return {
     counts: {
-      total: approved.length,
-      ready: isKnown ? ready : (node.status?.federation?.peers?.ready ?? ready),
+      total: (awaitsList ? stored?.total : undefined) ?? approved.length + known.length,
+      ready: isKnown ? ready : (stored?.ready ?? ready),
       blocked: mine.filter(({ admission }) => admission === "Blocked").length,
       discovered: mine.filter(({ origin }) => origin === "Discovered").length,
     },
@@ -59,7 +68,7 @@ export function peeringOf(input: PeeringInput): Peering {
       policies: federation.policies.toSorted((a, b) => (a.name < b.name ? -1 : 1)).slice(0, POLICIES_SHOWN),
       policiesTotal: federation.policies.length,
     },
-    reachable: reachableCondition(findings),
+    reachable: reachableCondition(findings, isKnown),
     trustProblem: trustProblem(input),
     restored: restoreCondition(input),
     discoveryLimited: discoveryLimited(input),
@@ -72,35 +81,6 @@ function discoveryLimited({ node, isOverBudget }: PeeringInput): Verdict<"Discov
   if (node.spec.replicas === 0 || !(isOverBudget ?? isInStatus)) return undefined;
   const message = `more peers were discovered than spec.discovery.maxPeers (${maxDiscoveredPeers(node)}) allows, so no further FederationPeers are created; raise it, or list unwanted peers in spec.discovery.deny`;
   return verdict("DiscoveryLimited", "True", "DiscoveryBudgetExceeded", message);
-}
-
-function reachableCondition(
-  findings: readonly { readonly peer: ResolvedPeer; readonly finding: Finding }[],
-): Decision<"PeersReachable"> {
-  if (findings.length === 0)
-    return verdict(
-      "PeersReachable",
-      "True",
-      "NoPeers",
-      "no approved peer to connect to; create a FederationPeer to join a federation",
-    );
-  if (findings.some(({ finding }) => finding.state === "unknown"))
-    return storedOrPending("PeersReachable", "waiting for the pods to report which peers they reach", ["NoPeers"]);
-  const lost = findings.filter(({ finding }) => finding.state === "unreachable");
-  if (lost.length === 0)
-    return verdict("PeersReachable", "True", "AllReachable", `${findings.length} of ${findings.length} peers respond`);
-  const first = lost.toSorted((a, b) => (a.peer.name < b.peer.name ? -1 : 1)).slice(0, NAMES_SHOWN);
-  const shown = first.map(({ peer }) => peer.name).join(" ");
-  const names = first.map(({ peer, finding }) => displayNameOf(peer, [finding]) ?? peer.name);
-  const named = names.join(" ") === shown ? "" : `, but not ${names.map((name) => JSON.stringify(name)).join(", ")}`;
-  const more = lost.length > NAMES_SHOWN ? ` and ${lost.length - NAMES_SHOWN} more` : "";
-  const message = `${findings.length - lost.length} of ${findings.length} peers respond${named}; kubectl describe fpeer ${shown}${more}`;
-  return verdict(
-    "PeersReachable",
-    "False",
-    lost.length === findings.length ? "NoneReachable" : "SomeUnreachable",
-    message,
-  );
 }
 
 function trustProblem({ node, federation: { trust }, allowed, authorities }: PeeringInput) {

@@ -59,6 +59,7 @@ export function archiveNodeStatus(object: ArchiveNode, input: ConditionInput): A
     transfer: _c,
     crawls: _d,
     sources: _e,
+    formerNodeIDs: _f,
     ...kept
   } = stored;
   return {
@@ -274,7 +275,8 @@ function contestedMessage({ what, isSecuritySetting }: ContestedField): string {
 function identityStatus({ observed }: ConditionInput, stored: Stored): Partial<ArchiveNodeStatus> {
   const identity = observed.facts.identity;
   // Absent facts leave `nodeID` and `certificate` as stored; so does a lost identity.
-  if (identity?.state !== "present") return {};
+  const kept = defined("formerNodeIDs", stored.formerNodeIDs);
+  if (identity?.state !== "present") return kept;
   const { notAfter, renewAfter, serial } = identity.certificate;
   const certificate = { notAfter, renewAfter, serial };
   // Pods get the keys of a new identity a minute later. Peers that learned of it earlier would reject them. A pod that
@@ -285,7 +287,9 @@ function identityStatus({ observed }: ConditionInput, stored: Stored): Partial<A
       const report = reportOf(observed, pod);
       return report === undefined || (report.state === "answered" && report.status.nodeID === stored.nodeID);
     });
-  return isStillOld ? { certificate } : { nodeID: identity.nodeID, certificate };
+  return isStillOld
+    ? { ...kept, certificate }
+    : { nodeID: identity.nodeID, ...defined("formerNodeIDs", identity.formerIDs), certificate };
 }
 
 function trustStatus(

@@ -1,0 +1,140 @@
+/**
+ * From allow lists to FederationPeers and addresses, against a real API server. The tests build on each other.
+ *
+ * @module-tag system
+ */
+import { type FederationPeer, LABELS } from "@archivestream/crds";
+import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
+import { ADMIN_PATHS, type FederationDocument } from "@archivestream/node/contract";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { serviceUrl } from "../../operator/src/cluster/peer-address.ts";
+import { discoveredName } from "../../operator/src/model/generated-names.ts";
+import type { ArchiveNamespace } from "../testkit/operator/archive-namespace.ts";
+import { type FederationObjects, federationObjects } from "../testkit/operator/federation-objects.ts";
+import { peersReached, reportHealthy } from "../testkit/operator/healthy-federation.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator/operator-env.ts";
+import type { RunningOperator } from "../testkit/operator/running-operator.ts";
+
+const SOON = { timeout: 30_000, interval: 200 };
+/** An archive outside the cluster that only gossip knows. */
+const OUTSIDE = "a".repeat(64);
+const PRIVATE_ADDRESS = "https://198.18.7.7:8443/api/v1/federation";
+const cleanUp = new AsyncDisposableStack();
+let world: OperatorEnv;
+let other: ArchiveNamespace;
+let objects: FederationObjects;
+let operator: RunningOperator;
+const ids = { alpha: "", beta: "", far: "" };
+
+const listing = (name: string) => ({ trust: { allowListRefs: [{ name }] }, discovery: { mode: "Propose" as const } });
+const list = (name: string, ...lines: string[]) => objects.allowList(name, lines.join("\n"), "Opaque");
+const listFar = (text: string) => federationObjects({ ...world, ...other }).allowList("far", text);
+const peer = (id: string) => world.get<FederationPeer & KubeObject>("FederationPeer", discoveredName(id));
+const admission = async (id: string) => (await peer(id))?.spec.admission;
+const trusted = async (node: string) => {
+  const { entries, conditional = [] } = await objects.trust(node);
+  return [...entries, ...conditional].map(({ nodeID }) => nodeID);
+};
+const addresses = async (node: string, id: string) =>
+  (await objects.federation(node)).peers.find(({ nodeID }) => nodeID === id)?.endpoints;
+const copiedFrom = async (node: string) => (await objects.federation(node)).policies[0]?.peers;
+
+beforeAll(async () => {
+  world = cleanUp.use(await operatorEnv({ namespace: freshName("listing") }));
+  other = await world.beside(freshName("far"));
+  objects = federationObjects(world);
+  operator = await world.startOperator();
+  reportHealthy(operator.standIn);
+  // Every pod reports it, whether or not its archive lists it.
+  const outside = {
+    ...{ nodeID: OUTSIDE, name: "City", state: "dead", trust: "proven" },
+    failure: { reason: "AddressForbidden", message: "198.18.7.7 is not public" },
+    advertised: { capabilities: [], endpoints: [PRIVATE_ADDRESS] },
+  };
+  operator.standIn.reports.set(ADMIN_PATHS.peers, (document: FederationDocument) => ({
+    peers: [...peersReached(document).peers.filter(({ nodeID }) => nodeID !== OUTSIDE), outside],
+    addresses: [],
+  }));
+  await Promise.all([list("alpha"), list("beta"), listFar("")]);
+  await world.create("alpha", listing("alpha"));
+  await world.create("beta", { ...listing("beta"), discovery: { mode: "AutoAdmit", admitSelector: {} } });
+  await other.create("far", { trust: listing("far").trust });
+  await objects.policy("copy", { nodeSelector: {}, peerSelector: {}, interval: "5m" });
+  await Promise.all([world.ready("alpha", "beta"), other.ready("far")]);
+  for (const name of ["alpha", "beta", "far"] as const)
+    ids[name] = (await (name === "far" ? other : world).node(name))?.status?.nodeID ?? "";
+});
+afterAll(() => cleanUp.disposeAsync());
+
+test("listed archives become approved peers, which count only for the archive whose Secret has them", async () => {
+  await list("alpha", ids.alpha, ids.beta, ids.far, OUTSIDE);
+  await list("beta", ids.alpha);
+  await expect.poll(() => copiedFrom("alpha"), SOON).toEqual([ids.beta, OUTSIDE].sort());
+  await expect.poll(() => copiedFrom("beta"), SOON).toEqual([ids.alpha]);
+  expect(await peer(OUTSIDE)).toMatchObject({
+    metadata: { labels: { [LABELS.admittedBy]: "rule", [LABELS.admittedFor]: "allow-list" } },
+    spec: { origin: "Discovered", admission: "Approved", endpoints: [{ url: PRIVATE_ADDRESS }] },
+  });
+  expect(await trusted("beta")).toEqual([ids.alpha]);
+  expect(await addresses("alpha", OUTSIDE)).toEqual([]);
+  expect(await addresses("alpha", ids.beta)).toEqual([serviceUrl({ namespace: world.namespace, name: "beta" })]);
+});
+
+test("an archive of another namespace gets an address only while both list each other", async () => {
+  expect(await addresses("alpha", ids.far)).toBeUndefined();
+  await listFar(ids.alpha);
+  const service = [serviceUrl({ namespace: other.namespace, name: "far" })];
+  await expect.poll(() => addresses("alpha", ids.far), SOON).toEqual(service);
+  await expect.poll(() => admission(ids.far), SOON).toBe("Approved");
+  await listFar(OUTSIDE);
+  await expect.poll(() => addresses("alpha", ids.far), SOON).toEqual([]);
+  await listFar(`${ids.alpha}\n${OUTSIDE}`);
+  await expect.poll(() => addresses("alpha", ids.far), SOON).toEqual(service);
+});
+
+test("a listed peer that cannot be reached is reported with its cause, also without discovery", async () => {
+  for (const [place, name] of [
+    [world, "alpha"],
+    [other, "far"],
+  ] as const) {
+    await place.reason(name, "PeersReachable", "SomeUnreachable");
+    expect((await place.condition(name, "PeersReachable"))?.message).toMatch(/"City": .* not public; .*allowNetworks/);
+  }
+  await world.reason("beta", "PeersReachable", "AllReachable");
+  expect(await other.get("FederationPeer", discoveredName(OUTSIDE))).toBeUndefined();
+});
+
+test("a restart while the Secret is missing changes nothing", async () => {
+  await world.remove("Secret", "alpha");
+  await world.reason("alpha", "TrustSynced", "SecretNotFound");
+  const writes = await world.quiet();
+  await operator.restart();
+  await world.quiet();
+  expect((await world.writes()).slice(writes).map(({ objectRef }) => objectRef)).toEqual([]);
+  expect(await copiedFrom("alpha")).toEqual([ids.beta, ids.far, OUTSIDE].sort());
+});
+
+test("a removed line ends the trust, unless a person has approved the peer; a block stays", async () => {
+  const edit = (id: string, patch: object) => world.edit("FederationPeer", discoveredName(id), patch);
+  await edit(ids.far, { metadata: { labels: { [LABELS.admittedBy]: null } } });
+  await edit(ids.beta, { spec: { admission: "Blocked" } });
+  await expect.poll(() => addresses("alpha", ids.beta), SOON).toBeUndefined();
+  await list("alpha", "# nobody");
+  await expect.poll(() => trusted("alpha"), SOON).toEqual([ids.far]);
+  await expect.poll(() => admission(OUTSIDE), SOON).toBeUndefined();
+  expect(await copiedFrom("alpha")).toEqual([ids.far]);
+
+  await list("alpha", ids.beta, OUTSIDE);
+  await expect.poll(() => admission(OUTSIDE), SOON).toBe("Approved");
+  expect([await admission(ids.far), await admission(ids.beta)]).toEqual(["Approved", "Blocked"]);
+  expect(await trusted("alpha")).toEqual([ids.far, OUTSIDE].sort());
+});
+
+test("an archive keeps its address under the listed id after its key has changed", async () => {
+  const before = await addresses("beta", ids.alpha);
+  await world.edit("ArchiveNode", "alpha", { spec: { identity: { rotation: "2" } } });
+  await expect.poll(async () => (await world.node("alpha"))?.status?.formerNodeIDs, SOON).toEqual([ids.alpha]);
+  await world.quiet();
+  expect(before).toHaveLength(1);
+  expect(await addresses("beta", ids.alpha)).toEqual(before);
+});
