@@ -8,6 +8,14 @@ const NEEDED_TO_COMPILE_GIB = 12;
 /** With everything built, a cluster and the tests' data remain. */
 const NEEDED_WARM_GIB = 4;
 const GO_MINIMUM = [1, 26];
+/** The first whose node image has Kubernetes 1.32, the chart's `kubeVersion`. */
+const KIND_MINIMUM = [0, 26];
+
+/** @type {(version: string, minimum: number[]) => boolean} */
+function isOlder(version, minimum) {
+  const [major = 0, minor = 0] = version.split(".").map(Number);
+  return major < minimum[0] || (major === minimum[0] && minor < minimum[1]);
+}
 
 /**
  * @typedef {object} HostFacts
@@ -40,14 +48,25 @@ export function podmanProblem({ platform, userId, hasApt, dockerProblem = "The e
   return userId === 0 ? undefined : `${needsDocker} As root, this command installs and uses podman instead.`;
 }
 
+/**
+ * @param {string} printed by `kind version`; empty if that failed
+ * @returns {string | undefined}
+ */
+export function kindProblem(printed) {
+  const version = /^(?:kind )?v(\d+\.\d+\S*)/.exec(printed)?.[1];
+  const hint = `Install kind ${KIND_MINIMUM.join(".")} or newer (https://kind.sigs.k8s.io/)`;
+  if (version === undefined) return `"kind version" does not print a version. ${hint}.`;
+  if (!isOlder(version, KIND_MINIMUM)) return undefined;
+  return `kind is ${version}, and its Kubernetes is too old for the operator. ${hint}. If the demo has a cluster already, remove it: npm run demo -- --down`;
+}
+
 /** @param {HostFacts} facts */
 function goProblem({ isWarm, mustCompile, goVersion, tools }) {
   if (isWarm || !mustCompile) return undefined;
   const start = tools === undefined ? "Put" : `Install ${tools.join(", ")}. Or put`;
   const hint = `${start} micromamba on PATH, which installs them in seconds, or Go ${GO_MINIMUM.join(".")} or newer (https://go.dev/dl/).`;
   if (goVersion === undefined) return `Nothing here can provide the cluster's programs. ${hint}`;
-  const [major = 0, minor = 0] = goVersion.replace(/^go/, "").split(".").map(Number);
-  const isOld = major < GO_MINIMUM[0] || (major === GO_MINIMUM[0] && minor < GO_MINIMUM[1]);
+  const isOld = isOlder(goVersion.replace(/^go/, ""), GO_MINIMUM);
   return isOld ? `Go is ${goVersion}, too old to compile the cluster's programs. ${hint}` : undefined;
 }
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { hostProblem, podmanProblem } from "../cluster/host-problem.mjs";
+import { hostProblem, kindProblem, podmanProblem } from "../cluster/host-problem.mjs";
 
 const GIB = 2 ** 30;
 const READY = {
@@ -42,4 +42,11 @@ test("without Docker, only root on a system with apt-get gets podman", () => {
   expect(podmanProblem({ ...debian, userId: 1000 })).toMatch(/^Docker does not respond\..*As root/);
   for (const other of [{ platform: "darwin", userId: 501 }, { hasApt: false }])
     expect(podmanProblem({ ...debian, ...other })).toMatch(/^Docker does not respond\.(?!.*root)/);
+});
+
+test("kind must create a Kubernetes that the chart accepts", () => {
+  const problemOf = (version: string) => kindProblem(`kind v${version} go1.23.4 linux/amd64`);
+  for (const version of ["0.26.0", "0.33.0-alpha+3a1f", "0.100.0", "1.0.0"]) expect(problemOf(version)).toBeUndefined();
+  for (const version of ["0.25.0", "0.9.0"]) expect(problemOf(version)).toContain(`kind is ${version}, `);
+  expect(kindProblem("")).toMatch(/does not print a version. Install kind 0\.26 or newer/);
 });

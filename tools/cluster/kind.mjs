@@ -12,7 +12,7 @@ import { PlainError, step } from "../scripts/steps.mjs";
 import { BIN, CACHE } from "./cache-folder.mjs";
 import { chooseContainers, PODMAN_PACKAGES, RUN_FOLDER } from "./containers.mjs";
 import { checkHost, installPackages, isOnPath } from "./host.mjs";
-import { podmanProblem } from "./host-problem.mjs";
+import { kindProblem, podmanProblem } from "./host-problem.mjs";
 import { removeLeftovers } from "./leftovers.mjs";
 import { makeNodeImage, nodeImage } from "./node-image.mjs";
 import { buildTools, missingTools, programsAreBuilt } from "./programs.mjs";
@@ -95,8 +95,13 @@ function isReady({ env }) {
  * @throws {PlainError} one line that says what to do
  */
 export async function checkClusterHost(name) {
-  const { offline } = await containersOf(name);
+  const { offline, env } = await containersOf(name);
   const tools = missingTools();
+  // Otherwise we provide kind ourselves.
+  if (!offline && !tools.includes("kind")) {
+    const problem = kindProblem(await output("kind", ["version"], { env }).catch(() => ""));
+    if (problem !== undefined) throw new PlainError(problem);
+  }
   await checkHost(offline ? { isWarm: programsAreBuilt() } : { isWarm: tools.length === 0, tools });
 }
 
