@@ -52,7 +52,8 @@ export const TARGET_OPTIONS = {
   "--data DIR": "The data folder of an archive on this machine. Default: `ARCHIVE_DATA`.",
   "--server URL": "The address of an archive on any machine. Default: `ARCHIVE_SERVER`.",
   "--token-file FILE": "A file with the token for the server. Default: `ARCHIVE_TOKEN`, or else `ARCHIVE_TOKEN_FILE`.",
-  "--ca-file FILE": "The server's own certificate, or that of its CA (PEM). Default: public CAs and `ARCHIVE_CA_FILE`.",
+  "--ca-file FILE":
+    "The server's own certificate, or that of its CA (PEM). Default: public and system CAs, and `ARCHIVE_CA_FILE`.",
   "--allow-http": "Send the token to another machine without encryption. Default: `ARCHIVE_ALLOW_HTTP`.",
 } as const;
 export const JSON_OUTPUT = { "--json": "Print JSON, also for errors." } as const;

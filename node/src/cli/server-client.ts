@@ -5,7 +5,7 @@ import { type IncomingMessage, type ProxyEnv, request as requestHttp } from "nod
 import { Agent, request as requestHttps } from "node:https";
 import { isIP } from "node:net";
 import { text } from "node:stream/consumers";
-import { type ConnectionOptions, checkServerIdentity, TLSSocket } from "node:tls";
+import { type ConnectionOptions, checkServerIdentity, setDefaultCACertificates, TLSSocket } from "node:tls";
 import { type Client, createClient } from "../client/client.ts";
 import type { Fetch } from "../client/connection.ts";
 import { parseBoolean } from "../contract/boolean-input.ts";
@@ -13,7 +13,7 @@ import { messageOf } from "../contract/coded-error.ts";
 import type { Operations } from "../features/operations.ts";
 import { commandVariables, outgoingVariables } from "../platform/config/env.ts";
 import { badUsage } from "../platform/config/errors.ts";
-import { trustedAuthorities } from "../platform/outgoing/authorities.ts";
+import { defaultAuthorities, trustedAuthorities } from "../platform/outgoing/authorities.ts";
 import { isLocal, parseNoProxy } from "../platform/outgoing/no-proxy.ts";
 import { readProxyCredentials } from "../platform/outgoing/outgoing-settings.ts";
 import { parseProxyUrl } from "../platform/outgoing/proxy-address.ts";
@@ -55,6 +55,8 @@ async function proxyFor(server: string): Promise<ProxyEnv> {
   if (isLocal(destination) || parseNoProxy(noProxy)(destination)) return {};
   const proxy = parseProxyUrl(httpsProxy);
   if (proxy === undefined) throw badUsage("HTTPS_PROXY must be a URL such as http://HOST:PORT");
+  // An agent's TLS options do not apply to its connection to the proxy.
+  if (proxy.isTls) setDefaultCACertificates(defaultAuthorities());
   const unreadable = () =>
     Promise.reject(badUsage(`the files username and password in ${proxyCredentials} cannot be read`));
   const userInfo =

@@ -469,7 +469,7 @@ export const NodeConfigSchema = Type.Object({
               Type.String({
                 ...PATH,
                 description: "File with CA certificates (PEM). Reloaded when it changes.",
-                "x-absent": "the public CAs",
+                "x-absent": "the public and system CAs",
               }),
             ),
           },

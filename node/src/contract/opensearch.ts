@@ -24,7 +24,11 @@ export const OpenSearchConfigSchema = Type.Object(
       }),
     ),
     caFile: Type.Optional(
-      Type.String({ ...PATH, description: "File with CA certificates (PEM).", "x-absent": "the public CAs" }),
+      Type.String({
+        ...PATH,
+        description: "File with CA certificates (PEM).",
+        "x-absent": "the public and system CAs",
+      }),
     ),
     shards: Type.Optional(
       Type.Integer({

@@ -4,6 +4,7 @@ import { isIP } from "node:net";
 import type { Cluster, Redis } from "ioredis";
 import { redisTarget } from "../../contract/redis-url.ts";
 import { readSavedFile } from "../../platform/files/saved-file.ts";
+import { defaultAuthorities } from "../../platform/outgoing/authorities.ts";
 import { CoordinationError } from "./errors.ts";
 
 export type RedisClient = Redis | Cluster;
@@ -11,7 +12,7 @@ export type RedisClient = Redis | Cluster;
 export interface RedisFiles {
   /** Holds the URL. */
   readonly urlFile: string;
-  /** PEM certificates trusted instead of the public ones. */
+  /** PEM certificates trusted instead of the default ones. */
   readonly caFile: string | undefined;
 }
 
@@ -45,7 +46,7 @@ export async function newClient({ urlFile, caFile }: RedisFiles): Promise<RedisC
   const { login, db } = target;
   // Clients try them in order, and the first ones may be down for good.
   const addresses = rotated(target.addresses);
-  const tls = caFile === undefined ? {} : { ca: await settingsIn(caFile) };
+  const tls = { ca: caFile === undefined ? defaultAuthorities() : await settingsIn(caFile) };
   // Only here: a node without Redis does not load the library.
   const { Cluster, Redis } = await import("ioredis");
   switch (target.mode) {

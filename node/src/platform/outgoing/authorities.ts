@@ -4,21 +4,25 @@ import { createSecureContext, getCACertificates, type SecureContext } from "node
 import { readSavedFile } from "../files/saved-file.ts";
 import { outgoingSettings } from "./outgoing-settings.ts";
 
-/** Parsing the public CAs takes too long to repeat it for each connection. */
-let cached: { readonly additional: string; readonly context: SecureContext } | undefined;
+/** Parsing the default CAs takes too long to repeat it for each connection. */
+let cached: { readonly additional: string | undefined; readonly context: SecureContext } | undefined;
+
+/** Node's public CAs, `NODE_EXTRA_CA_CERTS`, and the trust store of the machine, which Node ignores by itself. */
+export function defaultAuthorities(): string[] {
+  return [...new Set([...getCACertificates(), ...getCACertificates("system")])];
+}
 
 /**
- * Options for `tls.connect` that add the configured CAs.
+ * Options for `tls.connect` with the default and the configured CAs. Not for peers, whose keys identify them.
  *
- * @param own - CA certificates (PEM) of one service, which replace the public ones
+ * @param own - CA certificates (PEM) of one service, which replace the default ones
  * @throws {Error} the file cannot be read, or has no certificate
  */
-export async function trustedAuthorities(own?: string): Promise<{ readonly secureContext?: SecureContext }> {
+export async function trustedAuthorities(own?: string): Promise<{ readonly secureContext: SecureContext }> {
   const additional = await additionalAuthorities();
   if (own !== undefined) return { secureContext: createSecureContext({ ca: [own, additional ?? []].flat() }) };
-  if (additional === undefined) return {};
-  if (cached?.additional !== additional) {
-    cached = { additional, context: createSecureContext({ ca: [...getCACertificates(), additional] }) };
+  if (cached === undefined || cached.additional !== additional) {
+    cached = { additional, context: createSecureContext({ ca: [defaultAuthorities(), additional ?? []].flat() }) };
   }
   return { secureContext: cached.context };
 }
