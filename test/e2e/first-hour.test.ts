@@ -1,11 +1,12 @@
 /**
- * The quick start for Kubernetes, run in one shell from an empty folder. Only what a reader enters is replaced: chart,
- * bucket, namespace, local port, and the website.
+ * The quick start for Kubernetes, run in one shell from an empty folder. Only what a reader enters is replaced: clone,
+ * bucket, namespace, local port, and the website. The cluster has the images already: image-builds.test.ts builds them.
  */
 import { copyFile, mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { output } from "../../tools/scripts/command.mjs";
+import { ROOT } from "../../tools/scripts/dependencies.mjs";
 import { sha256Of } from "../testkit/clients/uploads.ts";
 import { startBucketInCluster } from "../testkit/cluster/bucket-in-cluster.ts";
 import { kindName, NAMESPACE } from "../testkit/cluster/delivered-archives.ts";
@@ -33,7 +34,9 @@ describe.runIf(name !== "" && S3_PROGRAM !== undefined)("docs/start", () => {
       await using bucket = await startBucketInCluster(cluster, name);
       const entered = await enteredValues(cluster, folder.path, bucket);
       const port = await freePort();
-      const script = [...(await commandsBySection("start/kubernetes.md", entered)).values()]
+      const sections = new Map(await commandsBySection("start/kubernetes.md", entered));
+      expect(sections.delete("Build the images")).toBe(true);
+      const script = [...sections.values()]
         .join(`echo; echo '${END_OF_SECTION}'\n`)
         .replaceAll("namespace archives", `namespace ${NAMESPACE}`)
         .replaceAll("8080:8080", `${port}:8080`)
@@ -44,11 +47,13 @@ describe.runIf(name !== "" && S3_PROGRAM !== undefined)("docs/start", () => {
       await copyFile(cluster.kubeconfig, kubeconfig);
       const cwd = join(folder.path, "empty");
       await mkdir(cwd);
+      const images = { image: cluster.images?.operator, nodeImage: cluster.images?.node };
+      await writeFile(join(cwd, "images.yaml"), JSON.stringify(images));
       await writeFile(join(folder.path, "pages.sh"), `trap 'kill $(jobs -p) 2>/dev/null || true' EXIT\n${script}`);
 
       const printed = await output("bash", ["-euxo", "pipefail", "../pages.sh"], {
         cwd,
-        env: { ...cluster.env, KUBECONFIG: kubeconfig },
+        env: { ...cluster.env, KUBECONFIG: kubeconfig, SOURCE: ROOT },
       });
       const [install, archive, group, restore = ""] = printed.split(END_OF_SECTION);
       const hash = sha256Of(await readFile(join(cwd, "page.warc.gz")));
