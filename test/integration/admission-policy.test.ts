@@ -186,6 +186,24 @@ it.each([
   ]);
 });
 
+it("the refusal to remove a size names the default, and a size within the chart's default can be removed", async () => {
+  const namespace = `defaults-${RUN}`;
+  await makeNamespace(person, namespace);
+  const values = ["rbac.scope=Namespaced", `watchNamespaces={${namespace}}`, "archiveDefaults.storage.size=50Gi"];
+  for (const policy of await renderPolicies(namespace, values)) await applied(policyPath(policy), policy);
+  for (const size of [50, 60]) {
+    const body = object("ArchiveNode", `has-${size}`, { storage: { size: `${size}Gi` } });
+    await must(person.ask({ method: "POST", path: pathOf("ArchiveNode", namespace), body }));
+  }
+  const removal = async (name: string, spec = {}) => {
+    const path = `${pathOf("ArchiveNode", namespace, name)}?dryRun=All`;
+    return (await patch(person, path, { spec: { ...spec, storage: null } })).body.message;
+  };
+  expect(await waitUntil("the policy", () => removal("has-60"), DEADLINE)).toContain("the default of 50Gi");
+  expect(await removal("has-50")).toBeUndefined();
+  expect(await removal("has-50", { ignoreDefaults: ["storage"] })).toContain("the default of 10Gi");
+});
+
 it("a growth that never happened can be reverted, down to the size of the volumes", async () => {
   await createNode("refused", { size: "5Gi" });
   const path = pathOf("ArchiveNode", WATCHED, "refused");

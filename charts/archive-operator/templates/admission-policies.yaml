@@ -27,10 +27,21 @@ spec:
         has(oldObject.spec.storage) && has(oldObject.spec.storage.size) ? string(oldObject.spec.storage.size) :
         has(oldObject.status) && has(oldObject.status.storage) && has(oldObject.status.storage.requested) ?
         string(oldObject.status.storage.requested) : '10Gi'
+    - name: isRemoved
+      expression: >-
+        has(oldObject.spec.storage) && has(oldObject.spec.storage.size) &&
+        !(has(object.spec.storage) && has(object.spec.storage.size))
+    # The volumes would keep their size, but an archive that is restored from the same manifest would get this one.
+    - name: defaultSize
+      expression: >-
+        has(object.spec.ignoreDefaults) && 'storage' in object.spec.ignoreDefaults ? '10Gi' :
+        string({{ ((.Values.archiveDefaults).storage).size | default "10Gi" | toJson }})
+    # A size of up to 10Gi can be removed whatever the default is.
     - name: newSize
       expression: >-
         has(object.spec.storage) && has(object.spec.storage.size) ? string(object.spec.storage.size) :
-        has(oldObject.spec.storage) && has(oldObject.spec.storage.size) ? '10Gi' : variables.oldSize
+        !variables.isRemoved ? variables.oldSize :
+        quantity(variables.defaultSize).isGreaterThan(quantity('10Gi')) ? variables.defaultSize : '10Gi'
     # The smallest volume, once there is one: a growth that the StorageClass refused can be reverted. Before there is one,
     # any size is allowed; an object without a status has not been reconciled, and may adopt existing volumes.
     - name: capacity
@@ -43,7 +54,10 @@ spec:
         quantity(variables.newSize).compareTo(quantity(variables.oldSize)) >= 0 ||
         quantity(variables.newSize).compareTo(quantity(variables.capacity)) >= 0
       reason: Invalid
-      messageExpression: "'storage.size may only grow: set it to ' + variables.oldSize + ' or more, or make a new ArchiveNode'"
+      messageExpression: >-
+        'storage.size may only grow: set it to ' + variables.oldSize + ' or more, or make a new ArchiveNode' +
+        (variables.isRemoved ? '. A manifest without storage.size asks for the default of ' + variables.defaultSize +
+        ' (archiveDefaults.storage.size of the chart if it applies, else 10Gi)' : '')
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
