@@ -94,7 +94,7 @@ export function campaignStateItems({ campaigns, invitations }: CampaignList, lan
       return { ...named, state, level: "campaign-blocked", reason: inEnglish(one.problem) };
     if (one.role === "owner" && one.progress !== undefined && isBlockedByLimit(one.progress))
       return { ...named, state, level: "campaign-limit" };
-    return { ...named, state, level: levelOf(one) };
+    return { ...named, state, level: levelOf(one), sharedText: `${named.name} (${state})` };
   });
   if (typeof invitations !== "object") return own;
   const offered = invitations.offers.map(

@@ -11,7 +11,9 @@ export const crawlProblems: ProblemSource<{ readonly crawls: CrawlLifecycle }> =
   const [all, sessions] = await Promise.all([crawls.all(), crawls.sessions.list()]);
   const failed = all.filter(hasFailed).map((crawl): StateItem => {
     const cause = failureCause(crawl);
+    const kinds = (crawl.report?.problems ?? []).map(({ kind }) => kind);
     return {
+      sharedText: `${t.crawl(crawl.id)} (${[t.crawlFailed, ...kinds].join(", ")})`,
       name: t.crawl(crawlName(crawl)),
       state: t.crawlFailed,
       level: isUnattended(crawl) ? "crawl-failed" : "single-crawl-failed",

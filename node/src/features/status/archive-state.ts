@@ -84,6 +84,8 @@ export interface StateItem {
   readonly level: "good" | "waiting" | ProblemCode;
   readonly facts?: readonly Part[];
   readonly reason?: Part;
+  /** Subject and cause for readers who are no administrators, where the code alone does not decide what they may see. */
+  readonly sharedText?: string;
   readonly nextStep?: Part;
   /** Carries out or helps with the next step. */
   readonly command?: string | undefined;

@@ -32,7 +32,7 @@ test("a source that throws or never answers is an error, and hides no other prob
   ]);
 }, 30_000);
 
-test("the operator and the metric get no subjects and no causes of features, in a bounded size", async () => {
+test("the operator and the metric get no confidential subjects and causes, in a bounded size", async () => {
   const item = {
     name: "https://hidden.example/",
     state: "?",
@@ -55,7 +55,7 @@ test("the operator and the metric get no subjects and no causes of features, in 
 test("pollers share a reading, and the operator hears of an absent peer only if it stays away", async () => {
   let readings = 0;
   const { list, clock } = listOf({
-    peers: () => [{ name: "a", state: `attempt ${++readings}`, level: "peer-unreachable" }],
+    peers: () => [{ name: "a", state: "Unreachable", facts: [`attempt ${++readings}`], level: "peer-unreachable" }],
   });
   expect(await Promise.all([list.report(), list.report()])).toEqual([{ problems: [] }, { problems: [] }]);
   expect(readings).toBe(1);
@@ -70,4 +70,23 @@ test("a node that stops does not claim to have no problems", async () => {
   const { list, state } = listOf({});
   state.setPhase("Draining");
   expect(await list.report()).toEqual({});
+});
+
+test("the operator learns subject and cause, but nothing that changes with each file or a peer's restart", async () => {
+  const peers = ["Museum"];
+  let files = 0;
+  const { list, clock } = listOf({
+    peers: () => peers.map((name) => ({ name, state: "Failed", reason: "no answer", level: "peer-unreachable" })),
+    copies: () => [{ name: "Copies of news", state: "Too few", reason: `${++files} files`, level: "copies-too-few" }],
+  });
+  const after = async (minutes: number) => {
+    clock.nowMs += minutes * 60_000;
+    return (await list.report()).problems?.map(({ message }) => message);
+  };
+  await after(0);
+  const expected = ["Museum (Failed: no answer)", "Copies of news (Too few)"];
+  expect(await after(5)).toEqual(expected);
+  peers.push("C", "B", "A");
+  expect(await after(1)).toEqual(expected);
+  expect((await after(5))?.[0]).toMatch(/^A .*, B .*, C .*, and others$/);
 });

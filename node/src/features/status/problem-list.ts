@@ -10,7 +10,8 @@ import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { STATE_TEXTS, type StateItem } from "./archive-state.ts";
-import { type Problem, problemsAmong, reportedProblem, summariesOf } from "./problems.ts";
+import { summariesOf } from "./problem-summaries.ts";
+import { type Problem, problemsAmong, reportedProblem } from "./problems.ts";
 
 type BoundSource = () => readonly StateItem[] | Promise<readonly StateItem[]>;
 
@@ -40,7 +41,7 @@ const PASSING: ReadonlySet<string> = new Set<ProblemCode>([
 export class ProblemList {
   readonly #parts: ProblemListParts;
   #polled: { readonly atMs: number; readonly problems: Promise<readonly Problem[]> } | undefined;
-  /** When the operator's polls first met each of the current codes. */
+  /** When the operator's polls first met each of the current problems, by code and subject. */
   #sinceMs: ReadonlyMap<string, number> = new Map();
   readonly #failing = new Set<string>();
 
@@ -91,9 +92,10 @@ export class ProblemList {
     const problems = await this.polled();
     if (problems === undefined) return undefined;
     const nowMs = this.#parts.monotonicMs();
-    const sinceMs = (code: string) => this.#sinceMs.get(code) ?? nowMs;
-    this.#sinceMs = new Map(problems.map(({ code }) => [code, sinceMs(code)]));
-    return problems.filter(({ code }) => !PASSING.has(code) || nowMs - sinceMs(code) >= SETTLE_MS);
+    const keyOf = ({ code, subject }: Problem) => `${code} ${subject}`;
+    const sinceMs = (problem: Problem) => this.#sinceMs.get(keyOf(problem)) ?? nowMs;
+    this.#sinceMs = new Map(problems.map((one) => [keyOf(one), sinceMs(one)]));
+    return problems.filter((one) => !PASSING.has(one.code) || nowMs - sinceMs(one) >= SETTLE_MS);
   }
 
   async #itemsOf(

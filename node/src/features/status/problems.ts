@@ -1,23 +1,18 @@
-/** What a problem is, how a feature reports one, and what others than administrators learn of it. Pure. */
-import {
-  PROBLEM_KINDS,
-  type ProblemCode,
-  type ProblemSummary,
-  type Severity,
-  SUMMARY_LIMITS,
-} from "../../contract/archive-problems.ts";
+/** What a problem is, and how a feature reports one. Pure. */
+import { PROBLEM_KINDS, type ProblemCode, type Severity } from "../../contract/archive-problems.ts";
 import type { ReportedProblem } from "../../platform/lifecycle/node-state.ts";
 import type { Part } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { type FederationState, isProblem, STATE_TEXTS, type StateItem } from "./archive-state.ts";
 
-export interface Problem extends Pick<StateItem, "collection" | "state" | "facts" | "path" | "command" | "notice"> {
+export interface Problem
+  extends Pick<StateItem, "collection" | "state" | "facts" | "path" | "command" | "notice" | "sharedText"> {
   readonly code: ProblemCode;
   readonly severity: Severity;
   readonly subject: string;
   readonly cause: Part;
   readonly remedy: Part;
-  /** The cause, if it may leave the archive. Subjects and other causes can name hidden pages and private collections. */
+  /** The cause that a component has reported, if it may leave the archive. */
   readonly sharedCause?: string;
 }
 
@@ -55,13 +50,4 @@ export function reportedProblem({ code, cause, collection }: ReportedProblem, la
     // That one has a percentage, which keeps changing.
     ...(code !== "opensearch-copying" && { sharedCause: cause }),
   };
-}
-
-/** One entry for each code. It does not change with the number of problems that features find. */
-export function summariesOf(problems: readonly Problem[]): ProblemSummary[] {
-  return [...Map.groupBy(problems, ({ code }) => code)].map(([code, all]) => {
-    const { severity, summary } = PROBLEM_KINDS[code];
-    const message = all.flatMap(({ sharedCause }) => sharedCause ?? []).join("; ") || summary;
-    return { code, severity, message: message.slice(0, SUMMARY_LIMITS.messageChars).toWellFormed() };
-  });
 }
