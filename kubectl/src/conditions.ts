@@ -48,10 +48,13 @@ export function remedyOf(object: KubeObject, condition: Condition): string | und
 
 type Reported = NonNullable<ArchiveCollectionStatus["problems"]>;
 
-/** The problems that have no condition: those of a collection, and a failed upgrade, which stops those of others. */
+/** The problems that have no condition: those of a collection, and a failed upgrade, or the wait for its repair. */
 export function otherProblems({ kind, status = {} }: KubeObject): Reported {
   if (kind === "ArchiveCollection") return (status as ArchiveCollectionStatus).problems ?? [];
-  const { state, message = "" } = (status as ArchiveNodeStatus).rollout ?? {};
+  const { state, reason, message = "" } = (status as ArchiveNodeStatus).rollout ?? {};
+  // Earlier operators also set a condition.
+  if (state === "Waiting" && reason === "RolloutStopped" && !status.conditions?.some((one) => one.reason === reason))
+    return [{ code: reason, severity: "warning", message }];
   return state === "Failed" ? [{ code: "RolloutFailed", severity: "error", message }] : [];
 }
 

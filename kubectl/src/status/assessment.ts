@@ -2,23 +2,15 @@
 import type { Condition, KubeObject } from "../cluster.ts";
 import { CHECK_OPERATOR, conditionOf, isOutdated, isUnhealthy, otherProblems, remedyOf } from "../conditions.ts";
 import { archiveOf, OPERATOR } from "../listing.ts";
+import { type Causes, causesOf } from "./causes.ts";
+import type { Issue, Severity } from "./issue.ts";
 import { notesOf } from "./notes.ts";
 
 /** In the order in which they are shown. */
 export const STATES = ["Problem", "Warning", "Waiting", "Healthy", "Suspended", "Hibernated"] as const;
 export type State = (typeof STATES)[number];
-type Severity = "Problem" | "Warning" | "Waiting";
 
-export interface Issue {
-  readonly severity: Severity;
-  /** The type of the condition, if one reports it. */
-  readonly condition?: string;
-  readonly reason: string;
-  readonly message: string;
-  readonly remedy: string | undefined;
-}
-
-export interface Assessment {
+export interface Assessment extends Causes {
   readonly kind: string;
   readonly namespace: string | undefined;
   readonly name: string;
@@ -65,15 +57,26 @@ export function assess(objects: readonly KubeObject[], surroundings: Surrounding
   const archives = new Map<string | undefined, readonly KubeObject[]>();
   for (const one of objects.filter(({ kind }) => kind === "ArchiveNode"))
     archives.set(one.metadata.namespace, [...(archives.get(one.metadata.namespace) ?? []), one]);
-  return objects
-    .map((object) => assessmentOf(object, isHibernated(object, archives), surroundings))
+  const assessed = objects.map((object) => ({
+    object,
+    ...assessmentOf(object, isHibernated(object, archives), surroundings),
+  }));
+  const troubled = new Map<string | undefined, typeof assessed>();
+  for (const one of assessed.filter(({ issues }) => issues.length > 0))
+    troubled.set(one.namespace, [...(troubled.get(one.namespace) ?? []), one]);
+  return assessed
+    .map(({ object, ...one }) => ({ ...one, ...causesOf({ object, ...one }, troubled.get(one.namespace) ?? []) }))
     .sort((one, other) => STATES.indexOf(one.state) - STATES.indexOf(other.state));
 }
 
-function assessmentOf(object: KubeObject, isAsleep: boolean, surroundings: Surroundings): Assessment {
+function assessmentOf(
+  object: KubeObject,
+  isAsleep: boolean,
+  surroundings: Surroundings,
+): Omit<Assessment, keyof Causes> {
   const others = otherProblems(object).map(
     ({ code, severity, message }): Issue => ({
-      severity: severity === "warning" ? "Warning" : "Problem",
+      severity: LENGTHY.has(code) ? "Waiting" : severity === "warning" ? "Warning" : "Problem",
       reason: code,
       message,
       remedy: undefined,

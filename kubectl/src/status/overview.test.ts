@@ -76,6 +76,7 @@ test.each([
   ["ArchiveCollection", { problems: [{ code: "source-failing", severity: "error", message: "x" }] }, "Problem"],
   ["ArchiveCollection", { problems: [{ code: "holder-full", severity: "warning", message: "x" }] }, "Warning"],
   ["ArchiveNode", { rollout: { state: "Failed", message: "x" } }, "Problem"],
+  ["ArchiveNode", { rollout: { state: "Waiting", reason: "RolloutStopped", message: "x" } }, "Waiting"],
 ])("%s that is ready, with %j: %s", (kind, fields, state) => {
   const ready = object(kind, READY);
   expect(stateOf({ ...ready, status: { ...ready.status, ...fields } })).toBe(state);
@@ -143,4 +144,65 @@ test.each([40, 80, 120])("hostile text neither controls a terminal of %i columns
   expect(rows.length).toBeLessThan(60);
   expect(rows.join("") + jsonText(result)).not.toMatch(/[\p{Cc}\u202e]/u);
   expect(JSON.parse(jsonText(result))).toEqual(result);
+});
+
+const TOO_FEW = "CopiesSufficient False TooFew too few copies; see kubectl archive copies library news";
+const withStatus = (one: KubeObject, fields: object): KubeObject => ({ ...one, status: { ...one.status, ...fields } });
+const rowsOf = (...objects: readonly KubeObject[]) =>
+  tableOf(overview(...objects), false, 300).rows.map((row) => row.replace(/ +(True|False)? +/, " ").trim());
+const nodeRef = { name: "library" };
+const groupWith = (members: string) =>
+  object("FederationGroup", `${READY}, MembersReady False ${members}, ${TOO_FEW}`, {
+    name: "heritage",
+    spec: { nodeRef },
+  });
+const GROUP = groupWith("NodeNotFound ArchiveNode museum does not exist; create it");
+const NEWS = withStatus(
+  object("ArchiveCollection", `${READY}, ${TOO_FEW}`, { name: "news", spec: { nodeRef, group: "heritage" } }),
+  { collectionName: "news", problems: [{ code: "copies-too-few", severity: "error", message: "x" }] },
+);
+
+function libraryWith(otherProblems: string, atRisk = ["news"]): KubeObject {
+  const problems = `copies-too-few in pod library-0: a; b${otherProblems}; the archive's page /state has details`;
+  return withStatus(
+    object("ArchiveNode", `${READY}, ${TOO_FEW}, ProblemFree False ProblemsFound ${problems}`, nodeRef),
+    {
+      collections: atRisk.map((name) => ({ name, state: "TooFew" })),
+    },
+  );
+}
+
+test("a missing member is one entry with one remedy, and scripts still get every issue", () => {
+  const objects = [libraryWith("; group-space-missing"), NEWS, GROUP];
+  expect(rowsOf(...objects)).toEqual([
+    "archivenode/library Problem (see federationgroup/heritage)",
+    "archivecollection/news Problem (see federationgroup/heritage)",
+    "federationgroup/heritage Problem (MembersReady: NodeNotFound) ArchiveNode museum does not exist",
+    "→ create it",
+  ]);
+  expect(overview(...objects).items.flatMap(({ issues }) => issues)).toHaveLength(6);
+});
+
+test("a member that is away and the lack of copies are each shown once, at the group", () => {
+  const spec = { membership: { nodeName: "library", groups: ["heritage"] } };
+  const peer = object("FederationPeer", "Ready False NotReachable x, Reachable False Away x", { spec });
+  const rows = rowsOf(libraryWith("; peer-unreachable in pod library-0: x"), NEWS, peer, groupWith("Away museum"));
+  expect(rows.filter((row) => !row.endsWith("(see federationgroup/heritage)"))).toEqual([
+    "federationgroup/heritage Problem (CopiesSufficient: TooFew) too few copies",
+    "→ see kubectl archive copies library news",
+    "Warning (MembersReady: Away) museum",
+    expect.stringMatching(/^→/),
+  ]);
+});
+
+test("what the listed objects of a namespace do not explain is still shown", () => {
+  const shown = "Problem (CopiesSufficient: TooFew) too few copies";
+  expect(rowsOf(libraryWith("", ["news", "maps"]), NEWS, GROUP)[0]).toContain(shown);
+  expect(rowsOf(NEWS, { ...GROUP, metadata: { ...GROUP.metadata, namespace: "other" } })[0]).toContain(shown);
+  expect(rowsOf(NEWS, { ...GROUP, spec: { nodeRef, groupName: "other" } })[0]).toContain(shown);
+  expect(rowsOf(libraryWith("; later-code in pod library-0: x"), NEWS).slice(0, 3)).toEqual([
+    "archivenode/library Problem (ProblemFree: ProblemsFound) later-code in pod library-0: x",
+    expect.stringMatching(/^→/),
+    "Also see archivecollection/news",
+  ]);
 });

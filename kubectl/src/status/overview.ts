@@ -1,7 +1,8 @@
 /** The result of `kubectl archive status`, as data and as a table. Pure. */
 import type { Listing, Unread } from "../listing.ts";
 import { wrapped } from "../terminal.ts";
-import { type Assessment, assess, type Issue, STATES, type State } from "./assessment.ts";
+import { type Assessment, assess, STATES, type State } from "./assessment.ts";
+import type { Issue } from "./issue.ts";
 
 export interface Overview {
   /** Objects were found, all kinds could be read, and none has a problem. */
@@ -63,15 +64,19 @@ export function tableOf(overview: Overview, withNamespaces: boolean, columns: nu
   return { header, rows, summary: summaryOf(overview).flatMap((text) => wrapped(text, width, "", 2)) };
 }
 
-function paragraphsOf({ state, issues, notes }: Assessment): readonly string[] {
-  const own = state === "Suspended" || state === "Hibernated" ? [state] : issues.flatMap(issueTexts);
-  const all = [...own, ...notes.map(shortened)];
+/** The first word is the state, also if the issue that decides it is not among the causes. */
+function paragraphsOf({ state, causes, see, notes }: Assessment): readonly string[] {
+  const heading = state === "Healthy" || causes[0]?.severity === state ? [] : [state];
+  const others = shortened(`see ${see.join(", ")}`);
+  const texts = causes.flatMap(issueTexts);
+  const referring = heading.length > 0 ? [`${state} (${others})`, ...texts] : [...texts, `Also ${others}`];
+  const all = [...(see.length > 0 ? referring : [...heading, ...texts]), ...notes.map(shortened)];
   return all.length === 0 ? [""] : all;
 }
 
 function issueTexts({ severity, condition, reason, message, remedy }: Issue): readonly string[] {
   const cause = `${severity} (${condition === undefined ? "" : `${condition}: `}${reason}) ${shortened(message)}`;
-  return remedy === undefined ? [cause] : [cause, `→ ${remedy}`];
+  return remedy === undefined ? [cause] : [cause, `→ ${shortened(remedy)}`];
 }
 
 function shortened(text: string): string {
