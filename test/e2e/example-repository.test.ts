@@ -126,8 +126,9 @@ describe.runIf(kind !== "" && S3_PROGRAM !== undefined)("the example repository"
     }
   });
 
-  test("warns when an apply lifts the exclusion", async () => {
-    await shell("kubectl apply --server-side --force-conflicts -k deploy/fleet/production");
+  test("warns when a reverted commit lifts the exclusion", async () => {
+    const manifest = "deploy/fleet/teams/library/news.yaml";
+    await shell(`cp "${join(ROOT, manifest)}" ${manifest}; kubectl apply --server-side -k deploy/fleet/production`);
     const events = () => kubectl(cluster, ["get", "events", "-n", "library", "--field-selector=type=Warning"]);
     await expect.poll(events, POLL).toContain("RestrictionLifted");
     expect(await events()).not.toContain("/about");
