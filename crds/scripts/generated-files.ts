@@ -3,6 +3,7 @@ import { stringify } from "yaml";
 import { KINDS } from "../src/kinds.ts";
 import { customResourceDefinition } from "../src/manifest.ts";
 import { mergeSchema } from "../src/merge-schema.ts";
+import { nameReferences } from "../src/name-references.ts";
 import { referencePages } from "../src/reference.ts";
 
 const HEADER = "# Made by `npm run generate` from crds/src. Do not edit.\n";
@@ -17,5 +18,6 @@ export function generatedFiles(options: { readonly release: boolean }): Readonly
   });
   const pages = Object.entries(referencePages()).map(([name, text]) => [`docs/reference/${name}`, text] as const);
   const forKustomize = ["deploy/kustomize/kustomize-schema.yaml", yamlOf(mergeSchema(Object.values(KINDS)))] as const;
-  return Object.fromEntries([...manifests, forKustomize, ...pages]);
+  const names = ["deploy/kustomize/kustomize-names.yaml", yamlOf(nameReferences(Object.values(KINDS)))] as const;
+  return Object.fromEntries([...manifests, forKustomize, names, ...pages]);
 }

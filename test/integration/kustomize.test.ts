@@ -1,5 +1,5 @@
 /**
- * The merge schema in deploy/kustomize, with the Kustomize of the real kubectl.
+ * The merge schema and the name references in deploy/kustomize, with the Kustomize of the real kubectl.
  *
  * @module-tag system
  */
@@ -8,6 +8,7 @@ import { dirname, join } from "node:path";
 import { API_VERSION, KINDS, type KindDefinition } from "@archivestream/crds";
 import { expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";
+import { kustomizePath, nameReferences } from "../../crds/src/name-references.ts";
 import { type JsonSchema, walk } from "../../crds/src/schema/json-schema.ts";
 import { BIN } from "../../tools/cluster/cache-folder.mjs";
 import { output } from "../../tools/scripts/command.mjs";
@@ -172,4 +173,56 @@ test("built-in kinds are merged and put into namespaces as without the schema", 
   const built = await build(builtInObjects("old", 1), { base: OPENAPI, overlay });
   expect(built).toEqual(await build(builtInObjects("old", 1), { overlay }));
   expect(built).toContainEqual(expect.objectContaining({ secrets: [{ name: "new" }, { name: "old" }] }));
+});
+
+const COMPONENT = { components: ["../shipped"] };
+
+test.each<[string, object, object]>([
+  ["the base", COMPONENT, {}],
+  ["the overlay", {}, COMPONENT],
+  ["both", COMPONENT, COMPONENT],
+])("with the component in %s, references follow generated names, and others stay", async (_where, base, overlay) => {
+  const specOf = (secret: unknown, configMap: unknown) => ({
+    trust: { allowListRefs: [{ name: secret }, { name: "made-by-hand" }] },
+    crawl: [{ name: "list", seedsRef: { name: configMap } }],
+  });
+  const generated = [{ name: "list", literals: ["key=value"] }];
+  const built = (await build([objectOf(API_VERSION, "ArchiveNode", { spec: specOf("list", "list") })], {
+    base,
+    overlay: {
+      ...overlay,
+      namespace: "web",
+      namePrefix: "a-",
+      secretGenerator: generated,
+      configMapGenerator: generated,
+    },
+  })) as ReturnType<typeof objectOf>[];
+  const nameOf = (wanted: string) => built.find(({ kind }) => kind === wanted)?.metadata.name;
+  expect(nameOf("Secret")).toMatch(/^a-list-\w{10}$/);
+  expect(built).toContainEqual(expect.objectContaining({ spec: specOf(nameOf("Secret"), nameOf("ConfigMap")) }));
+});
+
+test("every reference follows a prefix, in all kinds", async () => {
+  const kinds = Object.values<KindDefinition>(KINDS);
+  const { nameReference } = nameReferences(kinds);
+  const fields = kinds.flatMap(({ kind, spec }) => walk(spec as JsonSchema).map(({ path }) => ({ kind, path })));
+  const valueAt = (path: string, name: string) =>
+    (path.match(/\w+|\[]/g) ?? []).reduceRight<unknown>(
+      (inner, key) => (key === "[]" ? [inner] : { [key]: inner }),
+      name,
+    );
+  const objectsWith = (prefix: string) =>
+    nameReference.flatMap(({ group, kind: target, fieldSpecs }) => {
+      const name = prefix + target.toLowerCase();
+      const referrers = fieldSpecs.map(({ kind, path }, index) => {
+        const field = fields.findLast((one) => one.kind === kind && kustomizePath(one.path) === path);
+        return objectOf(API_VERSION, kind, {
+          metadata: { name: `${name}-${index}` },
+          spec: valueAt(field?.path ?? "", name),
+        });
+      });
+      return [objectOf(group === undefined ? "v1" : `${group}/v1`, target, { metadata: { name } }), ...referrers];
+    });
+  const built = await build(objectsWith(""), { base: COMPONENT, overlay: { namePrefix: "a-" } });
+  for (const expected of objectsWith("a-")) expect(built).toContainEqual(expected);
 });
