@@ -3,6 +3,7 @@
  *
  * @module-tag system
  */
+import type { ArchiveNode } from "@archivestream/crds";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator/operator-env.ts";
 import type { RunningOperator } from "../testkit/operator/running-operator.ts";
@@ -27,8 +28,11 @@ afterAll(async () => {
 const podOf = async (name: string) => (await world.get("Pod", `${name}-0`))?.metadata.uid;
 const reasonOf = async (name: string) => (await world.condition(name, "Reconciling"))?.reason;
 
-async function waiting(reason = "WaitsForTurn"): Promise<readonly string[]> {
-  const reasons = await Promise.all(NAMES.map(reasonOf));
+const rolloutReasonOf = async (name: string) =>
+  ((await world.get("ArchiveNode", name)) as ArchiveNode | undefined)?.status?.rollout?.reason;
+
+async function waiting(reason = "WaitsForTurn", read = reasonOf): Promise<readonly string[]> {
+  const reasons = await Promise.all(NAMES.map(read));
   return NAMES.filter((_name, place) => reasons[place] === reason);
 }
 
@@ -71,9 +75,9 @@ test("a default image that does not exist breaks only one archive, also after a 
   const before = new Map(await Promise.all(NAMES.map(async (name) => [name, await podOf(name)] as const)));
   operator.standIn.missingImages.add("example.test/archive-node:0.3.O");
   await operator.restart({ nodeVersion: "0.3.O", archivesAtOnce: 5 });
-  const twoWait = async () => (await waiting("RolloutStopped")).length === 2;
+  const twoWait = async () => (await waiting("RolloutStopped", rolloutReasonOf)).length === 2;
   await waitUntil("two archives to wait", twoWait, WAIT);
-  const served = await waiting("RolloutStopped");
+  const served = await waiting("RolloutStopped", rolloutReasonOf);
   const [broken = ""] = NAMES.filter((name) => !served.includes(name));
   const saysWhy = async () => (await world.condition(broken, "Available"))?.message.includes("cannot be pulled");
   await waitUntil("the condition to name the image", saysWhy, WAIT);

@@ -61,9 +61,9 @@ test("a bad image stops at the first wave, whatever happens meanwhile, and a rev
   await operator.restart({ nodeVersion: "bad" });
   await untilRollout(CANARY, { state: "Failed", message: expect.stringContaining("cannot be pulled") as unknown });
   await untilAll(OTHERS, { state: "Waiting", wave: "others", reason: "RolloutStopped" });
-  expect((await world.condition("alpha", "Reconciling"))?.message).toContain(
-    `wave canary, because archive ${NAMESPACE}/zulu`,
-  );
+  const message = expect.stringContaining(`wave canary, because archive ${NAMESPACE}/zulu`) as unknown;
+  await untilRollout("alpha", { message });
+  expect(await world.condition("alpha", "Reconciling")).toBeUndefined();
   expect(await world.condition("alpha", "Ready")).toMatchObject({ status: "True" });
   await untilAll(ASLEEP, { state: "Deferred" });
 

@@ -3,8 +3,11 @@
  *
  * @module-tag system
  */
+import { readFile } from "node:fs/promises";
 import { API_VERSION, type KindName } from "@archivestream/crds";
+import { ADMIN_PATHS } from "@archivestream/node/contract";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { parse } from "yaml";
 import { compiledProgram } from "../../tools/cluster/go-programs.mjs";
 import { output } from "../../tools/scripts/command.mjs";
 import { type ArgoHealth, startArgoHealth } from "../testkit/api-server/argo-health.ts";
@@ -37,6 +40,7 @@ const CRAWL_STATES = [
 const CASES = [
   ...KINDS.flatMap((kind) => STATES.map((state) => ({ kind, ...state }))),
   ...CRAWL_STATES.map((state) => ({ kind: "Crawl", ...state })),
+  { kind: "FederationPeer", name: "unreachable", argo: "Healthy", flux: "InProgress" },
 ];
 /** What the pod reports of each Crawl, and the condition that results. */
 const CRAWL_REPORTS = [
@@ -44,6 +48,30 @@ const CRAWL_REPORTS = [
   ["complete", { phase: "Complete", result: "Finished", pages: 7 }, "Complete"],
   ["failed", { phase: "Failed", result: "NothingCaptured", pages: 0 }, "Failed"],
 ] as const;
+
+/** The reasons of `Ready` and of `Reachable` or the targets, and whether a sync goes on. */
+const NOT_READY = [
+  ["FederationPeer", "NotReachable", ["NotAdmitted"], true],
+  ["FederationPeer", "NotReachable", ["RequestFailed"], true],
+  ["FederationPeer", "NotReachable", ["IdentityMismatch"], false],
+  ["FederationPeer", "NotReachable", ["NoMatchingNode"], false],
+  ["FederationPeer", "NotTrusted", ["DialFailed"], false],
+  ["FederationPeer", "Blocked", [], true],
+  ["FederationPeer", "BlockPending", [], false],
+  ["SyncPolicy", "OwnerUnreachable", [], true],
+  ["SyncPolicy", "Refused", [], false],
+  ["SyncPolicy", "RunsFail", ["holder-offline"], true],
+  ["SyncPolicy", "RunsFail", ["holder-offline", "refused"], false],
+] as const;
+
+function notReady(kind: string, ready: string, reasons: readonly string[]): object {
+  const failed = (type: string, reason: string) => ({ type, status: "False", reason, message: "" });
+  const details =
+    kind === "SyncPolicy"
+      ? { conditions: [failed("Ready", ready)], targets: reasons.map((reason) => ({ reason })) }
+      : { conditions: [failed("Ready", ready), ...reasons.map((reason) => failed("Reachable", reason))] };
+  return { apiVersion: API_VERSION, kind, metadata: { generation: 1 }, status: { observedGeneration: 1, ...details } };
+}
 
 const cleanUp = new AsyncDisposableStack();
 const objects = new Map<string, object>();
@@ -111,6 +139,15 @@ beforeAll(async () => {
   for (const kind of KINDS) await record(kind, "ready", /^(Ready|Member)$/);
   await recordCrawls(standIn);
 
+  const nodeID = "b".repeat(64);
+  const failure = { reason: "DialFailed", message: "no answer" };
+  standIn.reports.set(ADMIN_PATHS.peers, {
+    peers: [{ nodeID, state: "dead", trust: "proven", failure }],
+    addresses: [],
+  });
+  await federation.peer("unreachable", { nodeID, endpoints: ENDPOINTS });
+  await record("FederationPeer", "unreachable", /^NotReachable$/);
+
   standIn.held.add(`${world.namespace}/progressing-0`);
   await world.create("progressing");
   await federation.peer("progressing", { nodeRef: { name: "applied-later" } });
@@ -134,6 +171,10 @@ describe("Argo CD", () => {
     expect(await check.health(objects.get(`${kind}/${name}`) ?? {})).toBe(argo);
   });
 
+  test.each(NOT_READY)("%s, %s, %j: healthy is %s", async (kind, ready, reasons, isHealthy) => {
+    expect(await check.health(notReady(kind, ready, reasons))).toBe(isHealthy ? "Healthy" : "Progressing");
+  });
+
   test.each([
     [{}, ["Reconciling"], "Progressing"],
     [{ suspend: true }, ["Ready", "Suspended"], "Suspended"],
@@ -154,5 +195,22 @@ describe("Flux", { tags: "full" }, () => {
   test.each(CASES)("$kind, $name: $flux", async ({ kind, name, flux }) => {
     const printed = await output(kstatus, [], { input: JSON.stringify(objects.get(`${kind}/${name}`)) });
     expect(JSON.parse(printed)).toMatchObject({ status: flux });
+  });
+
+  async function withExpressions(kind: string, object: object | undefined): Promise<string> {
+    const guide = await readFile(new URL("../../docs/operate/gitops.md", import.meta.url), "utf8");
+    const block = guide.split(/```\w*/).find((part) => part.includes("healthCheckExprs:")) ?? "";
+    const { spec } = parse(block) as { spec: { healthCheckExprs: readonly { kind: string }[] } };
+    const args = spec.healthCheckExprs.filter((one) => one.kind === kind).map((one) => JSON.stringify(one));
+    return (JSON.parse(await output(kstatus, args, { input: JSON.stringify(object) })) as { status: string }).status;
+  }
+
+  test.each(CASES)("with the guide's expressions, $kind, $name: as in Argo CD", async ({ kind, name, argo }) => {
+    const { flux } = STATES.find((state) => state.argo === argo) ?? {};
+    expect(await withExpressions(kind, objects.get(`${kind}/${name}`))).toBe(flux);
+  });
+
+  test.each(NOT_READY)("%s, %s, %j: current is %s", async (kind, ready, reasons, isCurrent) => {
+    expect(await withExpressions(kind, notReady(kind, ready, reasons))).toBe(isCurrent ? "Current" : "InProgress");
   });
 });

@@ -68,7 +68,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
         "The archive keeps its image and defaults until an earlier wave, which the message names, has served with the new ones for the waiting time. Wait.",
       RolloutPaused: "The archive keeps its image and defaults, because `upgrade.paused` is set in the chart.",
       RolloutStopped:
-        "The archive keeps its image and defaults, because the archive that the message names does not serve with the new ones. Repair that archive, or set the previous values in the chart.",
+        "Only in `status.rollout.reason`, without this condition. The archive keeps its image and defaults, because the archive that the message names does not serve with the new ones. Repair that archive, or set the previous values in the chart.",
       DefaultSecretMissing:
         "The archive keeps its image and defaults, because its namespace lacks a Secret that a new default names. Later waves wait for it. Create the Secret, or set `spec.ignoreDefaults`.",
       TakesLong: "Not ready for a minute. The message says what the operator is waiting for and how to investigate.",
@@ -381,7 +381,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
   },
   ProblemFree: {
     meaning:
-      "No pod reports a problem with the severity `error`. The message has the code of each problem. Absent while the primary runs an older release, or no pod runs. Does not gate Ready.",
+      "No pod reports a problem with the severity `error`. The message has the code of each problem, and its subject and cause unless they are confidential. Absent while the primary runs an older release, or no pod runs. Does not gate Ready.",
     reasons: {
       NoProblems: "Nothing to do.",
       OnlyWarnings: "Nothing has failed. The message names what needs attention.",

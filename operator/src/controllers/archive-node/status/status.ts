@@ -101,7 +101,10 @@ export function archiveNodeStatus(object: ArchiveNode, input: ConditionInput): A
   };
 }
 
-/** An archive that is ready but waits for new images or defaults says so in `Reconciling`. */
+/**
+ * An archive that is ready but waits for new images or defaults says so in `Reconciling`. GitOps tools wait for that
+ * condition, so it is left out while the failure of another archive stops the rollout.
+ */
 export function withRollout(
   { metadata, status: stored }: ArchiveNode,
   status: ArchiveNodeStatus,
@@ -111,7 +114,7 @@ export function withRollout(
   const { conditions = [] } = status;
   const { state, reason, message = "" } = rollout;
   const isSettled = conditions.every(({ type }) => type !== "Reconciling" && type !== "Stalled");
-  const waiting = state === "Waiting" && reason !== undefined && isSettled;
+  const waiting = state === "Waiting" && reason !== undefined && reason !== "RolloutStopped" && isSettled;
   const verdicts = waiting ? [{ type: "Reconciling", status: "True", reason, message } as const] : [];
   const added = mergeConditions(stored?.conditions ?? [], verdicts, { generation: metadata.generation ?? 0, now });
   const version = { ...status.version, target: targetVersion };
