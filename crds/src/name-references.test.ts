@@ -22,7 +22,7 @@ const fields = kinds.flatMap(({ kind, spec }) =>
 );
 
 test("every field that names an object has a target", () => {
-  const { pattern } = objectName({ description: "" }) as JsonSchema;
+  const { pattern } = objectName({ description: "" }) as unknown as JsonSchema;
   const names = fields.filter(({ name, schema }) => schema["pattern"] === pattern || /Refs?(\[])?\.name$/.test(name));
   expect(names.length).toBeGreaterThan(60);
   const missing = names.filter(({ name, targets }) => targets.length === 0 && !NEVER_RENAMED.test(name));

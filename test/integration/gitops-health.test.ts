@@ -140,7 +140,7 @@ beforeAll(async () => {
   await recordCrawls(standIn);
 
   const nodeID = "b".repeat(64);
-  const failure = { reason: "DialFailed", message: "no answer" };
+  const failure = { reason: "DialFailed", message: "no answer" } as const;
   standIn.reports.set(ADMIN_PATHS.peers, {
     peers: [{ nodeID, state: "dead", trust: "proven", failure }],
     addresses: [],
