@@ -338,25 +338,6 @@ test("a confined source reads only what its entry allows, and takes no name of a
     .toContain("source kept does not run");
 });
 
-test("the report of a failed crawl names it and the cause, but not its address", async () => {
-  await using site = await startWebsite({});
-  const crawls = [
-    {
-      name: "moved",
-      collection: "news",
-      seeds: [`${site.url}/missing`],
-      scope: "Page",
-      delayMs: 0,
-      perHost: 1,
-      limits: DEFAULT_CRAWL_LIMITS,
-    },
-  ];
-  expect(await put(primary, ADMIN_PATHS.settings, documentOf(1, { crawls }, { uid: "crawling" }))).toBe(200);
-  const isFailed = ({ code }: { readonly code: string }) => code === "crawl-failed";
-  const { problems = [] } = await primary.until("the problem", ({ problems = [] }) => problems.some(isFailed));
-  expect(problems.find(isFailed)?.message).toMatch(/^Crawl moved \([\w ]+, [\w-]+\)$/);
-});
-
 test("a collection that is no longer declared is hidden, and comes back with its files", async () => {
   const isVisible = async () => (await fetch(`${primary.webUrl}/maps/2030id_/${FILE.urls[0]}`)).ok;
   const push = (sequence: number, collections: readonly object[]) =>
@@ -431,6 +412,31 @@ test("an ArchiveCollection with the name of a deleted collection is no problem o
     .toMatchObject({
       collections: expect.arrayContaining([expect.objectContaining({ name: "gone", state: "Refused" })]) as unknown,
     });
+});
+
+test("the report of a failed crawl names it and the cause, but not its address", async () => {
+  await using site = await startWebsite({});
+  const crawls = [
+    {
+      name: "moved",
+      collection: "maps",
+      seeds: [`${site.url}/missing`],
+      scope: "Page",
+      delayMs: 0,
+      perHost: 1,
+      limits: DEFAULT_CRAWL_LIMITS,
+    },
+  ];
+  expect(
+    await put(
+      primary,
+      ADMIN_PATHS.settings,
+      documentOf(32, { crawls, collections: [{ ...NEWS, name: "maps" }] }, { uid: "third" }),
+    ),
+  ).toBe(200);
+  const isFailed = ({ code }: { readonly code: string }) => code === "crawl-failed";
+  const { problems = [] } = await primary.until("the problem", ({ problems = [] }) => problems.some(isFailed));
+  expect(problems.find(isFailed)?.message).toMatch(/^Crawl moved \([\w ]+, [\w-]+\)$/);
 });
 
 test("commands list the peers of a stopped node, but do not change them", async () => {
