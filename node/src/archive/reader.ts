@@ -239,8 +239,13 @@ class ViewReader {
     return this.#sources.services.cdx.query(this.#view, params, signal, pathPrefix);
   }
 
+  /** The same with the notes of crawlers, as the CDX API has them. */
+  pywbCdx(params: URLSearchParams, signal: AbortSignal, pathPrefix?: string) {
+    return this.#sources.services.cdx.query({ ...this.#view, withNotes: true }, params, signal, pathPrefix);
+  }
+
   waybackCdx(params: URLSearchParams, signal: AbortSignal) {
-    return this.#sources.services.cdx.wayback(this.#view, params, signal);
+    return this.#sources.services.cdx.wayback({ ...this.#view, withNotes: true }, params, signal);
   }
 
   origins(keyPrefix: string, signal: AbortSignal) {

@@ -2,7 +2,9 @@
  * Copies single records into a new WARC file that can be replayed alone: each revisit follows its original. The records
  * are chosen before the first one is sent, so that the response can say what is lacking.
  */
+
 import { surt } from "../archive/captures/surt.ts";
+import { withoutNotes } from "../archive/catalog/notes.ts";
 import type { StoredCapture } from "../archive/catalog/stored-capture.ts";
 import type { CaptureRecords, NamedCapture } from "../archive/services/raw-capture-service.ts";
 import { joinCaptures } from "./cdx/joined-captures.ts";
@@ -66,13 +68,11 @@ async function find(
   const scope = scopeOf(collection);
   const range = { keyFrom: surt(url), keyTo: undefined, descending: false, timeFrom: timestamp, timeTo: timestamp };
   const found: StoredCapture[] = [];
-  for await (const batch of joinCaptures(index, scope ? [scope] : []).scan(collection, range, signal))
+  for await (const batch of joinCaptures(withoutNotes(index), scope ? [scope] : []).scan(collection, range, signal))
     found.push(...batch);
   // The same second often has a redirect from another spelling of the URL, or a failed attempt.
   const rankOf = (one: StoredCapture): number =>
-    (one.type === "conversion" || one.type === "metadata" ? 4 : 0) +
-    (one.url === url ? 0 : 2) +
-    ((one.status ?? 200) < 300 ? 0 : 1);
+    (one.type === "conversion" ? 4 : 0) + (one.url === url ? 0 : 2) + ((one.status ?? 200) < 300 ? 0 : 1);
   const bestRank = Math.min(...new Set(found.map(rankOf)));
   for (const capture of found.filter((one) => rankOf(one) === bestRank))
     if (await isReadable(integrity.open, capture, signal)) return { ...capture, collection };

@@ -1,6 +1,8 @@
 /** Determines which collections are divided among archives, and adds the captures of their other holders to CDX lists. */
+
 import type { ArchiveServices, View } from "../archive/archive.ts";
 import { type AccessScope, scopeOf } from "../archive/catalog/access.ts";
+import { withoutNotes } from "../archive/catalog/notes.ts";
 import type { CaptureRange, CaptureReader } from "../archive/catalog/stored-capture.ts";
 import type { CdxService } from "../archive/services/cdx-service.ts";
 import type { DividedCollection, DividedOf, HolderCapture } from "../archive/services/divided-collections.ts";
@@ -106,7 +108,8 @@ export function cdxWithHolders(
       const own = view.collections.map((name) => captureLists.scan(name, range, signal));
       return mergeCaptures([...own, ...divided.flatMap((one) => scanHolders(one, range, signal))], range);
     };
-    return cdxService(() => ({ captures: { scan }, scope: openScope(view.name) }));
+    const captures = view.withNotes ? { scan } : withoutNotes({ scan });
+    return cdxService(() => ({ captures, scope: openScope(view.name) }));
   };
   return {
     query: (view, ...query) => serviceFor(view).query(view, ...query),

@@ -93,6 +93,28 @@ test("a crawler's metadata records can be looked up, but are not searchable", as
   expect(await archive.search("crawlernotes")).toEqual([url("notes", "a")]);
 });
 
+test("a crawler's note about a page is listed by CDX, but is not one of its captures", async () => {
+  const [noted, missed] = [url("heritrix", "a"), url("heritrix", "b")];
+  const note = (uri: string, date: string) =>
+    warcRecord({ type: "metadata", uri, date, contentType: "text/anvl", block: "via: http://links.example/" });
+  const log = { type: "metadata", uri: "metadata://crawler.example/log", block: "the log" };
+  const [same, later] = ["2026-01-02T03:04:05Z", "2026-01-02T03:04:09Z"];
+  const response = warcRecord({ uri: noted, date: same, block: httpResponse({ body: "the page" }) });
+  await archive.upload(
+    gzipEach([response, note(noted, same), note(noted, later), note(missed, same), warcRecord(log)]),
+  );
+  for (const time of ["2025", "20260102030405", "20260102030409"]) {
+    const first = await archive.get(`/default/${time}id_/${noted}`);
+    const { location } = first.headers;
+    expect((location === undefined ? first : await archive.get(String(location))).text).toBe("the page");
+  }
+  expect((await archive.get(`/default/20260102030405id_/${missed}`)).status).toBe(404);
+  expect((await archive.get(`/default/20260102030405id_/${log.uri}`)).text).toBe("the log");
+  expect((await archive.get(`/default/timemap/link/${noted}`)).headers["x-memento-count"]).toBe("1");
+  expect(await archive.cdx(noted)).toHaveLength(3);
+  expect((await archive.get(`/cdx/search/cdx?url=${noted}`)).text).toContain("text/anvl");
+});
+
 test("odd URLs, types and dates are kept and found", async () => {
   const odd = [
     `http://odd.example.org/${"long/".repeat(3000)}`,

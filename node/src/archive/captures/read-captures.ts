@@ -28,6 +28,7 @@ import {
 } from "./archive-report.ts";
 import { indexRowOf, isIndexRecord } from "./index-records.ts";
 import { type AppendedRequest, appendRequest } from "./post-append.ts";
+import { isListed } from "./record-class.ts";
 import { NO_TIMESTAMP, recordTimestamp } from "./record-date.ts";
 import { surt } from "./surt.ts";
 
@@ -146,13 +147,11 @@ function requestOf(first: Inspected, second: Inspected): Inspected | undefined {
   return first.record.type === "request" ? first : second;
 }
 
-const CAPTURE_TYPES: ReadonlySet<string> = new Set(["response", "revisit", "resource", "metadata", "conversion"]);
-
 function captureRow(item: Inspected, request: Inspected | undefined): CaptureRow | undefined {
   const { record, found } = item;
   if (isIndexRecord(record)) return indexRowOf(record);
   const { targetUri, type } = record;
-  if (targetUri === undefined || targetUri === "" || !isCapture(record)) return undefined;
+  if (targetUri === undefined || targetUri === "" || !isListed(record)) return undefined;
   const appended = request === undefined ? undefined : appendedTo(targetUri, request);
   const status = statusOf(item);
   return {
@@ -169,12 +168,6 @@ function captureRow(item: Inspected, request: Inspected | undefined): CaptureRow
     // CDX lists the location for every status from 300 to 399.
     redirect: isRedirect({ status }) || status === 304 ? fieldOf(found.http?.headers ?? [], "location") : undefined,
   };
-}
-
-/** Crawl metadata is not content. */
-function isCapture({ type, contentType }: RecordMetadata): boolean {
-  if (contentType === "application/warc-fields" && (type === "resource" || type === "metadata")) return false;
-  return CAPTURE_TYPES.has(type);
 }
 
 function appendedTo(url: string, { found }: Inspected): AppendedRequest | undefined {

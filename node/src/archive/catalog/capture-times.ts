@@ -1,5 +1,7 @@
 /** Reads capture times from the index alone: of many URLs in one call, or all of one URL. Uses SQL on an open database. */
+
 import type { DatabaseSync } from "node:sqlite";
+import { IS_NOTE } from "../captures/record-class.ts";
 import { prepared } from "../storage/database.ts";
 
 export interface CaptureTimesInput {
@@ -10,11 +12,14 @@ export interface CaptureTimesInput {
   readonly limit: number;
 }
 
+const IN_COLLECTION = "collection = (SELECT id FROM collections WHERE name = :collection)";
+const NOTES = `FROM captures INDEXED BY captures_of_notes WHERE ${IS_NOTE}`;
+
 /** One statement, because each takes and releases a file lock, which costs more than finding a key. */
 const TIMES = `SELECT json_group_array(json((SELECT json_group_array(timestamp) FROM (
-    SELECT DISTINCT timestamp FROM captures INDEXED BY captures_by_key
-    WHERE collection = (SELECT id FROM collections WHERE name = :collection)
-      AND urlkey = asked.value ->> 0 AND timestamp > asked.value ->> 1 ORDER BY timestamp LIMIT :limit + 0))
+    SELECT DISTINCT timestamp FROM captures t INDEXED BY captures_by_key WHERE ${IN_COLLECTION} AND urlkey = asked.value ->> 0
+      AND NOT EXISTS (SELECT 1 ${NOTES} AND collection = t.collection AND urlkey = t.urlkey AND id = t.id)
+      AND timestamp > asked.value ->> 1 ORDER BY timestamp LIMIT :limit + 0))
   ) ORDER BY asked.key) AS times FROM json_each(:keys) asked`;
 
 /** For each key, oldest first, 14 digits as numbers. */
@@ -32,8 +37,8 @@ export interface AllTimesInput {
   readonly limit: number;
 }
 
-const OF_KEY = `FROM captures INDEXED BY captures_by_key
-  WHERE collection = (SELECT id FROM collections WHERE name = :collection) AND urlkey = :urlkey`;
+const OF_KEY = `FROM captures INDEXED BY captures_by_key WHERE ${IN_COLLECTION} AND urlkey = :urlkey
+  AND id NOT IN (SELECT id ${NOTES} AND ${IN_COLLECTION} AND urlkey = :urlkey)`;
 /** One row, because creating a row for each capture takes five times as long as finding it. */
 const ALL_TIMES = `SELECT json_group_array(timestamp) AS times
   FROM (SELECT timestamp ${OF_KEY} AND timestamp > :after ORDER BY timestamp LIMIT :limit + 0)`;

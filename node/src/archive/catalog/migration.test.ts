@@ -69,6 +69,28 @@ test("files of an earlier catalog get the times of their captures, without those
   await index.close();
 });
 
+test("notes in an earlier catalog are not counted, and its version still allows a rollback", async () => {
+  await using dir = await tempDir("notes");
+  const files = catalogFiles(dir.path);
+  firstVersion(files.database);
+  {
+    using database = openForWriting(files.database, MIGRATIONS);
+    database.exec(`UPDATE blobs SET first_id = 1, last_id = 3, captures = 3 WHERE sequence = 1;
+      INSERT INTO captures (blob, collection, urlkey, timestamp, url, mime, digest, offset, length, skip, type)
+      SELECT 1, 1, 'org,example)/', column1, 'http://example.org/', '-', '-', 0, 1, 0, column2
+      FROM (VALUES (1, 'response'), (1, 'metadata'), (2, 'metadata'))`);
+  }
+  const index = new CaptureIndex({ files, readers: 1, onDamage: () => {} });
+  await index.open(signal);
+  const asked = { collection: "web", limit: 10 };
+  const urlkey = "org,example)/";
+  expect(await index.read("totals", undefined as never, signal)).toMatchObject([{ captures: 1 }]);
+  expect([...(await index.read("allTimes", { ...asked, urlkey, after: -1 }, signal))]).toEqual([1]);
+  expect(await index.read("captureTimes", { ...asked, keys: [[urlkey, -1]] }, signal)).toEqual([[1]]);
+  await index.close();
+  openForWriting(files.database, MIGRATIONS).close();
+});
+
 test("a rebuild can read a version 1 catalog", async () => {
   await using dir = await tempDir("former");
   const { database } = catalogFiles(dir.path);

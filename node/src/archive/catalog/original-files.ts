@@ -1,5 +1,7 @@
 /** Finds the files with the captures that revisit records refer to. Uses SQL on an open database. */
+
 import type { DatabaseSync } from "node:sqlite";
+import { IS_NOTE } from "../captures/record-class.ts";
 import { prepared } from "../storage/database.ts";
 import { digestKey } from "../warc/digest.ts";
 
@@ -13,7 +15,7 @@ export interface OriginalFilesInput {
 const MAX_ROWS = 10_000;
 const ORIGINALS = `SELECT c.digest, c.timestamp, b.hash FROM captures c INDEXED BY captures_by_key JOIN blobs b ON b.sequence = c.blob
   WHERE c.collection = (SELECT id FROM collections WHERE name = :collection) AND c.urlkey = :urlkey
-    AND c.type <> 'revisit' AND c.status IS NOT 304`;
+    AND c.type <> 'revisit' AND c.status IS NOT 304 AND NOT (${IS_NOTE})`;
 const EARLIER = `${ORIGINALS} AND c.timestamp <= :time ORDER BY c.timestamp DESC LIMIT ${MAX_ROWS}`;
 const LATER = `${ORIGINALS} AND c.timestamp > :time ORDER BY c.timestamp LIMIT ${MAX_ROWS}`;
 

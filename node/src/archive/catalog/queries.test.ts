@@ -1,8 +1,10 @@
 /** Reading a range in batches of any size, in either direction, equals sorting and filtering all captures. */
+
 import { DatabaseSync } from "node:sqlite";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { ScanPosition } from "./calls.ts";
+import { indexNotes } from "./notes.ts";
 import { catalogQueries } from "./queries.ts";
 import { MIGRATIONS } from "./schema.ts";
 import type { CaptureRange } from "./stored-capture.ts";
@@ -41,6 +43,7 @@ function catalogOf(rows: readonly Row[]): DatabaseSync {
   for (const { id, urlkey, timestamp } of rows) insert.run(id, 1, urlkey, timestamp, id);
   // In another collection: never part of a result.
   for (const urlkey of KEYS) insert.run(null, 2, urlkey, FIRST_TIME, 0);
+  indexNotes(database);
   return database;
 }
 

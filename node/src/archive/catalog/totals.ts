@@ -23,7 +23,7 @@ export function namesWithFiles(database: DatabaseSync): readonly string[] {
 export function totalsOf(database: DatabaseSync): readonly CatalogTotals[] {
   const rows = prepared(
     database,
-    `SELECT c.name, count(*) AS files, sum(b.captures) AS captures, sum(b.size) AS bytes,
+    `SELECT c.name, count(*) AS files, sum(b.captures - b.notes) AS captures, sum(b.size) AS bytes,
      min(b.first_time) AS first, max(b.last_time) AS last
      FROM blobs b JOIN collections c ON c.id = b.collection GROUP BY b.collection`,
   );

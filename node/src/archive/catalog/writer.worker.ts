@@ -3,6 +3,7 @@
  * journal, flushed to disk, then a transaction with the files' rows and all their captures, flushed too. When the call
  * returns, the archive holds the files. Withdrawing a file works in the same way.
  */
+
 import type { DatabaseSync } from "node:sqlite";
 import { threadMain } from "../../platform/threads/this-thread.ts";
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
@@ -16,6 +17,7 @@ import { readSpool } from "./capture-spool.ts";
 import { applySkippedEdits, storeEdit } from "./edits.ts";
 import { type Edit, Journal, type JournalEntry, type Withdrawal } from "./journal.ts";
 import { journalBytes } from "./journal-bytes.ts";
+import { countNotes, indexNotes } from "./notes.ts";
 import { namedEntries, rename } from "./same-name.ts";
 import { MIGRATIONS, UPDATE_TIMES } from "./schema.ts";
 import { type SupersededLines, supersededLines } from "./superseded-lines.ts";
@@ -94,6 +96,7 @@ function insertBlob(database: DatabaseSync, { entry, reading, spool, rows, captu
   const sequence = Number(lastInsertRowid);
   if (rows !== undefined) insertCaptures(database, sequence, collection, rows);
   if (spool !== undefined) insertCaptures(database, sequence, collection, readSpool(spool));
+  countNotes(database);
   return sequence;
 }
 
@@ -139,7 +142,10 @@ export const main = await threadMain((files: CatalogFiles) => {
       const reason = "it is shorter than the offset recorded in the catalog";
       throw new StorageError("INDEX_DAMAGED", { file: files.journal, reason });
     }
-    inTransaction(database, () => applySkippedEdits(database, journal));
+    inTransaction(database, () => {
+      indexNotes(database);
+      applySkippedEdits(database, journal);
+    });
     opening.move();
     opened = { database, journal };
     return opened;

@@ -23,6 +23,8 @@ export interface View {
   readonly accept?: string;
   /** Tells apart the captures of one second in this archive: only that with this digest in the index is opened. */
   readonly digest?: string;
+  /** Set for the CDX API, which also lists the notes of crawlers. */
+  readonly withNotes?: true;
 }
 
 /** What this archive itself holds of one collection. */

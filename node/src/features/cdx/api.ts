@@ -42,7 +42,7 @@ export const cdxRoutes: FastifyPluginAsyncTypebox<ViewOptions> = async (app, opt
       // Peers are not asked for the view of all collections.
       const view = requestedView(request, request.params.collection, options).narrowed({ audience: undefined });
       const signal = deadlineSignal(request, options.deadlineMs);
-      return sendCdx(reply, view, await view.cdx(cdxParams(request), signal, request.pathPrefix));
+      return sendCdx(reply, view, await view.pywbCdx(cdxParams(request), signal, request.pathPrefix));
     },
   );
 

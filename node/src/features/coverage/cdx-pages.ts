@@ -1,6 +1,8 @@
 /** Finds the pages of a site in the response of a CDX server, for archives that cannot summarise sites. Pure. */
+
 import Type from "typebox";
-import { isOfSite, isPageOf, isSuccess, withoutStartPage } from "../../archive/catalog/sites/site-keys.ts";
+import { isContent } from "../../archive/captures/record-class.ts";
+import { isOfSite, isPageOf, withoutStartPage } from "../../archive/catalog/sites/site-keys.ts";
 import { withScheme } from "../../contract/with-scheme.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
 import type { ListedSite } from "./site-list.ts";
@@ -20,7 +22,11 @@ export interface IndexedPages {
 /** The query has no filter, so that this also limits the work of the peer. */
 export const MAX_ROWS = 2_000;
 const FIELDS = ["urlkey", "timestamp", "original", "mimetype", "statuscode", "method"];
-const REVISIT = "warc/revisit";
+/** CDX does not list the type of a record, but these media types imply it. */
+const RECORD_TYPES: ReadonlyMap<string, string> = new Map([
+  ["warc/revisit", "revisit"],
+  ["text/anvl", "metadata"],
+]);
 const ABSENT = "-";
 
 const Text = Type.String();
@@ -66,12 +72,10 @@ export function pagesAmong(
   rows: readonly (IndexedCapture & { readonly mime: string; readonly status: number | undefined })[],
   key: string,
 ): readonly IndexedCapture[] {
-  const successes = rows.filter(
-    ({ urlkey, mime, status = 200 }) =>
-      isSuccess(mime === REVISIT ? "revisit" : "response", status) && isOfSite(key, urlkey),
-  );
-  return [...Map.groupBy(successes, ({ urlkey }) => urlkey)].flatMap(([urlkey, versions]) => {
-    const first = versions.find(({ mime }) => mime !== REVISIT);
-    return first !== undefined && isPageOf(key, urlkey, first.mime) ? versions : [];
+  const typed = (row: (typeof rows)[number]) => ({ ...row, type: RECORD_TYPES.get(row.mime) ?? "response" });
+  const successes = rows.filter((row) => isContent(typed(row)) && isOfSite(key, row.urlkey));
+  return [...Map.groupBy(successes, ({ urlkey }) => urlkey).values()].flatMap((versions) => {
+    const first = versions.map(typed).find(({ type }) => type !== "revisit");
+    return first !== undefined && isPageOf(key, first) ? versions : [];
   });
 }

@@ -1,4 +1,5 @@
 /** Reads one capture for the rows of its text or its links. What cannot be read becomes a row that says so. */
+import { isDocument } from "../../archive/captures/document-formats.ts";
 import type { StoredCapture } from "../../archive/catalog/stored-capture.ts";
 import type { ExportRow, GapReason } from "../../archive/services/export-service.ts";
 import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
@@ -8,7 +9,6 @@ import { isHtmlType } from "../../collect/crawl/links/references.ts";
 import { isFaultOfInput, isStall } from "../../platform/threads/errors.ts";
 import { ReplayError } from "../../replay/errors.ts";
 import { type TextBody, textBodyOf } from "../../replay/texts/text-body.ts";
-import { isDocument } from "../../search/documents/document-types.ts";
 import { DocumentError } from "../../search/documents/errors.ts";
 import { isSearchable, PAGE_URL, RENDERED_TEXT_URL } from "../../search/index/capture-body.ts";
 import { hasReadableBody } from "../../search/text/text-extractor.ts";

@@ -1,10 +1,10 @@
 /** The thread that extracts texts and links for exports, with the parsers of the indexer and of the crawler. */
 
+import { isDocument } from "../../archive/captures/document-formats.ts";
 import { readHtml } from "../../collect/crawl/links/links.ts";
 import { threadMain } from "../../platform/threads/this-thread.ts";
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import { createDocumentReader } from "../../search/documents/document-reader.ts";
-import { isDocument } from "../../search/documents/document-types.ts";
 import { isDocumentFile } from "../../search/index/capture-body.ts";
 import { threadCpuMs } from "../../search/index/thread-time.ts";
 import { decodeText } from "../../search/text/charset.ts";

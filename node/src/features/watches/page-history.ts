@@ -1,5 +1,6 @@
 /** Lists the newest visible captures of a page. */
 
+import { withoutNotes } from "../../archive/catalog/notes.ts";
 import { isRedirect } from "../../contract/is-redirect.ts";
 import { joinCaptures } from "../../replay/cdx/joined-captures.ts";
 import { isMove } from "../../replay/texts/redirects.ts";
@@ -39,9 +40,8 @@ export async function historyOf(
   const range = { keyFrom: page.urlkey, keyTo: undefined, timeFrom: undefined, timeTo: page.until, descending: true };
   const captures: HeldCapture[] = [];
   const counts = (capture: Capture): boolean =>
-    capture.type !== "metadata" &&
-    (isPage(capture) || (page.isAnyStatus === true && isEvent(capture, captures.at(-1))));
-  for await (const batch of joinCaptures(index, scopes).scan("", range, signal)) {
+    isPage(capture) || (page.isAnyStatus === true && isEvent(capture, captures.at(-1)));
+  for await (const batch of joinCaptures(withoutNotes(index), scopes).scan("", range, signal)) {
     for (const { collection = "", ...capture } of batch) {
       if (counts(capture)) add(captures, { ...capture, collection });
       if (captures.length > MAX_CAPTURES) return { captures: captures.slice(0, -1), hasOlder: true };

@@ -1,6 +1,6 @@
 /** Checks whether a page matches what its archive claimed about it. Pure. */
+import { isDocument } from "../../archive/captures/document-formats.ts";
 import type { FeaturesMessage } from "../../protocol/search-messages.ts";
-import { isDocument } from "../../search/documents/document-types.ts";
 import type { ScoredPage } from "../../search/query/score-page.ts";
 import { queryForms } from "../../search/text/analyzer.ts";
 import { fileName } from "../../search/text/file-name.ts";

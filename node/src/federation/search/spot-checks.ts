@@ -3,11 +3,12 @@
  * locally. A peer that overstated a page is demoted for a day: other peers are preferred, and its hits are treated as
  * untrusted.
  */
+
 import type { ParsedQuery } from "../../archive/archive.ts";
+import { isDocument } from "../../archive/captures/document-formats.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { type Clock, Deadline } from "../../platform/lifecycle/deadline.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
-import { isDocument } from "../../search/documents/document-types.ts";
 import type { IndexQuery } from "../../search/query/index-query.ts";
 import type { RecordedPage, ScoredPage } from "../../search/query/score-page.ts";
 import type { KnownPeer, PeerCalls, PeerDirectory } from "../peers/peer-calls.ts";

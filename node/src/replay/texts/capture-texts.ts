@@ -2,7 +2,9 @@
  * Reads and compares the texts of captures in a thread. A capture is opened as for replay, so the same restrictions apply.
  * Its text is cached by a digest that is computed here, because recorded digests can be forged.
  */
+
 import { createHash, hash } from "node:crypto";
+import { isDocument } from "../../archive/captures/document-formats.ts";
 import type {
   CaptureText,
   CaptureTextService,
@@ -24,7 +26,6 @@ import { RecentValues } from "../../platform/limits/recent-values.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import { isFaultOfInput, isStall, ThreadError } from "../../platform/threads/errors.ts";
 import { ThreadPool } from "../../platform/threads/thread-pool.ts";
-import { isDocument } from "../../search/documents/document-types.ts";
 import { DocumentError } from "../../search/documents/errors.ts";
 import type { ExtractionInput } from "../../search/text/text-extractor.ts";
 import { refreshAddress, targetOf } from "./link-targets.ts";

@@ -1,9 +1,9 @@
 /** Reads as much of an opened capture as its text needs. */
+import { isDocument } from "../../archive/captures/document-formats.ts";
 import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
 import { decodeContent } from "../../archive/warc/payload.ts";
 import { fieldOf } from "../../contract/header-field.ts";
 import { isTruncated } from "../../contract/truncation.ts";
-import { isDocument } from "../../search/documents/document-types.ts";
 import { isSearchable, readBody } from "../../search/index/capture-body.ts";
 import { type ExtractionInput, hasReadableBody } from "../../search/text/text-extractor.ts";
 

@@ -1,11 +1,13 @@
 /** The thread that extracts and compares the texts of captures. */
+
 import { hash } from "node:crypto";
+import { isDocument } from "../../archive/captures/document-formats.ts";
 import type { ComparedText } from "../../archive/services/capture-text-service.ts";
 import { foldedWords } from "../../contract/text-words.ts";
 import { threadMain } from "../../platform/threads/this-thread.ts";
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import { createDocumentReader } from "../../search/documents/document-reader.ts";
-import { isDocument, isPdf } from "../../search/documents/document-types.ts";
+import { isPdf } from "../../search/documents/document-types.ts";
 import type { ExtractionInput } from "../../search/text/text-extractor.ts";
 import type { TextCalls } from "./capture-texts.ts";
 import { blocksOfLines, blocksOfPage } from "./text-blocks.ts";

@@ -1,20 +1,7 @@
-/** Identifies PDFs and office documents by media type, file name or magic bytes. Pure. */
+/** Identifies PDFs and office documents by file name or magic bytes. Pure. */
 
+import { isDocument } from "../../archive/captures/document-formats.ts";
 import { DOCUMENT_SUFFIXES } from "../../protocol/file-suffixes.ts";
-
-/** Servers also send the new formats with the legacy Microsoft media types. */
-const DOCUMENT =
-  /^application\/(?:(?:x-)?pdf|epub\+zip|(?:x-)?rtf|msword|x-mimearchive|vnd\.(?:openxmlformats-officedocument|oasis\.opendocument|sun\.xml|ms-(?:word|excel|powerpoint))\b.*)$/;
-
-export function isDocument(mime: string): boolean {
-  return DOCUMENT.test(mime) || mime === "text/rtf";
-}
-
-/** Office formats that have text, but no reader here. */
-const UNREAD_DOCUMENT =
-  /^application\/(?:vnd\.|x-)?(?:wordperfect|ms-?(?:works|write|publisher)|(?:ms-)?visio|stardivision|star(?:writer|calc|impress)|lotus-(?:1-2-3|wordpro|freelance)|apple\.(?:pages|numbers|keynote)|iwork|hwp)/;
-
-export const isUnreadDocument = (mime: string): boolean => UNREAD_DOCUMENT.test(mime);
 
 const LEGACY_TYPES: ReadonlyMap<string, string> = new Map([
   ["doc", "application/msword"],

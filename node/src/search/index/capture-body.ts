@@ -1,13 +1,6 @@
 /** Decides which captures have text, and reads as much of their bodies as the text needs. */
-import {
-  documentTypeOf,
-  isCompoundFile,
-  isDocument,
-  isMhtml,
-  isPdf,
-  isRtf,
-  isZip,
-} from "../documents/document-types.ts";
+import { isDocument } from "../../archive/captures/document-formats.ts";
+import { documentTypeOf, isCompoundFile, isMhtml, isPdf, isRtf, isZip } from "../documents/document-types.ts";
 import { isUntyped, mediaTypeOf } from "../text/media-type.ts";
 import { hasReadableBody } from "../text/text-extractor.ts";
 import type { SourceCapture, SourcePayload } from "./source.ts";

@@ -1,6 +1,6 @@
 /** Extracts the text of one capture, or takes it from an index file. */
+import { isDocument } from "../../archive/captures/document-formats.ts";
 import type { DocumentText } from "../documents/document-text.ts";
-import { isDocument } from "../documents/document-types.ts";
 import { DEFAULT_CAPS } from "../text/extraction-caps.ts";
 import { extractText, pageOfDocument } from "../text/text-extractor.ts";
 import { DOCUMENT_CAP_BYTES, isDocumentFile, isSearchable, PAYLOAD_CAP_BYTES, readBody } from "./capture-body.ts";

@@ -1,5 +1,5 @@
 /** Reads what the index needs of a capture, so that its file can be read further before the capture's turn comes. */
-import { isDocument } from "../documents/document-types.ts";
+import { isDocument } from "../../archive/captures/document-formats.ts";
 import { DOCUMENT_CAP_BYTES, isDocumentFile, PAYLOAD_CAP_BYTES, readBody } from "./capture-body.ts";
 import { ownCopy } from "./own-copy.ts";
 import { type PageJob, type PagePool, sizeOf } from "./page-pool.ts";

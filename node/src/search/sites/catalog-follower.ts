@@ -2,7 +2,10 @@
  * Follows the files and withdrawals of the catalog, and marks the sites that they change. Summaries count only files up to
  * the stored position, so `file_sites` names every site that a withdrawal can affect.
  */
+
 import type { DatabaseSync } from "node:sqlite";
+import { type ClassifiedFields, isContent } from "../../archive/captures/record-class.ts";
+import { sitePageFormat } from "../../archive/catalog/sites/site-keys.ts";
 import { inTransaction, prepared } from "../../archive/storage/database.ts";
 import type { StoredPage } from "./page-starts.ts";
 import { DUE } from "./schema.ts";
@@ -16,10 +19,7 @@ const STEP = 1_000;
 const MAX_SITE_CHARS = 261;
 
 const KIND = `CASE WHEN method IS NOT NULL OR timestamp = 0 OR url NOT LIKE 'http%' OR length(url) > 2048 THEN NULL
-  WHEN type = 'revisit' THEN iif(coalesce(status, 200) IN (200, 203, 304), 'revisit', NULL)
-  WHEN type = 'metadata' OR coalesce(status, 200) NOT IN (200, 203) THEN NULL
-  WHEN lower(mime) IN ('text/html', 'application/xhtml+xml') THEN 'html'
-  WHEN lower(mime) = 'application/pdf' THEN 'pdf' END`;
+  ELSE tallied_kind(type, url, mime, coalesce(status, 200)) END`;
 const SITES_OF_CAPTURES = `SELECT DISTINCT substr(urlkey, 1, instr(urlkey, ')')) AS site FROM captures
   WHERE id BETWEEN :first AND :last AND ${KIND} IS NOT NULL`;
 const CAPTURES_OF_SITE = `SELECT id, urlkey, url, timestamp AS time, digest, iif(blob <= :file, ${KIND}, NULL) AS kind
@@ -30,6 +30,11 @@ const NEXT_FILE = `SELECT sequence, hash, first_id, last_id, c.name FROM blobs b
 const EPOCH = "SELECT value FROM meta WHERE name = 'epoch'";
 
 type Row = Omit<TalliedCapture, "kind"> & { readonly kind: TalliedCapture["kind"] | null };
+
+function kindOf(record: ClassifiedFields): Row["kind"] {
+  if (record.type === "revisit") return isContent(record) ? "revisit" : null;
+  return sitePageFormat(record) ?? null;
+}
 
 /** False after a rebuild, and after the catalog was replaced by an older one or by that of another member. */
 export function followsCatalog(database: DatabaseSync, catalog: DatabaseSync): boolean {
@@ -52,6 +57,9 @@ export class CatalogFollower {
   constructor(database: DatabaseSync, catalog: DatabaseSync) {
     this.#database = database;
     this.#catalog = catalog;
+    catalog.function("tallied_kind", { deterministic: true }, (type, url, mime, status) =>
+      kindOf({ type: String(type), url: String(url), mime: String(mime), status: Number(status) }),
+    );
     const position = database.prepare("SELECT * FROM position").get();
     this.#file = Number(position?.["file"]);
     this.withdrawal = Number(position?.["withdrawal"]);

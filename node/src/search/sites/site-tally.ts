@@ -28,9 +28,9 @@ export interface Period {
 
 const MAIN_PAGES = 12;
 const VERSIONS = 12;
-/** Frames that other sites embed, and what servers answer to requests for files that crawlers try everywhere. */
+/** Frames that other sites embed. */
 const NOT_A_PAGE =
-  /\)\/(?:robots\.txt|favicon\.ico|sitemap\.xml|ns\.html)(?:$|\?)|\)(?:\/[^?]*)?\/(?:embed(?:ded)?|i?frame|recaptcha|pagead|safeframe|cdn-cgi)(?:$|[/?.])|\)\/(?:v[\d.]+\/)?(?:plugins|widgets)\/[^?]*\?/;
+  /\)\/ns\.html(?:$|\?)|\)(?:\/[^?]*)?\/(?:embed(?:ded)?|i?frame|recaptcha|pagead|safeframe|cdn-cgi)(?:$|[/?.])|\)\/(?:v[\d.]+\/)?(?:plugins|widgets)\/[^?]*\?/;
 /** Such as `/index.html` or `/index.de.html`. It stands for its folder. */
 const START_PAGE = /\/(?:index|default|home)(?:\.[\w-]+){1,2}$/;
 

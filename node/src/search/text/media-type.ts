@@ -2,11 +2,11 @@
  * Decides the media type under which a body is indexed. Servers often declare a wrong one, so the bytes count first,
  * then the declared type, then what the crawler identified, then the file name. Pure.
  */
+import { isDocument } from "../../archive/captures/document-formats.ts";
 import {
   compoundDocumentType,
   documentTypeOf,
   isCompoundFile,
-  isDocument,
   isMhtml,
   isPdf,
   isRtf,

@@ -4,10 +4,10 @@
  * be found by its name.
  */
 
+import { isDocument, isUnreadDocument } from "../../archive/captures/document-formats.ts";
 import { type Omission, parseOmission } from "../../contract/text-omissions.ts";
 import type { IndexedText } from "../../protocol/file-index.ts";
 import type { DocumentText } from "../documents/document-text.ts";
-import { isDocument, isUnreadDocument } from "../documents/document-types.ts";
 import { decodeText } from "./charset.ts";
 import { DEFAULT_CAPS, type ExtractionCaps } from "./extraction-caps.ts";
 import { fileName } from "./file-name.ts";

@@ -3,10 +3,12 @@
 import type { ArchiveServices } from "../../archive/archive.ts";
 import { isError } from "../../archive/captures/capture-choice.ts";
 import { originsStartingWith } from "../../archive/captures/captured-origins.ts";
+import { isNote } from "../../archive/captures/record-class.ts";
 import { surt } from "../../archive/captures/surt.ts";
 import { type AccessScope, isVisible, visibleTimes } from "../../archive/catalog/access.ts";
 import type { CaptureIndex } from "../../archive/catalog/capture-index.ts";
 import type { AllTimesInput } from "../../archive/catalog/capture-times.ts";
+import { withoutNotes } from "../../archive/catalog/notes.ts";
 import type { CaptureReader, StoredCapture } from "../../archive/catalog/stored-capture.ts";
 import type { FileIntegrity } from "../../archive/integrity/file-integrity.ts";
 import { preferringIntact } from "../../archive/integrity/intact-captures.ts";
@@ -45,13 +47,16 @@ type ScopeOf = (collection: string) => AccessScope | undefined;
 interface Reading {
   readonly captures: CaptureReader;
   readonly scope: AccessScope;
+  /** Set if several collections are read as one. */
+  readonly isJoined?: true;
 }
 
 export function captureServices(
   parts: Parts,
   scopeOf: ScopeOf,
 ): Pick<ArchiveServices, "cdx" | "captures" | "captureLists" | "fileCaptures" | "origins" | "missingResources"> {
-  const reading = (view: View) => readingOf(parts.index, scopeOf, view);
+  const shownIndex = withoutNotes(parts.index);
+  const reading = (view: View) => readingOf(view.withNotes ? parts.index : shownIndex, scopeOf, view);
   const held = { captures: captureService(parts, reading), captureLists: listService(parts.index, reading) };
   const cdx = cdxService(reading);
   const shown = shownCaptures({ ...held, cdx }, parts);
@@ -87,7 +92,7 @@ async function* capturesOfFile(
   if (sequence === undefined) return;
   for (let skip = 0; ; skip += CAPTURES_PER_CALL) {
     const found = await index.read("blobCaptures", { sequence, skip, limit: CAPTURES_PER_CALL }, signal);
-    yield* found.map((capture) => listed({ ...capture, collection }));
+    yield* found.filter((capture) => !isNote(capture)).map((capture) => listed({ ...capture, collection }));
     if (found.length < CAPTURES_PER_CALL) return;
   }
 }
@@ -120,7 +125,7 @@ function readingOf(index: CaptureReader, scopeOf: ScopeOf, view: View): Reading 
   const { name } = view;
   if (view.collections[0] !== name) {
     const scopes = view.collections.flatMap((name) => scopeOf(name) ?? []);
-    return { captures: joinCaptures(index, scopes), scope: openScope(view.name) };
+    return { captures: joinCaptures(index, scopes), scope: openScope(view.name), isJoined: true };
   }
   const scope = scopeOf(name);
   if (scope === undefined) throw new CdxError("COLLECTION_UNKNOWN", { collection: name });
@@ -184,12 +189,12 @@ const TIMES_PER_CALL = 25_000;
 /** The times of the visible captures of a key, oldest first, in batches. */
 async function* timesOf(
   index: CaptureIndex,
-  { captures, scope }: Reading,
+  { captures, scope, isJoined }: Reading,
   urlkey: string,
   signal: AbortSignal,
 ): AsyncGenerator<Float64Array, void> {
   // The index alone does not show which records several collections share.
-  if (captures !== index || isPost(urlkey)) {
+  if (isJoined || isPost(urlkey)) {
     const range = { keyFrom: urlkey, keyTo: undefined, timeFrom: undefined, timeTo: undefined, descending: false };
     for await (const batch of captures.scan(scope.name, range, signal))
       yield Float64Array.from(

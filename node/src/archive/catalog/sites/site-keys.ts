@@ -2,6 +2,7 @@
  * What an entry in a list of sites stands for: a host, or a path on it with everything below. Like all sort keys, that
  * of a site ignores the scheme, `www.`, case and a trailing slash. Pure.
  */
+import { type ClassifiedFields, classOf, isHtml } from "../../captures/record-class.ts";
 import { surt } from "../../captures/surt.ts";
 import type { SiteSummary } from "../../services/site-summaries.ts";
 import { type KeyRange, keysBeginning } from "../key-ranges.ts";
@@ -9,23 +10,23 @@ import { type KeyRange, keysBeginning } from "../key-ranges.ts";
 /** People copy a site's address from the browser, which often shows the file name of its start page. */
 const START_PAGE = /(?<=\/)(?:index|default)\.(?:s?html?|php|aspx?|jsp)$/i;
 
-/** A site of which another site only embeds an image or a script is not archived. */
-const DOCUMENT = /^(?:text\/html|application\/xhtml\+xml|application\/pdf)$/i;
-
 export const withoutStartPage = (url: string): string => (url.includes("?") ? url : url.replace(START_PAGE, ""));
 
 export const siteKeyOf = (url: string): string => surt(withoutStartPage(url));
 
-/** @param mime - of the first successful capture of `urlkey` that is not a revisit */
-export function isPageOf(key: string, urlkey: string, mime: string): boolean {
-  // Crawlers fetch robots.txt wherever they go, and many servers answer with a page.
-  return urlkey === key || (DOCUMENT.test(mime) && !urlkey.endsWith(")/robots.txt"));
+/**
+ * The format of a page that counts for its site; `undefined` for any other record. A site of which another site only
+ * embeds a file is not archived, and many such files claim to be plain text.
+ */
+export function sitePageFormat(record: ClassifiedFields): "html" | "pdf" | undefined {
+  if (classOf(record) !== "page") return undefined;
+  if (isHtml(record.mime)) return "html";
+  return record.mime.toLowerCase() === "application/pdf" ? "pdf" : undefined;
 }
 
-/** @param type - of the WARC record */
-export function isSuccess(type: string, status: number): boolean {
-  if (type === "metadata") return false;
-  return (status >= 200 && status < 300) || (status === 304 && type === "revisit");
+/** @param first - the first capture of its key that has content and is not a revisit */
+export function isPageOf(key: string, first: ClassifiedFields & { readonly urlkey: string }): boolean {
+  return first.urlkey === key || sitePageFormat(first) !== undefined;
 }
 
 /** In ascending order. `/blog` does not include `/blogroll`, and a URL with a query stands only for itself. */

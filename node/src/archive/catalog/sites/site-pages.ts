@@ -2,15 +2,17 @@
  * Finds the pages of sites in the catalog. It seeks from key to key, so a page with thousands of captures costs no more
  * than one with a single capture. Hidden captures do not count against the limits: otherwise `more` would reveal them.
  */
+
 import type { DatabaseSync } from "node:sqlite";
 import { timestampText } from "../../../contract/timestamp.ts";
 import { COVERAGE } from "../../../protocol/coverage-messages.ts";
+import { type ClassifiedFields, isContent } from "../../captures/record-class.ts";
 import type { PageCapture, SiteSummary } from "../../services/site-summaries.ts";
 import { prepared } from "../../storage/database.ts";
 import { ALL_TIMES } from "../../withdrawals/hidden-captures.ts";
 import { type AccessScope, isVisible } from "../access.ts";
 import type { KeyRange } from "../key-ranges.ts";
-import { isPageOf, isSuccess, rangesOfSite, summaryOf } from "./site-keys.ts";
+import { isPageOf, rangesOfSite, summaryOf } from "./site-keys.ts";
 
 /** For one site in one collection. */
 const MAX_PAGES = 1_000;
@@ -23,17 +25,15 @@ const HIDDEN_RUN = 200;
 
 const FROM = "FROM captures t INDEXED BY captures_by_key WHERE collection = ?";
 const NEXT_KEY = `SELECT urlkey ${FROM} AND urlkey >= ? AND urlkey < ? ORDER BY urlkey LIMIT 1`;
-const VERSIONS = `SELECT timestamp, mime, status, type, blob ${FROM} AND urlkey = ? AND timestamp <= ? AND method IS NULL`;
+const VERSIONS = `SELECT timestamp, url, mime, status, type, blob ${FROM} AND urlkey = ? AND timestamp <= ? AND method IS NULL`;
 const ORDERED = {
   oldest: `${VERSIONS} ORDER BY timestamp, id`,
   newest: `${VERSIONS} ORDER BY timestamp DESC, id DESC`,
 };
 
-interface Version {
+interface Version extends ClassifiedFields {
   readonly urlkey: string;
   readonly timestamp: string;
-  readonly mime: string;
-  readonly isRevisit: boolean;
   readonly blob: number;
 }
 
@@ -123,8 +123,8 @@ class SiteWalk {
 
   /** A revisit does not record the type of its content, so the first full capture decides. */
   #isPage(urlkey: string): boolean {
-    for (const { mime, isRevisit } of this.#successes(urlkey, "oldest")) {
-      if (!isRevisit) return isPageOf(this.#site, urlkey, mime);
+    for (const version of this.#successes(urlkey, "oldest")) {
+      if (version.type !== "revisit") return isPageOf(this.#site, version);
     }
     return false;
   }
@@ -138,7 +138,7 @@ class SiteWalk {
     }
   }
 
-  /** The visible captures of a key that are neither errors nor redirects. */
+  /** The visible captures of a key that have content. */
   *#successes(urlkey: string, first: keyof typeof ORDERED): Generator<Version, void> {
     const { id, scope } = this.#source;
     const rows = prepared(this.#database, ORDERED[first]).iterate(id, urlkey, Number(scope.cutoff ?? ALL_TIMES.timeTo));
@@ -148,9 +148,16 @@ class SiteWalk {
       this.#read += 1;
       this.isCut ||= this.#read > MAX_READ;
       if (this.isCut) return;
-      const type = String(row["type"]);
-      if (!isSuccess(type, Number(row["status"] ?? 200))) continue;
-      yield { urlkey, timestamp, mime: String(row["mime"]), isRevisit: type === "revisit", blob: Number(row["blob"]) };
+      const version = {
+        urlkey,
+        timestamp,
+        type: String(row["type"]),
+        url: String(row["url"]),
+        mime: String(row["mime"]),
+        status: Number(row["status"] ?? 200),
+        blob: Number(row["blob"]),
+      };
+      if (isContent(version)) yield version;
     }
   }
 
