@@ -15,6 +15,7 @@ import {
   hostLimits,
   ignoreRobots,
   interact,
+  linkedPages,
   politeness,
   readOnlyPosts,
   scope,
@@ -85,6 +86,13 @@ const SPEC_RULES: readonly CelRule[] = [
     rule: "!has(self.timeZone) || !has(self.join)",
     message: "with join, the owner of the campaign decides the schedule; remove timeZone",
     fieldPath: ".timeZone",
+    reason: "FieldValueForbidden",
+  }),
+  cel({
+    id: "crawl-object-linked-pages-without-join",
+    rule: "!has(self.linkedPages) || !has(self.join)",
+    message: "with join, the owner of the campaign decides the scope; remove linkedPages",
+    fieldPath: ".linkedPages",
     reason: "FieldValueForbidden",
   }),
   cel({
@@ -230,6 +238,7 @@ export const CrawlSpecSchema = object(
       ),
       scope,
       depth,
+      linkedPages,
       exclude: excludedUrls,
       limits: crawlLimits,
       hostLimits,
@@ -237,7 +246,7 @@ export const CrawlSpecSchema = object(
       schedule: cron(cronRule("crawl-object-schedule", "schedule"), {
         description: "When to crawl, in `timeZone`.",
         absent:
-          "Once. A crawl at one archive starts again when its seeds, scope, depth, collection, `browser` or `session` change; a campaign fetches only new sites.",
+          "Once. A crawl at one archive starts again when its seeds, scope, depth, collection, `linkedPages`, `browser` or `session` change; a campaign fetches only new sites.",
       }),
       timeZone: timeZone("crawl-object-time-zone", "timeZone"),
       suspend: boolean({ description: "Pauses the crawl and its schedule.", absent: "false." }),

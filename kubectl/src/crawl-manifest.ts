@@ -7,6 +7,7 @@ export const CRAWL_OPTIONS = {
   archive: { ...TEXT, multiple: true },
   scope: TEXT,
   depth: TEXT,
+  "linked-pages": { type: "boolean" },
   "max-pages": TEXT,
   browser: { type: "boolean" },
   session: TEXT,
@@ -18,6 +19,7 @@ type TextOption = "scope" | "depth" | "max-pages" | "session" | "schedule" | "ti
 
 export interface CrawlOptions extends Readonly<Partial<Record<TextOption, string | undefined>>> {
   readonly archive?: readonly string[] | undefined;
+  readonly "linked-pages"?: boolean | undefined;
   readonly browser?: boolean | undefined;
 }
 
@@ -38,6 +40,7 @@ export function crawlManifest(urls: readonly string[], options: CrawlOptions, ar
     seeds,
     scope: scopeOf(options.scope),
     ...(depth !== undefined && { depth }),
+    ...(options["linked-pages"] === true && { linkedPages: true }),
     ...(pages !== undefined && { limits: { pages } }),
     ...(browser === true && { browser }),
     ...(session !== undefined && { session }),

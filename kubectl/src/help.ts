@@ -11,6 +11,7 @@ in the cluster:
   crawl URL... [-c NAME] [--follow]  creates a Crawl; --follow: shows its progress until it ends;
                                      --archive NAME: where it runs, repeated for a campaign;
                                      --scope page|prefix|host|domain, default: page; --depth N;
+                                     --linked-pages: also those one link outside the scope;
                                      --max-pages N; --browser; --session NAME; --schedule CRON;
                                      --time-zone NAME; --name NAME; --dry-run: only prints the Crawl
   import ARCHIVE pywb CLAIM[/DIR]    prints the ArchiveNode with the collections of a pywb installation

@@ -7,6 +7,7 @@ import {
   hostLimits,
   ignoreRobots,
   interact,
+  linkedPages,
   politeness,
   readOnlyPosts,
   scope,
@@ -73,6 +74,7 @@ export const crawl = mapList(
         collection: intoCollection,
         scope,
         depth,
+        linkedPages,
         limits: crawlLimits,
         hostLimits,
         politeness,
@@ -99,7 +101,7 @@ export const crawl = mapList(
         schedule: cron(cronRule("crawl-schedule", "crawl[].schedule"), {
           description: "When to crawl, in `timeZone`.",
           absent:
-            "Once, and again when the seeds, the scope, the depth, the collection, `browser`, `session` or `share` change.",
+            "Once, and again when the seeds, the scope, the depth, the collection, `linkedPages`, `browser`, `session` or `share` change.",
         }),
         timeZone: timeZone("crawl-time-zone", "crawl[].timeZone"),
         browser: boolean({
@@ -119,7 +121,7 @@ export const crawl = mapList(
         share: enumOf(
           {
             description:
-              "`Federation`: the sites are divided among the trusted peers that have the same crawl, that is, the same collection, seeds, scope, depth, schedule and time zone.",
+              "`Federation`: the sites are divided among the trusted peers that have the same crawl, that is, the same collection, seeds, scope, depth, `linkedPages`, schedule and time zone.",
             absent: "`Local`: the node crawls all sites.",
           },
           ["Local", "Federation"],

@@ -103,6 +103,11 @@ export const steps = (id: string, field: string) =>
     { maxItems: 32 },
   );
 
+export const linkedPages = boolean({
+  description: "Also capture the pages and documents one link outside the scope.",
+  absent: "false.",
+});
+
 export const interact = boolean({
   description:
     "With `browser`: try the search, menus, tabs and other controls of pages, to record what they load on first use.",

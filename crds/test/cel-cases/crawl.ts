@@ -66,6 +66,10 @@ export const CRAWL_CASES: Readonly<Record<string, RuleCases>> = {
     { owner: crawl({ timeZone: "UTC" }) },
     { participant: { ...PLACE, ...JOIN, timeZone: "UTC" } },
   ),
+  "crawl-object-linked-pages-without-join": cases(
+    { owner: crawl({ linkedPages: true }) },
+    { participant: { ...PLACE, ...JOIN, linkedPages: true } },
+  ),
   "crawl-object-posts-without-join": cases(
     { owner: crawl({ readOnlyPosts: ["https://example.org/list"] }) },
     { participant: { ...PLACE, ...JOIN, readOnlyPosts: ["https://example.org/list"] } },

@@ -74,6 +74,8 @@ const AdminSettingsSchema = Type.Object({
   problems: Type.Array(Type.String()),
   /** Absent on older nodes, which read the schedules of crawls, sources and backups in UTC. */
   hasTimeZones: Type.Optional(Type.Boolean()),
+  /** Absent in releases that ignore `linkedPages` of a crawl. */
+  hasLinkedPages: Type.Optional(Type.Boolean()),
 });
 export type AdminSettings = Static<typeof AdminSettingsSchema>;
 

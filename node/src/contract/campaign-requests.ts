@@ -28,7 +28,7 @@ export const SeedChangeSchema = Type.Object({
 });
 
 const CLOSED = { additionalProperties: false } as const;
-const { exclude, browser, interact, networks } = CrawlConfigSchema.properties;
+const { exclude, linkedPages, browser, interact, networks } = CrawlConfigSchema.properties;
 const { capacity, leaseSeconds } = CampaignSettingSchema.properties;
 const limit = (description: string) => Type.Optional(Type.Integer({ minimum: 1, description }));
 const removableLimit = (description: string) =>
@@ -47,6 +47,7 @@ export const OptionsSchema = Type.Object(
     exclude,
     schedule: text(128, "Cron with five fields. `null`: it runs once."),
     timeZone: text(64, "IANA name, such as `Europe/Berlin`, for `schedule`. `null`: UTC."),
+    linkedPages,
     browser,
     interact,
     hostLimits: Type.Optional(

@@ -14,8 +14,12 @@ export const REQUEST_LIMITS = {
 } as const;
 
 /** A user probably waits for the copy of a single page. */
-export function isSinglePage({ scope, seeds }: Pick<CrawlConfig, "scope" | "seeds">): boolean {
-  return scope === "Page" && seeds.length === 1;
+export function isSinglePage({
+  scope,
+  seeds,
+  linkedPages,
+}: Pick<CrawlConfig, "scope" | "seeds" | "linkedPages">): boolean {
+  return scope === "Page" && seeds.length === 1 && linkedPages !== true;
 }
 
 interface LastRun {

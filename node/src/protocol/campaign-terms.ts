@@ -10,6 +10,7 @@ const IS_WIDER: Readonly<Record<keyof CampaignTerms, (before: CampaignTerms, aft
   collection: (before, after) => after.collection !== before.collection,
   scope: (before, after) => SCOPES.indexOf(after.scope) > SCOPES.indexOf(before.scope),
   depth: (before, after) => isHigher(before.depth, after.depth),
+  linked_pages: (before, after) => before.linked_pages !== true && after.linked_pages === true,
   exclude: ({ exclude = [] }, after) => exclude.some((pattern) => after.exclude?.includes(pattern) !== true),
   steps: (before, { steps = [] }) => steps.length > 0 && !isDeepStrictEqual(steps, before.steps),
   interact: (before, after) => before.interact === false && after.interact !== false,

@@ -50,6 +50,8 @@ const TermsSchema = Type.Object({
   collection: Type.String(NAME),
   scope: Type.Enum(["Page", "Prefix", "Host", "Domain"]),
   depth,
+  /** Left out unless true, because versions without it take no part in a campaign that has it. */
+  linked_pages: Type.Optional(Type.Boolean()),
   exclude,
   steps,
   /** Present only if controls are not tried, so that participants which do not know it can take part otherwise. */

@@ -27,8 +27,15 @@ export const SharedCrawlSchema = Type.Object({
 });
 export type SharedCrawl = Static<typeof SharedCrawlSchema>;
 
-export function campaignOf({ collection, seeds, scope, depth, schedule, timeZone }: CrawlConfig): string {
+export function campaignOf({ collection, seeds, scope, depth, linkedPages, schedule, timeZone }: CrawlConfig): string {
   const zone = zoneOf({ schedule, timeZone });
-  const same = { collection, seeds: seeds.toSorted(), scope, depth: depth ?? null, schedule: schedule ?? null };
+  const same = {
+    collection,
+    seeds: seeds.toSorted(),
+    scope,
+    depth: depth ?? null,
+    schedule: schedule ?? null,
+    ...(linkedPages === true && { linked_pages: true }),
+  };
   return hash("sha256", `asfp-v1/crawl\n${canonicalJson(zone === undefined ? same : { ...same, time_zone: zone })}`);
 }

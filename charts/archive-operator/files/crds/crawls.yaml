@@ -242,6 +242,9 @@ spec:
                   minimum: 0
                   maximum: 1000
                   description: "Maximum number of links followed from a seed. Absent: No limit."
+                linkedPages:
+                  type: boolean
+                  description: "Also capture the pages and documents one link outside the scope. Absent: false."
                 exclude:
                   type: array
                   maxItems: 100
@@ -331,7 +334,7 @@ spec:
                   minLength: 6
                   maxLength: 128
                   pattern: ^(@[a-z]+|[-0-9A-Za-z*/,?#]+( +[-0-9A-Za-z*/,?#]+){4})$
-                  description: "When to crawl, in `timeZone`. Absent: Once. A crawl at one archive starts again when its seeds, scope, depth, collection, `browser` or `session` change; a campaign fetches only new sites."
+                  description: "When to crawl, in `timeZone`. Absent: Once. A crawl at one archive starts again when its seeds, scope, depth, collection, `linkedPages`, `browser` or `session` change; a campaign fetches only new sites."
                   x-kubernetes-validations:
                     - rule: self.matches('^(@(hourly|daily|midnight|weekly|monthly|yearly|annually)|(?i:([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L))(,([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L)))*))$')
                       message: schedule must have minute (0-59), hour (0-23), day of month (1-31), month (1-12) and day of week (0-7), as in 30 2 * * *, or one of @hourly @daily @weekly @monthly @yearly
@@ -616,6 +619,10 @@ spec:
                 - rule: "!has(self.timeZone) || !has(self.join)"
                   message: with join, the owner of the campaign decides the schedule; remove timeZone
                   fieldPath: .timeZone
+                  reason: FieldValueForbidden
+                - rule: "!has(self.linkedPages) || !has(self.join)"
+                  message: with join, the owner of the campaign decides the scope; remove linkedPages
+                  fieldPath: .linkedPages
                   reason: FieldValueForbidden
                 - rule: "!has(self.readOnlyPosts) || !has(self.join)"
                   message: with join, no POST addresses can be allowed; remove readOnlyPosts

@@ -19,7 +19,10 @@ const listOf = (typed: readonly string[]) => (typed.length === 0 ? undefined : t
 type Typed<Text extends string, Switch extends string> = Partial<Record<Text, string | undefined>> &
   Partial<Record<Switch, string | boolean | undefined>>;
 type TypedOptions = TypedLimits &
-  Typed<"scope" | "schedule" | "timeZone" | "session" | "capacity" | "lease" | "group", "browser" | "skipControls"> & {
+  Typed<
+    "scope" | "schedule" | "timeZone" | "session" | "capacity" | "lease" | "group",
+    "linkedPages" | "browser" | "skipControls"
+  > & {
     readonly exclude: readonly string[];
   };
 
@@ -43,6 +46,7 @@ export function optionsOf(input: TypedOptions): Options {
     timeZone: orNull(input.timeZone),
     session: orNull(input.session),
     group: orNull(input.group),
+    linkedPages: switchOf(input.linkedPages),
     browser: switchOf(input.browser),
     interact: skipsControls === undefined ? undefined : !skipsControls,
     capacity: capacityOf(input.capacity),

@@ -113,6 +113,7 @@ function termFacts(terms: CampaignTerms) {
     scope: `${scope.toLowerCase()}${depth === undefined ? "" : `, depth ${depth}`}`,
     excluded: exclude?.join("  "),
     steps: steps?.length ? JSON.stringify(steps) : undefined,
+    "linked pages": terms.linked_pages === true ? "one link outside the scope" : undefined,
     controls: interact === false ? "not tried" : undefined,
     schedule,
     "time zone": terms.time_zone,

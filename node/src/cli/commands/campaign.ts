@@ -91,6 +91,7 @@ export const COMMANDS: Commands = {
       ...SEEDS,
       "--invite PEER...": "A trusted peer that may take part: its node id or name.",
       "--collection NAME": "Collection in which to store the files. Default: the node's first collection.",
+      "--linked-pages": "Also capture the pages and documents one link outside the scope.",
       "--browser": "Open all pages in Chromium. Only participants with a browser get sites.",
       "--skip-controls": "In a browser, do not try the search, menus, tabs and other controls of pages.",
       "--private-networks":
@@ -204,6 +205,7 @@ export const COMMANDS: Commands = {
       "`--exclude`, `--schedule`, `--time-zone`, `--session`, `--max-pages`, `--max-size` or `--max-time`.",
     operands: ["NAME"],
     options: {
+      "--linked-pages BOOLEAN": "`true`: also capture the pages and documents one link outside the scope.",
       "--browser BOOLEAN": "`true`: open all pages in Chromium.",
       "--skip-controls BOOLEAN": "`true`: in a browser, do not try the controls of pages.",
       ...OPTIONS,

@@ -50,6 +50,7 @@ const CRAWL = {
     "--scope SCOPE":
       "Links to follow: `page` for none, `prefix` for those below the folder of the URL, `host`, or `domain`. " +
       "Default: `page`.",
+    "--linked-pages": "Also capture the pages and documents one link outside the scope.",
     "--depth N": "Follow at most this many links from a URL. Default: no limit.",
     "--max-pages N": "End after this many pages, such as `500` or `20k`, and those in progress. Default: 10,000.",
     "--max-size SIZE": "End after receiving this much, such as `500MB` or `2GiB`. Default: `10GiB`.",
@@ -236,6 +237,7 @@ function settingsOf(input: Input<typeof CRAWL>): Omit<CrawlInput, "seed"> {
   return {
     scope: scopeOf(scope),
     browser,
+    ...(input.linkedPages && { linkedPages: true }),
     ...(input.skipControls && { interact: false }),
     ...(input.readOnlyPost.length > 0 && { readOnlyPosts: input.readOnlyPost }),
     ...given({ collection, session }),

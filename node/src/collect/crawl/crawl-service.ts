@@ -29,8 +29,15 @@ export const Schedule = Type.Optional(Type.String({ maxLength: 128, description:
 export const CrawlRequestSchema = Type.Object({
   seed: Seed,
   moreSeeds: Type.Optional(Type.Array(Seed)),
-  ...Type.Pick(CrawlConfigSchema, ["credentials", "depth", "browser", "interact", "readOnlyPosts", "hostLimits"])
-    .properties,
+  ...Type.Pick(CrawlConfigSchema, [
+    "credentials",
+    "depth",
+    "linkedPages",
+    "browser",
+    "interact",
+    "readOnlyPosts",
+    "hostLimits",
+  ]).properties,
   scope: Type.Optional(
     Type.Enum(["Page", "Prefix", "Host", "Domain"], {
       description: "Which links are followed. Default: none (`Page`)",

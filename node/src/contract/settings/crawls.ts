@@ -63,11 +63,18 @@ export const CrawlConfigSchema = Type.Object({
   depth: Type.Optional(
     Type.Integer({ minimum: 0, description: "Maximum number of links from a seed.", "x-absent": "no limit" }),
   ),
+  linkedPages: Type.Optional(
+    Type.Boolean({
+      description: "Also capture the pages and documents one link outside the scope.",
+      "x-absent": "`false`",
+    }),
+  ),
   schedule: Type.Optional(
     Type.String({
       ...SCHEDULE,
       description: "When to crawl: cron with five fields.",
-      "x-absent": "once, and again when seeds, scope, depth, collection, `browser`, `session` or `share` change",
+      "x-absent":
+        "once, and again when seeds, scope, depth, collection, `linkedPages`, `browser`, `session` or `share` change",
     }),
   ),
   timeZone: ScheduleZoneSchema,

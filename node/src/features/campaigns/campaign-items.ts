@@ -79,6 +79,7 @@ export function termText(name: keyof CampaignTerms, terms: CampaignTerms, langua
     collection: () => collection,
     scope: () => scopes[scope],
     depth: () => depth,
+    linked_pages: () => (terms.linked_pages === true ? CRAWL_TEXTS[language].crawl.yes : undefined),
     exclude: () => codes(exclude),
     steps: () => codes(steps.map((step) => JSON.stringify(step))),
     interact: () => (terms.interact === false ? CRAWL_TEXTS[language].crawl.no : undefined),

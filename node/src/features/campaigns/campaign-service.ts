@@ -17,6 +17,7 @@ export type SeedChange = ValueOf<typeof SeedChangeSchema>;
 type CrawlFields =
   | "scope"
   | "depth"
+  | "linkedPages"
   | "exclude"
   | "schedule"
   | "timeZone"

@@ -93,6 +93,7 @@ ${inputField({ name: "delay", label: t.delay, attributes: html`required ${SECOND
 ${capacityField(values, language)}${sessionField(form, language)}
 ${form.isAdministrator ? checkboxField({ name: "private", label: labels.private }, values) : undefined}`;
   return html`${groupField(form, language)}${selectField({ name: "scope", label: labels.scope }, Object.entries(scopes), values)}
+${checkboxField({ name: "linkedPages", label: labels.linkedPages }, values)}
 ${checkboxField({ name: "browser", label: labels.browser }, values)}
 ${checkboxField({ name: "skipControls", label: labels.skipControls }, values)}
 ${scheduleFields(values, language)}${folded(form, more, language)}`;

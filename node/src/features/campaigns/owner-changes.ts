@@ -18,14 +18,15 @@ export function withoutUndefined<T extends object>(value: T): { [K in keyof T]: 
 
 /** @throws {CampaignError} `CAMPAIGN_INVALID` */
 export function withOptions(crawl: CrawlConfig, options: CampaignOptions, nowMs: number): CrawlConfig {
-  const { scope, browser, interact, networks, delayMs, hostLimits, capacity, leaseSeconds, exclude } = options;
+  const { scope, linkedPages, browser, interact, networks, delayMs, hostLimits, capacity, leaseSeconds, exclude } =
+    options;
   const { depth, session, schedule, timeZone } = { ...crawl, ...options };
   const { depth: _depth, session: _session, ...others } = crawl;
   const { group } = { ...crawl.campaign, ...options };
   const { group: _group, ...campaign } = crawl.campaign ?? {};
   const next = {
     ...others,
-    ...withoutUndefined({ scope, browser, interact, networks, delayMs, hostLimits, depth, session }),
+    ...withoutUndefined({ scope, linkedPages, browser, interact, networks, delayMs, hostLimits, depth, session }),
     limits: { ...crawl.limits, ...withoutUndefined(options.limits ?? {}) },
     campaign: { ...campaign, ...withoutUndefined({ capacity, leaseSeconds, group }) },
   } as CrawlConfig;

@@ -85,6 +85,7 @@ export const de: typeof en = {
     collection: "Sammlung beim Eigentümer",
     scope: "Umfang",
     depth: "Maximale Linktiefe",
+    linked_pages: "Verlinkte Seiten außerhalb des Umfangs",
     exclude: "Ausgeschlossene URL-Muster",
     steps: "Schritte im Browser",
     interact: "Bedienelemente ausprobieren",

@@ -94,6 +94,7 @@ export const en = {
     collection: "Collection at the owner",
     scope: "Scope",
     depth: "Maximum link depth",
+    linked_pages: "Linked pages outside the scope",
     exclude: "Excluded URL patterns",
     steps: "Steps in the browser",
     interact: "Try the controls of pages",

@@ -68,6 +68,7 @@ export function optionValues(crawl: CrawlConfig): FormValues {
   const { scope, browser, depth, exclude = [], hostLimits, delayMs, campaign, session } = crawl;
   return {
     ...{ scope, depth, session, browser: ticked(browser), private: ticked(reachesPrivate(crawl)) },
+    linkedPages: ticked(crawl.linkedPages),
     skipControls: ticked(crawl.interact === false),
     ...scheduleValues(crawl),
     ...limitValues(crawl.limits),
@@ -89,6 +90,7 @@ export function typedOptions(fields: TypedValues, present?: CrawlConfig): Option
   const { pages = null, bytes = null, seconds = null } = typedLimits(fields);
   return checked(OptionsSchema, {
     scope,
+    linkedPages: fields["linkedPages"] !== undefined,
     browser: fields["browser"] !== undefined,
     interact: fields["skipControls"] === undefined,
     schedule: schedule === "custom" ? cron.trim() : (preset ?? null),

@@ -108,6 +108,7 @@ function commonFields(form: CrawlForm, language: Language): Html {
   return html`${selectField({ name: "scope", label: t.scope }, Object.entries(scopes), values)}
 ${selectField({ name: "collection", label: t.collection }, named(collections), values)}
 ${sessions.length === 0 ? undefined : selectField(session, [["", none], ...named(sessions)], values)}
+${checkboxField({ name: "linkedPages", label: t.linkedPages }, values)}
 ${checkboxField({ name: "browser", label: t.browser }, values)}
 ${checkboxField({ name: "skipControls", label: t.skipControls }, values)}
 ${isAdministrator ? checkboxField({ name: "private", label: t.private }, values) : undefined}`;

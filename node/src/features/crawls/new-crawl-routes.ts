@@ -43,6 +43,7 @@ const CommonFields = {
   /** Empty: none. */
   session: Type.String({ default: "" }),
   /** Checkboxes. */
+  linkedPages: Type.Optional(Type.String()),
   browser: Type.Optional(Type.String()),
   skipControls: Type.Optional(Type.String()),
   private: Type.Optional(Type.String()),
@@ -182,6 +183,7 @@ function valuesOf(settings: CrawlSettings): FormValues {
     scope,
     collection,
     session,
+    linkedPages: settings.linkedPages === true ? "on" : undefined,
     browser: browser === true ? "on" : undefined,
     skipControls: settings.interact === false ? "on" : undefined,
     private: networks === "public" ? undefined : "on",
@@ -216,6 +218,7 @@ function requestOf(form: Static<TObject<typeof CommonFields>>, urls: readonly st
     moreSeeds,
     scope: form.scope,
     collection: form.collection,
+    linkedPages: form.linkedPages !== undefined,
     browser: form.browser !== undefined,
     interact: form.skipControls === undefined,
     session: form.session === "" ? undefined : form.session,

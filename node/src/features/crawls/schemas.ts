@@ -15,6 +15,7 @@ export const SHOWN_SETTINGS = [
   "seedsFile",
   "scope",
   "depth",
+  "linkedPages",
   "schedule",
   "timeZone",
   "browser",

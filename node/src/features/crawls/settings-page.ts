@@ -45,6 +45,7 @@ function overview(settings: CrawlConfig, language: Language): Html {
     row(labels.scope, scopes[scope]),
     row(labels.collection, html`<a href="${collectionPath(collection)}">${collection}</a>`),
     row(labels.depth, depth),
+    row(t.linkedPages, settings.linkedPages === true ? t.yes : undefined),
     row(t.limits, t.limitsOf(limits.pages, limits.bytes, limits.seconds / 3_600)),
     row(t.browser, browser === true ? withBrowser : t.no),
     row(
@@ -73,7 +74,7 @@ ${crawl.isOver ? form("delete", undefined, t.delete, t.deleteHint) : undefined}<
 function definition(settings: CrawlConfig, { kind, archive }: CollectionOwner, language: Language): Html {
   const t = CRAWL_TEXTS[language].crawl;
   const { name, collection, seeds, seedsFile, scope, depth, schedule, browser, session, exclude } = settings;
-  const { timeZone, interact, readOnlyPosts, networks, suspend } = settings;
+  const { timeZone, linkedPages, interact, readOnlyPosts, networks, suspend } = settings;
   const shownSeeds = seeds.length > 0 && seeds.length <= SHOWN_SEEDS ? seeds : undefined;
   const members = {
     collection,
@@ -81,6 +82,7 @@ function definition(settings: CrawlConfig, { kind, archive }: CollectionOwner, l
     seedsFile,
     scope,
     depth,
+    linkedPages,
     schedule,
     timeZone,
     browser,

@@ -119,6 +119,7 @@ export const de: typeof en = {
     readOnlyPosts: "Erlaubte POST-Adressen",
     readOnlyPostsHint:
       "Eine URL pro Zeile. Im Browser dürfen die Bedienelemente der Seiten POST-Anfragen dorthin senden. Nennen Sie daher nur Adressen, die nichts ändern. Eine URL, die auf / endet, umfasst alle darunter.",
+    linkedPages: "Auch direkt verlinkte Seiten und Dokumente außerhalb des Umfangs erfassen",
     skipControls: "Im Browser keine Suche, Menüs oder anderen Bedienelemente ausprobieren",
     private: "Privates Netzwerk des Archivs erlauben. Wer die Sammlung lesen darf, sieht diese Inhalte.",
     ownProxy: "Anderen Proxy verwenden",
@@ -311,6 +312,7 @@ export const de: typeof en = {
     limitsOf: (pages, bytes, hours) =>
       `${count(pages, "Seite", "Seiten")}, ${size(bytes)}, ${count(hours, "Stunde", "Stunden")}`,
     browser: "Browser",
+    linkedPages: "Verlinkte Seiten außerhalb des Umfangs",
     withoutControls: "Ja, ohne Bedienelemente auszuprobieren",
     yes: "Ja",
     no: "Nein",

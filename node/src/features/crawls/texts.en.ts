@@ -123,6 +123,7 @@ export const en = {
     session: "Saved login",
     sessionHint: "Readers of the collection will see the content behind this login.",
     browser: "Use a browser, for sites that need JavaScript (slower)",
+    linkedPages: "Also capture the pages and documents one link outside the scope",
     skipControls: "In the browser, do not try the search, menus and other controls of pages",
     readOnlyPosts: "Allowed POST addresses",
     readOnlyPostsHint:
@@ -317,6 +318,7 @@ export const en = {
     limitsOf: (pages: number, bytes: number, hours: number) =>
       `${count(pages, "page", "pages")}, ${size(bytes)}, ${count(hours, "hour", "hours")}`,
     browser: "Browser",
+    linkedPages: "Linked pages outside the scope",
     withoutControls: "Yes, without trying controls",
     yes: "Yes",
     no: "No",

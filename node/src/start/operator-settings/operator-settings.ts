@@ -37,6 +37,7 @@ export async function openOperatorSettings(
       .slice(0, REPORTED.problems)
       .map((problem) => problem.slice(0, REPORTED.chars)),
     hasTimeZones: true,
+    hasLinkedPages: true,
   });
   return { delivered, watched: delivered === undefined ? [] : [delivered.watched], report };
 }

@@ -81,13 +81,20 @@ function groupRefusal(facts: FactBoard, node: ArchiveNode, group: string): Crawl
   return { reason: "NotTrusted", message: `ArchiveNode ${name} is not a member of a group ${group}` };
 }
 
-/** @param when - the schedule that the archive has to follow */
-function releaseRefusal(facts: FactBoard, key: string, name: string, when: Scheduled): CrawlRefusal | undefined {
+/** @param spec - what the archive has to follow */
+function releaseRefusal(
+  facts: FactBoard,
+  key: string,
+  name: string,
+  spec: Scheduled & { readonly linkedPages?: boolean },
+): CrawlRefusal | undefined {
   const answers = [...facts.of("pod", key).values()].flatMap((pod) => (pod.state === "answered" ? pod.status : []));
   const hasCrawls = answers.length === 0 || answers.some(({ settings }) => settings !== undefined);
-  const ignoresZone = zoneOf(when) !== undefined && answers.some(({ settings }) => settings?.hasTimeZones !== true);
-  if (hasCrawls && !ignoresZone) return undefined;
-  const effect = hasCrawls ? ", which follows spec.schedule in UTC" : "";
+  const ignoresZone = zoneOf(spec) !== undefined && answers.some(({ settings }) => settings?.hasTimeZones !== true);
+  const ignoresLinks = spec.linkedPages === true && answers.some(({ settings }) => settings?.hasLinkedPages !== true);
+  if (hasCrawls && !ignoresZone && !ignoresLinks) return undefined;
+  const ignored = ignoresZone ? "follows spec.schedule in UTC" : "ignores spec.linkedPages";
+  const effect = hasCrawls ? `, which ${ignored}` : "";
   const message = `ArchiveNode ${name} runs an earlier release${effect}; remove its spec.version and spec.image`;
   return { reason: "ReleaseTooOld", message };
 }

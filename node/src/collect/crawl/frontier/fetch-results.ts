@@ -50,7 +50,10 @@ export class FetchResults {
     return isEndless || this.#copies.isNeedless(target) || this.#sessions.isNeedless(target);
   }
 
-  settle(settled: Settled): void {
+  settle(result: Settled): void {
+    // A linked page leads into no trap, and is no duplicate if it is fetched again within the scope.
+    const settled =
+      result.target.origin === "linked" ? { ...result, fingerprint: undefined, identity: undefined } : result;
     const { target, redirect } = settled;
     this.#recordResponse(settled);
     const isRepeated = this.#isRepeated(settled);

@@ -33,7 +33,7 @@ export function settingsOf(
   nowMs: number,
 ): CrawlSettings {
   const { seed, moreSeeds = [], scope = "Page", browser = false, depth, session, networks, limits } = request;
-  const { hostLimits, delayMs, perHost, interact } = request;
+  const { hostLimits, delayMs, perHost, interact, linkedPages = false } = request;
   const seeds = [...new Set([seed, ...moreSeeds].flatMap(seedsIn))];
   if (seeds.length > REQUEST_LIMITS.seeds) {
     throw invalid(`enter at most ${REQUEST_LIMITS.seeds} URLs, or use seedsFile in the configuration`);
@@ -45,11 +45,12 @@ export function settingsOf(
     scope,
     browser,
     ...(interact === false && { interact }),
+    ...(linkedPages && { linkedPages }),
     ...postsOf(request),
     ...(depth === undefined ? {} : { depth }),
     ...(session === undefined ? {} : { session }),
     limits: { ...DEFAULT_CRAWL_LIMITS, ...limits },
-    ...(isSinglePage({ scope, seeds }) ? LIKE_A_BROWSER : DEFAULT_POLITENESS),
+    ...(isSinglePage({ scope, seeds, linkedPages }) ? LIKE_A_BROWSER : DEFAULT_POLITENESS),
     ...(hostLimits === undefined ? {} : { hostLimits }),
     ...(delayMs === undefined ? {} : { delayMs }),
     ...(perHost === undefined ? {} : { perHost }),

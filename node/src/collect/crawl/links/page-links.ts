@@ -81,7 +81,11 @@ export interface FollowRules {
   readonly isInScope: (url: string) => boolean;
   /** Maximum link distance from a seed. */
   readonly maxDepth: number;
+  /** Whether pages one link outside the scope are taken, at any depth. */
+  readonly linkedPages?: boolean | undefined;
 }
+
+export const NO_PAGES: FollowRules = { isInScope: () => false, maxDepth: 0 };
 
 export async function linksOf(page: FetchedPage, target: Target, following: FollowRules): Promise<PageAnalysis> {
   const moved = redirection(page);
@@ -350,8 +354,12 @@ const isSeed = ({ depth, level }: Target): boolean => depth === 0 && level === 0
 
 /** The linked pages that are followed. */
 function followed(pages: readonly string[], { depth, level }: Target, following: FollowRules): readonly Target[] {
-  if (level > 0 || depth >= following.maxDepth) return [];
-  return pages.filter(following.isInScope).map((url) => ({ url, depth: depth + 1, level: 0, hops: 0 }));
+  if (level > 0) return [];
+  return pages.flatMap((url): Target | [] => {
+    const target = { url, depth: depth + 1, level: 0, hops: 0 };
+    if (following.isInScope(url)) return depth < following.maxDepth ? target : [];
+    return following.linkedPages === true ? { ...target, origin: "linked" } : [];
+  });
 }
 
 function tooDeep(pages: readonly string[], { depth, level }: Target, following: FollowRules): readonly string[] {
@@ -374,7 +382,7 @@ function listedTargets(list: PageList, target: Target, following: FollowRules): 
   return {
     links: [
       ...sitemaps.map((url) => ({ url, depth, level: 0, hops: hops + 1, origin: "sitemap" as const, isListed: true })),
-      ...followed(pages, target, following),
+      ...followed(pages, target, { ...following, linkedPages: false }),
     ],
     tooDeep: tooDeep(pages, target, following),
     omissions: [...omissions, ...omitted("nesting", wanted.length - sitemaps.length)],
@@ -384,16 +392,17 @@ function listedTargets(list: PageList, target: Target, following: FollowRules): 
 function redirected(
   forward: ClientRedirect | undefined,
   target: Target,
-  { isInScope }: FollowRules,
+  { isInScope, linkedPages = false }: FollowRules,
 ): Partial<PageAnalysis> {
   if (forward === undefined) return {};
   const { url, cookies } = forward;
   const { hops, level, origin } = target;
   const isWanted = (origin !== "search" && (level > 0 || origin !== undefined || isSeed(target))) || isInScope(url);
-  const follows = hops < MAX_HOPS && isWanted;
+  const follows = hops < MAX_HOPS && (isWanted || linkedPages);
+  const next: Target = { ...target, url, hops: hops + 1, ...(!isWanted && { origin: "linked" }) };
   return {
     ...(hops < MAX_HOPS ? {} : { problem: "redirect-loop" }),
-    redirect: { target: follows ? { ...target, url, hops: hops + 1 } : undefined, cookies },
+    redirect: { target: follows ? next : undefined, cookies },
     seed: follows && isSeed(target) && origin === undefined ? url : undefined,
   };
 }

@@ -4,6 +4,7 @@ import { fieldOf } from "../../../contract/header-field.ts";
 import type { ResponseHead } from "../../browser/page-recorder.ts";
 import type { FetchedPage } from "../fetch/fetched-page.ts";
 import type { LinkSource, Target } from "../frontier/targets.ts";
+import { NO_PAGES } from "../links/page-links.ts";
 import type { PageReader } from "../links/page-reader.ts";
 import { isHtmlType } from "../links/references.ts";
 import { type Omission, omitted } from "../report/omissions.ts";
@@ -13,8 +14,6 @@ import { crawlableUrl } from "../scope/scope.ts";
 const MAX_LINKS = 200_000;
 /** Responses that are remembered, so that the styles and scripts which all pages share are read once. */
 const MAX_KNOWN = 20_000;
-/** The resources of a resource have no pages to follow. */
-const NO_PAGES = { isInScope: () => false, maxDepth: 0 };
 
 export interface OpenPage {
   readonly target: Target;

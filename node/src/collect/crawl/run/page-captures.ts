@@ -23,6 +23,7 @@ import {
 } from "../frontier/targets.ts";
 import {
   type FollowRules,
+  NO_PAGES,
   type PageAnalysis,
   type Redirect,
   redirection,
@@ -158,10 +159,12 @@ export class PageCaptures {
   }
 
   #following(target: Target): FollowRules {
-    const { scope, depth = Number.POSITIVE_INFINITY } = this.#config;
+    if (target.origin === "linked") return NO_PAGES;
+    const { scope, depth = Number.POSITIVE_INFINITY, linkedPages } = this.#config;
     return {
       isInScope: (url) => this.#scopes.get(target)?.includes(url) === true,
       maxDepth: scope === "Page" ? 0 : depth,
+      linkedPages,
     };
   }
 
@@ -236,6 +239,7 @@ export class PageCaptures {
 
   /** Whether the site no longer accepts the saved session. */
   #hasExpired(page: FetchedPage, target: QueuedTarget, { problem }: Rendered): boolean {
+    if (target.origin === "linked") return false;
     const to = redirection(page);
     // A seed may redirect through the login page and back.
     const isSentToLogin = target.depth > 0 && to !== undefined && isLoginUrl(to);

@@ -12,7 +12,8 @@ export function runDefinition(task: RunSettings): string {
   const { collection, seedsDigest: seedsFile, scope, depth, share, browser, session } = task;
   const seeds = task.seeds.length > LONG_LIST ? hash("sha256", task.seeds.join("\n")) : task.seeds;
   const round = task.round === 0 ? undefined : task.round;
-  return JSON.stringify({ collection, seeds, seedsFile, scope, depth, share, browser, session, round });
+  const linkedPages = task.linkedPages || undefined;
+  return JSON.stringify({ collection, seeds, seedsFile, scope, depth, share, browser, session, round, linkedPages });
 }
 
 /** Seeds and scope may change during the run of a campaign. */

@@ -77,9 +77,10 @@ async function previewSeed(
     if (typeof found === "string") return { seed, url, failure: found, groups: [] };
     const scope = new Scope(settings.scope, seeds);
     for (const added of seedsAfter({ from: seed, to: url, robots: sites.robotsUrl(seed) })) scope.add(added);
+    const isTaken = (link: string) => (scope.includes(link) ? settings.depth !== 0 : settings.linkedPages === true);
     const groupOf = (target: Target): LinkGroup => {
       const { url: link, level, origin } = target;
-      const isFollowed = origin === "entry" || (settings.depth !== 0 && scope.includes(link));
+      const isFollowed = origin === "entry" || isTaken(link);
       if (level === 0 && !isFollowed) return "outside";
       if (isExcluded(link) || !mayRequest(link, causeOf(target), hasSecrets(settings))) return "pattern";
       if (sites.isDisallowed(link)) return "robots";

@@ -30,6 +30,7 @@ function termsOf(crawl: CrawlConfig): CampaignTerms {
     collection,
     scope,
     ...(depth !== undefined && { depth }),
+    ...(crawl.linkedPages === true && { linked_pages: true }),
     ...(exclude && { exclude }),
     ...(steps && { steps }),
     ...(crawl.interact === false && { interact: false }),
@@ -121,6 +122,7 @@ export function restoredEntry(content: Content, own: CrawlConfig | undefined): C
     delay_ms: delayMs,
     per_host: perHost,
     time_zone: timeZone,
+    linked_pages: linkedPages,
     ...terms
   } = content.terms;
   const { session, networks, campaign } = own ?? { networks: [], campaign: { capacity: 0 } };
@@ -130,6 +132,7 @@ export function restoredEntry(content: Content, own: CrawlConfig | undefined): C
     ...{ name: content.campaign, seeds: [], browser: content.browser, delayMs, perHost },
     ...(hostLimits && { hostLimits }),
     ...(timeZone !== undefined && { timeZone }),
+    ...(linkedPages === true && { linkedPages }),
     ...(session !== undefined && { session }),
     ...(networks !== undefined && { networks }),
     campaign: {

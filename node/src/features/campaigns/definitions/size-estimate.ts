@@ -17,7 +17,7 @@ export function estimateSize(
     return { pages: scaled(pages), bytes: scaled(bytes), basis: "measured", measuredSites };
   }
   const { pages: perSite = Number.POSITIVE_INFINITY, bytes = Number.POSITIVE_INFINITY } = terms.host_limits ?? {};
-  const followsLinks = terms.scope !== "Page" && terms.depth !== 0;
+  const followsLinks = (terms.scope !== "Page" && terms.depth !== 0) || terms.linked_pages === true;
   const pages = Math.max(seeds.count, followsLinks ? seeds.sites * Math.min(TYPICAL.pagesPerSite, perSite) : 0);
   return { pages, bytes: Math.min(pages * TYPICAL.bytesPerPage, Math.max(1, seeds.sites) * bytes), basis: "assumed" };
 }

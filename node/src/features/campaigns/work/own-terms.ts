@@ -22,12 +22,13 @@ export function ownTermsOf(held: HeldCampaign): OwnTerms {
 
 export function crawlSettingsOf(held: HeldCampaign, collection: string): SiteCrawlSettings {
   const { scope, depth, exclude, steps, interact, limits, host_limits, delay_ms, per_host } = held.definition.terms;
+  const { linked_pages: linkedPages } = held.definition.terms;
   const { session, headers, proxy, ignoreRobots, userAgent, contact, networks } =
     held.role === "owner" ? held.crawl : held.participation;
   const own = { session, headers, proxy, ignoreRobots, userAgent, contact, networks };
   const settings = {
     ...{ collection, scope, limits, delayMs: delay_ms, perHost: per_host },
-    ...withoutUndefined({ ...own, depth, exclude, steps, interact, hostLimits: host_limits }),
+    ...withoutUndefined({ ...own, depth, linkedPages, exclude, steps, interact, hostLimits: host_limits }),
   };
   // It is not a term: no archive can make another one send `POST` requests.
   if (held.role === "owner") return { ...settings, ...withoutUndefined({ readOnlyPosts: held.crawl.readOnlyPosts }) };

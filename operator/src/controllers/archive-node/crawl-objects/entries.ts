@@ -24,7 +24,12 @@ export function ownerEntry({ spec }: Crawl, placement: Placement, owner: Member)
   const crawl = {
     ...crawlOf(
       {
-        ...definedOf({ ...fields, timeZone: spec.timeZone, readOnlyPosts: spec.readOnlyPosts }),
+        ...definedOf({
+          ...fields,
+          linkedPages: spec.linkedPages,
+          timeZone: spec.timeZone,
+          readOnlyPosts: spec.readOnlyPosts,
+        }),
         name: placement.entryName,
         seeds: spec.seeds ?? [],
       },

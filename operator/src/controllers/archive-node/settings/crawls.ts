@@ -30,6 +30,7 @@ export function crawlOf(crawl: CrawlSpec, firstCollection: string, paths?: Entry
     scope,
     limits: limitsOf(crawl),
     ...(depth === undefined ? {} : { depth }),
+    ...(crawl.linkedPages === true && { linkedPages: true }),
     ...timesForNode(crawl),
     ...(share === "Federation" ? { share } : {}),
     ...browserOf(crawl),

@@ -158,6 +158,7 @@ function unsupportedSettings({ node, observed }: SyncInput): Decision | undefine
       ...(replayMode === undefined ? replayHost : []),
       ...ignoredGroupFields(node, report.status),
       ...ignoredTimeZones(node, report.status),
+      ...ignoredLinkedPages(node, settings?.hasLinkedPages),
       ...(settings?.document === undefined ? [...address, ...login, ...fileEntries(node).unsupported] : []),
     ];
     if (unsupported.length === 0) continue;
@@ -165,6 +166,10 @@ function unsupportedSettings({ node, observed }: SyncInput): Decision | undefine
     return verdict("ConfigSynced", "False", "ReleaseTooOld", message);
   }
   return undefined;
+}
+
+function ignoredLinkedPages({ spec }: SyncInput["node"], isSupported = false): readonly string[] {
+  return !isSupported && spec.crawl?.some((one) => one.linkedPages) ? ["spec.crawl[].linkedPages has no effect"] : [];
 }
 
 /** Says which restrictions of a spec that could not be applied are not in effect, and why. */
