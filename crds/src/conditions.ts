@@ -217,7 +217,7 @@ export const SYNC_POLICY_CONDITIONS = {
       RunsFail:
         "No node could copy anything in its last run. The message names nodes and causes; a misspelt collection is one.",
       OwnerUnreachable:
-        "The owner of the mirror does not respond, so its last rules apply. See its FederationPeer. If it is lost, rebuild it or adopt the collection.",
+        "The owner of the mirror does not respond, or refuses this archive, so its last rules apply. Check that it runs, and that each archive has the other as a peer. Only an owner that is lost for good needs a rebuild or a successor.",
       Refused:
         "The owner does not offer the collection to this archive. Correct `spec.mirror.collection`, or ask the owner to name this archive as a holder or custodian.",
       Closed: "The owner has a rule that the pods do not know, so the mirror shows nothing. Upgrade the ArchiveNode.",

@@ -43,7 +43,10 @@ test.each<[message: string, selection: object, peers: FederationPeer["spec"][]]>
   ["city is the owner", { nodeName: "city" }, [{}]],
   ["create ArchiveNode annex", { nodeName: "annex" }, [{}]],
 ])("%s, with %j", (message, selection, peers) => {
-  expect(readyOf(selection, peers)).toMatchObject({ status: "False", message: expect.stringContaining(message) });
+  expect(readyOf(selection, peers)).toMatchObject({
+    status: "False",
+    message: expect.stringContaining(message) as unknown,
+  });
 });
 
 test.each<[why: string, selection: object, peers: FederationPeer["spec"][]]>([
