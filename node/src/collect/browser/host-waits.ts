@@ -1,13 +1,14 @@
-/** Decides how long the requests of a browser wait for hosts that asked it to slow down. Pure. */
+/** Decides how long the requests of a browser wait for hosts that asked it to slow down or had a temporary error. Pure. */
 import type { HeaderField } from "../../archive/warc/record.ts";
 import { fieldOf } from "../../contract/header-field.ts";
 import { requestedWaitMs } from "../../contract/retry-after.ts";
 import { backoffMs } from "../../platform/scheduling/backoff.ts";
+import { isTemporaryError } from "../crawl/fetch/temporary-errors.ts";
 
 /** A page waits this long for one request. What has to wait longer is fetched later, without the browser. */
 export const LONGEST_HOLD_MS = 10_000;
 export const MAX_TRIES = 3;
-/** For status 429 without `Retry-After`. */
+/** Without `Retry-After`. */
 const BACKOFF = { firstMs: 1_000, maxMs: LONGEST_HOLD_MS };
 const MAX_HOSTS = 1_000;
 
@@ -35,9 +36,8 @@ export class HostWaits {
    * @returns `named` if the site has named a time, `guessed` if it has not, `undefined` for any other response
    */
   note(host: string, { status, fields }: Refusal, tries: number): "named" | "guessed" | undefined {
-    if (status !== 429 && status !== 503) return undefined;
+    if (!isTemporaryError(status)) return undefined;
     const namedMs = requestedWaitMs(fieldOf(fields, "retry-after"), this.#nowMs());
-    if (namedMs === undefined && status === 503) return undefined;
     if (namedMs === undefined && tries >= MAX_TRIES) return "guessed";
     const waitMs = Math.max(this.leftMs(host), namedMs ?? backoffMs(BACKOFF, tries));
     this.#untilMs.delete(host);

@@ -367,7 +367,7 @@ export class PageRecorder {
       const response = await client.send(request, anySignal([signal, refused.signal]));
       const wait = this.#waits.note(host, response, tries);
       if (wait === "named") pauseHost?.(host, this.#waits.leftMs(host));
-      // After status 503, the site may have acted on the request.
+      // After any other status, the site may have acted on the request.
       const isRepeatable = request.method === "GET" || response.status === TOO_MANY_REQUESTS;
       if (wait === undefined || !isRepeatable || (wait === "guessed" && tries === MAX_TRIES))
         return { ...response, date };

@@ -60,7 +60,7 @@ export const de: typeof en = {
     "list-entries": "Sitemaps, Feeds oder robots.txt mit zu vielen Einträgen",
     "list-unread": "Fehlende, beschädigte oder zu große Sitemaps und Feeds",
     "page-links": "Seiten oder Stylesheets mit zu vielen Links",
-    stream: "Streams, die live oder zu lang sind oder Segmente mit unbekannten URLs haben",
+    stream: "Streams oder IIIF-Bilder, die live oder zu groß sind oder Teile mit unbekannten URLs haben",
     "page-unread": "Seiten oder Stylesheets, die nicht bis zum Ende gelesen werden konnten",
     "long-url": "Dokumente mit zu langen Links",
     nesting: "Zu tief verschachtelte Frames, Stylesheets oder Sitemaps",

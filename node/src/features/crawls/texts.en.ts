@@ -66,7 +66,7 @@ export const en = {
     "list-entries": "Sitemaps, feeds or robots.txt with too many entries",
     "list-unread": "Sitemaps or feeds that are missing, damaged or too large",
     "page-links": "Pages or style sheets with too many links",
-    stream: "Streams that are live, too long, or have segments with unknown URLs",
+    stream: "Streams or IIIF images that are live, too large, or have parts with unknown URLs",
     "page-unread": "Pages or style sheets that could not be read to the end",
     "long-url": "Documents with links that are too long",
     nesting: "Frames, style sheets or sitemaps that are nested too deeply",

@@ -14,7 +14,9 @@ import { FetchResults, MAX_DETAIL_CHARS } from "./fetch-results.ts";
 import { Findings, type Problem } from "./findings.ts";
 import { MIGRATIONS } from "./frontier-schema.ts";
 import { OrderedSites } from "./ordered-sites.ts";
+import { FIRST_IN_STAGE, QUEUE_INDEX, STAGES, type Stage } from "./queue-order.ts";
 import { QueuedLinks } from "./queued-links.ts";
+import { RunClock } from "./run-clock.ts";
 import type { SeedList } from "./seed-list.ts";
 import { keepSeedResults } from "./seed-results.ts";
 import { StoredControls } from "./stored-controls.ts";
@@ -65,6 +67,7 @@ type SkippedSeeds = Pick<SeedList, "unusable" | "moreUnusable">;
 export class Frontier {
   readonly sites: OrderedSites;
   readonly controls: StoredControls;
+  readonly clock: RunClock;
   readonly #database: DatabaseSync;
   readonly #findings: Findings;
   readonly #links: QueuedLinks;
@@ -74,6 +77,8 @@ export class Frontier {
   constructor(file: string, maxUrlChars?: number) {
     this.#database = openForWriting(file, MIGRATIONS);
     inTransaction(this.#database, () => openTrapTables(this.#database));
+    this.#database.exec(QUEUE_INDEX);
+    this.clock = new RunClock(this.#database);
     this.#findings = new Findings(this.#database);
     this.#links = new QueuedLinks(this.#database, this.#findings, maxUrlChars);
     this.#results = new FetchResults(this.#database, this.#findings, this.#links);
@@ -193,6 +198,7 @@ export class Frontier {
   /** Ends or pauses the run. Interrupted requests return to the queue. */
   end(state: CrawlState, nowMs: number): void {
     this.resume();
+    this.clock.stop();
     this.#database
       .prepare("UPDATE run SET state = :state, halted_ms = :nowMs, file = NULL, file_bytes = NULL")
       .run({ state, nowMs });
@@ -302,13 +308,9 @@ export class Frontier {
     return this.#findings.report({ captured, failed: this.count("failed"), excluded: this.count("excluded") });
   }
 
-  /**
-   * Takes resources of started pages first, then the pages nearest to a seed. The target of a redirect takes the turn of
-   * its link, so that a limit does not leave redirects that lead nowhere. Links from duplicate pages come last.
-   */
-  take(host: string): QueuedTarget | undefined {
+  take(host: string, stages: readonly Stage[] = STAGES): QueuedTarget | undefined {
     for (;;) {
-      const target = this.#first(host);
+      const target = this.#first(host, stages);
       if (target === undefined) return undefined;
       const isTrap = this.#results.isTrap(target);
       this.#setState(target.id, isTrap ? "absent" : "running");
@@ -316,14 +318,20 @@ export class Frontier {
     }
   }
 
+  has(host: string, stages: readonly Stage[]): boolean {
+    return this.#first(host, stages) !== undefined;
+  }
+
   #setState(id: number, state: string): void {
     prepared(this.#database, "UPDATE urls SET state = :state WHERE id = :id").run({ state, id });
   }
 
-  #first(host: string): QueuedTarget | undefined {
-    const next = `SELECT * FROM urls WHERE state = 'waiting' AND host = ?
-      ORDER BY level DESC, chain > 0, depth, hops = 0 OR origin IS 'sitemap', id LIMIT 1`;
-    const row = prepared(this.#database, next).get(host);
+  #first(host: string, stages: readonly Stage[]): QueuedTarget | undefined {
+    const first = prepared(this.#database, FIRST_IN_STAGE);
+    const row = stages
+      .values()
+      .map((stage) => first.get({ host, stage }))
+      .find(Boolean);
     if (row === undefined) return undefined;
     return {
       id: Number(row["id"]),

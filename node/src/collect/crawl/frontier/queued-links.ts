@@ -6,6 +6,7 @@ import { prepared } from "../../../archive/storage/database.ts";
 import type { ImportMap } from "../links/import-map.ts";
 import { omitted } from "../report/omissions.ts";
 import type { Findings } from "./findings.ts";
+import { STAGE } from "./queue-order.ts";
 import { type LinkSource, MAX_REPEATS, type Redirected, type Settled, type Target } from "./targets.ts";
 
 /**
@@ -13,6 +14,8 @@ import { type LinkSource, MAX_REPEATS, type Redirected, type Settled, type Targe
  * volume.
  */
 const MAX_URL_CHARS = 1024 ** 3;
+
+const DETACH = "UPDATE urls SET url = coalesce(url, key), key = key || ' ' || id WHERE key = :key";
 
 /** What one call has stored so far. */
 interface StoredSources {
@@ -77,11 +80,25 @@ export class QueuedLinks {
       const { url, depth, level, hops } = target;
       const key = withoutSession(url);
       const { host } = new URL(url);
+      this.#supersede(key, target);
       const { changes } = add.run({ key, host, depth, level, hops, chain, ...optionalColumns(target, from ?? target) });
       if (changes > 0) chars += key.length + this.#keepSource(key, target, stored);
       if (key !== url) this.#findings.recordTrap("session-ids", host, url, changes === 0 ? 1 : 0);
     }
     if (chars > 0) prepared(this.#database, "UPDATE run SET url_chars = url_chars + ?").run(chars);
+  }
+
+  /**
+   * Makes way for a URL that the main stage needs, if a later stage has it. A linked page that has come into the scope is
+   * fetched again, so that its links are followed. Its first result stays under another key.
+   */
+  #supersede(key: string, { level, origin }: Target): void {
+    if (origin !== undefined && origin !== "entry") return;
+    const known = prepared(this.#database, `SELECT state, origin FROM urls WHERE key = ? AND ${STAGE} <> 'main'`).get(
+      key,
+    );
+    if (known?.["state"] === "waiting") prepared(this.#database, "DELETE FROM urls WHERE key = ?").run(key);
+    else if (known?.["origin"] === "linked" && level === 0) prepared(this.#database, DETACH).run({ key });
   }
 
   /** @param id - the column `source` of a URL */
@@ -127,10 +144,7 @@ export class QueuedLinks {
   /** Each site needs its own start page. Another site that has the same URL keeps its result under another key. */
   #detachFromOtherSite({ url, site }: Target): void {
     if (site === undefined) return;
-    prepared(
-      this.#database,
-      "UPDATE urls SET url = coalesce(url, key), key = key || ' ' || id WHERE key = :key AND site <> :site",
-    ).run({ key: withoutSession(url), site });
+    prepared(this.#database, `${DETACH} AND site <> :site`).run({ key: withoutSession(url), site });
   }
 
   #isWanted({ url, level, origin }: Target, chain: number): boolean {

@@ -35,8 +35,9 @@ export interface Target {
    * `sitemap`: guessed, not linked. `entry`: of a feed that is a seed; captured once, also by later runs. `search`: the
    * results of the site's search for a page, as a resource of that page.
    * `linked`: outside the scope, so its own links are not followed.
+   * `unused`: an icon or a font that a browser did not need for its page. `iiif`: a IIIF document declares it.
    */
-  readonly origin?: "sitemap" | "entry" | "linked" | "search" | undefined;
+  readonly origin?: "sitemap" | "entry" | "linked" | "unused" | "iiif" | "search" | undefined;
   /** A sitemap that robots.txt or an index names, so it should exist. */
   readonly isListed?: boolean | undefined;
   /** In a crawl that is handed sites, the one whose seed led to it. Its host may belong to another one. */

@@ -146,8 +146,8 @@ export function withRenderedLinks(
   return {
     ...found,
     links: [
-      ...found.links,
-      ...resourceTargets(embedded, target).map(withSource(found.source)),
+      ...found.links.map(unusedIfFont),
+      ...resourceTargets(embedded, target).map(withSource(found.source)).map(unusedIfFont),
       ...followed(pages, target, following).map(withSource(forPages(found.source))),
     ],
     tooDeep: [...new Set([...found.tooDeep, ...tooDeep(pages, target, following)])],
@@ -160,6 +160,10 @@ export function withRenderedLinks(
     ],
   };
 }
+
+/** Themes also declare their fonts inside pages. The browser has loaded those that the page uses. */
+const unusedIfFont = (link: Target): Target =>
+  link.level > 0 && /\.(?:woff2?|ttf|otf|eot)(?:\?|$)/i.test(link.url) ? { ...link, origin: "unused" } : link;
 
 async function listOf(page: FetchedPage, mayBeLines: boolean): Promise<PageList | undefined> {
   if (page.status >= 300) return undefined;
@@ -259,7 +263,7 @@ function readResource(page: FetchedPage, format: ResourceFormat, { source }: Tar
 
 function documentLinks(
   { url }: FetchedPage,
-  { embedded, pages = [], omissions, source }: References,
+  { embedded, pages = [], omissions, source, origin }: References,
   target: Target,
   following: FollowRules,
   maxLevel: number,
@@ -270,7 +274,7 @@ function documentLinks(
   return {
     ...NOTHING,
     links: [
-      ...resources.map(withSource(source)),
+      ...resources.map((one) => ({ ...one, source, ...(origin && { origin }) })),
       ...followed(pages, place, following).map(withSource(forPages(source))),
     ],
     tooDeep: tooDeep(pages, place, following),

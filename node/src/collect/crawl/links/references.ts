@@ -11,9 +11,10 @@ import { readXml } from "./links.ts";
 import { scriptUrls } from "./script-urls.ts";
 import { readDashManifest } from "./streams/dash.ts";
 import { readPlaylist } from "./streams/hls.ts";
+import { isIiif, readIiif } from "./streams/iiif.ts";
 import { styleUrls } from "./style-urls.ts";
 
-export type ResourceFormat = "style" | "script" | "hls" | "dash" | "manifest" | "svg" | "xslt" | "xml";
+export type ResourceFormat = "style" | "script" | "hls" | "dash" | "iiif" | "manifest" | "svg" | "xslt" | "xml";
 export type Format = "html" | ResourceFormat;
 
 export interface Resource {
@@ -28,6 +29,8 @@ export interface Resource {
 
 export interface References {
   readonly embedded: readonly string[];
+  /** Of the embedded files. */
+  readonly origin?: "iiif";
   /** Links to pages. */
   readonly pages?: readonly string[];
   readonly omissions: readonly Omission[];
@@ -66,6 +69,7 @@ const BY_EXTENSION: readonly (readonly [RegExp, ResourceFormat])[] = [
 /** @param head - the first few thousand characters of the body */
 export function sniffedFormat(url: string, type: string | undefined, head: string): Format | undefined {
   if (/^\s*#EXTM3U/.test(head)) return "hls";
+  if (isIiif(url, head)) return "iiif";
   const root = /<(?:[\w.-]{1,40}:)?([a-z][\w.-]{0,40})[\s>]/i.exec(head.replace(/<!--[\s\S]*?(?:-->|$)/g, ""))?.[1];
   const isMarkup = /^\s*</.test(head);
   const format = isMarkup ? ROOTS.get(root ?? "") : undefined;
@@ -109,6 +113,7 @@ const READERS: Readonly<Record<ResourceFormat, (resource: Resource) => Reference
     ...readDashManifest(resource.text, resource.url, resource.date.getTime()),
     source: pageSource(resource),
   }),
+  iiif: (resource) => ({ ...readIiif(resource.text, resource.url), origin: "iiif", source: pageSource(resource) }),
   svg: (resource) => ({ ...readXml(resource.text, resource.url), source: ownSource(resource) }),
   xml: (resource) => ({ ...readXml(resource.text, resource.url), source: ownSource(resource) }),
   xslt: (resource) => {

@@ -47,7 +47,7 @@ export const OMISSION_TEXTS = {
   "page-unread": "page or style sheet that is too large or too deeply nested to be read to its end",
   "long-url": "document with links that are too long",
   nesting: "frame, style sheet or sitemap index that is nested too deeply",
-  stream: "video or audio stream that is live, too long, or has segments whose URLs are unknown",
+  stream: "stream or IIIF image that is live, too large, or has parts whose URLs are unknown",
   "queue-full": "document whose links did not fit into the queue",
   truncated: "response that was truncated by a limit or a broken connection",
   "rate-limited": "request of a page that the site refused as too frequent",

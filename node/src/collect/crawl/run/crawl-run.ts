@@ -17,6 +17,7 @@ import { MAX_ROBOTS_BYTES, type RobotsText, SiteRules } from "../fetch/robots.ts
 import { withSecondTry } from "../fetch/second-try.ts";
 import type { Problem } from "../frontier/findings.ts";
 import type { Frontier } from "../frontier/frontier.ts";
+import { STAGES, type Stage } from "../frontier/queue-order.ts";
 import { seedListOf } from "../frontier/seed-list.ts";
 import { causeOf, type QueuedTarget } from "../frontier/targets.ts";
 import { decodedBody, redirection } from "../links/page-links.ts";
@@ -27,7 +28,7 @@ import { PageCaptures } from "./page-captures.ts";
 import { reachedLimit } from "./run-limits.ts";
 import { RunRecords } from "./run-records.ts";
 import { RunSeeds } from "./run-seeds.ts";
-import { busy, failureOf, isLastAttempt, missingList } from "./site-failures.ts";
+import { busy, type Failure, failureOf, isLastAttempt, missingList } from "./site-failures.ts";
 
 /** Concurrent requests of one crawl, across all hosts. In a campaign, there is one for each site up to `most`. */
 const MAX_RUNNING = { usual: 8, most: 64 };
@@ -36,7 +37,14 @@ const TICK_MS = 100;
 const MAX_EXAMINED = 1_000;
 /** RFC 9309, 2.3.1.2. */
 const MAX_ROBOTS_REDIRECTS = 5;
+/** Before the second and the third attempt. */
+const GATEWAY_PAUSES_MS = [2_000, 8_000];
 const BY_ROBOTS: Problem = { kind: "robots" };
+
+/** Linked pages are on many hosts, so they would use up the limits faster than the pages in the scope. */
+const WITHIN_SCOPE: readonly Stage[] = ["main"];
+/** These resources belong to pages that were captured, and have only let other pages go first. */
+const AT_PAGE_LIMIT: readonly Stage[] = ["unused", "iiif"];
 
 export interface RunParts {
   readonly folder: string;
@@ -59,6 +67,7 @@ export class CrawlRun {
   readonly #seeds: RunSeeds;
   readonly #isExcluded: (url: string) => boolean;
   #exclusions: Exclusions;
+  #stages: readonly Stage[];
   #maxRunning = MAX_RUNNING.usual;
   #failure: StorageError | undefined;
   #signal = AbortSignal.abort();
@@ -83,6 +92,9 @@ export class CrawlRun {
     });
     if (config.login !== undefined) this.#fetcher.cookies.restore(config.login.cookies, seedListOf(config).urls);
     this.#hosts = new Set(parts.frontier.hosts);
+    // A run that is handed sites must finish each one, whatever is left of the others.
+    const hasAllSeeds = config.campaign === undefined && config.share === undefined;
+    this.#stages = config.linkedPages === true && hasAllSeeds ? WITHIN_SCOPE : STAGES;
     this.#exclusions = exclusionsOf(config.exclude ?? []);
     this.#isExcluded = (url) => this.#exclusions.matches(url);
     this.#rules = new SiteRules((url) => this.#robots(url), parts.nowMs, {
@@ -122,7 +134,8 @@ export class CrawlRun {
     try {
       for (;;) {
         signal.throwIfAborted();
-        const end = this.#end();
+        this.#parts.frontier.clock.tick(this.#parts.nowMs());
+        const end = this.#end(running.size === 0);
         if (end !== undefined && running.size === 0) return this.#resultOf(end);
         const target = end === undefined && running.size < this.#maxRunning ? await this.#next() : undefined;
         if (target === undefined) await Promise.race([...running, delay(TICK_MS, undefined, { signal })]);
@@ -181,13 +194,31 @@ export class CrawlRun {
   }
 
   /** Why no more requests are started. */
-  #end(): CrawlState | undefined {
+  #end(isIdle: boolean): CrawlState | undefined {
     if (this.#failure !== undefined) throw this.#failure;
     const run = this.#parts.frontier.run;
-    const limit = run === undefined ? "page-limit" : reachedLimit(run, this.#config.limits, this.#parts.nowMs());
+    if (run === undefined) return "page-limit";
+    const [{ limits }, nowMs] = [this.#config, this.#parts.nowMs()];
+    const limit = reachedLimit(run, limits, nowMs);
+    this.#chooseStages(limit === "page-limit", isIdle);
+    const hasRoom = reachedLimit(run, { ...limits, pages: Number.POSITIVE_INFINITY }, nowMs) === undefined;
+    if (hasRoom && this.#hosts.size > 0) return undefined;
     // A campaign waits for its next sites, which then share the open file.
-    if (limit !== undefined || this.#hosts.size > 0 || this.#config.campaign !== undefined) return limit;
+    if (limit !== undefined || this.#config.campaign !== undefined) return limit;
     return this.#stateWithEmptyQueue;
+  }
+
+  #chooseStages(isAtPageLimit: boolean, isIdle: boolean): void {
+    const isWithinScope = this.#stages === WITHIN_SCOPE && !(isIdle && this.#hosts.size === 0);
+    const stages = isAtPageLimit ? AT_PAGE_LIMIT : isWithinScope ? WITHIN_SCOPE : STAGES;
+    if (stages !== this.#stages) this.requeued();
+    this.#stages = stages;
+    if (!isAtPageLimit) return;
+    // Otherwise the run would wait for the turn of a host that has only pages left.
+    for (const host of this.#hosts) {
+      if (this.#parts.frontier.has(host, stages)) return;
+      this.#hosts.delete(host);
+    }
   }
 
   get #stateWithEmptyQueue(): CrawlState {
@@ -231,7 +262,7 @@ export class CrawlRun {
     const { frontier, turns, room } = this.#parts;
     if (this.#readyHost() === undefined || !(await room.isEnough())) return undefined;
     for (let host = this.#readyHost(); host !== undefined; host = this.#readyHost()) {
-      const target = frontier.take(host);
+      const target = frontier.take(host, this.#stages);
       if (target === undefined) this.#hosts.delete(host);
       else if (this.#isTakenAway(target)) this.#hold(target);
       else {
@@ -320,11 +351,7 @@ export class CrawlRun {
     this.#parts.turns.succeeded(host, Math.max(this.#config.delayMs, delayMs));
   }
 
-  #failed(
-    target: QueuedTarget,
-    { host, pauseMs }: { readonly host: string; readonly pauseMs: number },
-    error: unknown,
-  ): void {
+  #failed(target: QueuedTarget, { host, pauseMs }: Turn, error: unknown): void {
     const { frontier, turns } = this.#parts;
     // Its host is no longer named, which must not count as a failure.
     if (this.#isTakenAway(target)) {
@@ -339,8 +366,9 @@ export class CrawlRun {
       this.#hosts.add(host);
       return;
     }
-    const { detail, isRefused, retryAfterMs } = failureOf(error);
-    const isGivenUp = turns.failed(host, retryAfterMs, pauseMs) || isRefused;
+    const failure = failureOf(error);
+    const { detail, isRefused } = failure;
+    const isGivenUp = this.#backOff(target, { host, pauseMs }, failure) || isRefused;
     const problem: Problem = { kind: "unreachable", detail };
     if (isGivenUp) frontier.giveUp(host, "failed", problem);
     if (isGivenUp || isLastAttempt(target)) {
@@ -349,6 +377,16 @@ export class CrawlRun {
       if (other === undefined || !frontier.retryAs(target, other, 1)) frontier.requeue(target, 1);
       this.#hosts.add(host);
     }
+  }
+
+  /** Ends the turn of a request that has failed. @returns whether its host is given up */
+  #backOff({ url, attempts }: QueuedTarget, { host, pauseMs }: Turn, { isOfGateway, retryAfterMs }: Failure): boolean {
+    const { turns } = this.#parts;
+    if (!isOfGateway || this.#rules.known(url) === undefined) return turns.failed(host, retryAfterMs, pauseMs);
+    // One broken service behind a gateway must not cost the other URLs of its host.
+    turns.postponed(host, pauseMs);
+    turns.pause(host, Math.max(retryAfterMs, GATEWAY_PAUSES_MS[attempts] ?? 0));
+    return false;
   }
 
   /** Each attempt at a seed without a scheme tries HTTPS, and then HTTP. */
@@ -384,6 +422,11 @@ export class CrawlRun {
     }
     return { url: at, status: 404, text: "" };
   }
+}
+
+interface Turn {
+  readonly host: string;
+  readonly pauseMs: number;
 }
 
 interface Exclusions {

@@ -218,6 +218,7 @@ export class Crawler {
   #run(config: CrawlTask, crawl: OpenCrawl): void {
     const { folder, frontier } = crawl;
     frontier.resume();
+    frontier.clock.wake(this.#parts.nowMs());
     const run = new CrawlRun(config, {
       folder,
       frontier,
@@ -256,7 +257,7 @@ export class Crawler {
   }
 
   async #open(name: string): Promise<OpenCrawl> {
-    const crawl = this.#crawls.get(name) ?? openCrawl(join(this.#parts.folder, name));
+    const crawl = this.#crawls.get(name) ?? openCrawl(join(this.#parts.folder, name), this.#parts.nowMs());
     this.#crawls.set(name, crawl);
     if (!crawl.isRecovered) await recover(crawl);
     return crawl;
@@ -330,9 +331,10 @@ function beginCampaignRun(config: CrawlTask, { frontier, campaign }: OpenCrawl, 
   campaign.forget();
 }
 
-function openCrawl(folder: string): OpenCrawl {
+function openCrawl(folder: string, nowMs: number): OpenCrawl {
   mkdirSync(folder, { recursive: true });
   const frontier = new Frontier(join(folder, FRONTIER_FILE));
+  frontier.clock.wake(nowMs);
   const idle = { running: undefined, trouble: undefined, isRecovered: false, closedSites: new Set<string>() };
   return { folder, frontier, campaign: new CampaignRun(frontier.sites), ...idle };
 }

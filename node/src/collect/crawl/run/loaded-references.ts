@@ -6,7 +6,7 @@ import type { FetchedPage } from "../fetch/fetched-page.ts";
 import type { LinkSource, Target } from "../frontier/targets.ts";
 import { NO_PAGES } from "../links/page-links.ts";
 import type { PageReader } from "../links/page-reader.ts";
-import { isHtmlType } from "../links/references.ts";
+import { declaredFormat, isHtmlType } from "../links/references.ts";
 import { type Omission, omitted } from "../report/omissions.ts";
 import { crawlableUrl } from "../scope/scope.ts";
 
@@ -69,7 +69,9 @@ export class LoadedReferences {
     if (target === undefined || !this.#isNew(response)) return;
     const { links, omissions } = await this.#reader.read(response, target, NO_PAGES);
     const room = Math.max(0, MAX_LINKS - this.#links.size);
-    for (const link of links.slice(0, room)) this.#links.set(link.url, link);
+    // The browser loads those files of a style sheet that the page uses.
+    const isStyle = declaredFormat(fieldOf(headers, "content-type")) === "style";
+    for (const link of links.slice(0, room)) this.#links.set(link.url, isStyle ? { ...link, origin: "unused" } : link);
     if (this.#omissions.length < MAX_KNOWN)
       this.#omissions.push(...omissions, ...omitted("page-links", links.length - room));
   }

@@ -4,14 +4,24 @@ import { requestedWaitMs } from "../../../contract/retry-after.ts";
 import { PeerError, siteAdvice } from "../../../platform/outgoing/errors.ts";
 import { CrawlError } from "../errors.ts";
 import type { FetchedPage } from "../fetch/fetched-page.ts";
+import { isGatewayError, isTemporaryError } from "../fetch/temporary-errors.ts";
 import { MAX_ATTEMPTS, type QueuedTarget, type Target } from "../frontier/targets.ts";
 import { unread } from "../report/omissions.ts";
 
-export function failureOf(error: unknown): { detail: string; isRefused: boolean; retryAfterMs: number } {
+export interface Failure {
+  readonly detail: string;
+  readonly isRefused: boolean;
+  readonly isOfGateway: boolean;
+  readonly retryAfterMs: number;
+}
+
+export function failureOf(error: unknown): Failure {
+  const response = error instanceof CrawlError && error.code === "SITE_BUSY" ? error.details : undefined;
   return {
     detail: detailOf(error),
     isRefused: error instanceof PeerError && error.code === "ADDRESS_FORBIDDEN",
-    retryAfterMs: error instanceof CrawlError && error.code === "SITE_BUSY" ? error.details.retryAfterMs : 0,
+    isOfGateway: response !== undefined && isGatewayError(response.status),
+    retryAfterMs: response?.retryAfterMs ?? 0,
   };
 }
 
@@ -28,7 +38,7 @@ export const missingList = ({ isListed }: Target) => unread("list-unread", isLis
 
 export const isLastAttempt = ({ attempts }: QueuedTarget): boolean => attempts + 1 >= MAX_ATTEMPTS;
 
-export const isBusy = ({ status }: FetchedPage): boolean => status === 429 || status === 503;
+export const isBusy = ({ status }: FetchedPage): boolean => isTemporaryError(status);
 
 export function busy(page: FetchedPage): CrawlError {
   const retryAfterMs = requestedWaitMs(fieldOf(page.headers, "retry-after"), page.date.getTime()) ?? 0;

@@ -22,6 +22,7 @@ import type { CrawlProgress, CrawlTask } from "./crawl-calls.ts";
 import { Crawler } from "./crawler.ts";
 
 const PAGE = "<title>Ferns</title><p>The maidenhair spleenwort grows on walls.</p>";
+const SHORT = { limits: { ...DEFAULT_CRAWL_LIMITS, seconds: 500 } };
 const silent: SiteHandler = () => undefined;
 
 const taskOf = (seeds: readonly string[], more: Partial<CrawlTask> = {}): CrawlTask => ({
@@ -39,10 +40,11 @@ const ordersOf = (seeds: readonly string[]) =>
   seeds.map((seed) => ({ site: new URL(seed).hostname, key: "shared", seeds: [seed] }));
 
 /** A crawler with an archive that keeps the text of its files. */
-async function setUp() {
+async function setUp(skippedMs = 2_000) {
   const folder = await tempDir("stored-progress");
   let aheadMs = 0;
-  const crawler = new Crawler({ folder: folder.path, reserveBytes: 0, nowMs: () => Date.now() + aheadMs });
+  const start = () => new Crawler({ folder: folder.path, reserveBytes: 0, nowMs: () => Date.now() + aheadMs });
+  let crawler = start();
   const take = async ({ path }: { readonly path: string }) => {
     const bytes = await readFile(path);
     await rm(path);
@@ -58,13 +60,18 @@ async function setUp() {
     skip(durationMs: number) {
       aheadMs += durationMs;
     },
+    async switchOff(durationMs: number) {
+      await crawler.stop();
+      aheadMs += durationMs;
+      crawler = start();
+    },
     async until(task: CrawlTask, isReached = ({ state }: CrawlProgress) => state !== "running") {
       let last: CrawlProgress | undefined;
       await waitUntil(
         "the crawl",
         async () => {
           // Skips the pauses after failures.
-          aheadMs += 2_000;
+          aheadMs += skippedMs;
           const { crawls, files } = await crawler.poll({ crawls: [task] });
           for (const { path } of files) {
             if ((await storeCrawlFile(path, { collection: "default" }, intake).catch(() => "failed")) !== undefined)
@@ -156,11 +163,11 @@ test("a request that fails after the limit was reached is left out by the limit"
   await using place = await setUp();
   await using site = await startWebsite({
     "/": (_request, response) => {
-      place.skip(DEFAULT_CRAWL_LIMITS.seconds * 1_000);
+      place.skip(SHORT.limits.seconds * 1_000);
       response.writeHead(503).end();
     },
   });
-  expect(await place.until(taskOf([`${site.url}/`]))).toMatchObject({ state: "time-limit" });
+  expect(await place.until(taskOf([`${site.url}/`], SHORT))).toMatchObject({ state: "time-limit" });
 });
 
 test("a retry that ends exactly at its limit is finished only if it takes the queue", async () => {
@@ -176,16 +183,102 @@ test("a retry that ends exactly at its limit is finished only if it takes the qu
   expect(continued).toMatchObject({ state: "finished", pages: 2 });
 });
 
+test("time during which the node is switched off or asleep does not count", async () => {
+  const pages: Record<string, string | SiteHandler> = { "/": silent, "/last": PAGE };
+  await using site = await startWebsite(pages);
+  await using place = await setUp();
+  const task = taskOf([`${site.url}/`, `${site.url}/last`], SHORT);
+  await place.until(task, () => site.asked.includes("/"));
+  await place.switchOff(SHORT.limits.seconds * 1_000);
+  pages["/"] = (_request, response) => {
+    place.skip(86_400_000);
+    response.writeHead(200, { "content-type": "text/plain", "content-length": 0 }).end();
+  };
+  expect(await place.until(task)).toMatchObject({ state: "finished" });
+  expect(site.asked).toContain("/last");
+});
+
+/** Responds with the status first, and then with a page. */
+function failingOnce(status: number): SiteHandler {
+  const statuses = [status];
+  return (_request, response) =>
+    void response.writeHead(statuses.pop() ?? 200, { "content-type": "text/html" }).end(PAGE);
+}
+
+test.each([408, 502, 504, 522])("a page is requested again after status %i", async (status) => {
+  await using site = await startWebsite({ "/": failingOnce(status) });
+  await using place = await setUp();
+  expect(await place.until(taskOf([`${site.url}/`]))).toMatchObject({ state: "finished", pages: 1 });
+  expect(place.archived).not.toContain(`HTTP/1.1 ${status}`);
+});
+
+test("lasting errors of a gateway are archived, and their host is not given up", async () => {
+  const images = Array.from({ length: 12 }, (_, at) => `<img src="/${at}.png">`).join("");
+  const broken: SiteHandler = (_request, response) => void response.writeHead(502).end();
+  await using site = await startWebsite((path) => (path.endsWith(".png") ? broken : `${PAGE}${images}`));
+  await using place = await setUp();
+  expect(await place.until(taskOf([`${site.url}/`], { perHost: 16 }))).toMatchObject({ state: "finished", failed: 0 });
+  expect(site.asked.filter((path) => path.endsWith(".png"))).toHaveLength(36);
+});
+
+const linksTo = (...urls: readonly string[]) => `${PAGE}${urls.map((url) => `<a href="${url}">${url}</a>`).join("")}`;
+
+test("linked pages come after the scope, lead no further, and keep to the crawl's restrictions", async () => {
+  await using internal = await startWebsite({ "/": PAGE }, "127.0.0.2");
+  await using site = await startWebsite({
+    "/robots.txt": "User-agent: *\nDisallow: /private",
+    "/in/": linksTo("/out", "/private", "/skipped", `${internal.url}/`, "/in/next"),
+    "/in/next": linksTo("/in/download"),
+    "/in/download": (_request, response) => void response.writeHead(302, { location: "/file" }).end(),
+    "/out": `${linksTo("/further")}<img src="/leaf.png">`,
+    "/sitemap.xml": "<urlset><url><loc>/listed</loc></url></urlset>",
+  });
+  await using place = await setUp();
+  await place.until(taskOf([`${site.url}/in/`], { scope: "Prefix", linkedPages: true, exclude: ["skipped"] }));
+  const asked = site.asked.filter((path) => !/robots|sitemap/.test(path));
+  expect(asked).toEqual(["/in/", "/in/next", "/in/download", "/out", "/leaf.png", "/file"]);
+  expect(internal.asked).toEqual([]);
+});
+
+test("a linked page is crawled in full when its own site follows", async () => {
+  await using second = await startWebsite({ "/": linksTo("/a"), "/a": linksTo("/b"), "/b": PAGE }, "127.0.0.3");
+  await using first = await startWebsite({ "/": linksTo(`${second.url}/a`) }, "127.0.0.2");
+  await using place = await setUp();
+  const seeds = [`${first.url}/`, `${second.url}/`];
+  const task = taskOf(seeds, { scope: "Host", linkedPages: true, share: "Federation" });
+  await place.until({ ...task, orders: ordersOf(seeds.slice(0, 1)) });
+  expect(second.asked).toEqual(["/robots.txt", "/a"]);
+  await place.until({ ...task, orders: ordersOf(seeds) });
+  expect(second.asked).toContain("/b");
+});
+
+test.skipIf(!hasBrowser())("what a theme does not use is fetched last, even at the page limit", async () => {
+  await using site = await startWebsite({
+    "/": `${linksTo("/a", "/b")}<link rel="stylesheet" href="/theme.css"><script>fetch("/da" + "ta")</script>
+      <style>@font-face { font-family: x; src: url(/x.woff2) }</style>`,
+    "/theme.css": "p { background: url(used.png) } .none { background: url(icon.png) }",
+    "/used.png": (_request, response) => void response.writeHead(200, { "content-type": "image/png" }).end("leaf"),
+    "/data": failingOnce(502),
+    "/a": PAGE,
+  });
+  await using place = await setUp(0);
+  const limits = { ...DEFAULT_CRAWL_LIMITS, pages: 2 };
+  const task = taskOf([`${site.url}/`], { scope: "Host", browser: true, interact: false, limits });
+  expect(await place.until(task)).toMatchObject({ state: "page-limit" });
+  expect(site.asked.slice(-3)).toEqual(["/a", "/icon.png", "/x.woff2"]);
+  expect(site.asked.filter((path) => path === "/data")).toHaveLength(2);
+});
+
 test("a run whose time ends during its last request is finished", async () => {
   await using place = await setUp();
   await using site = await startWebsite({
     "/": (_request, response) => {
-      place.skip(DEFAULT_CRAWL_LIMITS.seconds * 1_000);
+      place.skip(SHORT.limits.seconds * 1_000);
       // Without a body, to which another time limit applies.
       response.writeHead(200, { "content-type": "text/plain", "content-length": 0 }).end();
     },
   });
-  expect(await place.until(taskOf([`${site.url}/`]))).toMatchObject({ state: "finished" });
+  expect(await place.until(taskOf([`${site.url}/`], SHORT))).toMatchObject({ state: "finished" });
 });
 
 test("a retry fetches what failed, and not what a limit left in the queue", async () => {

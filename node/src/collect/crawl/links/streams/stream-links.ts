@@ -1,4 +1,4 @@
-/** The files of a stream, and the limits that HLS and DASH share. Pure. */
+/** The files of a stream or a tiled image, and the limits that HLS, DASH and IIIF share. Pure. */
 import { type Omission, unread } from "../../report/omissions.ts";
 import { LinkSet } from "../link-set.ts";
 
