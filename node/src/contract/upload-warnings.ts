@@ -4,6 +4,7 @@
 interface FileReceipt {
   readonly damaged: readonly { readonly offset: number; readonly length: number; readonly reason: string }[];
   readonly digests?: { readonly mismatched: number } | undefined;
+  readonly isMislisted?: true;
 }
 
 interface PackageReceipt {
@@ -19,6 +20,8 @@ export interface UploadWarnings {
   readonly warnings: readonly string[];
 }
 
+const MISLISTED =
+  "the package lists a wrong SHA-256, as Scoop and js-wacz do; the size and CRC-32 match, so the file was stored";
 const MAX_WARNINGS = 20;
 /** They quote names from the package. */
 const MAX_WARNING_CHARS = 600;
@@ -40,12 +43,13 @@ function packageWarnings({ files, refused, signature }: PackageReceipt): readonl
   ];
 }
 
-function fileWarnings({ damaged, digests }: FileReceipt): readonly string[] {
+function fileWarnings({ damaged, digests, isMislisted }: FileReceipt): readonly string[] {
   const [first] = damaged;
   const bytes = damaged.reduce((sum, { length }) => sum + length, 0);
   const mismatched = digests?.mismatched ?? 0;
   return [
     ...(first === undefined ? [] : [`${bytes} bytes cannot be read, first at ${first.offset}: ${first.reason}`]),
     ...(mismatched === 0 ? [] : [`digests that do not match their records: ${mismatched}`]),
+    ...(isMislisted ? [MISLISTED] : []),
   ];
 }

@@ -95,6 +95,25 @@ test("WARC, ARC and WACZ files are replayed, searched and downloaded from a read
   expect(await readdir(at("kinds/2020"))).toEqual(["sample.warc.gz"]);
 });
 
+test.for([true, false])(
+  "a file that is created at its final size waits until it is filled (in place: %s)",
+  async (inPlace) => {
+    const name = `sized-${inPlace}`;
+    const whole = Buffer.concat([warc(name), warc(`${name}-end`)]);
+    await put({ [`${name}/a.warc.gz`]: Buffer.from(whole).fill(0, warc(name).length + 20) });
+    await node.archive.send("PUT", `/api/v1/sources/${name}`, {
+      collection: "default",
+      inPlace,
+      from: { folder: at(name) },
+    });
+    expect((await node.checked(name)).problems).toEqual([expect.stringMatching(/being written|unfinished copy/)]);
+    await put({ [`${name}/a.warc.gz`]: whole });
+    expect(await node.check(name)).toMatchObject({ state: "current", problems: [] });
+    for (const page of [name, `${name}-end`]) expect(await node.archive.cdx(urlOf(page))).toHaveLength(1);
+    await node.archive.withdraw(sha256Of(whole));
+  },
+);
+
 test("moved and renamed files are recognised, and a reader who misses one starts the search", async () => {
   await put({ "moves/a/renamed.warc.gz": warc("renamed"), "moves/b/copied.warc": plain("copied") });
   await add("moves");

@@ -90,17 +90,35 @@ test("a package that was zipped again with its folder, and a ZIP file of archive
   expect(await archive.upload(bare)).toMatchObject({ json: { files: [{ hash: loose.sha256 }], refused: [] } });
 });
 
-test("a file that does not match the package's description is rejected and reported; the others are accepted", async () => {
+test("a file with a wrong hash in an unsigned package is accepted with a warning, unless it is damaged", async () => {
   const good = sampleFile({ name: "waczgood", pages: 1 });
-  const bad = sampleFile({ name: "waczbad", pages: 1 });
-  const files = { "archive/good.warc.gz": good.bytes, "archive/bad.warc.gz": bad.bytes };
-  const answer = await archive.uploadWacz(await waczFile(files, { "archive/bad.warc.gz": good.sha256 }));
-  const detail = expect.stringContaining(`received ${bad.sha256}`) as string;
-  expect(answer).toMatchObject({
+  const cut = sampleFile({ name: "waczbad", pages: 2 }).bytes.subarray(0, -40);
+  const plain = pageRecord("https://flipped.example/", "<p>unflipped</p>");
+  const files = { "archive/good.warc.gz": good.bytes, "archive/cut.warc.gz": cut, "archive/flipped.warc": plain };
+  const wacz = await waczFile(files, Object.fromEntries(Object.keys(files).map((path) => [path, "0".repeat(64)])));
+  wacz.write("U", wacz.indexOf("unflipped"));
+  const detail = expect.stringContaining("differs from what the package lists") as string;
+  expect(await archive.uploadWacz(wacz)).toMatchObject({
     status: 201,
-    json: { files: [{ hash: good.sha256 }], refused: [{ filename: "bad.warc.gz", detail }] },
+    json: {
+      files: [{ hash: good.sha256 }],
+      refused: [
+        { filename: "cut.warc.gz", detail },
+        { filename: "flipped.warc", detail },
+      ],
+      warnings: [detail, detail, expect.stringContaining("good.warc.gz: the package lists a wrong SHA-256")],
+    },
   });
-  expect(await archive.state(bad.sha256)).toBeUndefined();
+  expect(await archive.state(sha256Of(cut))).toBeUndefined();
+});
+
+test("a wrong hash is refused under any signature, also that of an outer package", async () => {
+  const files = { "archive/a.warc.gz": sampleFile({ name: "waczsigned", pages: 1 }).bytes };
+  const wrong = { "archive/a.warc.gz": "0".repeat(64) };
+  const signature = { "datapackage-digest.json": Buffer.from('{"signedData": {}}') };
+  const signed = await waczFile({ ...files, ...signature }, wrong);
+  const outer = await waczFile({ "inner.wacz": await waczFile(files, wrong), ...signature });
+  for (const wacz of [signed, outer]) expect((await archive.uploadWacz(wacz)).status).toBe(422);
 });
 
 test("files that a package lacks, has elsewhere, or has only in part are reported", async () => {
@@ -221,6 +239,8 @@ with zipfile.ZipFile(sys.argv[1]) as old, zipfile.ZipFile(sys.argv[2], "w") as n
     for name, text in files.items(): new.writestr(name, text)
     if change == "twice": new.writestr("pages/pages.jsonl", b"{}")
 `;
+
+import { pageRecord } from "../../testkit/samples/warc-builder.ts";
 
 async function changed(path: string, change: string): Promise<Buffer> {
   await run("python3", ["-W", "ignore", "-c", CHANGE, path, `${path}.changed`, change]);

@@ -15,7 +15,7 @@ export type InPlaceNode = Awaited<ReturnType<typeof inPlaceNode>>;
 
 export async function inPlaceNode(
   settings: Pick<NodeConfig, "allowInBrowser" | "sources">,
-  options: Pick<ArchiveNodeOptions, "launcher" | "program"> = {},
+  options: Pick<ArchiveNodeOptions, "launcher" | "program" | "env"> = {},
 ) {
   const data = await tempDir("in-place-data");
   const configured = await configuredNode({ dataDir: data.path });

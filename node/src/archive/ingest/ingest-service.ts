@@ -44,6 +44,8 @@ export interface IngestRequest extends Pick<NewFile, "isExempt"> {
   readonly again: boolean;
   /** Refuse the file with `UNSOUND` when a record is damaged or does not match a digest that it states. */
   readonly onlySound?: boolean | undefined;
+  /** The same when a part of the file cannot be parsed, whatever its digests are. */
+  readonly onlyWhole?: boolean | undefined;
   readonly sameName?: SameName | undefined;
   /** Recorded if the collection does not have the file yet. */
   readonly origin?: FileOrigin | undefined;
@@ -508,7 +510,7 @@ async function store(
     const isEmpty = reading.reason === undefined && reading.records === 0;
     if (held !== undefined && (isEmpty || reading.reason !== undefined)) return handleDuplicate(received, held);
     if (isEmpty) throw new IngestError("NOT_AN_ARCHIVE", { size, advice });
-    if (request.onlySound === true) checkSound(reading);
+    checkReading(reading, request);
     const { collection, filename = held?.filename, sameName, receivedAt = wholeSeconds(deps.now()) } = request;
     const { origin } = held ?? request;
     const isReadAgain = held !== undefined;
@@ -530,6 +532,11 @@ async function store(
     const { records, damaged, digests } = reading;
     return { hash, size, records, captures, damaged, digests, created: !isReadAgain };
   });
+}
+
+function checkReading(reading: ParseOutcome["reading"], { onlySound, onlyWhole }: IngestRequest): void {
+  if (onlySound === true) checkSound(reading);
+  if (onlyWhole === true) checkSound({ ...reading, digests: undefined });
 }
 
 /** There may be no spool when reading ended before the first capture. */

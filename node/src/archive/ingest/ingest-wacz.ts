@@ -23,12 +23,17 @@ export interface WaczReceipt extends Unpacked {
   readonly size: number;
 }
 
+interface PackedReceipt extends IngestReceipt {
+  /** The package lists another SHA-256 for it. */
+  readonly isMislisted?: true;
+}
+
 export interface Unpacked {
   /** The result of verifying the package's signature; absent if it has none. Invalid also if a nested one is. */
   readonly signature?: PackageSignature | undefined;
   /** The signed packages inside it. */
   readonly nested?: readonly { readonly filename: string; readonly signature: PackageSignature }[];
-  readonly files: readonly (IngestReceipt & { readonly filename: string })[];
+  readonly files: readonly (PackedReceipt & { readonly filename: string })[];
   /** Archive files of the package that were rejected, and why. */
   readonly refused: readonly { readonly filename: string; readonly error: IngestError }[];
 }
@@ -92,7 +97,7 @@ export async function ingestPackage(
   request: IngestRequest,
   signal: AbortSignal,
 ): Promise<Unpacked> {
-  const taken = await unpack(deps, { outer, request, depth: 0 }, signal);
+  const taken = await unpack(deps, { outer, request, depth: 0, isSigned: false }, signal);
   const [first] = taken.refused;
   if (taken.files.length === 0 && first !== undefined) throw first.error;
   return taken;
@@ -105,11 +110,13 @@ interface Unpacking {
   readonly outer: Package;
   readonly request: IngestRequest;
   readonly depth: number;
+  /** Whether a package around it has a signature, valid or not. */
+  readonly isSigned: boolean;
 }
 
 async function unpack(
   deps: Pick<IngestWaczDeps, "ingest">,
-  { outer, request, depth }: Unpacking,
+  { outer, request, depth, isSigned }: Unpacking,
   signal: AbortSignal,
 ): Promise<Unpacked> {
   await using wacz = await outer.open();
@@ -118,7 +125,9 @@ async function unpack(
   for (const file of wacz.files) {
     const { filename, sizeBytes, sha256 } = file;
     const announced = { ...request, filename, sizeBytes, sha256 };
-    outcomes.push(await takeFile(deps, { outer, file, request: announced, depth }, signal));
+    outcomes.push(
+      await takeFile(deps, { outer, file, request: announced, depth, isSigned: isSigned || own !== undefined }, signal),
+    );
   }
   // Without the pages, search would find texts that cannot be replayed.
   if (outcomes.some(({ files }) => files.length > 0)) outcomes.push(await takeTexts(deps, wacz, request, signal));
@@ -183,20 +192,40 @@ async function withTemporaryFile<T>(
 
 async function takeFile(
   deps: Pick<IngestWaczDeps, "ingest">,
-  { outer, file, request, depth }: Unpacking & { readonly file: PackedFile },
+  unpacking: Unpacking & { readonly file: PackedFile },
   signal: AbortSignal,
 ): Promise<Unpacked> {
+  const { outer, file, request, depth, isSigned } = unpacking;
   const { filename, isWacz } = file;
   try {
-    if (!isWacz) return { files: [{ ...(await outer.take(file, request)), filename }], refused: [] };
+    if (!isWacz) return { files: [{ ...(await takeArchive(unpacking, signal)), filename }], refused: [] };
     if (depth === MAX_DEPTH)
       throw new IngestError("NOT_A_WACZ", { reason: "it is nested too deeply in other packages" });
     const { files, refused, signature } = await outer.withInner(file, request, (inner) =>
-      unpack(deps, { outer: inner, request, depth: depth + 1 }, signal),
+      unpack(deps, { outer: inner, request, depth: depth + 1, isSigned }, signal),
     );
     return { files, refused, nested: signature === undefined ? [] : [{ filename, signature }] };
   } catch (error) {
     if (!(error instanceof IngestError)) throw error;
     return { files: [], refused: [{ filename, error }] };
+  }
+}
+
+/** js-wacz, which Scoop uses, lists wrong hashes. Without a signature a hash only detects damage, and so do other checks. */
+async function takeArchive(
+  { outer, file, request, isSigned }: Unpacking & { readonly file: PackedFile },
+  signal: AbortSignal,
+): Promise<PackedReceipt> {
+  try {
+    return await outer.take(file, request);
+  } catch (error) {
+    if (!(error instanceof IngestError) || error.code !== "DIGEST_MISMATCH") throw error;
+    if (isSigned || !(await file.isIntact(signal))) throw error;
+    const receipt = await outer
+      .take(file, { ...request, sha256: error.details.actual, onlyWhole: true })
+      .catch((second: unknown) => {
+        throw second instanceof IngestError && second.code === "UNSOUND" ? error : second;
+      });
+    return { ...receipt, isMislisted: true };
   }
 }

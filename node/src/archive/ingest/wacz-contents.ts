@@ -9,6 +9,7 @@ export interface ListedResource {
   readonly path: string;
   /** Hex; absent if the list has no hash, or one of another algorithm. */
   readonly sha256: string | undefined;
+  readonly sizeBytes?: number | undefined;
 }
 
 export interface PackageEntry {

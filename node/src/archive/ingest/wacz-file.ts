@@ -7,6 +7,7 @@
 import { createHash } from "node:crypto";
 import type { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
+import { crc32 } from "node:zlib";
 import type { Entry, ZipFile } from "yauzl";
 import { messageOf } from "../../contract/coded-error.ts";
 import type { ZipSource } from "../../platform/files/zip-file.ts";
@@ -27,6 +28,8 @@ export interface PackedFile {
   readonly isWacz: boolean;
   /** @throws {IngestError} `NOT_A_WACZ`; {StorageError} of the volume. Both also while the bytes are read */
   readonly read: () => AsyncIterable<Uint8Array>;
+  /** Whether it has the size that the package lists, and the CRC-32 of its ZIP entry. That reads it. @throws as `read` */
+  readonly isIntact: (signal: AbortSignal) => Promise<boolean>;
   /** Its offset in the package; `undefined` if it is compressed or encrypted there. @throws as `read` */
   readonly storedAt: () => Promise<number | undefined>;
 }
@@ -77,14 +80,14 @@ export async function openWacz(from: string | ZipSource): Promise<WaczFile> {
     const found = await orNoWacz(() => entriesOf(zip));
     const entries = found.relevant;
     const stated = await statedIn(zip, entries);
-    const digests = new Map(stated.listed.map(({ path, sha256 }) => [path, sha256]));
+    const listed = new Map(stated.listed.map((resource) => [resource.path, resource]));
     const lists = entries.filter(({ fileName }) => PAGES.test(fileName));
     const files = archiveFiles(entries);
     const har = found.others.some(({ fileName }) => /\.har$/i.test(fileName));
     if (files.length === 0)
       throw notWacz(`it has no WARC files in it${har ? `, but a HAR file: unpack it, and ${CONVERT_HAR}` : ""}`);
     return {
-      files: files.map((entry) => packedFile(zip, entry, digests.get(entry.fileName))),
+      files: files.map((entry) => packedFile(zip, entry, listed.get(entry.fileName))),
       omitted: omittedFiles(entries, files, stated.listed),
       verify: (signal) => verified(zip, found, stated, signal),
       pages: () => contentsOf(zip, lists),
@@ -150,13 +153,22 @@ function nameOf(path: string): string {
   return path.slice(path.lastIndexOf("/") + 1);
 }
 
-function packedFile(zip: ZipFile, entry: Entry, sha256: string | undefined): PackedFile {
+function packedFile(zip: ZipFile, entry: Entry, listed: ListedResource | undefined): PackedFile {
   return {
     filename: nameOf(entry.fileName),
-    sha256,
+    sha256: listed?.sha256,
     sizeBytes: entry.uncompressedSize,
     isWacz: INNER_WACZ.test(entry.fileName),
     read: () => bytesOf(zip, entry),
+    isIntact: async (signal) => {
+      if (listed?.sizeBytes !== entry.uncompressedSize) return false;
+      let sum = 0;
+      for await (const chunk of bytesOf(zip, entry)) {
+        signal.throwIfAborted();
+        sum = crc32(chunk, sum);
+      }
+      return sum === entry.crc32;
+    },
     storedAt: async () => {
       if (entry.compressionMethod !== 0 || entry.isEncrypted()) return undefined;
       return (await orNoWacz(() => zip.readLocalFileHeaderPromise(entry, { minimal: true }))).fileDataStart;
@@ -270,9 +282,10 @@ function objectIn(bytes: Buffer | undefined): JsonObject | undefined {
 }
 
 function listedIn(folder: string, resource: unknown): readonly ListedResource[] {
-  const { path, hash } = (resource ?? {}) as { readonly path?: unknown; readonly hash?: unknown };
+  const { path, hash, bytes } = (resource ?? {}) as JsonObject;
+  const sizeBytes = typeof bytes === "number" ? bytes : undefined;
   const sha256 = typeof hash === "string" ? /^sha256:([0-9a-f]{64})$/i.exec(hash)?.[1]?.toLowerCase() : undefined;
-  return typeof path === "string" ? [{ path: folder + path, sha256 }] : [];
+  return typeof path === "string" ? [{ path: folder + path, sha256, sizeBytes }] : [];
 }
 
 async function orNoWacz<T>(work: () => Promise<T>): Promise<T> {

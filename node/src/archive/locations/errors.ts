@@ -6,6 +6,10 @@ export const SourceError = errorKind("SourceError", {
     `${url} responded with status ${status}${said ? ` ("${said}")` : ""}: check the URL and the credentials`,
   BAD_LIST: ({ url, reason }: { url: string; reason: string }) =>
     `${url} did not return a file list (${reason}): check that it is the service's webdata endpoint`,
+  EMPTY_LIST: ({ url, hasCredentials }: { url: string; hasCredentials: boolean }) =>
+    `${url} lists no files, which is also how Archive-It answers without a login: ${hasCredentials ? "check the credentials, which are sent only over HTTPS" : "add credentials"}`,
+  NOT_AS_LISTED: (details: { filename: string; what: string; listed: string; actual: string }) =>
+    `${details.filename} was not stored: its ${details.what} is ${details.actual}, but the service lists ${details.listed}; if that persists, tell the service`,
   NOT_FOR_HOST: ({ host }: { host: string }) =>
     `the credentials are not for ${host}: set their key "host" to that host name`,
   NOT_ALLOWED: ({ reason }: { reason: string }) => `not allowed for sources that are created in the browser: ${reason}`,

@@ -13,6 +13,7 @@ import type { Commands, Input } from "../declaration.ts";
 import { given } from "../option-values.ts";
 import { printable } from "../printable.ts";
 import { columnsOf } from "../table.ts";
+import { ADD_ACCOUNT } from "./source-account.ts";
 
 const POLL_MS = 250;
 const PROGRESS_MS = 5_000;
@@ -53,6 +54,7 @@ export const COMMANDS: Commands = {
       return io.say(`source ${name} added; to follow it, run archive-node source show ${name} --wait`);
     },
   }),
+  "source add-account": ADD_ACCOUNT,
   "source list": archiveCommand({
     description: "Lists sources with their state. Needs a running node.",
     run: listing("source-list", {

@@ -68,7 +68,7 @@ export async function checkSource(
   using contents = new ImportedContents(`${list}+contents.db`);
   findings.imported = imported;
   const fetched = await PartFiles.open(join(sourceParts, config.name), (bytes) => parts.intake.checkRoom(bytes));
-  await using source = await openSource(config, allowance);
+  await using source = await openSource(config, allowance, signal);
   const report = ({ key, filename, recycledAt }: SourceFile): void => {
     const problem = imported.problemOf(key);
     if (recycledAt !== undefined) findings.recycled.push(recycledAt);
@@ -139,9 +139,9 @@ async function importFile(
   { intake, imported, contents, fetched, ...parts }: ImportParts,
   signal: AbortSignal,
 ): Promise<void> {
-  const { filename, names = [filename], sizeBytes, sha256 } = file;
+  const { filename, names = [filename], sizeBytes } = file;
   const origin = { kind: "source", source: name } as const;
-  const declared = { collection, filename, sizeBytes, sha256, again: false, origin };
+  const declared = { collection, filename, sizeBytes, sha256: undefined, again: false, origin };
   const found: { whole?: Content; start?: Content | undefined } = {};
   const take = async (): Promise<IngestReceipt | WaczReceipt> => {
     try {

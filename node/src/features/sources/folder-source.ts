@@ -5,6 +5,7 @@ import { isNotResponding, NOT_RESPONDING } from "../../archive/locations/errors.
 import { callFolder } from "../../archive/locations/folders/folder-access.ts";
 import { openFolderFile } from "../../archive/locations/folders/folder-file.ts";
 import type { FolderEntry } from "../../archive/locations/folders/system-calls.ts";
+import { UNFILLED } from "../../archive/locations/folders/unfilled-file.ts";
 import { isInRecycleBin, isInSnapshot } from "../../archive/locations/ignored-paths.ts";
 import { chunksFrom } from "../../archive/warc/byte-source.ts";
 import { type FileSource, isArchiveFile, SETTLED_MS, type SkippedEntry, type SourceFile } from "./source-file.ts";
@@ -28,7 +29,8 @@ export function folderSource(root: string, { nowMs, isConfined }: FolderOptions)
 
   async function* visit(name: string, entry: FolderEntry): Listing {
     try {
-      yield* entry.isFolder ? walk(name) : file(name, entry);
+      if (entry.isFolder) yield* walk(name);
+      else if (isArchiveFile(name)) yield* file(name, entry);
     } catch (error) {
       // The other files of its folder would fail too.
       if (isNotResponding(error) && !entry.isFolder) throw error;
@@ -37,12 +39,14 @@ export function folderSource(root: string, { nowMs, isConfined }: FolderOptions)
   }
 
   async function* file(name: string, entry: FolderEntry): Listing {
-    if (!isArchiveFile(name)) return;
     if (!entry.isFile) return yield { skipped: name, reason: "not a regular file" };
     const path = join(root, name);
-    const { size, mtimeMs, ino, birthtimeMs } = await callFolder("stat", { root, path });
+    const stats = await callFolder("stat", { root, path });
+    const { size, mtimeMs, ino, birthtimeMs } = stats;
     if (size === 0 || nowMs() - mtimeMs < SETTLED_MS) return;
     await callFolder("checkReadable", { root, path });
+    if (!isInRecycleBin(name) && (await callFolder("isUnfilled", { root, path, stats, nowMs: nowMs() })))
+      return yield { skipped: name, reason: UNFILLED };
     yield {
       key: `${name} ${size} ${Math.floor(mtimeMs)}`,
       filename: entry.name,

@@ -2,7 +2,9 @@
 
 import Type from "typebox";
 import type { ChangeDetails } from "../../archive/edits/audit-log.ts";
-import { NAME } from "../../contract/settings/fields.ts";
+import { ServiceUrl } from "../../contract/bucket-fields.ts";
+import { allowanceOf } from "../../contract/settings/allowances.ts";
+import { NAME, PATH } from "../../contract/settings/fields.ts";
 import type { SourceConfig } from "../../contract/settings/sources.ts";
 import { type SourceView, SourceViewSchema } from "../../contract/source-view.ts";
 import { ScheduleZoneInput } from "../../contract/time-zone.ts";
@@ -71,6 +73,26 @@ export const SOURCE_OPERATIONS = {
       return viewOf(needs, name);
     },
     http: { route: "POST /api/v1/sources/:source/check", ...RELEASED },
+  }),
+  "source-account": operation.readOnly({
+    summary: "The collections of an account at a WASAPI service, such as Archive-It",
+    description: "It reads the account's whole file list, and may use only what `allowInBrowser` allows.",
+    input: Type.Object({
+      wasapi: Type.String({ ...ServiceUrl, description: "URL of the `webdata` endpoint" }),
+      credentials: Type.String({ ...PATH, description: "Folder with the credentials, as for a source" }),
+    }),
+    output: Type.Array(
+      Type.Object({
+        id: Type.String({ description: "For `sourceCollection`. Empty: files in no collection" }),
+        files: Type.Integer(),
+        bytes: Type.Number(),
+      }),
+    ),
+    timeoutMs: 30 * 60_000,
+    run: async ({ settings }, from, { signal }) => {
+      const { accountCollections } = await import("./wasapi-collections.ts");
+      return accountCollections(from, allowanceOf(settings.entries("allowInBrowser")), signal);
+    },
   }),
   "source-remove": operation({
     summary: "Remove a source",

@@ -1,8 +1,11 @@
 /** Partial downloads from a source. They survive a broken connection or a restart, and the next poll resumes them. */
 
+import { createHash } from "node:crypto";
+import { createReadStream } from "node:fs";
 import { mkdir, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { FinishedFile } from "../../archive/ingest/ingest-service.ts";
+import { SourceError } from "../../archive/locations/errors.ts";
 import { StorageError, storageErrorOf } from "../../archive/storage/errors.ts";
 import { PartFile } from "../../archive/storage/part-file.ts";
 import { keyDigest } from "./imported-files.ts";
@@ -27,19 +30,46 @@ export class PartFiles {
   }
 
   /**
-   * Fetches the rest of a file, and flushes it. It stays until `remove`.
+   * Fetches the rest of a file from the first location that has it intact, and flushes it. It stays until `remove`.
    *
    * @throws {StorageError} after removing the partial file; what the source throws; the signal's reason
    */
-  async fetch({ key, sizeBytes, open }: SourceFile, signal: AbortSignal): Promise<FinishedFile> {
+  async fetch(file: SourceFile, signal: AbortSignal): Promise<FinishedFile> {
+    let firstError: unknown;
+    for (const open of [file.open, ...(file.fallbacks ?? [])]) {
+      try {
+        return await this.#fetchFrom({ ...file, open }, signal);
+      } catch (error) {
+        if (error instanceof StorageError || signal.aborted) throw error;
+        firstError ??= error;
+      }
+    }
+    throw firstError as Error;
+  }
+
+  async #fetchFrom(file: SourceFile, signal: AbortSignal): Promise<FinishedFile> {
+    const { isResumed, ...whole } = await this.#download(file, signal);
+    const difference = await differenceFromList(whole, file, signal);
+    if (difference === undefined) return whole;
+    await rm(whole.path);
+    // The wrong bytes may be from an earlier attempt, or from another location.
+    if (isResumed) return this.#fetchFrom(file, signal);
+    throw new SourceError("NOT_AS_LISTED", { filename: file.filename, ...difference });
+  }
+
+  async #download(
+    { key, sizeBytes, open }: SourceFile,
+    signal: AbortSignal,
+  ): Promise<FinishedFile & { readonly isResumed: boolean }> {
     const name = keyDigest(key);
     this.#stale.delete(name);
     const path = join(this.#folder, name);
     try {
       await using part = await PartFile.open(path, { checkRoom: () => this.#checkRoom(0) }, signal);
       await this.#checkRoom(Math.max(0, (sizeBytes ?? 0) - part.size));
-      if (part.size === 0 || part.size !== sizeBytes) await fill(part, open, signal);
-      return { path, hash: await part.finish(), size: part.size };
+      const isResumed = part.size > 0;
+      if (!isResumed || part.size !== sizeBytes) await fill(part, open, signal);
+      return { path, hash: await part.finish(), size: part.size, isResumed };
     } catch (error) {
       const failure = storageErrorOf(error, path) ?? error;
       // A partial file kept on a full volume would take space from everything else.
@@ -64,6 +94,27 @@ export async function removeOtherParts(folder: string, names: ReadonlySet<string
   for (const name of await readdir(folder).catch(() => [])) {
     if (!names.has(name)) await rm(join(folder, name), { recursive: true, force: true });
   }
+}
+
+async function differenceFromList(
+  { path, hash, size }: FinishedFile,
+  { checksums, sizeBytes = size }: SourceFile,
+  signal: AbortSignal,
+): Promise<{ readonly what: string; readonly listed: string; readonly actual: string } | undefined> {
+  if (checksums === undefined) return undefined;
+  if (size !== sizeBytes) return { what: "size", listed: String(sizeBytes), actual: String(size) };
+  const others = new Map(
+    [...checksums.keys()].filter((name) => name !== "sha256").map((name) => [name, createHash(name)]),
+  );
+  if (others.size > 0)
+    for await (const chunk of createReadStream(path, { signal, highWaterMark: 1 << 20 }) as AsyncIterable<Buffer>)
+      for (const digest of others.values()) digest.update(chunk);
+  const sums = [...checksums].map(([what, listed]) => ({
+    what,
+    listed: listed.slice(0, 128),
+    actual: others.get(what)?.digest("hex") ?? hash,
+  }));
+  return sums.find(({ listed, actual }) => listed !== actual);
 }
 
 async function fill(part: PartFile, open: SourceFile["open"], signal: AbortSignal): Promise<void> {

@@ -11,13 +11,15 @@ export interface SourceFile {
   readonly sizeBytes?: number | undefined;
   /** Its path, if it is in a recycle bin. Such a file is not imported, but an earlier version may have done so. */
   readonly recycledAt?: string | undefined;
-  /** Hex. */
-  readonly sha256?: string | undefined;
+  /** What the source lists, in hex, by the name of the algorithm. */
+  readonly checksums?: ReadonlyMap<string, string>;
   /**
    * @param from - the first byte that is wanted, of the content that `key` stands for
    * @throws why it cannot be read now
    */
   readonly open: (from: number, signal: AbortSignal) => Promise<OpenedFile>;
+  /** Further locations of the same bytes, for when `open` fails or gives others. */
+  readonly fallbacks?: readonly SourceFile["open"][];
 }
 
 /** Something in the source that cannot be read. The rest of the source can. */

@@ -1,44 +1,33 @@
-/**
- * Files that a WASAPI service lists, such as Archive-It: <https://github.com/WASAPI-Community/data-transfer-apis>. Only
- * the fields that are needed are read, because services differ in the others.
- */
+/** The files of a WASAPI service as a source. */
 
 import { join } from "node:path";
-import type { Downloads } from "../../archive/locations/download.ts";
-import { SourceError } from "../../archive/locations/errors.ts";
+import { Downloads } from "../../archive/locations/download.ts";
 import { isInRecycleBin, isUrlInRecycleBin } from "../../archive/locations/ignored-paths.ts";
-import type { SourceConfig } from "../../contract/settings/sources.ts";
+import { type Allowance, allowsSite } from "../../contract/settings/allowances.ts";
 import { readSavedFile } from "../../platform/files/saved-file.ts";
 import { checkCredentialsHost } from "./credentials.ts";
-import { type FileSource, isArchiveFile, type SourceFile } from "./source-file.ts";
+import type { FileSource, SkippedEntry, SourceFile } from "./source-file.ts";
+import { type ListedFile, listedFiles, type WasapiConfig } from "./wasapi-list.ts";
 
-export type WasapiConfig = Extract<SourceConfig["from"], { readonly wasapi: string }>;
+const MAX_LOCATIONS = 8;
+/** The strongest first. */
+const ALGORITHMS = ["sha256", "sha1", "md5"];
 
-/** Limit for one page of the list. */
-const MAX_PAGE_BYTES = 32 * 1024 ** 2;
-/** A service whose pages form a cycle must not keep the node busy. */
-const MAX_PAGES = 100_000;
-
-interface Listed {
-  readonly filename?: unknown;
-  readonly size?: unknown;
-  readonly checksums?: { readonly sha1?: unknown; readonly md5?: unknown; readonly sha256?: unknown };
-  readonly locations?: unknown;
-}
-
-export function wasapiSource({ wasapi, sourceCollection }: WasapiConfig, downloads: Downloads): FileSource {
+export function wasapiSource(from: WasapiConfig, downloads: Downloads): FileSource {
   return {
     async *list(signal) {
-      const first = new URL(wasapi);
-      if (sourceCollection !== undefined) first.searchParams.set("collection", sourceCollection);
-      let next: string | undefined = first.href;
-      for (let page = 0; next !== undefined && page < MAX_PAGES; page += 1) {
-        const response: Page = await readPage(next, downloads, signal);
-        for (const file of response.files) yield* sourceFileOf(file, downloads);
-        next = response.next === undefined ? undefined : new URL(response.next, next).href;
-      }
+      for await (const file of listedFiles(from, downloads, signal)) yield sourceFileOf(file, downloads);
     },
   };
+}
+
+/** @param allowance - restricts a source of users; `undefined` for a configured one */
+export function wasapiDownloads(from: WasapiConfig, allowance: Allowance | undefined): Downloads {
+  const { wasapi, credentials } = from;
+  return new Downloads([wasapi], {
+    isNamed: allowance && ((site) => allowsSite(allowance, site)),
+    authorization: credentials === undefined ? undefined : () => wasapiAuthorization(from, credentials),
+  });
 }
 
 /**
@@ -46,7 +35,7 @@ export function wasapiSource({ wasapi, sourceCollection }: WasapiConfig, downloa
  *
  * @throws {SourceError} NOT_FOR_HOST
  */
-export async function wasapiAuthorization({ wasapi }: WasapiConfig, folder: string): Promise<string> {
+async function wasapiAuthorization({ wasapi }: WasapiConfig, folder: string): Promise<string> {
   const read = async (name: string) => (await readSavedFile(join(folder, name))).trim();
   await checkCredentialsHost(folder, new URL(wasapi));
   const token = await read("token").catch(() => undefined);
@@ -54,48 +43,35 @@ export async function wasapiAuthorization({ wasapi }: WasapiConfig, folder: stri
   return `Basic ${Buffer.from(`${await read("username")}:${await read("password")}`).toString("base64")}`;
 }
 
-interface Page {
-  readonly files: readonly Listed[];
-  readonly next: string | undefined;
-}
-
-async function readPage(url: string, downloads: Downloads, signal: AbortSignal): Promise<Page> {
-  const { body } = await downloads.request("GET", url, signal);
-  const chunks: Buffer[] = [];
-  let size = 0;
-  for await (const chunk of body as AsyncIterable<Buffer>) {
-    size += chunk.length;
-    if (size > MAX_PAGE_BYTES) throw new SourceError("BAD_LIST", { url, reason: `more than ${MAX_PAGE_BYTES} bytes` });
-    chunks.push(chunk);
-  }
-  const list = parsed(Buffer.concat(chunks).toString());
-  if (list === undefined || !Array.isArray(list.files)) {
-    throw new SourceError("BAD_LIST", { url, reason: "expected JSON with the field files" });
-  }
-  return { files: list.files as readonly Listed[], next: typeof list.next === "string" ? list.next : undefined };
-}
-
-function parsed(text: string): { readonly files?: unknown; readonly next?: unknown } | undefined {
-  try {
-    const value: unknown = JSON.parse(text);
-    return typeof value === "object" && value !== null ? value : undefined;
-  } catch {
-    return undefined;
-  }
-}
-
-function* sourceFileOf({ filename, size, checksums, locations }: Listed, downloads: Downloads): Iterable<SourceFile> {
-  const location: unknown = Array.isArray(locations) ? locations[0] : undefined;
-  if (typeof filename !== "string" || typeof location !== "string" || !isArchiveFile(filename)) return;
-  const digest = [checksums?.sha256, checksums?.sha1, checksums?.md5].find((one) => typeof one === "string") ?? "";
-  const sha256 = typeof checksums?.sha256 === "string" ? checksums.sha256.toLowerCase() : undefined;
-  yield {
-    key: `${filename} ${String(size)} ${String(digest)}`,
+function sourceFileOf(file: ListedFile, downloads: Downloads): SourceFile | SkippedEntry {
+  const { filename, size, locations } = file;
+  const isWebUrl = (url: unknown): url is string => typeof url === "string" && /^https?:\/\//i.test(url);
+  const [first, ...others] = (Array.isArray(locations) ? locations : []).filter(isWebUrl).slice(0, MAX_LOCATIONS);
+  if (first === undefined) return { skipped: filename, reason: "the service lists no HTTP location" };
+  const digest = ALGORITHMS.map((name) => file.checksums?.[name]).find((one) => typeof one === "string") ?? "";
+  const checksums = checksumsOf(file);
+  // A checksum identifies the file, so resuming needs no other validator.
+  const openerOf =
+    (url: string): SourceFile["open"] =>
+    (from, signal) =>
+      downloads.open(url, { from: checksums.size === 0 ? 0 : from }, signal);
+  return {
+    key: `${filename} ${String(size)} ${digest}`,
     filename,
     sizeBytes: Number.isSafeInteger(size) ? Number(size) : undefined,
-    sha256,
-    recycledAt: isInRecycleBin(filename) || isUrlInRecycleBin(location) ? filename : undefined,
-    // The digest identifies the file, so resuming needs no other validator.
-    open: (from, signal) => downloads.open(location, { from: digest === "" ? 0 : from }, signal),
+    checksums,
+    recycledAt: isInRecycleBin(filename) || isUrlInRecycleBin(first) ? filename : undefined,
+    open: openerOf(first),
+    fallbacks: others.map(openerOf),
   };
+}
+
+function checksumsOf({ checksums, checksum }: ListedFile): ReadonlyMap<string, string> {
+  const inOneText = typeof checksum === "string" ? checksum : "";
+  return new Map(
+    ALGORITHMS.flatMap((name) => {
+      const value = checksums?.[name] ?? new RegExp(`\\b${name}:(\\w+)`, "i").exec(inOneText)?.[1];
+      return typeof value === "string" && value.trim() !== "" ? [[name, value.trim().toLowerCase()] as const] : [];
+    }),
+  );
 }

@@ -14,6 +14,7 @@ import {
 import { CodedError, codedErrorOf } from "../../../contract/coded-error.ts";
 import { EXACT, type ExactStats, exactStats } from "../../../platform/files/exact-stats.ts";
 import { SourceError } from "../errors.ts";
+import { isUnfilled } from "./unfilled-file.ts";
 
 export interface FolderPath {
   /** The folder of the source. */
@@ -52,6 +53,8 @@ const CALLS = {
     })),
   stat: ({ path }: FolderPath): ExactStats => exactStats(statSync(path, EXACT)),
   checkReadable: ({ path }: FolderPath): void => accessSync(path, constants.R_OK),
+  isUnfilled: ({ path, stats, nowMs }: FolderPath & { readonly stats: ExactStats; readonly nowMs: number }): boolean =>
+    isUnfilled(path, stats, nowMs),
   open,
   /** The version is that after the read. */
   read: ({ fd, position, length, memory }: ReadInput): { readonly bytesRead: number; readonly version: string } => ({

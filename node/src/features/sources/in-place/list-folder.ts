@@ -4,6 +4,7 @@ import { type BigIntStats, type Dirent, opendirSync, realpathSync, statSync } fr
 import { join } from "node:path";
 import { SourceError } from "../../../archive/locations/errors.ts";
 import { versionOf } from "../../../archive/locations/folders/system-calls.ts";
+import { isUnfilled } from "../../../archive/locations/folders/unfilled-file.ts";
 import { isIgnored } from "../../../archive/locations/ignored-paths.ts";
 import { EXACT, type ExactStats, exactStats } from "../../../platform/files/exact-stats.ts";
 import { unreadable } from "../folder-source.ts";
@@ -180,8 +181,9 @@ function fileOf(
   const { size, ino, mtimeMs, birthtimeMs } = exact;
   const isRecent = Math.abs(nowMs() - mtimeMs) < SETTLED_MS;
   if (size === 0 && !isRecent) return undefined;
+  const path = `${root}/${below(folder, name)}`;
   const version = versionOf(exact);
-  const target = isLink ? realpathSync.native(`${root}/${below(folder, name)}`) : undefined;
+  const target = isLink ? realpathSync.native(path) : undefined;
   const id = ino === 0 ? target : idOf(exact);
   return {
     folder,
@@ -189,7 +191,7 @@ function fileOf(
     size,
     version,
     identity: ino === 0 ? null : `${ino} ${mtimeMs} ${birthtimeMs}`,
-    isGrowing: isRecent || OPEN.test(name) || OPEN.test(target ?? ""),
+    isGrowing: isRecent || OPEN.test(name) || OPEN.test(target ?? "") || isUnfilled(path, exact, nowMs()),
     ...(id !== undefined && (isLink || stats.nlink > 1) && { link: { file: `${id} ${version}`, target } }),
   };
 }
