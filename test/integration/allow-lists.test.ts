@@ -130,6 +130,29 @@ test("a removed line ends the trust, unless a person has approved the peer; a bl
   expect(await trusted("alpha")).toEqual([ids.far, OUTSIDE].sort());
 });
 
+test.for([{ nodeName: "beta" }, { nodeSelector: { matchLabels: { team: "b" } } }])(
+  "an object for another archive (%j) ends neither the listing nor a block",
+  async (scope) => {
+    await world.edit("ArchiveNode", "beta", { metadata: { labels: { team: "b" } } });
+    const endpoints = [{ name: "main", url: PRIVATE_ADDRESS }];
+    await objects.peer("city", { nodeID: OUTSIDE, endpoints, ...scope });
+    await objects.peer("blocked", { nodeID: ids.beta, endpoints, ...scope });
+    await expect.poll(() => trusted("beta"), SOON).toContain(OUTSIDE);
+    await world.quiet();
+    expect(await copiedFrom("alpha")).toEqual([ids.far, OUTSIDE].sort());
+    expect((await objects.trust("alpha")).revoked).toEqual([ids.beta]);
+    for (const name of ["city", "blocked"]) await world.remove("FederationPeer", name);
+    await expect.poll(() => trusted("beta"), SOON).not.toContain(OUTSIDE);
+  },
+);
+
+test("restrictions on the object narrow the list's entry", async () => {
+  const expires = "2020-01-01T00:00:00Z";
+  await world.edit("FederationPeer", discoveredName(OUTSIDE), { spec: { trust: { expires } } });
+  const entries = async () => (await objects.trust("alpha")).entries;
+  await expect.poll(entries, SOON).toContainEqual({ nodeID: OUTSIDE, pins: [], notAfter: expires });
+});
+
 test("an archive keeps its address under the listed id after its key has changed", async () => {
   const before = await addresses("beta", ids.alpha);
   await world.edit("ArchiveNode", "alpha", { spec: { identity: { rotation: "2" } } });

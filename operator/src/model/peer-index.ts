@@ -131,10 +131,17 @@ export class PeerIndex {
     for (const peer of peers) {
       const scope = scopeOf(peer);
       // An invitation never lifts a block.
-      const shadowedBy = winners.get(scope) ?? (peer.invitationSecret === undefined ? undefined : block?.name);
+      const shadowedBy =
+        this.#shadowing(winners.get(scope), peer) ?? (peer.invitationSecret === undefined ? undefined : block?.name);
       if (shadowedBy === undefined) winners.set(scope, peer.name);
       if (peer.shadowedBy !== shadowedBy) this.#byName.set(peer.name, { ...peer, shadowedBy });
     }
+  }
+
+  /** A discovered peer may still apply to the ArchiveNodes that the winner's selector leaves out. */
+  #shadowing(winner: string | undefined, { origin }: ResolvedPeer): string | undefined {
+    const { nodeSelector = {} } = this.#byName.get(winner ?? "")?.object.spec ?? {};
+    return origin === "Discovered" && Object.keys(nodeSelector).length > 0 ? undefined : winner;
   }
 
   #named(names: ReadonlySet<string> = new Set()): ResolvedPeer[] {

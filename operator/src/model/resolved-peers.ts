@@ -103,7 +103,9 @@ const peersSelecting = indexBySelector(({ object }: ResolvedPeer) => object.spec
 /** The peers for which {@link peersWith} is true. */
 export function peersOf(node: ArchiveNode, peers: readonly ResolvedPeer[]): readonly ResolvedPeer[] {
   const selected = peersSelecting(peers, node.metadata.labels).filter((peer) => peersWith(node, peer));
-  return selected.some(({ onlyFor }) => onlyFor !== undefined) ? withOneForEachArchive(selected) : selected;
+  return selected.some(({ onlyFor, origin }) => onlyFor !== undefined || origin === "Discovered")
+    ? withOneForEachArchive(selected)
+    : selected;
 }
 
 /**

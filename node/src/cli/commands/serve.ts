@@ -31,7 +31,7 @@ export const COMMANDS: Commands = {
         "The address that this node advertises to peers, or `none` if it has no incoming port. Default: the listen address.",
       "--advertise-mtls URL": "The same for `--mtls`. Default: the host of `--advertise` with the port of `--mtls`.",
       "--allow-net CIDR...":
-        "Allow connections to addresses in this private network that were learned from peers. May be " + "repeated.",
+        "Allow connections to addresses in this private network that were learned from peers. May be repeated.",
       "--redis FILE":
         "File with the `rediss://` URL of a Redis server that stores used signatures and cached search results.",
       "--redis-ca FILE": "CA certificates of that Redis server (PEM), if its CA is not public.",

@@ -36,7 +36,9 @@ export function allotmentOf(input: AllotmentInput): Allotment {
   const pages = reports.flatMap(({ discoveries }) => discoveries ?? []);
   const { decided, pending } = ownedBy(input);
   const configured = input.peers.filter(
-    (peer) => peer.origin === "Authored" || (peer.origin === "Invited" && peersWith(node, peer)),
+    (peer) =>
+      (peer.origin === "Authored" && !input.listed?.has(peer.nodeID ?? "")) ||
+      (["Authored", "Invited"].includes(peer.origin) && peersWith(node, peer)),
   );
   const refused = new Set([
     node.status?.nodeID,

@@ -9,8 +9,9 @@ import { isOwnedBy, ownerReference } from "../../cluster/ownership.ts";
 import { isAdmittedByListOnly, isAdmittedByRule, proposes } from "../../model/admission-rule.ts";
 import type { FederationReports } from "../../model/federation-facts.ts";
 import { discoveredName } from "../../model/generated-names.ts";
+import { hasAllowLists } from "../../model/listed-ids.ts";
 import { discoveriesById, peersById } from "../../model/report-index.ts";
-import type { ResolvedPeer } from "../../model/resolved-peers.ts";
+import { idsOf, peersWith, type ResolvedPeer } from "../../model/resolved-peers.ts";
 import type { Allotment } from "./allotment.ts";
 
 export type StoredPeer = FederationPeer & KubeObject;
@@ -57,16 +58,24 @@ export function idsByName(page: AdminDiscoveries): ReadonlyMap<string, string> {
 
 /** @param expired - UIDs of ArchiveNodes that have not reported the peer for longer than their TTL */
 export function nextStep(view: DiscoveryView, expired: ReadonlySet<string> = new Set()): Step {
-  const { stored, peers } = view;
+  const { stored } = view;
   if (isForeign(stored)) return { do: "nothing" };
   // An invitation never lifts a block.
   const isBlocked = stored?.spec.admission === "Blocked";
-  const authored = peers.filter(
-    ({ origin, invitationSecret }) => origin === "Authored" && !(isBlocked && invitationSecret !== undefined),
-  );
+  const authored = replacements(view).filter(({ invitationSecret }) => !(isBlocked && invitationSecret !== undefined));
   if (authored.length > 0)
     return { do: stored !== undefined && authored.some(({ object }) => isAccepted(object)) ? "remove" : "nothing" };
   return stepByReports(view, expired);
+}
+
+/** The objects that people wrote for the same archive. None replaces the discovered one while a node lists the id and lacks them. */
+export function replacements({ nodeID, peers, reporters }: DiscoveryView): readonly ResolvedPeer[] {
+  const authored = peers.filter(({ origin }) => origin === "Authored");
+  const needsObject = ({ node, listed }: Reporter) =>
+    (listed?.has(nodeID) ?? hasAllowLists(node)) &&
+    !idsOf(node).includes(nodeID) &&
+    !authored.some((peer) => peersWith(node, peer));
+  return reporters.some(needsObject) ? [] : authored;
 }
 
 /** A user's own object that has our name, or an object that is being deleted. */

@@ -9,7 +9,14 @@ import {
   proposes,
 } from "../../model/admission-rule.ts";
 import { discoveriesById } from "../../model/report-index.ts";
-import { type DiscoveryView, isForeign, type Reporter, reportStateOf, type StoredPeer } from "./desired-peer.ts";
+import {
+  type DiscoveryView,
+  isForeign,
+  type Reporter,
+  replacements,
+  reportStateOf,
+  type StoredPeer,
+} from "./desired-peer.ts";
 
 /** What the rule's own field manager applies: the approval and its label, or neither. */
 export interface RuleAdmission extends KubeObject {
@@ -23,10 +30,10 @@ export interface RuleAdmission extends KubeObject {
  * @returns undefined when the object stays as it is
  */
 export function ruleAdmission(view: DiscoveryView): RuleAdmission | undefined {
-  const { stored, peers } = view;
+  const { stored } = view;
   if (stored === undefined || isForeign(stored)) return undefined;
   // A user-written object for the same archive takes precedence.
-  if (peers.some(({ origin }) => origin === "Authored")) return undefined;
+  if (replacements(view).length > 0) return undefined;
   // An explicit `Pending` is a decision too: to wait.
   const isDecided = stored.spec.admission !== undefined && !isAdmittedByRule(stored);
   if (isDecided) return isMarked(stored) ? applied(stored, undefined) : undefined;

@@ -24,9 +24,9 @@ export class AllowLists {
   constructor(deps: AllowListsDeps) {
     this.#deps = deps;
     this.#lists = new ReferencedLists(async (node, signal) => {
-      const { entries = [] } = (await storedTrust(deps.read, node, signal)) ?? {};
+      const { entries = [], conditional = [] } = (await storedTrust(deps.read, node, signal)) ?? {};
       // Entries that come from no FederationPeer are from allow lists.
-      return entries.filter(({ peerUID }) => peerUID === undefined).map(({ nodeID }) => nodeID);
+      return [...entries, ...conditional].filter(({ peerUID }) => peerUID === undefined).map(({ nodeID }) => nodeID);
     });
   }
 

@@ -84,11 +84,16 @@ function candidates(
   authorities: Authorities,
 ): ReadonlyMap<string, ConditionalEntry> {
   const entries = new Map<string, ConditionalEntry>(allowList.map((nodeID) => [nodeID, { nodeID, pins: [] }]));
-  // The list's own entry stays, by which a new process recognises the content of a lost list.
-  const repeatsList = ({ object, nodeID = "" }: ResolvedPeer) =>
-    isAdmittedByListOnly(object) || (isAdmittedByRule(object) && entries.has(nodeID));
-  for (const peer of peers.filter(grantsTrust))
-    if (peersWith(node, peer) && !repeatsList(peer)) entries.set(peer.nodeID, entryOf(peer, peer.nodeID, authorities));
+  for (const peer of peers.filter(grantsTrust).filter((one) => peersWith(node, one))) {
+    const { object, nodeID, uid: peerUID } = peer;
+    const entry = entryOf(peer, nodeID, authorities);
+    if (!isAdmittedByRule(object)) entries.set(nodeID, { ...entry, peerUID });
+    // It stays an entry of the list, without `peerUID`: by that a new process recognises the content of a lost list.
+    else if (entries.has(nodeID)) entries.set(nodeID, entry);
+    // A peer that a rule approved because of its certificate is admitted only while it presents one.
+    else if (!isAdmittedByListOnly(object))
+      entries.set(nodeID, { ...entry, peerUID, authorities: digestsOf(authorities.general) });
+  }
   return entries;
 }
 
@@ -98,18 +103,19 @@ export function peerAuthorityRefs(node: ArchiveNode, peers: readonly ResolvedPee
   return [...new Set(approved.flatMap(({ object }) => object.spec.trust?.caRef?.name ?? []))].sort();
 }
 
-function entryOf({ object, uid }: ResolvedPeer, nodeID: string, { general, byPeerRef }: Authorities): ConditionalEntry {
+function digestsOf(certificates: readonly string[]): string[] {
+  return certificates.map(authorityDigest).slice(0, MAX_AUTHORITIES);
+}
+
+function entryOf({ object }: ResolvedPeer, nodeID: string, { byPeerRef }: Authorities): ConditionalEntry {
   const { pins = [], expires, caRef, minVersion } = object.spec.trust ?? {};
   // An unreadable bundle vouches for no peer. The empty list ensures that the peer is not admitted without a
   // certificate.
-  const named = caRef && (byPeerRef.get(caRef.name) ?? []).map(authorityDigest).slice(0, MAX_AUTHORITIES);
-  // A peer that a rule approved because of its certificate is admitted only while it presents one.
-  const authorities = isAdmittedByRule(object) ? general.map(authorityDigest).slice(0, MAX_AUTHORITIES) : named;
+  const authorities = caRef && digestsOf(byPeerRef.get(caRef.name) ?? []);
   return {
     nodeID,
     pins: [...pins].sort(),
     ...(expires === undefined ? {} : { notAfter: expires }),
-    peerUID: uid,
     ...(authorities === undefined ? {} : { authorities }),
     ...(minVersion === undefined ? {} : { minVersion }),
   };

@@ -71,6 +71,8 @@ export interface ReferencesDeps {
   readonly isOverBudget: (node: ArchiveNode) => boolean | undefined;
 }
 
+const READS_AT_ONCE = 32;
+
 export function watchReferences(context: ControllerContext, deps: ReferencesDeps): References {
   const { readSecret, isOverBudget, outgoing } = deps;
   const { neighbourhoods, now } = context;
@@ -107,11 +109,15 @@ export function watchReferences(context: ControllerContext, deps: ReferencesDeps
     neighbourhoods.putListed(node.metadata, hasAllowLists(node) ? allowed.nodeIDs : undefined);
     return allowed;
   };
+  const readAll = async (signal: AbortSignal) => {
+    const nodes = context.caches.archiveNodes.list().filter(context.isOurs).filter(hasAllowLists);
+    while (nodes.length > 0)
+      await Promise.allSettled(nodes.splice(0, READS_AT_ONCE).map((node) => allowedBy(node, signal)));
+  };
   let firstRead: Promise<unknown> | undefined;
   return {
     firstAllowLists: (signal) => {
-      const nodes = () => context.caches.archiveNodes.list().filter(context.isOurs).filter(hasAllowLists);
-      firstRead ??= Promise.allSettled(nodes().map((node) => allowedBy(node, signal)));
+      firstRead ??= readAll(signal);
       return firstRead;
     },
     peering: async (node, entriesIn, { reports = [] }, signal) => {
