@@ -2,6 +2,7 @@
  * Lists the collections that have files but are neither declared nor in the trash, so that copies at peers do not show
  * what is hidden here. The catalog names them: a restored archive may never have seen their entries.
  */
+import { isDeepStrictEqual } from "node:util";
 import { CLOSED_RULES, type CollectionRules, stricterRules } from "../../contract/collection-rules.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { isTrash } from "../trash/trashed-files.ts";
@@ -44,10 +45,9 @@ export class HiddenCollections {
   }
 
   #closedEntry(name: string): CollectionConfig {
-    const entry = this.#closed.get(name) ?? {
-      name,
-      ...stricterRules(this.#parts.lastRulesOf(name) ?? CLOSED_RULES, CLOSED_RULES),
-    };
+    const current = { name, ...stricterRules(this.#parts.lastRulesOf(name) ?? CLOSED_RULES, CLOSED_RULES) };
+    const cached = this.#closed.get(name);
+    const entry = cached !== undefined && isDeepStrictEqual(cached, current) ? cached : current;
     this.#closed.set(name, entry);
     return entry;
   }

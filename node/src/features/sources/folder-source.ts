@@ -23,14 +23,13 @@ export function folderSource(root: string, { nowMs, isConfined }: FolderOptions)
   async function* walk(folder: string): Listing {
     for (const entry of await callFolder("list", { root, path: join(root, folder) })) {
       const name = join(folder, entry.name);
-      if (!isInSnapshot(name)) yield* visit(name, entry);
+      if ((entry.isFolder || isArchiveFile(name)) && !isInSnapshot(name)) yield* visit(name, entry);
     }
   }
 
   async function* visit(name: string, entry: FolderEntry): Listing {
     try {
-      if (entry.isFolder) yield* walk(name);
-      else if (isArchiveFile(name)) yield* file(name, entry);
+      yield* entry.isFolder ? walk(name) : file(name, entry);
     } catch (error) {
       // The other files of its folder would fail too.
       if (isNotResponding(error) && !entry.isFolder) throw error;
