@@ -350,6 +350,8 @@ export type Operations = {
   "site-save": { input: { collection: string; host: string; title?: string; description?: string; featured?: boolean; unlisted?: boolean }; result: { collection: string; host: string; title?: string; description?: string; featured?: boolean; unlisted?: boolean } };
   /** Change some fields of the note about a site. */
   "site-set": { input: { collection: string; host: string; note: { title?: string; description?: string; featured?: boolean; unlisted?: boolean } }; result: boolean };
+  /** The collections of an account at a WASAPI service, such as Archive-It. */
+  "source-account": { input: { wasapi: string; credentials: string }; result: ReadonlyArray<{ id: string; files: number; bytes: number }> };
   /** Create or replace a source. */
   "source-add": { input: { name: string; collection: string; inPlace?: boolean; copy?: boolean; schedule?: string; timeZone?: string; from: Record<string, unknown> }; result: { name: string; collection: string; location: string; managedBy: string; state: "checking" | "current" | "incomplete" | "failed" | "waiting"; checkedAt?: string; nextCheckAt?: string; importedFiles?: number; problems: ReadonlyArray<string>; inPlace?: { files: number; bytes: number; pendingFiles: number; pendingBytes: number; remainingSeconds?: number; growingFiles: number; changedFiles: number; missingFiles: number; unreachable?: string; copy?: { remainingSeconds?: number; problem?: string } } } };
   /** Start a check of all files of a source. */
