@@ -23,6 +23,7 @@ const BENCHES: Readonly<Record<string, () => Promise<{ readonly run: () => Promi
   "in-place-poll": () => import("./in-place-poll.ts"),
   "browser-crawl": () => import("./browser-crawl.ts"),
   crawl: () => import("./crawl.ts"),
+  "crawl-tabs": () => import("./crawl-tabs.ts"),
   fidelity: () => import("./fidelity.ts"),
   cdx: () => import("./cdx.ts"),
   replay: () => import("./replay.ts"),

@@ -108,13 +108,14 @@ describe("the proxy", () => {
       notAfter: new Date(now.getTime() + 3_600_000),
     });
     const asked: string[] = [];
-    const proxy = new RecordingProxy(certificate, async ({ url }, response) => {
+    const proxy = new RecordingProxy(certificate);
+    const login = proxy.addLogin(async ({ url }, response) => {
       asked.push(url);
       response.end("answered");
     });
     const address = `http://127.0.0.1:${await proxy.start()}`;
     const statusFor = async (password: string) => {
-      const authorization = `Basic ${Buffer.from(`${proxy.username}:${password}`).toString("base64")}`;
+      const authorization = `Basic ${Buffer.from(`${login.username}:${password}`).toString("base64")}`;
       const { promise, resolve } = Promise.withResolvers<number | undefined>();
       request(address, { path: "http://site.example/", headers: { "proxy-authorization": authorization } }, (answer) =>
         resolve(answer.resume().statusCode),
@@ -123,8 +124,12 @@ describe("the proxy", () => {
     };
     expect(await statusFor("guessed")).toBe(407);
     expect(asked).toEqual([]);
-    expect(await statusFor(proxy.password)).toBe(200);
+    expect(await statusFor(login.password)).toBe(200);
     expect(asked).toEqual(["http://site.example/"]);
+    const other = proxy.addLogin(async (_request, response) => void response.writeHead(204).end());
+    expect(await statusFor(other.password)).toBe(204);
+    login.revoke();
+    expect(await statusFor(login.password)).toBe(407);
     await proxy.stop();
   });
 });

@@ -27,7 +27,7 @@ test("work that waits asks for pods up to the maximum, and is woken when one is 
   const hosts: unknown[] = [];
   limit.onChange(() => hosts.push(limit.tryAcquire("background")?.pod));
   offer(1);
-  expect(hosts).toEqual([{ host: "a", port: 1, keys: "/keys" }]);
+  expect(hosts).toEqual([{ host: "a", port: 1, keys: "/keys", tabs: 3 }]);
 });
 
 test("browsers are spread over the pods, each of which keeps one for single pages", () => {

@@ -108,7 +108,10 @@ export class BrowserLimit {
       permit.release();
       if ([...this.#waiting.values()].some(({ length }) => length > 0)) this.#notify();
     };
-    const pod = this.#pods && browserPodAt(this.#pods.addresses[use.ordinal] ?? "", this.#pods.keys);
+    const pod = this.#pods && {
+      ...browserPodAt(this.#pods.addresses[use.ordinal] ?? "", this.#pods.keys),
+      tabs: this.#pods.crawlsPerPod + 1,
+    };
     return { pod, release, [Symbol.dispose]: release };
   }
 

@@ -9,8 +9,6 @@ import { startFailure } from "./start-failure.ts";
 
 export interface BrowserProxy {
   readonly server: string;
-  readonly username?: string;
-  readonly password?: string;
 }
 
 export const VIEWPORT = { width: 1280, height: 900 };

@@ -1,4 +1,4 @@
-/** Opens the pages of one crawl in a browser and reports their content after scripts have run. */
+/** Opens pages of a crawl in one tab of a browser and reports their content after scripts have run. */
 
 import { setTimeout as delay } from "node:timers/promises";
 import type { BrowserContext, Page } from "playwright-core";
@@ -12,7 +12,7 @@ import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { CrawlError } from "../crawl/errors.ts";
 import type { FetchedPage } from "../crawl/fetch/fetched-page.ts";
 import type { SessionState } from "../sessions/session-state.ts";
-import { type OpenContext, openContext } from "./browser-context.ts";
+import { BrowserContexts, type OpenContext } from "./browser-context.ts";
 import { queryOfStaticResults } from "./control-trials.ts";
 import { OBSERVER } from "./in-page-calls.ts";
 import { MAX_EXTENSION_MS } from "./page-activity.ts";
@@ -75,6 +75,8 @@ export interface PageBrowserParts extends RecorderParts {
   readonly settings?: Required<BrowserSettings>;
   readonly login?: SessionState | undefined;
   readonly pod?: BrowserPod | undefined;
+  /** The browser of the crawl's other tabs. Default: one of its own. */
+  readonly contexts?: BrowserContexts;
 }
 
 interface Running extends OpenContext {
@@ -176,7 +178,7 @@ export class PageBrowser {
       if (query !== undefined) gaps.addRequest("search", { ...query, headers: {}, body: undefined });
       return { ...shown, gaps, loaded };
     } catch (error) {
-      // Closing the browser also clears any hang or crash. The next page gets a new one.
+      // Closing the context also clears any hang or crash. The next page gets a new one.
       await this.close();
       if (signal.aborted || error instanceof CrawlError) throw error;
       recorder.check();
@@ -187,8 +189,8 @@ export class PageBrowser {
 
   #endPage({ context }: Running): void {
     const ended = this.#last.then(() => Promise.all(context.pages().map(emptyTab)));
-    // The next page gets a new browser.
-    this.#last = ended.catch(() => context.browser()?.close()).catch(() => undefined);
+    // The next page gets a new context.
+    this.#last = ended.catch(() => this.close()).catch(() => undefined);
   }
 
   /** The crawl's browser. One that exited between pages is replaced, so that the next page does not fail. */
@@ -235,7 +237,7 @@ export class PageBrowser {
         await within(visit.leave(), TIMES_MS.leaving);
       };
       await within(Promise.race([finish(), hung]), TIMES_MS.exploring * budget).catch(async () => {
-        // A control that blocks the page costs the browser, but not the page.
+        // A control that blocks the page costs the context, but not the page.
         signal.throwIfAborted();
         if (!visit.isFinished) gaps.add("controls", "the page stopped responding");
         await this.close();
@@ -273,7 +275,7 @@ export class PageBrowser {
     const recorder = new PageRecorder(this.#parts);
     const gate = new ReadOnlyGate(recorder, this.#isLoggedIn, this.#parts.readOnlyPosts);
     const { handler } = gate;
-    const { nowMs, pod, hasCache = true } = this.#parts;
+    const { nowMs, pod, hasCache = true, contexts = new BrowserContexts() } = this.#parts;
     // Later pages wait less for a browser pod that did not appear.
     const podWait = this.#isMissing ? { podWaitMs: TIMES_MS.missing } : {};
     const { cookies = [], origins = [] } = this.#parts.login ?? {};
@@ -282,7 +284,7 @@ export class PageBrowser {
       storageState: { cookies: [], origins },
       ...(settings && { timezoneId: settings.timeZone, locale: settings.language }),
     };
-    const open = await openContext({ handler, nowMs, pod, signal, options, hasCache, ...podWait });
+    const open = await contexts.open({ handler, nowMs, pod, signal, options, hasCache, ...podWait });
     // One rejected cookie must not affect the others.
     await Promise.allSettled(cookies.map((cookie) => open.context.addCookies([cookie])));
     await open.context.addInitScript(`void ${OBSERVER}`);

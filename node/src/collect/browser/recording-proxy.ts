@@ -1,12 +1,12 @@
 /**
- * The proxy through which the browser reaches the web. It requires a password that is generated at each start, so no
- * other client can use it. It terminates HTTPS with its own certificate and passes each request to one handler.
+ * The proxy through which the browser reaches the web. It requires a generated password, so no other client can use it.
+ * It terminates HTTPS with its own certificate and passes each request to the handler that belongs to its password.
  */
 import { randomBytes, timingSafeEqual } from "node:crypto";
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo, Socket } from "node:net";
-import { createServer as createTlsServer } from "node:tls";
+import { createServer as createTlsServer, type Server as TlsServer } from "node:tls";
 import type { KeyAndCertificate } from "../../federation/identity/certificate.ts";
 import type { SiteRequest } from "../safety/read-requests.ts";
 
@@ -14,7 +14,7 @@ import type { SiteRequest } from "../safety/read-requests.ts";
 const MAX_SENT_BYTES = 16 * 1024 ** 2;
 /** Limit for the bodies of all requests in progress. */
 const MAX_HELD_BYTES = 4 * MAX_SENT_BYTES;
-const MAX_HEADER_BYTES = 64 * 1024;
+const SERVER_OPTIONS = { maxHeaderSize: 64 * 1024, requestTimeout: 0, headersTimeout: 0 };
 const USER = "browser";
 
 export interface ProxiedRequest extends SiteRequest {
@@ -32,37 +32,43 @@ export interface ProxyCredentials {
   readonly password: string;
 }
 
+export interface ProxyLogin extends ProxyCredentials {
+  /** Also closes its connections. */
+  readonly revoke: () => void;
+}
+
+interface Client {
+  /** The value of its `Proxy-Authorization`. */
+  readonly credentials: string;
+  readonly handler: ProxyHandler;
+  readonly tunnels: TlsServer;
+}
+
 export class RecordingProxy {
-  readonly username = USER;
-  readonly password = randomBytes(24).toString("base64url");
-  readonly #handler: ProxyHandler;
+  readonly #certificate: KeyAndCertificate;
+  readonly #clients = new Set<Client>();
   readonly #outer: Server;
   readonly #sockets = new Set<Socket>();
+  readonly #owners = new WeakMap<Socket, Client>();
   /** Total body size of the requests in progress. */
   #held = 0;
 
-  constructor({ key, certificate }: KeyAndCertificate, handler: ProxyHandler) {
-    this.#handler = handler;
-    const options = { maxHeaderSize: MAX_HEADER_BYTES, requestTimeout: 0, headersTimeout: 0 };
-    const inner = createServer(options, (request, response) => {
-      void this.#handle(request, response, `https://${request.headers.host}${request.url}`);
-    });
-    const tls = createTlsServer({ key, cert: certificate, ALPNProtocols: ["http/1.1"] }, (socket) => {
-      inner.emit("connection", socket);
-    });
-    tls.on("tlsClientError", (_error, socket) => socket.destroy());
-    this.#outer = createServer(options, (request, response) => {
-      if (!this.#isAllowed(request)) refuse(response);
-      else void this.#handle(request, response, request.url ?? "");
+  constructor(certificate: KeyAndCertificate) {
+    this.#certificate = certificate;
+    this.#outer = createServer(SERVER_OPTIONS, (request, response) => {
+      const client = this.#authenticate(request);
+      if (client === undefined) refuse(response);
+      else void this.#handle(client, request, response, request.url ?? "");
     });
     this.#outer.on("connect", (request: IncomingMessage, socket: Socket) => {
       socket.on("error", () => socket.destroy());
-      if (!this.#isAllowed(request)) {
+      const client = this.#authenticate(request);
+      if (client === undefined) {
         socket.end('HTTP/1.1 407 Proxy Authentication Required\r\nProxy-Authenticate: Basic realm="crawl"\r\n\r\n');
         return;
       }
       socket.write("HTTP/1.1 200 OK\r\n\r\n");
-      tls.emit("connection", socket);
+      client.tunnels.emit("connection", socket);
     });
     this.#outer.on("connection", (socket) => {
       this.#sockets.add(socket);
@@ -84,17 +90,35 @@ export class RecordingProxy {
     await closed;
   }
 
-  get #credentials(): string {
-    return `Basic ${Buffer.from(`${this.username}:${this.password}`).toString("base64")}`;
+  addLogin(handler: ProxyHandler): ProxyLogin {
+    const password = randomBytes(24).toString("base64url");
+    const inner = createServer(SERVER_OPTIONS, (request, response) => {
+      void this.#handle(client, request, response, `https://${request.headers.host}${request.url}`);
+    });
+    const { key, certificate: cert } = this.#certificate;
+    const tunnels = createTlsServer({ key, cert, ALPNProtocols: ["http/1.1"] }, (socket) => {
+      inner.emit("connection", socket);
+    });
+    tunnels.on("tlsClientError", (_error, socket) => socket.destroy());
+    const client: Client = { credentials: `Basic ${btoa(`${USER}:${password}`)}`, handler, tunnels };
+    this.#clients.add(client);
+    const revoke = (): void => {
+      this.#clients.delete(client);
+      for (const socket of this.#sockets) if (this.#owners.get(socket) === client) socket.destroy();
+    };
+    return { username: USER, password, revoke };
   }
 
-  #isAllowed({ headers }: IncomingMessage): boolean {
-    const expected = Buffer.from(this.#credentials);
+  #authenticate({ headers, socket }: IncomingMessage): Client | undefined {
     const given = Buffer.from(headers["proxy-authorization"] ?? "");
-    return given.length === expected.length && timingSafeEqual(given, expected);
+    const client = [...this.#clients].find(
+      ({ credentials }) => given.length === credentials.length && timingSafeEqual(given, Buffer.from(credentials)),
+    );
+    if (client !== undefined) this.#owners.set(socket, client);
+    return client;
   }
 
-  async #handle(incoming: IncomingMessage, response: ServerResponse, url: string): Promise<void> {
+  async #handle(client: Client, incoming: IncomingMessage, response: ServerResponse, url: string): Promise<void> {
     response.on("error", () => response.destroy());
     let held = 0;
     const hold = (bytes: number) => {
@@ -111,9 +135,9 @@ export class RecordingProxy {
       }
       const body = await bodyOf(incoming, hold);
       // Playwright gives the password of the proxy to every site that asks for one.
-      if (incoming.headers.authorization === this.#credentials) incoming.headers.authorization = undefined;
+      if (incoming.headers.authorization === client.credentials) incoming.headers.authorization = undefined;
       const headers = headersOf(incoming);
-      await this.#handler({ method: incoming.method ?? "GET", url, headers, body }, response);
+      await client.handler({ method: incoming.method ?? "GET", url, headers, body }, response);
     } catch {
       // The browser sees a failed connection, as it would without the proxy.
       response.destroy();

@@ -18,6 +18,7 @@ import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { CrawlError } from "../crawl/errors.ts";
 import { ALPN, type LaunchRequest, LINK_HEADERS, LINK_PATHS, pipeBothWays, proofOf } from "./browser-link.ts";
+import { MAX_TABS } from "./tab-pool.ts";
 
 export interface RemoteRequest {
   /** Local port of the browser's proxy. */
@@ -39,8 +40,8 @@ const CONNECT_MS = 5_000;
 const PAUSE_MS = 1_000;
 const START_MS = 45_000;
 const KEEP_ALIVE_MS = 15_000;
-/** Chromium has 32 connections to a proxy at most. */
-const MAX_STREAMS = 64;
+/** Each context has 32 connections to a proxy at most. */
+const MAX_STREAMS = 32 * (MAX_TABS + 1);
 const DEVTOOLS_PATH = /^\/devtools\/browser\/[\w-]+$/;
 
 /** Waits for a pod that starts or is replaced. @throws {CrawlError} `BROWSER_FAILED`; the signal's reason */

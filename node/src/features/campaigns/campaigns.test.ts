@@ -218,6 +218,15 @@ test("routes in seeds and the ban on controls reach the participants, and liftin
   await soon(() => careful.service.get(NAME)?.pending?.terms).toEqual(["interact"]);
 });
 
+test("linked pages need approval, and are a term only while they are on", async () => {
+  const { owner, careful, trusting } = await threeArchives();
+  await owner.change({ action: "edit", options: { linkedPages: true } });
+  await soon(() => trusting.held && crawlSettingsOf(trusting.held, "default").linkedPages).toBe(true);
+  await soon(() => careful.service.get(NAME)?.pending?.terms).toEqual(["linked_pages"]);
+  await owner.change({ action: "edit", options: { linkedPages: false } });
+  expect(owner.held?.definition.terms).not.toHaveProperty("linked_pages");
+});
+
 test("a time zone is a term only if it is not UTC, and a change needs approval", async () => {
   const { owner, careful, trusting } = await threeArchives();
   await owner.change({ action: "edit", options: { schedule: "0 3 * * *", timeZone: "UTC" } });

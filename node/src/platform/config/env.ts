@@ -48,6 +48,8 @@ export interface BrowserPod {
   readonly port: number;
   /** Folder with the keys that authenticate this node to the pod. */
   readonly keys: string;
+  /** How many open pages its memory is meant for. */
+  readonly tabs?: number;
 }
 
 /** @param address - `host:port` */

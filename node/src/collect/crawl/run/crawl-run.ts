@@ -7,6 +7,7 @@ import { isLimit } from "../../../contract/crawl-requests.ts";
 import { hostMatcher } from "../../../contract/host-matcher.ts";
 import { urlMatcher } from "../../../platform/config/url-patterns.ts";
 import { PeerError } from "../../../platform/outgoing/errors.ts";
+import type { PoolsInUse } from "../../browser/tab-pool.ts";
 import { mayRequest, UNSAFE_REQUEST } from "../../safety/request-rule.ts";
 import { CrawlError } from "../errors.ts";
 import { ownProxyOf } from "../fetch/crawl-proxy.ts";
@@ -51,9 +52,10 @@ export interface RunParts {
   readonly frontier: Frontier;
   readonly turns: HostThrottle;
   readonly nowMs: () => number;
-  /** These two are shared by all crawls. */
+  /** These three are shared by all crawls. */
   readonly room: FreeSpace;
   readonly reader: PageReader;
+  readonly pools: PoolsInUse;
 }
 
 export class CrawlRun {
@@ -265,12 +267,18 @@ export class CrawlRun {
       const target = frontier.take(host, this.#stages);
       if (target === undefined) this.#hosts.delete(host);
       else if (this.#isTakenAway(target)) this.#hold(target);
+      else if (this.#isUnwanted(target)) this.#records.settle(target, "absent");
       else {
         turns.start(host, this.#config);
         return target;
       }
     }
     return undefined;
+  }
+
+  /** The run of a campaign continues when its terms are narrowed. */
+  #isUnwanted({ origin }: QueuedTarget): boolean {
+    return origin === "linked" && this.#config.linkedPages !== true;
   }
 
   #isTakenAway({ site = "" }: QueuedTarget): boolean {

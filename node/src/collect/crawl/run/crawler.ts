@@ -7,6 +7,7 @@ import { isDeepStrictEqual } from "node:util";
 import { isLimit } from "../../../contract/crawl-requests.ts";
 import { urlMatcher } from "../../../platform/config/url-patterns.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
+import type { PoolsInUse } from "../../browser/tab-pool.ts";
 import { HostThrottle } from "../fetch/host-throttle.ts";
 import { Frontier, type Run } from "../frontier/frontier.ts";
 import { FRONTIER_FILE } from "../frontier/frontier-schema.ts";
@@ -78,6 +79,7 @@ export class Crawler {
   readonly #turns: HostThrottle;
   readonly #freeSpace: FreeSpace;
   readonly #reader = new PageReader();
+  readonly #pools: PoolsInUse = new Map();
   readonly #crawls = new Map<string, OpenCrawl>();
   readonly #lifetime = new AbortController();
   #renewed: RenewedLogin[] = [];
@@ -226,6 +228,7 @@ export class Crawler {
       nowMs: this.#parts.nowMs,
       room: this.#freeSpace,
       reader: this.#reader,
+      pools: this.#pools,
     });
     keepOrderedSites(config, frontier, run);
     const stopping = new AbortController();

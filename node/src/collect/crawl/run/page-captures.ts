@@ -1,7 +1,9 @@
 import type { BrowserSettings } from "../../../contract/browser-settings.ts";
 import { routeOf, withoutRoute } from "../../../contract/page-route.ts";
+import { BrowserContexts } from "../../browser/browser-context.ts";
 import { crawlBrowserSettings } from "../../browser/crawl-browser-settings.ts";
 import { PageBrowser, type RenderedPage } from "../../browser/page-browser.ts";
+import { MAX_TABS, type PoolsInUse, TabPool } from "../../browser/tab-pool.ts";
 import { type ControlCounts, TriedControls } from "../../browser/tried-controls.ts";
 import { SessionWatch } from "../../sessions/session-watch.ts";
 import { CrawlError } from "../errors.ts";
@@ -49,6 +51,7 @@ export interface PageCapturesParts {
   readonly folder: string;
   readonly nowMs: () => number;
   readonly reader: PageReader;
+  readonly pools: PoolsInUse;
   readonly frontier: Pick<Frontier, "controls" | "budgetOf">;
   readonly fetcher: PageFetcher;
   readonly records: RunRecords;
@@ -61,46 +64,58 @@ export interface PageCapturesParts {
   readonly isExcluded: (url: string) => boolean;
 }
 
+interface CrawlTab {
+  readonly browser: PageBrowser;
+  readonly references: LoadedReferences;
+  /** What the tab has received since its last page, and the files that are needed to read that. */
+  readonly uncounted: { bytes: number; readonly files: Set<string> };
+  readonly close: () => Promise<void>;
+}
+
 export class PageCaptures {
   /** Why the browser last failed to render a page. */
   browserError: string | undefined;
   readonly #config: CrawlTask;
   readonly #parts: PageCapturesParts;
-  /** It starts with its first page. */
-  readonly #browser: PageBrowser;
+  /** The browser starts with its first page. */
+  readonly #contexts = new BrowserContexts();
+  readonly #tabs: TabPool<CrawlTab>;
   readonly #settings: Required<BrowserSettings>;
   /** `undefined`: this crawl uses no saved session. */
   readonly #session: SessionWatch | undefined;
   readonly #tried: TriedControls;
-  readonly #references: LoadedReferences;
   readonly #scopes = new WeakMap<Target, Scope>();
   /** Hosts whose sitemaps were already tried. */
   readonly #sitemapHosts = new Set<string>();
-  /** Received by the browser, and not counted yet. */
-  #browserBytes = 0;
-  /** The files that are needed to read that. */
-  readonly #browserFiles = new Set<string>();
 
   constructor(config: CrawlTask, parts: PageCapturesParts) {
     this.#config = config;
     this.#parts = parts;
     this.#session = config.login === undefined ? undefined : new SessionWatch();
     this.#settings = crawlBrowserSettings(config.headers);
-    this.#references = new LoadedReferences(parts.reader);
     this.#tried = new TriedControls(parts.frontier.controls.all);
-    const { begun } = this.#references;
+    // Sites renew the tokens of a login in the storage of one tab, and may reject the copies in others.
+    const maxTabs = config.login === undefined ? MAX_TABS : 1;
+    this.#tabs = new TabPool({ create: () => this.#newTab(), pools: parts.pools, pod: config.browserPod, maxTabs });
+  }
+
+  #newTab(): CrawlTab {
+    const [config, parts] = [this.#config, this.#parts];
+    const references = new LoadedReferences(parts.reader);
+    const uncounted = { bytes: 0, files: new Set<string>() };
+    const { begun } = references;
     const budget = () => parts.fetcher.budget(config.limits.bytes);
     const record = async (fetched: FetchedPage) => {
-      this.#browserBytes += fetched.body.size;
-      for (const file of await parts.records.record(fetched, this.#settings)) this.#browserFiles.add(file);
-      await this.#references.read(fetched);
+      uncounted.bytes += fetched.body.size;
+      for (const file of await parts.records.record(fetched, this.#settings)) uncounted.files.add(file);
+      await references.read(fetched);
     };
     const { clientFor, cookies } = parts.fetcher;
     const requests = { clientFor, headersFor: parts.headersFor, isExcluded: parts.isExcluded, cookies };
     const { folder, nowMs } = parts;
     const pauseHost = (host: string, pauseMs: number) => parts.turns.pause(host, pauseMs);
     const { steps, interact, readOnlyPosts, login, browserPod: pod } = config;
-    this.#browser = new PageBrowser({
+    const browser = new PageBrowser({
       ...requests,
       folder,
       nowMs,
@@ -117,7 +132,9 @@ export class PageCaptures {
       settings: this.#settings,
       login,
       pod,
+      contexts: this.#contexts,
     });
+    return { browser, references, uncounted, close: () => browser.close() };
   }
 
   /** Whether the crawl has a saved session that the sites still accept. */
@@ -126,7 +143,7 @@ export class PageCaptures {
   }
 
   async close(): Promise<void> {
-    await this.#browser.close();
+    await this.#tabs.close();
   }
 
   /** @throws if the site does not respond or is busy; file system errors */
@@ -278,23 +295,25 @@ export class PageCaptures {
   async #render(page: FetchedPage, target: QueuedTarget, found: PageAnalysis, signal: AbortSignal): Promise<Rendered> {
     const plain: Rendered = { ...found, result: "fetched", bytes: 0, loaded: [] };
     if (!this.#isInBrowser(target) || !found.needsBrowser) return plain;
-    using _open = this.#references.during({ target, source: found.source });
+    await using taken = this.#tabs.take(new URL(page.url).host);
+    const { browser, references, uncounted } = taken.tab;
+    using _open = references.during({ target, source: found.source });
     const route = routeOf(target.url);
     const budget = this.#parts.frontier.budgetOf(target);
     const options = { route, budget, mayFollow: (url: string) => this.#mayFollow(target, url) };
-    const rendered = await this.#browser.open(page, signal, options).catch((error: unknown) => {
+    const rendered = await browser.open(page, signal, options).catch((error: unknown) => {
       if (!(error instanceof CrawlError)) throw error;
       this.browserError = `${page.url}: ${error.message}`;
       return error.message;
     });
     const tried = this.#tried.takeChanges();
-    const { links, omissions } = this.#references.take();
+    const { links, omissions } = references.take();
     const all = { ...found, links: [...found.links, ...links], omissions: [...found.omissions, ...omissions] };
-    const bytes = this.#browserBytes;
-    this.#browserBytes = 0;
+    const bytes = uncounted.bytes;
+    uncounted.bytes = 0;
     const { records } = this.#parts;
-    records.addSiteFiles(target, this.#browserFiles);
-    this.#browserFiles.clear();
+    records.addSiteFiles(target, uncounted.files);
+    uncounted.files.clear();
     // The page is already captured as without a browser. A retry in the browser would fail again.
     if (typeof rendered === "string") {
       return { ...plain, ...all, result: "failed", problem: { kind: "not-shown", detail: rendered }, bytes };

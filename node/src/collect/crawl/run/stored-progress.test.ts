@@ -269,6 +269,24 @@ test.skipIf(!hasBrowser())("what a theme does not use is fetched last, even at t
   expect(site.asked.filter((path) => path === "/data")).toHaveLength(2);
 });
 
+test.skipIf(!hasBrowser())("two sites are open at once, and each page gets its own requests", async () => {
+  // Neither script arrives before the other page has asked for its own.
+  const held: (() => void)[] = [];
+  const pagesOf = (bytes: number): Record<string, string | SiteHandler> => ({
+    "/": `<script src="/app.js"></script>${PAGE}`,
+    "/app.js": (_request, response) => {
+      held.push(() => response.writeHead(200, { "content-type": "text/javascript" }).end(" ".repeat(bytes)));
+      if (held.length === 2) for (const send of held) send();
+    },
+  });
+  await using small = await startWebsite(pagesOf(10_000));
+  await using large = await startWebsite(pagesOf(50_000));
+  await using place = await setUp(0);
+  await place.until(taskOf([`${small.url}/`, `${large.url}/`], { browser: true, interact: false }));
+  const pages = listUrls(join(place.folder, "frontier.db"), { list: "all", limit: 2 })?.urls;
+  expect(pages?.map(({ bytes = 0 }) => Math.floor(bytes / 10_000))).toEqual([1, 5]);
+});
+
 test("a run whose time ends during its last request is finished", async () => {
   await using place = await setUp();
   await using site = await startWebsite({

@@ -52,6 +52,15 @@ test("pods that know no time zones are named, and so is a zone that no pod knows
   expect(condition(statusWith("posix/Asia/Tokyo"), "Accepted")?.message).toContain("spec.crawl[a].timeZone");
 });
 
+test.each([
+  [{}, "False"],
+  [{ hasLinkedPages: true }, "True"],
+])("with linkedPages and pods that report %j, ConfigSynced is %s", (settings, synced) => {
+  const crawl = [{ name: "a", seeds: ["https://a.example/"], linkedPages: true }];
+  const facts = nodeFacts({ settings: { problems: [], ...settings } });
+  expect(condition(statusOf({ spec: { crawl }, observed: { facts } }), "ConfigSynced")?.status).toBe(synced);
+});
+
 test("the replay mode is the one that the pods report, with what the next better one needs", () => {
   const replayOf = (replayMode: string) => statusOf({ observed: { facts: nodeFacts({ replayMode }) } }).replay;
   expect(replayOf("Rewriting")).toEqual({
