@@ -66,7 +66,11 @@ async function byWget(site: Website): Promise<Cost> {
 }
 
 /** @returns also the share of the node's own process */
-export async function byNode(site: Website, browser: boolean): Promise<Cost & { readonly nodeMs: number }> {
+export async function byNode(
+  site: Website,
+  browser: boolean,
+  settings: Partial<CrawlConfig> = {},
+): Promise<Cost & { readonly nodeMs: number }> {
   await using folder = await tempDir("bench-crawl");
   const crawl: CrawlConfig = {
     name: "site",
@@ -78,6 +82,7 @@ export async function byNode(site: Website, browser: boolean): Promise<Cost & { 
     limits: DEFAULT_CRAWL_LIMITS,
     delayMs: 0,
     perHost: 4,
+    ...settings,
   };
   await using configured = await configuredNode({ dataDir: folder.path, crawls: [crawl] });
   await using node = await startArchiveNode({ dataDir: folder.path, args: ["--config", configured.configFile] });

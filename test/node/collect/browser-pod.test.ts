@@ -8,7 +8,7 @@ import { performServerHandshake } from "node:http2";
 import { join } from "node:path";
 import { connect } from "node:tls";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { type OpenContext, openContext } from "../../../node/src/collect/browser/browser-context.ts";
+import { BrowserContexts, type OpenContext, openContext } from "../../../node/src/collect/browser/browser-context.ts";
 import { ALPN, LINK_PATHS } from "../../../node/src/collect/browser/browser-link.ts";
 import { type BrowserServer, startBrowserServer } from "../../../node/src/collect/browser/browser-server.ts";
 import { PageBrowser } from "../../../node/src/collect/browser/page-browser.ts";
@@ -96,6 +96,33 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
       `http://127.0.0.1:${port}/data`,
     ]);
   });
+
+  test.each([true, false])(
+    "contexts have their own handlers, and outlive one that hangs (cache: %s)",
+    async (hasCache) => {
+      const { keys, nodeId } = await makeNode("museum");
+      server = await startBrowserServer({ nodeId, port: 0, logger });
+      useBrowserAt({ keys, port: server.port });
+      const contexts = new BrowserContexts();
+      const tabWith = async (title: string) => {
+        const handler: ProxyHandler = async (_request, response) => void response.end(`<title>${title}</title>`);
+        const one = await contexts.open({ handler, hasCache, nowMs: Date.now, signal: new AbortController().signal });
+        const page = await one.context.newPage();
+        await page.goto("https://plants.example/");
+        return { ...one, page };
+      };
+      const [ferns, moss] = await Promise.all([tabWith("ferns"), tabWith("moss")]);
+      opened = moss;
+      expect([await ferns.page.title(), await moss.page.title()]).toEqual(["ferns", "moss"]);
+      expect(ferns.context.browser()).toBe(moss.context.browser());
+      await ferns.page.evaluate("void setTimeout(() => { for (;;); })");
+      await ferns.close();
+      await moss.page.goto("http://walls.example/");
+      expect(await moss.page.title()).toBe("moss");
+      await moss.close();
+      expect(moss.context.browser()?.isConnected()).toBe(false);
+    },
+  );
 
   test("a crawl continues when the pod is replaced between two pages", async () => {
     const { keys, nodeId } = await makeNode("museum");
