@@ -29,8 +29,9 @@ export function bareSite(count: number, scripted: number): Promise<Website> {
  * may be cached. Each has three pictures of its own, and data that a script loads.
  *
  * @param watchesScrolling - as the scripts of most large sites do
+ * @param controls - HTML at the top of each article
  */
-export function articleSite(count: number, watchesScrolling = false): Promise<Website> {
+export function articleSite(count: number, watchesScrolling = false, controls = ""): Promise<Website> {
   const paths = pagePaths(count);
   const file =
     (type: string, body: string | Buffer): SiteHandler =>
@@ -38,6 +39,7 @@ export function articleSite(count: number, watchesScrolling = false): Promise<We
       void response.writeHead(200, { "content-type": type, "cache-control": "max-age=3600" }).end(body);
   const pages: Record<string, string | SiteHandler> = {
     "/": `<!doctype html><title>All</title>${linksTo(paths)}`,
+    "/menu.json": file("application/json", "[]"),
     "/site.css": file(
       "text/css",
       repeated(1_500, (at) => `.c${at} > p, .c${at}:hover { margin: ${at % 9}px; color: #${100 + (at % 900)} }`),
@@ -57,7 +59,7 @@ export function articleSite(count: number, watchesScrolling = false): Promise<We
       pages[`${prefix}-${at}.png`] = file("image/png", picture(Object.keys(pages).length));
       return `<img src="${prefix}-${at}.png">`;
     });
-  const header = `<link rel="stylesheet" href="/site.css">${scripts}<nav>${linksTo(paths)}</nav>${pictures("/logo", PICTURES.shared)}`;
+  const header = `<link rel="stylesheet" href="/site.css">${scripts}${controls}<nav>${linksTo(paths)}</nav>${pictures("/logo", PICTURES.shared)}`;
   const watch = watchesScrolling ? `; addEventListener("scroll", () => (document.body.dataset.top = scrollY))` : "";
   for (const path of paths) {
     pages[`${path}.json`] = file("application/json", JSON.stringify(`${path} ${TEXT}`));
@@ -69,7 +71,7 @@ export function articleSite(count: number, watchesScrolling = false): Promise<We
     pages[path] =
       `<!doctype html><title>${path}</title>${header}${pictures(path, PICTURES.own)}${sections}<script>${load}</script>`;
   }
-  return startWebsite(pages);
+  return startWebsite((path) => (path.startsWith("/find?") ? `${header}<h1>Results</h1>${path}` : pages[path]));
 }
 
 function picture(seed: number): Buffer {

@@ -21,6 +21,7 @@ const BENCHES: Readonly<Record<string, () => Promise<{ readonly run: () => Promi
   ingest: () => import("./ingest.ts"),
   "first-load": () => import("./first-load.ts"),
   "in-place-poll": () => import("./in-place-poll.ts"),
+  "crawl-controls": () => import("./crawl-controls.ts"),
   "browser-crawl": () => import("./browser-crawl.ts"),
   crawl: () => import("./crawl.ts"),
   "crawl-tabs": () => import("./crawl-tabs.ts"),

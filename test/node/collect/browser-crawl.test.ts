@@ -129,53 +129,63 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
     await picture.body?.cancel();
   });
 
-  test("the results of a site's search for a heading are replayed, but not found by the archive's search", async () => {
+  test("the suggestions of a site's search are replayed, but not found by the archive's search", async () => {
     const twin = "<p>Sorrel";
     await using site = await startWebsite({
-      "/": `<h1>Elm</h1><form action="/find"><input name="q"></form><a href="/later">1</a>`,
-      "/find?q=Elm": `<a href="/?mark=Elm">Sorrel</a><script>fetch("/hits?q=Elm")</script>`,
-      "/hits?q=Elm": json({ excerpt: "Sorrel" }),
-      "/?mark=Elm": twin,
-      "/later": `<a href="/last">2</a>`,
+      "/": `<h1>Elm</h1><input name="q" oninput="fetch('/hits?q=' + this.value)"><a href="/last">1</a>`,
+      "/hits?q=elm": twin,
       // It must not become a revisit of a record without text.
       "/last": twin,
     });
     await crawled(`${site.url}/`, "--scope", "host", "--delay", "0");
-    for (const path of ["/find?q=Elm", "/hits?q=Elm", "/?mark=Elm"])
-      expect(await (await fetch(`${node.webUrl}/default/2030id_/${site.url}${path}`)).text()).toContain("Sorrel");
+    expect(await (await fetch(`${node.webUrl}/default/2030id_/${site.url}/hits?q=elm`)).text()).toContain("Sorrel");
     const found = async () => (await fetch(`${node.webUrl}/api/v1/search?q=sorrel`)).text();
     await expect.poll(found).toContain("/last");
     expect(await found()).not.toMatch(/=elm/i);
   });
 
-  test("a site's search shows each page, and other words lead to the search of the archive", {
+  test("presses obey robots.txt, except for images, and all requests name the crawler", async () => {
+    const agents = new Set<string | undefined>();
+    const pages: Readonly<Record<string, string>> = {
+      "/robots.txt": "User-agent: *\nDisallow: /closed",
+      "/": `<h1>Town</h1><button onclick="fetch('/closed/more'); this.remove()">Load more</button><iframe></iframe>
+        <p role="tab" onclick="fetch('/closed/tab'); fetch('/open'); new Image().src = '/closed/image'; frames[0].location = '/closed/frame'">Events</p>
+        <script>fetch("/closed/own")</script>`,
+    };
+    await using site = await startWebsite((path) => ({ headers }, response) => {
+      agents.add(headers["user-agent"]?.replace(/^Mozilla.*Safari\S+/, "Chrome"));
+      response.writeHead(200, { "content-type": path === "/" ? "text/html" : "text/plain" }).end(pages[path] ?? path);
+    });
+    const { stderr } = await runNodeCommand("crawl", `${site.url}/`, "--browser", "--data", node.dataDir);
+    expect(site.asked.filter((path) => /closed|open/.test(path)).toSorted()).toEqual([
+      "/closed/image",
+      "/closed/own",
+      "/open",
+    ]);
+    expect(stderr).toMatch(/whose requests robots.txt excludes.*closed\/tab/);
+    expect([...agents]).toEqual(["archive-node/1.0 (web archive)", "Chrome archive-node/1.0 (web archive)"]);
+  });
+
+  test("a server's search is used once, and other words lead to the search of the archive", {
     timeout: 240_000,
     tags: ["full"],
   }, async () => {
-    const header = `<header><h1>Wood</h1><form action="/find"><input name="q"></form></header>`;
+    const header = (path: string) =>
+      `<header><h1>Wood</h1><form action="/find"><input name="q" placeholder="Search ${path}"></form></header>`;
     const pages: Readonly<Record<string, string>> = {
       "/": `<h1>All trees</h1><a href="/oak">1</a>`,
-      "/oak": `<h1>Oak, the king</h1>Acorns <a href="/ash">2</a>`,
-      "/ash": `<h1>Ash</h1><a href="/find?q=All+trees">3</a>`,
-      "/find?q=All+trees": `<h1>Ash</h1><a href="/listed">4</a>`,
-      "/find?q=Oak%2C+the+king": `<a href="/oak?mark=king">Found</a><a href="/endless">5</a><script>fetch("/hits" + location.search)</script>`,
-      "/oak?mark=king": "<h1>Marked</h1>",
+      "/oak": `<h1>Oak, the king</h1>Acorns`,
     };
     await using site = await startWebsite((path) =>
-      pages[path] === undefined ? `<p>${path}` : `${header}${pages[path]}`,
+      pages[path] === undefined ? `<p>${path}` : `${pages[path]}${header(path)}`,
     );
-    // Five pages are linked, and one has the results for the first word.
-    const address = await crawled(`${site.url}/`, "--scope", "host", "--delay", "0", "--max-pages", "7");
-    expect(site.asked).toEqual(expect.arrayContaining(["/find?q=Ash", "/hits?q=Oak%2C+the+king", "/listed"]));
-    expect(site.asked).not.toContain("/endless");
+    const address = await crawled(`${site.url}/`, "--scope", "host", "--delay", "0");
+    expect(site.asked.filter((path) => path.startsWith("/find"))).toEqual(["/find?q=all"]);
     const search = async (within: Pick<Page, "locator">, words: string) => {
       await within.locator("[name=q]").fill(words);
       await within.locator("[name=q]").press("Enter");
     };
     const page = await opened(address);
-    await search(page, "oak, the king");
-    await page.getByText("Found").click();
-    await shows(page, "Marked");
     await search(page, "acorns");
     const offer = { name: "Search the archived pages of 127.0.0.1" };
     const [results] = await Promise.all([page.context().waitForEvent("page"), page.getByRole("link", offer).click()]);
@@ -215,7 +225,7 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
         <script>let day = 0; new WebSocket("/live"); new EventSource("/events")</script>`;
     });
     const command = (...words: readonly string[]) => runNodeCommand("crawl", ...words, "--data", node.dataDir);
-    const { stderr } = await command(`${site.url}/`, "--browser");
+    const { stderr } = await command(`${site.url}/`, "--browser", "--delay", "0");
     expect(stderr).toMatch(/finished: 1 page, .*, 1 incomplete/);
     const id = /crawl continue (\S+)/.exec(stderr)?.[1] ?? "";
     const { stdout } = await command("omissions", id);

@@ -178,6 +178,19 @@ const searching = (title: string) => `<h1>${title}</h1><h2>Alder birch cedar</h2
 const suggesting = (title: string) => `<title>${title} | Wood</title>
   <nav><input type="search" oninput="fetch('/got/suggest?q=' + this.value)"></nav>`;
 
+/** Its search has one index, and one file for each result. */
+const finding = (
+  title: string,
+  event: string,
+) => `<h1>${title}</h1><nav><input type="search" id="${event}" ${event}="find(this.value)"></nav>
+  <script>async function find(word) {
+    await fetch("/got/${event}.idx");
+    const file = { oak: "1.part", ash: "2.html", elm: "elm.json" }[word.toLowerCase()];
+    if (file) fetch("/got/${event}/" + file);
+  }</script>`;
+
+const SORTED = `<form><select name="by" onchange="this.form.submit()"><option>name<option>price</select></form>`;
+
 const SHELL = `<script>fetch("/got/hits" + location.search)</script>`;
 
 const SLOW_WORKER = `<p>Starting<script>
@@ -219,6 +232,12 @@ const PAGES: Readonly<Record<string, string | SiteHandler>> = {
   "/search-2": searching("Alder birch"),
   "/suggest-1": suggesting("Oak"),
   "/suggest-2": suggesting("Alder, birch"),
+  ...Object.fromEntries(
+    ["oninput", "onchange"].flatMap((event) =>
+      ["Oak", "Ash", "Elm"].map((tree) => [`/${event}-${tree}`, finding(tree, event)]),
+    ),
+  ),
+  ...Object.fromEntries(["/maps", "/maps?by=price", "/maps?page=2", "/posters"].map((path) => [path, SORTED])),
   "/to-file": `<h1>Oak</h1><form action="/file.html"><input name="q"></form>`,
   "/to-program": `<h1>Oak</h1><form action="/program.html"><input name="q"></form>`,
   "/program.html?q=oak": "Found",
@@ -355,7 +374,28 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
     expect(got()).toContain("part-hcrib%20redlA.json");
   });
 
-  test("a server that answers while a reader types is asked for each further page", {
+  test.for(["oninput", "onchange"])(
+    "a search loads the file of each page's result: %s",
+    { timeout: TEST_MS, tags: ["full"] },
+    async (event) => {
+      const [files, kinds]: [string[], string[]] = [[], []];
+      for (const tree of ["Oak", "Ash", "Elm"]) {
+        kinds.push(...(await open(`/${event}-${tree}`)).gaps.omissions().map(({ kind }) => kind));
+        files.push(...got());
+      }
+      expect(files).toEqual(expect.arrayContaining(["1.part", "2.html", "elm.json"].map((file) => `${event}/${file}`)));
+      expect(kinds).toEqual(["search"]);
+    },
+  );
+
+  test("a sort menu is used on each list, but not on the sorted ones", { timeout: TEST_MS }, async () => {
+    expect(paths((await open("/maps")).links)).toContain("/maps?by=price");
+    expect((await open("/maps?by=price")).links).toEqual([]);
+    await open("/maps?page=2");
+    expect(paths((await open("/posters")).links)).toContain("/posters?by=price");
+  });
+
+  test("a server that answers while a reader types is asked on the first page only", {
     timeout: TEST_MS,
     tags: ["full"],
   }, async () => {
@@ -363,21 +403,20 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
     const first = await open("/suggest-1", own);
     const second = await openOnce("/suggest-2", own);
     expect([first.gaps.omissions(), second.gaps.omissions()]).toMatchObject([[{ kind: "search" }], []]);
-    // The last letter is typed separately, and Escape empties the field.
-    expect(got().toSorted()).toEqual(["suggest?q=", "suggest?q=Alder,%20birc", "suggest?q=Alder,%20birch"]);
+    expect(got()).toEqual([]);
   });
 
   test.for([
-    ["/to-file", [], []],
-    ["/to-post", [], [{ kind: "search" }]],
-    ["/to-fragment", [], [{ kind: "search" }]],
-    ["/to-program", ["/program.html?q=Oak"], [{ kind: "search" }]],
+    ["/to-file", []],
+    ["/to-post", [{ kind: "search" }]],
+    ["/to-fragment", [{ kind: "search" }]],
+    ["/to-program", [{ kind: "search" }]],
   ] as const)(
     "results at the path of a file are told apart by their content: %s",
     { timeout: TEST_MS, tags: ["full"] },
-    async ([path, ...expected]) => {
-      const { results = [], gaps } = await openOnce(path, browserWith({}));
-      expect([paths(results), gaps.omissions()]).toMatchObject(expected);
+    async ([path, expected]) => {
+      const { gaps } = await openOnce(path, browserWith({}));
+      expect(gaps.omissions()).toMatchObject(expected);
     },
   );
 
@@ -389,8 +428,8 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
   });
 
   test("a form that only resembles a search is not sent", { timeout: TEST_MS, tags: ["full"] }, async () => {
-    const { links, results } = await openOnce("/to-question", browserWith({}));
-    expect([links, results]).toEqual([[], []]);
+    const { links } = await openOnce("/to-question", browserWith({}));
+    expect(links).toEqual([]);
   });
 
   test("a control whose time a pause has used up is tried again, despite the cache", { timeout: TEST_MS }, async () => {

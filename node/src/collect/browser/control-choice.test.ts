@@ -112,7 +112,7 @@ test.each([
 test("a filter is reported with another choice, but not with the other options of its list", () => {
   const combinations = new ControlCombinations();
   const untried = ["coast east", "coast west", "year 2019"].map((key) => {
-    combinations.addChoice({ ...CONTROL, role: "option", key, choice: key.slice(-4) });
+    combinations.addChoice({ ...CONTROL, role: "option", key, list: key.slice(0, -5), choice: key.slice(-4) });
     return combinations.untried();
   });
   expect(untried).toEqual([undefined, undefined, '"east" with "2019"']);

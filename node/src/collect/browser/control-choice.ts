@@ -15,6 +15,8 @@ export interface Control {
   readonly label: string;
   /** The text of an option of a list. */
   readonly choice?: string;
+  /** The key of that list. */
+  readonly list?: string;
   /** Its page has more controls of this kind than are listed. */
   readonly isLastListed?: boolean;
   /** Its identifier, classes and the like. */

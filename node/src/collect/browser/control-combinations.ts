@@ -131,8 +131,8 @@ function areIndependent(one: ReadonlySet<string>, other: ReadonlySet<string>, ba
 }
 
 /** Options of one list exclude each other, and so do similar tabs and radio buttons. Check boxes do not. */
-function setOf({ key, kind, names, choice }: Control): string {
-  if (choice !== undefined) return key.slice(0, key.length - choice.length);
+function setOf({ key, kind, names, list }: Control): string {
+  if (list !== undefined) return list;
   return /\bcheckbox\b/.test(names) ? key : kind;
 }
 

@@ -7,6 +7,7 @@ import { isActionLabel } from "../safety/site-actions.ts";
 import { type Control, identityOf, type Purpose } from "./control-choice.ts";
 import type { Queued } from "./control-queue.ts";
 import type { LoadedResource } from "./page-recorder.ts";
+import { isData, isPicture } from "./request-names.ts";
 import type { Trial, TriedControls } from "./tried-controls.ts";
 
 /** The frame that has the control. */
@@ -21,8 +22,8 @@ export interface TrialPlace {
   readonly loadedAfter: (reactionMs: number) => Promise<readonly string[]>;
   /** Called after each press and its reaction, to note what the page shows now. */
   readonly pressed: (control: Control) => Promise<void>;
-  /** The addresses that the page opens during this work are the results of a search, and no pages of the site. */
-  readonly asResults: (work: () => Promise<unknown>) => Promise<void>;
+  /** Whether a page whose controls were tried refers to this URL. */
+  readonly isLinked: (url: string) => boolean;
   readonly mayFollow: (url: string) => boolean;
   readonly hasTime: () => boolean;
   /** The factor for the number of presses. */
@@ -53,11 +54,13 @@ const ZOOM_LEVELS = 2;
 const SERIES = { most: 50, inVain: 10 };
 const PROBE = { most: 3, inVain: 1 };
 /** Words in a row that load no further part of an index, before a search is left. */
-const MAX_WORDS_IN_VAIN = { whole: 2, divided: 6 };
+const MAX_WORDS_IN_VAIN = { whole: 3, divided: 6 };
 /** Each takes up to the whole budget for searches. On further pages, only their heading is typed. */
 const MAX_SEARCHED_PAGES = 12;
 /** `words`: for a divided index, of which each word loads a part. */
 const MAX_HEADING = { chars: 200, words: 6 };
+/** No page has this word. So it loads an index but no result, and only a request to a server's search contains it. */
+const ABSENT_WORD = "zqxjvkw";
 const LETTERS = "abcdefghijklmnopqrstuvwxyz".split("");
 
 /** Stands for the key that turns slides. */
@@ -173,32 +176,26 @@ const follow: TryControl = async ({ key }, { call, loadedAfter }) => {
   return { isUseful: isRouted || prefetched.length > 0, isRepeated: false };
 };
 
-/** What the requests of a search have shown about it. */
+/**
+ * What a crawl remembers about a search. `server`: it is not used again. `divided`: words load files that the crawl
+ * cannot list, such as one for each result. `on-enter`: only that key has loaded files. With either of the first two, no
+ * crawl can capture the whole search.
+ */
+type Mark = "server" | "divided" | "on-enter";
+
+/** The labels and addresses of a server's search may differ on each page. */
+const markFor = (control: Control, mark: Mark): string =>
+  `${mark} ${mark === "server" ? `${control.kind} ${control.names}` : identityOf(control)}`;
+
+/** What the requests of a search have shown about it on this page. */
 interface SearchSigns {
   hasLoaded: boolean;
-  /** Whatever its method. */
-  hasFormOfServer: boolean;
-  /** The typed word was in a request. */
-  asksWhileTyping: boolean;
-  /** It was in a request that a script sent on Enter. */
-  asksOnEnter: boolean;
-  /** It was in the address that Enter led to. */
-  opensResults: boolean;
-  /** Words load parts of an index that the crawl cannot list. */
-  hasUnlistedParts: boolean;
+  readonly marks: Set<Mark>;
 }
-
-/** The signs that the crawl remembers for further pages. With any of them, no crawl can capture the whole search. */
-const MARKS = {
-  hasUnlistedParts: "divided",
-  asksWhileTyping: "suggesting",
-  asksOnEnter: "answering",
-  opensResults: "opening",
-} as const;
-type Mark = keyof typeof MARKS;
 
 const search: TryControl = async (control, place) => {
   const { call, loadedAfter, page } = place;
+  if (place.isKnownWord(markFor(control, "server"))) return { isUseful: true, isRepeated: false };
   const result = (await call<string>("press", control.key)) ?? "gone";
   if (result === "gone") return undefined;
   if (result === "used") return { isUseful: true, isRepeated: false };
@@ -212,40 +209,39 @@ const search: TryControl = async (control, place) => {
 
 async function useField(control: Control, place: TrialPlace, hasLoaded: boolean): Promise<Trial> {
   const { call } = place;
-  const signs = {
-    hasLoaded,
-    hasFormOfServer: false,
-    asksWhileTyping: false,
-    asksOnEnter: false,
-    opensResults: false,
-    hasUnlistedParts: false,
-  };
-  const marks = Object.keys(MARKS) as Mark[];
-  const wordFor = (mark: Mark) => `${MARKS[mark]} ${identityOf(control)}`;
-  const has = (mark: Mark) => signs[mark] || place.isKnownWord(wordFor(mark));
+  const signs: SearchSigns = { hasLoaded, marks: new Set() };
+  const has = (mark: Mark) => signs.marks.has(mark) || place.isKnownWord(markFor(control, mark));
   const words = ((await call<string[]>("words")) ?? []).filter((word) => !isActionLabel(word));
-  // A router may replace the page when a word is submitted.
-  const heading = String((await call<string>("heading")) || "a").slice(0, MAX_HEADING.chars);
-  const wantsWords = has("hasUnlistedParts") ? place.trials < MAX_SEARCHED_PAGES * place.budget : !marks.some(has);
-  if (wantsWords && (await typeWords(words, place, signs))) await typeLetters(place);
-  await typeHeading(heading, place, has);
+  const heading = await headingOf(place);
+  if (place.trials === 0) await typeAbsentWord(place, signs);
+  if (has("on-enter")) await enterHeading(heading, place, signs);
+  else if (place.trials < MAX_SEARCHED_PAGES * place.budget) await typeWords(words, place, signs);
+  // The page is among the results for its heading, so what the search needs to show it is loaded.
+  if (has("divided") && !has("server") && !has("on-enter")) await type(heading, place);
   if (place.isNewWord(`submitted ${identityOf(control)}`)) await submit(words[0] ?? "a", place, signs);
-  // A script may take the text for a command, as a palette of commands does.
-  const mayEnter = has("opensResults") || (has("asksOnEnter") && !isActionLabel(heading));
-  if (mayEnter) await place.asResults(() => enter(heading, place));
-  const learnt = marks.filter((mark) => signs[mark] && place.isNewWord(wordFor(mark)));
-  const isNews = signs.hasFormOfServer || learnt.length > 0;
-  return { isUseful: true, isRepeated: marks.some(has), ...cutShortIn(place), ...(isNews && { gap: "search" }) };
+  const learnt = [...signs.marks].filter((mark) => place.isNewWord(markFor(control, mark)));
+  // The next page shows whether Enter loads other files for other words.
+  const isRepeated = !has("server") && (has("divided") || learnt.includes("on-enter"));
+  const isNews = learnt.some((mark) => mark !== "on-enter");
+  return { isUseful: true, isRepeated, ...cutShortIn(place), ...(isNews && { gap: "search" }) };
 }
 
-/** The page is among the results for its heading, so what the search needs to show it is loaded. */
-async function typeHeading(heading: string, place: TrialPlace, has: (mark: Mark) => boolean): Promise<void> {
-  const start = heading
-    .match(/[\p{L}\d_]{1,24}/gu)
-    ?.slice(0, MAX_HEADING.words)
-    .join(" ");
-  if (has("hasUnlistedParts")) await type(start ?? "a", place);
-  if (has("asksWhileTyping") && !has("opensResults")) await type(heading, place);
+async function headingOf({ call }: TrialPlace): Promise<string> {
+  const heading = String((await call<string>("heading")) ?? "").slice(0, MAX_HEADING.chars);
+  return (heading.match(/[\p{L}\d_]{1,24}/gu) ?? ["a"]).slice(0, MAX_HEADING.words).join(" ");
+}
+
+async function typeAbsentWord(place: TrialPlace, signs: SearchSigns): Promise<void> {
+  const loaded = (await type(ABSENT_WORD, place)) ?? [];
+  signs.hasLoaded ||= loaded.length > 0;
+  const hasWord = (name: string) => isQuery(name, ABSENT_WORD) || name.includes(ABSENT_WORD.slice(0, -1));
+  if (loaded.some(hasWord)) signs.marks.add("server");
+}
+
+async function enterHeading(heading: string, place: TrialPlace, signs: SearchSigns): Promise<void> {
+  // A script may take the text for a command, as a palette of commands does.
+  const loaded = isActionLabel(heading) ? undefined : await enter(heading, place);
+  if (loaded !== undefined && loaded !== "held") noteLoaded(loaded, heading, place, signs);
 }
 
 /** @returns what the key has loaded; `undefined` without a search field; `held`: its form may store the text */
@@ -259,29 +255,33 @@ async function enter(text: string, place: TrialPlace): Promise<readonly string[]
 
 async function submit(word: string, place: TrialPlace, signs: SearchSigns): Promise<void> {
   const loaded = await enter(word, place);
-  signs.hasFormOfServer = loaded === "held";
-  if (loaded === undefined || loaded === "held") return;
+  if (loaded === undefined) return;
   const url = URL.parse((await place.call<string>("destination")) ?? "");
-  const isFormOfServer = url !== null && !(await isStaticResults(url, word, place, signs));
-  if (url !== null && !isFormOfServer) place.isNewWord(staticMark(word));
-  signs.hasFormOfServer = isFormOfServer;
-  signs.asksOnEnter = loaded.some((name) => isQuery(name, word));
-  signs.opensResults = isFormOfServer && isQuery(url.href.replace(/#.*/, ""), word);
+  const asksServer = loaded === "held" || loaded.some((name) => isQuery(name, word));
+  if (asksServer || (url !== null && !(await isStaticResults(url, word, place, signs)))) {
+    // A search in the browser may have a form for readers without scripts. It is not sent again.
+    if (!signs.marks.has("divided")) signs.marks.add("server");
+  } else if (url !== null) place.isNewWord(staticMark(word));
+  else if (signs.marks.size === 0 && loaded.some((name) => isData(name) && isUnlistedPart(name, place)))
+    signs.marks.add("on-enter");
 }
 
 /** Such a page searches an index by itself. Some content management systems have paths like those of files. */
 async function isStaticResults(
   url: URL,
   word: string,
-  { call, mayFollow }: TrialPlace,
+  { call, mayFollow, loadedAfter }: TrialPlace,
   signs: SearchSigns,
 ): Promise<boolean> {
-  if (signs.asksWhileTyping || !(/\.html?$/.test(url.pathname) || signs.hasLoaded)) return false;
+  if (signs.marks.has("server") || !(/\.html?$/.test(url.pathname) || signs.hasLoaded)) return false;
   // The crawl cannot open such results, so it does not learn where they come from.
   if (url.hash.includes(`=${encodeURIComponent(word)}`) || (await call("wasPosted")) === true) return false;
   if (url.search === "") return true;
   const urls = [url.search, ""].map((query) => `${url.origin}${url.pathname}${query}`);
-  return urls.every((one) => URL.canParse(one) && mayFollow(one)) && (await call("haveSameContent", urls)) === true;
+  if (!urls.every((one) => URL.canParse(one) && mayFollow(one))) return false;
+  await call("compare", urls);
+  await loadedAfter(SLOW_REACTION_MS);
+  return (await call("wereEqual")) === true;
 }
 
 const staticMark = (word: string): string => `static ${word}`;
@@ -302,34 +302,36 @@ export function queryOfStaticResults(
 }
 
 /** Many indexes have one file for each initial. */
-async function typeLetters(place: TrialPlace): Promise<void> {
+async function typeLetters(place: TrialPlace, { marks }: SearchSigns): Promise<void> {
+  if (!marks.has("divided") || marks.has("server")) return;
   for (const letter of LETTERS) if (place.hasTime() && place.isNewWord(letter)) await type(letter, place);
 }
 
 const isExhausted = (typed: number, lastUseful: number): boolean =>
-  typed - lastUseful >= MAX_WORDS_IN_VAIN[lastUseful > 1 ? "divided" : "whole"];
+  typed - lastUseful >= MAX_WORDS_IN_VAIN[lastUseful > 0 ? "divided" : "whole"];
 
-/** Large indexes are divided into files, and each word needs others. @returns whether that is the case */
-async function typeWords(words: readonly string[], place: TrialPlace, signs: SearchSigns): Promise<boolean> {
-  let typed = 0;
-  // The first word also loads an index that is not divided.
-  let lastUseful = 1;
+/** Large indexes are divided into files, and each word needs others. */
+async function typeWords(words: readonly string[], place: TrialPlace, signs: SearchSigns): Promise<void> {
+  let [typed, lastUseful] = [0, 0];
   for (const word of words) {
-    if (isExhausted(typed, lastUseful) || !place.hasTime()) break;
+    if (signs.marks.has("server") || isExhausted(typed, lastUseful) || !place.hasTime()) break;
     if (!place.isNewWord(word) && typed > 0) continue;
     const loaded = await type(word, place);
     if (loaded === undefined) break;
     typed += 1;
-    if (loaded.some((name) => isIndexPart(name, word))) lastUseful = typed;
-    noteSigns(signs, loaded, word, typed === 1);
+    if (noteLoaded(loaded, word, place, signs)) lastUseful = typed;
   }
-  return lastUseful > 1;
+  await typeLetters(place, signs);
 }
 
-function noteSigns(signs: SearchSigns, loaded: readonly string[], word: string, isFirst: boolean): void {
+/** @returns whether the word has loaded files that the crawl would not get otherwise */
+function noteLoaded(loaded: readonly string[], word: string, place: TrialPlace, signs: SearchSigns): boolean {
   signs.hasLoaded ||= loaded.length > 0;
-  signs.asksWhileTyping ||= loaded.some((name) => isQuery(name, word));
-  signs.hasUnlistedParts ||= !isFirst && loaded.some((name) => isIndexPart(name, word) && !isListedIndexPart(name));
+  const asksServer = loaded.some((name) => isQuery(name, word));
+  const hasParts = !asksServer && loaded.some((name) => isUnlistedPart(name, place));
+  if (asksServer) signs.marks.add("server");
+  if (hasParts) signs.marks.add("divided");
+  return hasParts;
 }
 
 /** @returns what was loaded; `undefined` without a search field, where the letters would be shortcuts */
@@ -349,11 +351,9 @@ function isQuery(name: string, word: string): boolean {
   return hash !== "" || isInPath || [...searchParams.values()].some((value) => value.includes(start));
 }
 
-function isIndexPart(name: string, word: string): boolean {
-  const isResult = /\.(?:html?|png|jpe?g|webp|gif|svg)$|\/$/.test(new URL(name).pathname);
-  const isNamedAfterWord = new URL(name).pathname.includes(`/${encodeURIComponent(word.slice(0, -1))}`);
-  return !isResult && !isNamedAfterWord && !isQuery(name, word);
-}
+/** Of an index, or the file of a result. The crawl gets the pages, pictures and styles of results in other ways. */
+const isUnlistedPart = (name: string, { isLinked }: TrialPlace): boolean =>
+  !(isListedIndexPart(name) || isPicture(name) || /(?:\/|\.css|\.woff2?)$/.test(name) || isLinked(name));
 
 const TRIALS: Readonly<Record<Purpose, TryControl>> = {
   search,

@@ -26,7 +26,6 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
   const PICKERS = "[readonly], [aria-haspopup]:not([aria-haspopup=false]), [aria-expanded]";
   const PERSONAL_FIELDS = "textarea, input:is([type=password], [type=email], [type=tel], [type=file])";
   const ICONS = "[aria-label], [title], [alt], i, svg, use";
-  const FETCH_MS = 4_000;
   const HOVER_MS = 20;
   const MIN_MAP_PX = 200;
   const SEARCH_AREAS = "search, [role=search], form[action*=search i], form[id*=search i], form[class*=search i]";
@@ -55,6 +54,7 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
   /** @type {string | undefined} The other document that the last click or key would have loaded. */
   let destination;
   let wasPosted = false;
+  let wereEqual = false;
 
   /** @param {Element} element @param {string[]} names */
   const attributes = (element, names) => names.flatMap((name) => element.getAttribute(name)?.slice(0, MAX_CHARS) ?? []);
@@ -216,7 +216,7 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
     !link.matches(DISCLOSURES) && document.getElementById(hash.slice(1))?.checkVisibility() === true;
 
   /**
-   * @param {ReturnType<typeof describe> & { choice?: string }} control
+   * @param {ReturnType<typeof describe> & { choice?: string, list?: string }} control
    * @param {HTMLElement} element
    * @returns nothing unless its key is new
    */
@@ -232,12 +232,14 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
 
   /** Each option of a list is a control. @param {ReturnType<typeof describe>} control @param {HTMLSelectElement} list */
   const registerOptions = (control, list) =>
-    [...list.options].flatMap(({ text, index, disabled, selected }) => {
+    [...list.options].flatMap(({ text, value, index, disabled, selected }) => {
       const choice = text.slice(0, MAX_CHARS);
-      const key = `${control.key} ${choice}`;
+      // A sort menu may have the addresses of its list as values.
+      const address = /[/?]/.test(value) ? value.slice(-MAX_CHARS) : "";
+      const key = `${control.key} ${choice}${address}`;
       if (disabled || (selected && !elements.has(key))) return [];
       if (elements.size < MAX_CONTROLS.all || elements.has(key)) choices.set(key, index);
-      return register({ ...control, key, choice }, list);
+      return register({ ...control, key, choice, list: control.key }, list);
     });
 
   /** @returns the controls that no earlier call returned */
@@ -401,12 +403,17 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
         isPersonal: form.querySelector(PERSONAL_FIELDS) !== null,
       };
     },
-    /** @param {string[]} urls */
-    haveSameContent: async (urls) => {
-      const read = async (/** @type {string} */ url) =>
-        (await fetch(url, { signal: AbortSignal.timeout(FETCH_MS) })).text();
-      return new Set(await Promise.all(urls.map(read)).catch(() => [])).size === 1;
+    /** Starts to fetch them. The caller waits for the requests, and then asks `wereEqual`. @param {string[]} urls */
+    compare: (urls) => {
+      wereEqual = false;
+      const read = async (/** @type {string} */ url) => (await fetch(url)).text();
+      void Promise.all(urls.map(read))
+        .catch(() => [])
+        .then((texts) => {
+          wereEqual = new Set(texts).size === 1;
+        });
     },
+    wereEqual: () => wereEqual,
     /** @param {string} key */
     hover: (key) => {
       const element = elementOf(key);

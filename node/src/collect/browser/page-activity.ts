@@ -2,6 +2,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { Page, Worker } from "playwright-core";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
+import { realTimeMs } from "./budget-clock.ts";
 import { evaluateIn } from "./tab.ts";
 
 export interface ActivityParts {
@@ -12,6 +13,8 @@ export interface ActivityParts {
   readonly restless: Set<string>;
   /** The factor for the time of workers. Default: 1. */
   readonly budget?: number;
+  /** The clock of the budgets. Default: real time. */
+  readonly clockMs?: () => number;
   readonly signal: AbortSignal;
 }
 
@@ -50,16 +53,16 @@ export class PageActivity {
 
   /** @param maxMs - does not include the time of workers. @throws the signal's reason */
   readonly settle = async (quietMs: number, maxMs: number): Promise<void> => {
-    const { waitForIdle, requests, signal } = this.#parts;
-    let endMs = performance.now() + maxMs;
+    const { waitForIdle, requests, clockMs = realTimeMs, signal } = this.#parts;
+    let endMs = clockMs() + maxMs;
     for (;;) {
-      await waitForIdle(quietMs, Math.max(0, endMs - performance.now()));
+      await waitForIdle(quietMs, Math.max(0, endMs - clockMs()));
       const before = requests();
       const workedMs = maxMs === 0 ? 0 : await this.#waitForWorkers();
       endMs += workedMs;
       const answerMs = await timed(evaluateIn(this.#page.mainFrame(), "0"));
       const wasBusy = workedMs > 0 || answerMs > SLOW_ANSWER_MS;
-      if (performance.now() >= endMs || (!wasBusy && requests() === before)) return;
+      if (clockMs() >= endMs || (!wasBusy && requests() === before)) return;
       await delay(quietMs, undefined, { signal });
     }
   };

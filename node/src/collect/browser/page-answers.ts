@@ -4,7 +4,7 @@
  */
 import type { HeaderField } from "../../archive/warc/record.ts";
 import type { SiteRequest } from "../safety/read-requests.ts";
-import { requestName } from "./request-names.ts";
+import { requestName, withoutTime } from "./request-names.ts";
 
 export interface Answer {
   readonly status: number;
@@ -20,7 +20,9 @@ const INCIDENTAL = /^(?:cookie|referer|cache-control|pragma|priority|if-.*|sec-.
 
 function keyOf({ method, url, headers, body }: SiteRequest): string {
   const fields = Object.entries(headers).filter(([name]) => !INCIDENTAL.test(name));
-  return JSON.stringify([method, requestName(url, body), fields.sort(([a], [b]) => a.localeCompare(b))]);
+  // A page that polls would otherwise take all turns that the delay leaves for its controls.
+  const name = requestName(withoutTime(url, Date.now()), body);
+  return JSON.stringify([method, name, fields.sort(([a], [b]) => a.localeCompare(b))]);
 }
 
 const addressOf = ({ method, url }: SiteRequest): string => `${method} ${url.split("?", 1)[0]}`;

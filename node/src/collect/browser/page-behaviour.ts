@@ -1,11 +1,14 @@
 /** Scrolls through a page and presses "load more" until nothing more appears. Used for live pages and for their replay. */
 import { setTimeout as delay } from "node:timers/promises";
 import type { Frame, Page } from "playwright-core";
+import { realTimeMs } from "./budget-clock.ts";
 import { callInPage } from "./in-page-calls.ts";
 import { framesOf, isOwnFrame } from "./page-reading.ts";
 
 export interface BehaviourOptions {
   readonly maxMs: number;
+  /** The clock of the budgets. Default: real time. */
+  readonly clockMs?: () => number;
   /** Resolves when the network is idle, or after the given time. */
   readonly idle: (maxMs: number) => Promise<unknown>;
   /** Runs each press with the page's reaction, and stops requests that could change a site meanwhile. */
@@ -28,10 +31,10 @@ interface Pass {
 }
 
 export async function behaveLikeReader(page: Page | Frame, options: BehaviourOptions): Promise<void> {
-  const { maxMs, idle, guard = (press) => press(), isLoggedIn = false } = options;
+  const { maxMs, idle, guard = (press) => press(), isLoggedIn = false, clockMs = realTimeMs } = options;
   const main = "mainFrame" in page ? page.mainFrame() : page;
-  const endMs = performance.now() + maxMs;
-  const leftMs = () => Math.max(0, endMs - performance.now());
+  const endMs = clockMs() + maxMs;
+  const leftMs = () => Math.max(0, endMs - clockMs());
   const react = async () => {
     await delay(REACTION_MS);
     await idle(leftMs());

@@ -13,6 +13,7 @@ import { CrawlError } from "../crawl/errors.ts";
 import type { FetchedPage } from "../crawl/fetch/fetched-page.ts";
 import type { SessionState } from "../sessions/session-state.ts";
 import { BrowserContexts, type OpenContext } from "./browser-context.ts";
+import type { BudgetClock } from "./budget-clock.ts";
 import { queryOfStaticResults } from "./control-trials.ts";
 import { OBSERVER } from "./in-page-calls.ts";
 import { MAX_EXTENSION_MS } from "./page-activity.ts";
@@ -211,7 +212,7 @@ export class PageBrowser {
 
   async #visit(
     running: Running,
-    { url, isResults = false }: FetchedPage,
+    { url }: FetchedPage,
     attempt: Attempt & Pick<VisitParts, "gaps">,
     signal: AbortSignal,
   ): Promise<ShownPage> {
@@ -221,18 +222,17 @@ export class PageBrowser {
     const isLoggedIn = this.#isLoggedIn(url);
     const ended = new AbortController();
     const during = anySignal([signal, ended.signal]);
-    const within = <T>(work: Promise<T>, ms: number) =>
-      unlessAborted(work, anySignal([during, AbortSignal.timeout(ms)]));
+    const within = <T>(work: Promise<T>, ms: number) => unlessAborted(work, recorder.clock.timeout(ms, during));
     try {
       const page = await within(this.#tab(context, url), TIMES_MS.reading);
       // A control whose responses are cached would seem to load nothing.
       if (isRepeated) await within(clearCache(page), TIMES_MS.reading);
-      gate.isSearching = isResults;
-      const hung = this.#watchForHang(page, during);
+      gate.isSearching = false;
+      const hung = this.#watchForHang(page, recorder.clock, during);
       const visit = new PageVisit(page, { recorder, gate, ...memory, gaps, budget, isLoggedIn, nowMs, signal: during });
       const shown = await within(Promise.race([visit.show(`${url}${route}`, steps), hung]), TIMES_MS.reading * budget);
       const finish = async () => {
-        if (interact && !isResults) await visit.explore({ isLoggedIn, mayFollow });
+        if (interact) await visit.explore({ isLoggedIn, mayFollow });
         await visit.finish();
         await within(visit.leave(), TIMES_MS.leaving);
       };
@@ -261,12 +261,12 @@ export class PageBrowser {
     await Promise.allSettled(cookies.map((cookie) => context.addCookies([cookie])));
   }
 
-  /** Rejects when the page becomes unresponsive. */
-  async #watchForHang(page: Page, signal: AbortSignal): Promise<never> {
+  /** Rejects when the page becomes unresponsive, other than by a synchronous request that waits for the delay. */
+  async #watchForHang(page: Page, clock: BudgetClock, signal: AbortSignal): Promise<never> {
     for (;;) {
       await delay(HEARTBEAT_MS, undefined, { signal });
       const response = evaluateIn(page.mainFrame(), "0").catch(() => undefined);
-      const isAlive = await Promise.race([response.then(() => true), delay(this.#hangingMs, false, { signal })]);
+      const isAlive = await Promise.race([response.then(() => true), clock.sleep(this.#hangingMs, signal)]);
       if (!isAlive) throw new Error(`the page was unresponsive for ${this.#hangingMs / 1_000} s`);
     }
   }

@@ -10,6 +10,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { Frame } from "playwright-core";
 import { routeOf, withoutRoute } from "../../contract/page-route.ts";
+import { realTimeMs } from "./budget-clock.ts";
 import {
   type ChoiceRules,
   type Control,
@@ -31,6 +32,7 @@ import {
   trialFor,
 } from "./control-trials.ts";
 import { callInPage } from "./in-page-calls.ts";
+import { ListViews } from "./list-views.ts";
 import type { PageGaps } from "./page-gaps.ts";
 import { isOwnFrame, joined, type References, type Reported, referencesIn } from "./page-reading.ts";
 import {
@@ -57,6 +59,8 @@ export interface ExplorationParts extends Omit<ChoiceRules, "isForeign"> {
   readonly maxMs?: number;
   /** The factor for the budgets. Default: 1. */
   readonly budget?: number;
+  /** The clock of the budgets. Default: real time. */
+  readonly clockMs?: () => number;
   readonly gaps?: PageGaps;
   readonly signal: AbortSignal;
 }
@@ -72,10 +76,20 @@ interface Candidate extends PlacedControl, Omit<Queued, "control"> {
 /** What one trial has seen. */
 interface Observed {
   readonly revealed: Candidate[];
+  /** The addresses that it has opened. */
+  readonly opened: string[];
   hasNewLinks: boolean;
   hasLoadedData: boolean;
   tookMs: number;
 }
+
+const nothingObserved = (): Observed => ({
+  revealed: [],
+  opened: [],
+  hasNewLinks: false,
+  hasLoadedData: false,
+  tookMs: 0,
+});
 
 export const MAX_EXPLORATION_MS = Object.values(BUDGETS_MS).reduce((sum, ms) => sum + ms, RELOADS_MS);
 const TIMES_MS = { quiet: 200, longestWait: 5_000, lastWait: 10_000 };
@@ -87,11 +101,11 @@ const MAX_KNOWN = 50_000;
 export class PageExploration {
   /** What the controls revealed or opened. */
   found: References = joined();
-  /** Where the site's searches show their results for the heading of the page. */
-  readonly results: string[] = [];
   readonly #page: Frame;
   readonly #parts: ExplorationParts;
   readonly #budget: number;
+  readonly #views: ListViews;
+  readonly #clockMs: () => number;
   readonly #queue: ControlQueue<Candidate>;
   readonly #states: PageStates;
   readonly #combinations = new ControlCombinations<Candidate>();
@@ -105,15 +119,18 @@ export class PageExploration {
   #hasBegun = false;
 
   constructor(page: Frame, parts: ExplorationParts) {
-    const { maxMs = MAX_EXPLORATION_MS, budget = 1, reloading, signal } = parts;
+    const { maxMs = MAX_EXPLORATION_MS, budget = 1, clockMs = realTimeMs, reloading, signal } = parts;
     this.#page = page;
     this.#parts = parts;
     this.#budget = budget;
+    this.#views = new ListViews(page.url(), parts.tried);
+    this.#clockMs = clockMs;
     const scale = Math.min(1, maxMs / MAX_EXPLORATION_MS) * budget;
     this.#queue = new ControlQueue(scale);
     this.#states = new PageStates(page, {
       reloading: { ...reloading, load: () => this.#finishLoading().then(reloading.load) },
       maxMs: RELOADS_MS * scale,
+      clockMs,
       // A control whose label differs on each load counts as a new one.
       loaded: () => this.#begin().then(() => this.#scanAll()),
       press: (control) => this.#pressAgain(control),
@@ -197,6 +214,11 @@ export class PageExploration {
 
   /** Reports one that is skipped. */
   #isDue(origin: string, control: Control): boolean {
+    if (this.#views.isCovered(control)) {
+      if (this.#views.isNewCombination(control))
+        this.#parts.gaps?.add("combinations", `${nameOf(control)} in a view of the list`);
+      return false;
+    }
     const verdict = this.#parts.tried.verdictOf(origin, control, this.#budget);
     if (verdict === "skipped" && control.isPlain !== true) this.#noteUntried("similar-controls", origin, control);
     return verdict === "due";
@@ -219,7 +241,7 @@ export class PageExploration {
 
   async #explore(candidate: Candidate, maxMs: number): Promise<void> {
     const { origin, control, purpose } = candidate;
-    const observed: Observed = { revealed: [], hasNewLinks: false, hasLoadedData: false, tookMs: 0 };
+    const observed = nothingObserved();
     if (!this.#hasBegun) await this.#parts.beforeTrial(purpose).then(() => this.#begin());
     this.#combinations.addRequests(this.#takeListRequests());
     const trial = await this.#tryInItsState(candidate, maxMs, observed);
@@ -234,8 +256,17 @@ export class PageExploration {
     // Routers replace their links all the time. Other controls that keep disappearing are given up.
     if (trial === undefined && purpose === "link") return;
     this.#report(candidate, trial);
-    const isUseful = trial?.isUseful === true || observed.hasNewLinks;
-    this.#parts.tried.record(origin, control, { isUseful, isRepeated: trial?.isRepeated ?? true });
+    const isOfList = this.#changesList(candidate, observed);
+    const isUseful = trial?.isUseful === true || observed.hasNewLinks || isOfList;
+    this.#parts.tried.record(origin, control, { isUseful, isRepeated: isOfList || (trial?.isRepeated ?? true) });
+  }
+
+  /** Such a control is tried on further pages even if its result here was known, as on the second page of a list. */
+  #changesList(candidate: Candidate, { opened, hasLoadedData }: Observed): boolean {
+    const { control } = candidate;
+    if (control.isOfSite || control.url !== undefined || groupOf(candidate) !== "control") return false;
+    const followed = opened.filter((url) => this.#parts.mayFollow(url));
+    return this.#views.note(control, followed) || (control.role === "option" && hasLoadedData);
   }
 
   #takeListRequests(): readonly string[] {
@@ -259,12 +290,12 @@ export class PageExploration {
 
   /** Its budget also pays for the return to its state. */
   async #combine(candidate: Candidate, maxMs: number): Promise<void> {
-    const observed: Observed = { revealed: [], hasNewLinks: false, hasLoadedData: false, tookMs: 0 };
-    const startMs = performance.now();
+    const observed = nothingObserved();
+    const startMs = this.#clockMs();
     this.#states.allow(TIMES_MS.lastWait);
     const isThere = await this.#states.returnTo(candidate.state, candidate);
     const trial = isThere ? await this.#try(candidate, maxMs, observed) : undefined;
-    this.#queue.charge(candidate, performance.now() - startMs);
+    this.#queue.charge(candidate, this.#clockMs() - startMs);
     this.#queue.add(observed.revealed, candidate);
     if (!isThere || (trial?.goesOn ?? trial?.gap) !== undefined)
       this.#parts.gaps?.add("controls", nameOfTrial(candidate));
@@ -299,25 +330,26 @@ export class PageExploration {
   async #try(candidate: Candidate, maxMs: number, observed: Observed): Promise<Trial | undefined> {
     const { frameId, control, purpose } = candidate;
     await this.#parts.beforeTrial(purpose);
-    const [startMs, dataRequests] = [performance.now(), this.#dataRequests];
+    const [startMs, dataRequests] = [this.#clockMs(), this.#dataRequests];
     const trial = await trialFor(candidate)(control, this.#placeFor(candidate, startMs + maxMs, observed));
     if (trial !== undefined) {
       observed.hasLoadedData ||= this.#dataRequests > dataRequests && control.url === undefined;
       // Words in a field filter the page without any request.
       if (purpose === "search" || purpose === "link") this.#states.changed(purpose === "search");
-      await this.#collect(frameId, "takeOpened");
+      await this.#collect(frameId, "takeOpened", observed);
       await this.#undo(candidate, observed);
     }
-    observed.tookMs += performance.now() - startMs;
+    observed.tookMs += this.#clockMs() - startMs;
     return trial;
   }
 
   /** Spares a load of the page, or stands in for it when there is no time for one. */
-  async #undo({ frameId, control }: Candidate, { hasLoadedData }: Observed): Promise<void> {
-    const isUndone = control.role === "option" && !(hasLoadedData && this.#states.hasTime);
+  async #undo({ frameId, control }: Candidate, observed: Observed): Promise<void> {
+    const isUndone = control.role === "option" && !(observed.hasLoadedData && this.#states.hasTime);
     if (!(await this.#call<boolean>(frameId, "goBack")) && !(isUndone && (await this.#call(frameId, "undo")))) return;
     this.#states.changed(false);
     await this.#loadedAfter(REACTION_MS);
+    await this.#collect(frameId, "takeOpened", observed);
   }
 
   #placeFor(candidate: Candidate, endMs: number, observed: Observed): TrialPlace {
@@ -333,23 +365,19 @@ export class PageExploration {
         const hasLoadedData = this.#dataRequests > dataRequests && one.url === undefined;
         dataRequests = this.#dataRequests;
         state = this.#states.pressed(state, { ...candidate, control: one }, hasLoadedData);
-        if (await this.#collect(frameId, "references")) observed.hasNewLinks = true;
+        if (await this.#collect(frameId, "references", observed)) observed.hasNewLinks = true;
         observed.revealed.push(...(await this.#scan(frameId, state, depth + 1)));
         if (["control", "item"].includes(groupOf(candidate)))
           await this.#noteView(frameId, state, hasLoadedData || one.isSwitch === true);
       },
-      asResults: async (work) => {
-        await this.#collect(frameId, "takeOpened");
-        await work();
-        this.results.push(...referencesIn(await this.#call<Reported>(frameId, "takeOpened")).opened.slice(-1));
-      },
       mayFollow: this.#parts.mayFollow,
-      hasTime: () => performance.now() < endMs,
+      hasTime: () => this.#clockMs() < endMs,
       budget: this.#budget,
       knownPresses: presses,
       trials: tried.trialsOf(origin, control),
       isNewWord: (word) => tried.takeNew([`${origin} ${word}`]).length > 0,
       isKnownWord: (word) => tried.hasSeen(`${origin} ${word}`),
+      isLinked: (url) => tried.hasSeen(`link ${url}`),
       opposite: this.#opposites.get(control),
     };
   }
@@ -392,8 +420,9 @@ export class PageExploration {
   }
 
   /** @returns whether anything was new to the crawl */
-  async #collect(frameId: string, method: "references" | "takeOpened"): Promise<boolean> {
+  async #collect(frameId: string, method: "references" | "takeOpened", trial?: Observed): Promise<boolean> {
     const { links, opened, resources } = referencesIn(await this.#call<Reported>(frameId, method));
+    trial?.opened.push(...opened);
     this.found = joined(this.found, { opened: [...opened, ...links], resources });
     const places = [...opened, ...links, ...resources].map((url) => `link ${withoutRoute(url)}${routeOf(url)}`);
     return this.#parts.tried.takeNew(places).length > 0;

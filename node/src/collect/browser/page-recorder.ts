@@ -27,10 +27,13 @@ import { type HeadersFor, variantHeadersOf, withVariantHeaders } from "../crawl/
 import type { KnownPayload } from "../crawl/frontier/targets.ts";
 import { discardBody, streamOf } from "../crawl/warc/held-body.ts";
 import { isNavigation } from "../safety/request-rule.ts";
+import { BudgetClock } from "./budget-clock.ts";
 import { renewalsIn } from "./control-cookies.ts";
+import { holdBack } from "./held-requests.ts";
 import { HostWaits, LONGEST_HOLD_MS, MAX_TRIES } from "./host-waits.ts";
 import { PageAnswers, withoutCookies } from "./page-answers.ts";
 import { PageGaps } from "./page-gaps.ts";
+import { type CrawlPoliteness, PressPoliteness } from "./press-politeness.ts";
 import type { ProxiedRequest } from "./recording-proxy.ts";
 
 export interface RecorderParts {
@@ -49,6 +52,7 @@ export interface RecorderParts {
   readonly record: (upstream: FetchedPage) => Promise<void>;
   /** Called when a host asks for a pause, so that the crawl's other requests wait too. */
   readonly pauseHost?: (host: string, pauseMs: number) => void;
+  readonly politeness?: CrawlPoliteness;
 }
 
 export interface ResponseHead extends Pick<FetchedPage, "url" | "status" | "headers"> {
@@ -111,6 +115,7 @@ interface RunningRequest {
 }
 
 export class PageRecorder {
+  readonly clock = new BudgetClock();
   readonly #parts: RecorderParts;
   readonly #lifetime = new AbortController();
   readonly #running = new Set<RunningRequest>();
@@ -129,6 +134,7 @@ export class PageRecorder {
   #answers = new PageAnswers();
   #page: FetchedPage | undefined;
   #longMs = LONG_MS;
+  #politeness: PressPoliteness | undefined;
   #failure: StorageError | undefined;
 
   constructor(parts: RecorderParts) {
@@ -146,6 +152,9 @@ export class PageRecorder {
     this.#answers = new PageAnswers();
     this.#page = page;
     this.#longMs = LONG_MS * budget;
+    const { politeness } = this.#parts;
+    this.#politeness?.end();
+    this.#politeness = politeness && new PressPoliteness(politeness, this.clock, budget);
     // An earlier one that was not requested has lost its file.
     this.#fetched.clear();
     this.#fetched.set(page.url, page);
@@ -168,10 +177,14 @@ export class PageRecorder {
     return loaded;
   }
 
+  isDisallowed(url: string): boolean {
+    return this.#politeness?.isDisallowed(url) === true;
+  }
+
   /** Reports the requests that the page is still waiting for. */
   noteUnfinished(): void {
     for (const { request, sinceMs, gaps, body } of this.#running) {
-      const isOverdue = body === undefined && this.#parts.nowMs() - sinceMs > OVERDUE_MS;
+      const isOverdue = body === undefined && this.clock.nowMs() - sinceMs > OVERDUE_MS;
       if (gaps !== this.#gaps) continue;
       if (body === "stream" || isOverdue) gaps.addRequest(isOverdue ? "loading" : "endless-response", request);
     }
@@ -184,23 +197,23 @@ export class PageRecorder {
 
   /** Resolves after `forMs` without network activity, or after `maxMs` at the latest. @throws the signal's reason */
   async waitForIdle(forMs: number, maxMs: number, signal: AbortSignal): Promise<void> {
-    const endMs = this.#parts.nowMs() + maxMs;
+    const endMs = this.clock.nowMs() + maxMs;
     for (;;) {
-      const nowMs = this.#parts.nowMs();
+      const nowMs = this.clock.nowMs();
       const isBusy = [...this.#running].some((running) => nowMs - running.sinceMs < this.#patienceMs(running));
       const leftMs = Math.min(endMs - nowMs, isBusy ? Math.max(POLL_MS, forMs) : this.#lastMs + forMs - nowMs);
       if (leftMs <= 0) return;
-      await delay(leftMs, undefined, { signal });
+      await this.clock.sleep(leftMs, signal);
     }
   }
 
   /** Rejects when the site or the volume fails; the browser then sees a failed connection. */
   readonly handler = async (request: ProxiedRequest, response: ServerResponse): Promise<void> => {
-    const running: RunningRequest = { request, sinceMs: this.#parts.nowMs(), gaps: this.#gaps, answers: this.#answers };
+    const running: RunningRequest = { request, sinceMs: this.clock.nowMs(), gaps: this.#gaps, answers: this.#answers };
     this.#running.add(running);
     const handling = this.#handle(running, response).finally(() => {
       this.#running.delete(running);
-      this.#lastMs = this.#parts.nowMs();
+      this.#lastMs = this.clock.nowMs();
     });
     const settled = handling
       .catch((error: unknown) => {
@@ -225,7 +238,7 @@ export class PageRecorder {
     const page = this.#page;
     const isPage = page?.url === request.url && request.method === "GET" && isNavigation(request);
     const answer = this.#answers.find(request) ?? (isSimilarEnough ? this.#answers.findSimilar(request) : undefined);
-    if (isPage || answer !== undefined) this.#lastMs = this.#parts.nowMs();
+    if (isPage || answer !== undefined) this.#lastMs = this.clock.nowMs();
     if (isPage) return sendPage({ ...page, headers: withoutCookies(page.headers) }, response);
     if (answer === undefined) return undefined;
     writeHead(response, answer.status, answer.headers);
@@ -254,13 +267,16 @@ export class PageRecorder {
     }
     if (!METHODS.has(method)) throw new Error(`${method} is not supported`);
     if (this.#parts.isExcluded(url)) throw new Error(`${url} is excluded`);
+    if (request.isPolite === true && !(await this.#isAdmitted(running))) return holdBack(request, response);
     const ending = new AbortController();
     const abandon = () => {
       if (response.writableFinished) return;
       if (this.#abandoned.size < MAX_ABANDONED) this.#abandoned.add(response);
       else ending.abort(new DOMException("the browser abandoned too many requests", "AbortError"));
     };
-    response.once("close", abandon);
+    // The page may have given up during the delay. In replay it will get the response in time.
+    if (response.destroyed) abandon();
+    else response.once("close", abandon);
     try {
       await this.#fetch(running, response, anySignal([this.#lifetime.signal, ending.signal]));
     } catch (error) {
@@ -272,6 +288,17 @@ export class PageRecorder {
       response.off("close", abandon);
       this.#abandoned.delete(response);
     }
+  }
+
+  /** Reports a request that is not admitted. */
+  async #isAdmitted({ request, gaps }: RunningRequest): Promise<boolean> {
+    const admission = await this.#politeness?.admit(request.url, this.#lifetime.signal).catch((error: unknown) => {
+      gaps.addRequest("failed-request", request, "its robots.txt could not be read");
+      throw error;
+    });
+    if (admission === "disallowed") gaps.addRequest("robots", request);
+    if (admission === "out-of-time") gaps.addRequest("controls", request, "no time was left for the delay");
+    return admission === undefined || admission === "admitted";
   }
 
   async #fetch(running: RunningRequest, response: ServerResponse, signal: AbortSignal): Promise<void> {

@@ -57,6 +57,7 @@ export interface StatesParts {
   readonly reloading: Reloading;
   /** For all returns to earlier states together. */
   readonly maxMs: number;
+  readonly clockMs: () => number;
   /** Called when the page is in its first state again. */
   readonly loaded: () => Promise<void>;
   /** Presses a control and waits for the reaction. @returns false if it is missing */
@@ -148,19 +149,20 @@ export class PageStates {
   /** @param wanted - the control that is tried there @returns whether the page is in that state now */
   async returnTo(state: PageState, wanted: PlacedControl): Promise<boolean> {
     if (!this.hasTime) return false;
-    const endMs = performance.now() + this.#leftMs;
+    const { clockMs } = this.#parts;
+    const endMs = clockMs() + this.#leftMs;
     try {
       if (!this.isIn(this.first)) await this.#load();
       const { path } = state;
       await this.#waitFor(path[0] ?? wanted);
       let reached = this.first;
       for (const control of path) {
-        if (performance.now() > endMs || !(await this.#parts.press(control))) return false;
+        if (clockMs() > endMs || !(await this.#parts.press(control))) return false;
         reached = this.pressed(reached, control, false);
       }
       return true;
     } finally {
-      this.#leftMs = endMs - performance.now();
+      this.#leftMs = endMs - clockMs();
     }
   }
 

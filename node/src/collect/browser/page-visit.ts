@@ -18,15 +18,13 @@ import { emptyTab, evaluateIn, screenshotOf } from "./tab.ts";
 import type { TriedControls } from "./tried-controls.ts";
 
 export interface ShownPage extends Omit<PageReading, "opened"> {
-  /** Where the site's searches show their results for its heading. */
-  readonly results?: readonly string[];
   /** PNG of the viewport. */
   readonly screenshot: Buffer;
   readonly date: Date;
 }
 
 export interface VisitParts {
-  readonly recorder: Pick<PageRecorder, "waitForIdle" | "noteUnfinished">;
+  readonly recorder: Pick<PageRecorder, "waitForIdle" | "noteUnfinished" | "clock">;
   readonly gate: ReadOnlyGate;
   readonly tried: TriedControls;
   readonly restless: Set<string>;
@@ -57,6 +55,7 @@ export class PageVisit {
   readonly #parts: VisitParts;
   readonly #activity: PageActivity;
   readonly #settle: PageActivity["settle"];
+  readonly #clockMs: () => number;
   #url = "";
   #steps: readonly PageStep[] = [];
   #opened: readonly string[] = [];
@@ -69,7 +68,13 @@ export class PageVisit {
     this.#parts = parts;
     const { recorder, gate, signal } = parts;
     const waitForIdle = (quietMs: number, maxMs: number) => recorder.waitForIdle(quietMs, maxMs, signal);
-    this.#activity = new PageActivity(page, { ...parts, waitForIdle, requests: () => gate.passed });
+    this.#clockMs = recorder.clock.nowMs;
+    this.#activity = new PageActivity(page, {
+      ...parts,
+      clockMs: this.#clockMs,
+      waitForIdle,
+      requests: () => gate.passed,
+    });
     this.#settle = this.#activity.settle;
   }
 
@@ -100,8 +105,14 @@ export class PageVisit {
     }
     const idle = (maxMs: number) => this.#settle(rendering, Math.min(maxMs, longestWait));
     const scrolling = TIMES_MS.scrolling * budget;
-    const behaviour = { maxMs: scrolling, idle, guard: this.#guard, isLoggedIn: this.#parts.isLoggedIn };
-    if (await takesAll(scrolling, () => behaveLikeReader(page, behaviour))) {
+    const behaviour = {
+      maxMs: scrolling,
+      clockMs: this.#clockMs,
+      idle,
+      guard: this.#guard,
+      isLoggedIn: this.#parts.isLoggedIn,
+    };
+    if (await takesAll(this.#clockMs, scrolling, () => behaveLikeReader(page, behaviour))) {
       gaps.add("scrolling", `stopped after ${scrolling / 1_000} s`);
     }
     await this.#waitForRest(longestWait);
@@ -118,7 +129,7 @@ export class PageVisit {
   async #waitForRest(maxMs: number): Promise<void> {
     const { gate, gaps } = this.#parts;
     const before = gate.passed;
-    const isRestless = await takesAll(maxMs, () => this.#settle(TIMES_MS.quiet, maxMs));
+    const isRestless = await takesAll(this.#clockMs, maxMs, () => this.#settle(TIMES_MS.quiet, maxMs));
     if (isRestless && gate.passed > before) gaps.add("loading", "the page kept sending requests");
     const state = await evaluateIn(this.#page.mainFrame(), "document.readyState").catch(() => undefined);
     if (state === "loading") gaps.add("loading", "the document was not read to its end");
@@ -159,6 +170,7 @@ export class PageVisit {
       budget,
       signal,
       beforeTrial,
+      clockMs: this.#clockMs,
       settle: this.#settle,
       takeUrls: () => gate.takeUrls(),
     };
@@ -187,7 +199,9 @@ export class PageVisit {
     const { rendering, longestWait, scrolling } = TIMES_MS;
     const idle = (maxMs: number) => this.#settle(rendering, Math.min(maxMs, longestWait));
     const { isLoggedIn } = this.#parts;
-    return this.#repeating(() => behaveLikeReader(this.#page, { maxMs: scrolling, idle, isLoggedIn }));
+    return this.#repeating(() =>
+      behaveLikeReader(this.#page, { maxMs: scrolling, clockMs: this.#clockMs, idle, isLoggedIn }),
+    );
   }
 
   /** The page gets the responses of its first load. Any other request must show that it only reads. */
@@ -253,17 +267,16 @@ export class PageVisit {
     const { links } = joined(shown, { links: opened.filter((url) => !isActionUrl(url)) });
     const named = new Set(shown.resources);
     const isSafe = (url: string) => !this.#parts.gate.wasRefused(url) && (named.has(url) || !isActionUrl(url));
-    const results = (this.#exploration?.results ?? []).filter((url) => !isActionUrl(url));
-    return { ...shown, links, results, resources: resources.filter(isSafe) };
+    return { ...shown, links, resources: resources.filter(isSafe) };
   }
 }
 
 /** @returns whether the work has used up its time */
-async function takesAll(maxMs: number, work: () => Promise<unknown>): Promise<boolean> {
-  const startMs = performance.now();
+async function takesAll(clockMs: () => number, maxMs: number, work: () => Promise<unknown>): Promise<boolean> {
+  const startMs = clockMs();
   await work();
   // Timers may fire a moment early.
-  return performance.now() - startMs >= maxMs * 0.99;
+  return clockMs() - startMs >= maxMs * 0.99;
 }
 
 /** After a timeout, whatever has loaded is used. */

@@ -4,18 +4,13 @@
  */
 import type { ServerResponse } from "node:http";
 import { type Cause, isNavigation, isPassive, RequestRule } from "../safety/request-rule.ts";
+import { holdBack } from "./held-requests.ts";
 import type { PageGaps } from "./page-gaps.ts";
 import type { PageRecorder } from "./page-recorder.ts";
+import { asksForPageOrData } from "./press-politeness.ts";
 import type { ProxiedRequest, ProxyHandler } from "./recording-proxy.ts";
 import { unnumberedName } from "./request-names.ts";
 
-/** A browser that gets this status for a navigation stays on its page. */
-const NO_CONTENT = 204;
-/**
- * What replay will answer to a request that was not sent. The page then goes on as it will there, whereas a failed
- * connection stops many scripts.
- */
-const NOT_FOUND = 404;
 const MAX_NOTED_URLS = 1_000;
 const MAX_REFUSED_URLS = 20_000;
 
@@ -23,11 +18,11 @@ export class ReadOnlyGate {
   cause: Cause = "page";
   /** The page is being loaded again, to return to its first state. */
   isReloading = false;
-  /** The site's search is being tried, or the page shows its results. */
+  /** The site's search is being tried. */
   isSearching = false;
   /** Counts the requests that have passed. */
   passed = 0;
-  readonly #recorder: Pick<PageRecorder, "handler" | "repeat">;
+  readonly #recorder: Pick<PageRecorder, "handler" | "repeat" | "isDisallowed">;
   readonly #isLoggedIn: (url: string) => boolean;
   readonly #rule: RequestRule;
   readonly #refused = new Set<string>();
@@ -36,7 +31,7 @@ export class ReadOnlyGate {
   #urls: string[] = [];
 
   constructor(
-    recorder: Pick<PageRecorder, "handler" | "repeat">,
+    recorder: Pick<PageRecorder, "handler" | "repeat" | "isDisallowed">,
     isLoggedIn: (url: string) => boolean,
     readOnlyPosts: readonly string[] = [],
   ) {
@@ -70,17 +65,12 @@ export class ReadOnlyGate {
   async #forward(request: ProxiedRequest, response: ServerResponse, isOfControl: boolean): Promise<void> {
     const admitted = this.#admit(request);
     const isLeaving = !isPassive(this.cause) && this.cause !== "prompt" && isTopLevel(request);
-    if (isNavigation(request) && (admitted === undefined || isLeaving)) {
-      response.writeHead(NO_CONTENT).end();
-      return;
-    }
-    if (admitted === undefined) {
-      response.writeHead(NOT_FOUND, { "cache-control": "no-store" }).end();
-      return;
-    }
-    this.#note(request);
+    if (admitted === undefined || (isNavigation(request) && isLeaving)) return holdBack(request, response);
+    const isPolite = !isPassive(this.cause) && asksForPageOrData(request);
+    // Otherwise its control would seem to load something at each press.
+    if (!(isPolite && this.#recorder.isDisallowed(request.url))) this.#note(request);
     const isOfSearch = this.isSearching && !this.isReloading && (request.method !== "GET" || request.url.includes("?"));
-    await this.#recorder.handler({ ...admitted, isOfControl, isOfSearch }, response);
+    await this.#recorder.handler({ ...admitted, isOfControl, isOfSearch, isPolite }, response);
   }
 
   #note({ url, body, headers }: ProxiedRequest): void {

@@ -20,6 +20,8 @@ const USER = "browser";
 export interface ProxiedRequest extends SiteRequest {
   /** It was sent while the crawl tried the page's controls. */
   readonly isOfControl?: boolean;
+  /** A press has caused it, and it asks for a page or data. So robots.txt and the delay apply. */
+  readonly isPolite?: boolean;
   /** It was sent while the crawl used the site's search, and may contain the typed words. */
   readonly isOfSearch?: boolean;
 }

@@ -64,6 +64,12 @@ export function withoutCacheBusters(name: string, nowMs: number): string {
   );
 }
 
+/** Removes the current time from a query. jQuery counts on from the time at which the page was loaded. */
+export const withoutTime = (url: string, nowMs: number): string =>
+  url.replace(/(?<=[?&])([^=&]*=)?(\d{13})(?=&|$)/g, (whole, name: string | undefined, value: string) =>
+    name === "_=" || Math.abs(Number(value) - nowMs) < NOW_MS ? (name ?? "") : whole,
+  );
+
 export const isPicture = (name: string): boolean => /^[^?#]*\.(?:jpe?g|png|gif|webp|avif|svg)(?:[?#]|$)/i.test(name);
 
 /** Whether the request may depend on the state of its page, as opposed to one for its code. */

@@ -73,6 +73,7 @@ export const de: typeof en = {
     "similar-controls": "Bedienelemente übersprungen, weil ähnliche nichts geladen haben",
     combinations: "Filter und Sortierungen nur einzeln ausprobiert",
     "failed-request": "Anfragen ohne Antwort oder mit einem Serverfehler",
+    robots: "Anfragen von Bedienelementen, die robots.txt ausschließt",
     "held-request": "Zurückgehaltene Anfragen, die die Website ändern könnten",
     "held-control": "Nicht ausprobierte Bedienelemente, die die Website ändern könnten",
     "consent-banner": "Offen gelassene Einwilligungsbanner, deren Annahme für das Konto gelten könnte",

@@ -79,6 +79,7 @@ export const en = {
     "similar-controls": "Controls skipped because similar ones loaded nothing",
     combinations: "Filters and orders tried only one at a time",
     "failed-request": "Requests without a response, or with a server error",
+    robots: "Requests of controls that robots.txt excludes",
     "held-request": "Requests held back because they could change the site",
     "held-control": "Controls not tried because they could change the site",
     "consent-banner": "Consent banners left open because accepting them could act for the account",

@@ -63,6 +63,18 @@ export class HostThrottle {
     state.pausedUntilMs = state.nextMs;
   }
 
+  /**
+   * For a request within the turn of a page, such as one that a control causes.
+   *
+   * @returns the time until it may be sent. 0: it counts as sent
+   */
+  claim(host: string, delayMs: number): number {
+    const state = this.#of(host);
+    const leftMs = Math.max(0, state.usedMs + delayMs - this.#nowMs());
+    if (leftMs === 0) this.#delay(state, delayMs);
+    return leftMs;
+  }
+
   /** Returns an unused turn: no request was sent, so no delay applies. */
   unused(host: string): void {
     const state = this.#of(host);

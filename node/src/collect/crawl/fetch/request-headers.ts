@@ -23,6 +23,7 @@ export interface RequestHeaders {
 /** @param browserHeaders - headers of a request that a browser makes, with lower-case names; the settings are added to them */
 export type HeadersFor = (url: string, browserHeaders?: Readonly<Record<string, string>>) => RequestHeaders;
 
+const CRAWLER_AGENT = `${ROBOT_NAME}/1.0 (web archive)`;
 const PLAIN = /^(?:accept(?:-.*)?|dnt|from|referer|sec-.*|upgrade-insecure-requests)$/i;
 
 /** Such a crawl never falls back to HTTP, where others could read what it sends. */
@@ -147,7 +148,7 @@ export function crawlHeadersWithLogin(baseHeaders: HeadersFor, { hasCookies, sec
 const isEncrypted = (url: string): boolean => url.startsWith("https:");
 
 function headersOfCrawler({ userAgent, contact }: Settings): Readonly<Record<string, string>> {
-  const name = userAgent ?? `${ROBOT_NAME}/1.0 (web archive)`;
+  const name = userAgent ?? CRAWLER_AGENT;
   return {
     "user-agent": withContact(name, contact),
     accept: "*/*",
@@ -160,9 +161,8 @@ function headersInBrowser(
   { userAgent, contact }: Settings,
   headers: Readonly<Record<string, string>>,
 ): Readonly<Record<string, string>> {
-  const name = userAgent ?? headers["user-agent"];
-  const agent = name === undefined ? {} : { "user-agent": withContact(name, contact) };
-  return { ...headers, ...agent, ...senderOf(contact) };
+  const name = userAgent ?? `${headers["user-agent"] ?? ""} ${CRAWLER_AGENT}`.trimStart();
+  return { ...headers, "user-agent": withContact(name, contact), ...senderOf(contact) };
 }
 
 const senderOf = (contact = ""): Readonly<Record<string, string>> =>

@@ -57,6 +57,7 @@ export const OMISSION_TEXTS = {
   "similar-controls": "page with controls that were skipped because similar ones loaded nothing",
   combinations: "page with filters or orders that were tried only one at a time",
   "failed-request": "page with requests that got no response or a server error",
+  robots: "page with controls whose requests robots.txt excludes",
   "held-request": "page with requests that were held back because they could change the site",
   "held-control": "page with controls that were not tried because they could change the site",
   "consent-banner": "page with a consent banner that was left open, because accepting it could act for the account",

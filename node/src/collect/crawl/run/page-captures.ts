@@ -29,7 +29,6 @@ import {
   type PageAnalysis,
   type Redirect,
   redirection,
-  resultsTarget,
   withRenderedLinks,
 } from "../links/page-links.ts";
 import type { PageReader } from "../links/page-reader.ts";
@@ -39,11 +38,12 @@ import { type Omission, unread } from "../report/omissions.ts";
 import { renderedIdentity } from "../report/page-identity.ts";
 import { isLogin, isLoginUrl } from "../report/page-problems.ts";
 import { seedsAfter } from "../scope/moved-site.ts";
-import { crawlableUrl, type Scope } from "../scope/scope.ts";
+import type { Scope } from "../scope/scope.ts";
 import { renderedRecords } from "../warc/records.ts";
 import { gapsIn } from "./browser-gaps.ts";
 import type { CrawlTask } from "./crawl-calls.ts";
 import { LoadedReferences } from "./loaded-references.ts";
+import { isOutOfTime } from "./run-limits.ts";
 import type { RunRecords } from "./run-records.ts";
 import { busy, isBusy, isLastAttempt, missingList } from "./site-failures.ts";
 
@@ -52,7 +52,7 @@ export interface PageCapturesParts {
   readonly nowMs: () => number;
   readonly reader: PageReader;
   readonly pools: PoolsInUse;
-  readonly frontier: Pick<Frontier, "controls" | "budgetOf">;
+  readonly frontier: Pick<Frontier, "controls" | "budgetOf" | "run">;
   readonly fetcher: PageFetcher;
   readonly records: RunRecords;
   readonly rules: SiteRules;
@@ -123,6 +123,12 @@ export class PageCaptures {
       begun,
       record,
       pauseHost,
+      politeness: {
+        rules: parts.rules,
+        delayMs: config.delayMs,
+        claim: (host, delayMs) => parts.turns.claim(host, delayMs),
+        hasTime: () => parts.frontier.run !== undefined && !isOutOfTime(parts.frontier.run, config.limits, nowMs()),
+      },
       steps,
       interact,
       readOnlyPosts,
@@ -150,12 +156,11 @@ export class PageCaptures {
   async capture(target: QueuedTarget, signal: AbortSignal): Promise<void> {
     // Its site may be taken away during the request.
     this.#scopes.set(target, this.#parts.scopeOf(target));
-    const isResults = target.origin === "search";
-    const isPage = isResults || (target.level === 0 && target.origin !== "sitemap");
+    const isPage = target.level === 0 && target.origin !== "sitemap";
     const cause = { referer: refererFor(target.url, target.source), isPage };
     const get = () => this.#parts.fetcher.get(withoutRoute(target.url), this.#config.limits.bytes, signal, cause);
     const pauseMs = Math.max(this.#config.delayMs, this.#parts.rules.known(target.url)?.delayMs ?? 0);
-    await using page = { ...(await withSecondTry(get, pauseMs, signal)), isResults };
+    await using page = await withSecondTry(get, pauseMs, signal);
     if (isBusy(page) && !isLastAttempt(target)) throw busy(page);
     const found = await this.#parts.reader.read(page, target, this.#following(target));
     if (found.isMissing) {
@@ -186,18 +191,10 @@ export class PageCaptures {
   }
 
   /** Whether the crawl would fetch a link of a page. */
-  #mayFollow(from: Target, url: string, depth = from.depth): boolean {
+  #mayFollow(from: Target, url: string): boolean {
     const { isInScope, maxDepth } = this.#following(from);
     const { isExcluded, rules } = this.#parts;
-    return depth < maxDepth && isInScope(url) && !isExcluded(url) && rules.known(url)?.allows(url) === true;
-  }
-
-  /** Also for a page at the maximum depth, unless the crawl follows no links at all. */
-  #resultsFor(page: Target, { results = [] }: RenderedPage, { source }: PageAnalysis): readonly Target[] {
-    return results
-      .flatMap((url) => crawlableUrl(url) ?? [])
-      .filter((url) => this.#mayFollow(page, url, 0))
-      .map((url) => resultsTarget(url, page, source));
+    return from.depth < maxDepth && isInScope(url) && !isExcluded(url) && rules.known(url)?.allows(url) === true;
   }
 
   /**
@@ -320,14 +317,13 @@ export class PageCaptures {
     }
     const hide = (shown: string) => records.secrets?.hideInText(shown) ?? shown;
     const text = hide(rendered.text);
-    if (page.isResults !== true)
-      records.addSiteFiles(target, await records.write(renderedRecords(`${page.url}${route}`, { ...rendered, text })));
+    records.addSiteFiles(target, await records.write(renderedRecords(`${page.url}${route}`, { ...rendered, text })));
     const { problem } = found;
     const linked = { ...plain, ...withRenderedLinks(all, rendered, target, this.#following(target)) };
     const gaps = gapsIn(rendered.loaded, { ...target, source: found.source });
     return {
       ...linked,
-      links: [...linked.links, ...gaps.links, ...this.#resultsFor(target, rendered, found)],
+      links: [...linked.links, ...gaps.links],
       omissions: [...linked.omissions, ...gaps.omissions, ...rendered.gaps.omissions(hide)],
       bytes,
       tried,
