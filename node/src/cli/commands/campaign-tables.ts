@@ -148,7 +148,7 @@ function pendingText({ name, pending }: CampaignStatus): string | undefined {
 
 function omissionsText({ name, role, progress }: CampaignStatus): string | undefined {
   const { incomplete = 0, "cut-short": cutShort = 0 } = progress?.totals.problems ?? {};
-  if (incomplete === 0) return undefined;
+  if (incomplete + cutShort === 0) return undefined;
   const list = `to list what each page lacks: archive-node campaign omissions ${name}\n`;
   if (cutShort === 0 || role !== "owner") return list;
   return `${list}to continue with a larger budget: archive-node campaign continue ${name}\n`;

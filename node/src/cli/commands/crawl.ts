@@ -187,7 +187,7 @@ function reportOf(status: CrawlStatus): string {
   );
   const { id, isOver, report } = status;
   const steps = [
-    ...(report?.incomplete === undefined && cutOffBy(status) === undefined
+    ...(!report?.omissions?.some(({ kind }) => kind !== "depth") && cutOffBy(status) === undefined
       ? []
       : [`to list what each page lacks: archive-node crawl omissions ${id}`]),
     ...(isOver && isCutShort(status) ? [`to continue with a larger budget: archive-node crawl continue ${id}`] : []),

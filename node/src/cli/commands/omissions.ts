@@ -4,9 +4,10 @@ import { OMISSION_TEXTS } from "../../collect/crawl/report/crawl-report.ts";
 import { omissionDetail } from "../../contract/omission-detail.ts";
 import type { OperationResult } from "../../features/operations.ts";
 import type { ArchiveIo } from "../archive-command.ts";
+import { harmless } from "../printable.ts";
 import { columnsOf, tableOf } from "../table.ts";
 
-type Part = Pick<OperationResult<"crawl-omissions">, "pages" | "next">;
+type Part = Pick<OperationResult<"crawl-omissions">, "pages" | "causes" | "next">;
 
 const UNFETCHED_TEXTS = {
   "host-limit": "not fetched, because its host reached its limit",
@@ -28,5 +29,15 @@ export async function showOmissions(
       detail: omissionDetail(one, url) || OMISSION_TEXTS[one.kind],
     })),
   ]);
-  return show(pages, tableOf(rows, columnsOf("page", "kind", "detail")));
+  const causes = (first.causes ?? []).map(causeText);
+  const table =
+    rows.length === 0 && causes.length > 0
+      ? "no page is incomplete"
+      : tableOf(rows, columnsOf("page", "kind", "detail"));
+  return show(pages, [table, ...causes].join("\n\n"));
+}
+
+function causeText({ host, kind, isLoss, pages, names, moreNames }: NonNullable<Part["causes"]>[number]): string {
+  const title = `${host}: ${pages} × ${OMISSION_TEXTS[kind]}${isLoss ? "" : " (not counted as incomplete)"}`;
+  return [title, ...names, ...(moreNames === undefined ? [] : [`and ${moreNames} more`])].map(harmless).join("\n  ");
 }

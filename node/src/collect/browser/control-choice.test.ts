@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { isActionUrl } from "../safety/site-actions.ts";
-import { purposeOf } from "./control-choice.ts";
+import { purposeOf, showsMore } from "./control-choice.ts";
 import { ControlCombinations } from "./control-combinations.ts";
 import { unnumberedName } from "./request-names.ts";
 import { TriedControls } from "./tried-controls.ts";
@@ -155,4 +155,18 @@ test.each([
     combinations.addRequests([unnumberedName("https://example.org/data", Buffer.from(body), type)], control);
   }
   expect(combinations.untried()).toBe(isReported ? '"1" with "2"' : undefined);
+});
+
+test.each([
+  [{ role: "submit", label: "Add to basket" }, false],
+  [{ role: "submit", label: "Post comment" }, false],
+  [{ role: "submit", label: "Lähetä" }, false],
+  [{ role: "button", label: "Delete" }, false],
+  [{ role: "submit", label: "Next page" }, true],
+  [{ role: "button", label: "Show more", isWriter: true }, true],
+  [{ role: "button", label: "Reviews" }, true],
+  [{ role: "option", label: "Shop order", choice: "Price" }, true],
+] as const)("a reader loses something if %j is held back: %s", (control, expected) => {
+  const rules = { isLoggedIn: true, isForeign: false, mayFollow: () => true };
+  expect(showsMore({ ...CONTROL, ...control }, rules)).toBe(expected);
 });

@@ -112,9 +112,24 @@ export function isHeldBack({ role, label, url, isInSearch }: Control): boolean {
   return url === undefined && role !== "field" && !(role === "submit" && isInSearch) && !USELESS.test(wordsOf(label));
 }
 
+/**
+ * For a control that is held back: whether readers would use it to see more. That is so for a menu, and for one that only
+ * a login or the method of its request keeps from being tried, such as "Next page" in a form with `POST`.
+ */
+export function showsMore(control: Control, rules: ChoiceRules): boolean {
+  const isSender = control.role === "submit" || control.isWriter === true;
+  const plain = isSender ? ({ ...control, role: "button", isWriter: false, names: "" } as const) : control;
+  // The label of a menu, such as "Order", is no command.
+  const named = control.choice === undefined ? plain : { ...plain, label: "" };
+  const purpose = purposeOf(named, { ...rules, isLoggedIn: false });
+  return purpose !== undefined && !(isSender && isUnknown(purpose));
+}
+
 /** How reports name a control. */
 export const nameOf = ({ label, choice = label, role, kind }: Control): string =>
-  choice === "" ? `${role} ${kind}` : `"${String(choice).slice(0, MAX_NAME_CHARS)}"`;
+  choice === ""
+    ? `${role === "field" ? "field" : "control"} without a label (${kind.replace(/^.*>|\.(?=#)|#$/g, "")})`
+    : `"${String(choice).slice(0, MAX_NAME_CHARS)}"`;
 
 /** Scripts turn a link with such a label into a search dialog. */
 const opensSearch = (label: string): boolean => label.length < 30 && SEARCH.test(wordsOf(label).split(" ", 1)[0] ?? "");

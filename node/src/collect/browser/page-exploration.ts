@@ -19,6 +19,7 @@ import {
   nameOf,
   type Purpose,
   purposeOf,
+  showsMore,
 } from "./control-choice.ts";
 import { ControlCombinations } from "./control-combinations.ts";
 import { BUDGETS_MS, ControlQueue, groupOf, type Queued } from "./control-queue.ts";
@@ -204,7 +205,8 @@ export class PageExploration {
     const added = controls.flatMap((control) => {
       if (!addNew(this.#knownControls, `${frameId} ${control.key}`)) return [];
       const purpose = purposeOf(control, rules);
-      if (purpose === undefined && isHeldBack(control)) this.#noteUntried("held-control", origin, control);
+      if (purpose === undefined && isHeldBack(control))
+        this.#noteUntried(showsMore(control, rules) ? "held-view" : "held-control", origin, control);
       if (purpose === undefined || !this.#isDue(origin, control)) return [];
       return { frameId, origin, control, purpose, state, depth };
     });
@@ -225,10 +227,10 @@ export class PageExploration {
   }
 
   /** One in the header or footer of a site is reported for the first page only. */
-  #noteUntried(kind: "held-control" | "similar-controls", origin: string, control: Control): void {
+  #noteUntried(kind: "held-control" | "held-view" | "similar-controls", origin: string, control: Control): void {
     const { tried, gaps } = this.#parts;
     const isNews = !control.isOfSite || tried.takeNew([`held ${origin} ${identityOf(control)}`]).length > 0;
-    if (isNews) gaps?.add(kind, nameOf(control), kind === "similar-controls" ? control.kind : undefined);
+    if (isNews) gaps?.add(kind, nameOf(control));
   }
 
   #pairZooms(candidates: readonly Candidate[]): void {

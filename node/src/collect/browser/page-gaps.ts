@@ -5,10 +5,19 @@ import { withoutSessions, withoutTokens } from "../crawl/report/reported-urls.ts
 import type { SiteRequest } from "../safety/read-requests.ts";
 
 /** Pages are untrusted. */
-const MAX = { kept: 1_000, keptChars: 4_096, named: 5, queryChars: 60, detailChars: 500 };
+const MAX = {
+  kept: 10_000,
+  allChars: 4 * 1024 ** 2,
+  keptChars: 4_096,
+  nameChars: 200,
+  named: 5,
+  queryChars: 60,
+  detailChars: 500,
+};
 
 export class PageGaps {
   readonly #subjects = new Map<OmissionKind, Map<string, string>>();
+  #chars = 0;
 
   /**
    * @param subject - a request, a control or a reason
@@ -17,7 +26,10 @@ export class PageGaps {
   add(kind: OmissionKind, subject: string, group = subject): void {
     const subjects = this.#subjects.get(kind) ?? new Map<string, string>();
     const key = printable(group);
-    if (subjects.size < MAX.kept && !subjects.has(key)) subjects.set(key, printable(subject));
+    const hasRoom = subjects.size < (this.#chars < MAX.allChars ? MAX.kept : MAX.named);
+    if (!hasRoom || subjects.has(key)) return;
+    subjects.set(key, printable(subject));
+    this.#chars += key.length;
     this.#subjects.set(kind, subjects);
   }
 
@@ -33,6 +45,14 @@ export class PageGaps {
     const start = query.length > MAX.queryChars ? query.slice(0, MAX.queryChars).replace(/[^?&]*$/, "…") : query;
     const request = (rest: string) => `${method} ${address}${rest}${reason === undefined ? "" : ` (${reason})`}`;
     this.add(kind, request(start), request(query.replace(/[=\d][^&]*/g, "")));
+  }
+
+  /** With the names of all subjects. */
+  namedOmissions(hide: (text: string) => string): readonly Omission[] {
+    return this.omissions(hide).map((omission) => {
+      const subjects = [...(this.#subjects.get(omission.kind)?.values() ?? [])];
+      return { ...omission, names: subjects.map((subject) => hide(subject).slice(0, MAX.nameChars)) };
+    });
   }
 
   /** @param hide - removes secrets from a text */

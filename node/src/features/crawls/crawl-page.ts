@@ -2,6 +2,7 @@
 
 import type { CrawlChange, CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import type { CrawledUrl, UrlList, UrlListing } from "../../collect/crawl/frontier/frontier-urls.ts";
+import type { OmissionCause } from "../../collect/crawl/report/crawl-report.ts";
 import { beyondHostLimit, isCutShort, isLimit, isSinglePage, retriedCount } from "../../contract/crawl-requests.ts";
 import { omissionDetail } from "../../contract/omission-detail.ts";
 import { formTokenField, minorButtonClass } from "../../web/ui/elements.ts";
@@ -25,6 +26,8 @@ import {
 } from "./pages.ts";
 import { type CrawlSettingsPart, crawlSettings } from "./settings-page.ts";
 
+const MAX_OPEN_NAMES = 10;
+
 export interface ShownList extends UrlListing {
   readonly list: Exclude<UrlList, "all">;
   readonly hasMore: boolean;
@@ -45,10 +48,11 @@ export function crawlPage(page: CrawlPage, language: Language): string {
   const { crawl, isOneList } = page;
   const title = crawlTitle(crawl, language);
   const facts = dotted([...figures(crawl, language), ...times(crawl, language)]);
+  const causes = page.lists.flatMap((list) => list.causes ?? []);
   const main = html`<h1>${t.title} <span class="url">${title}</span></h1>${refusalNotice(page.refusal, language)}
 <p><b role="status" id="status">${resultText(crawl, language)}</b></p>
 <div id="live"${nextPlace(page)}><p${runningMark(crawl)}>${facts}</p>${controls(page, language)}${links(page, language)}
-<div>${isOneList ? undefined : summary(crawl, language)}${retries(page, language)}</div>
+<div>${isOneList ? undefined : summary(crawl, causes, language)}${isOneList ? undefined : causesBySite(causes, language)}${retries(page, language)}</div>
 <div class="crawl-columns">${urlLists(page, language)}</div></div>
 ${isOneList ? undefined : crawlSettings(page, language)}${LIVE_SCRIPT}${unsavedInputGuard(language)}`;
   return pageOf({ language, title: `${t.title} ${title}`, main, query: "" });
@@ -138,7 +142,7 @@ function links({ crawl, isOneList }: CrawlPage, language: Language): Html {
   return html`<p class="crawl-actions">${link(copy, t.open)}${seeds}${runs}${hasStarted(crawl) ? ofRun : undefined}${link(excluded, t.excludedUrls)}${back}<noscript>${link("", t.refresh)}</noscript></p>`;
 }
 
-function summary({ report }: CrawlStatus, language: Language): Html | undefined {
+function summary({ report }: CrawlStatus, causes: readonly OmissionCause[], language: Language): Html | undefined {
   const t = CRAWL_TEXTS[language];
   const { number } = FORMATS[language];
   const example = (url: string | undefined) => url && html`<span class="facts">${t.crawl.example(url)}</span>`;
@@ -146,10 +150,12 @@ function summary({ report }: CrawlStatus, language: Language): Html | undefined 
     ...(report?.problems ?? []).map(
       ({ kind, count, examples }) => html`<li>${t.problems[kind]}: ${number(count)}${example(examples[0]?.url)}</li>`,
     ),
-    ...(report?.omissions ?? []).map(
-      ({ kind, documents, links, example: url }) =>
-        html`<li>${t.omissions[kind]}: ${number(documents)}${links === 0 ? "" : ` (${t.notFollowed(links)})`}${example(url)}</li>`,
-    ),
+    ...(report?.omissions ?? [])
+      .filter(({ kind, links }) => links > 0 || !causes.some((cause) => cause.kind === kind))
+      .map(
+        ({ kind, documents, links, example: url }) =>
+          html`<li>${t.omissions[kind]}: ${number(documents)}${links === 0 ? "" : ` (${t.notFollowed(links)})`}${example(url)}</li>`,
+      ),
     ...(report?.traps ?? []).map(
       (trap) =>
         html`<li>${t.traps[trap.kind]}: ${trap.place}${trap.skipped === 0 ? "" : ` (${t.notFollowed(trap.skipped)})`}${example(trap.example)}</li>`,
@@ -158,11 +164,27 @@ function summary({ report }: CrawlStatus, language: Language): Html | undefined 
   return lines.length === 0 ? undefined : html`<h2>${t.crawl.summary}</h2><ul class="plain">${lines}</ul>`;
 }
 
+function causesBySite(causes: readonly OmissionCause[], language: Language): Html | undefined {
+  const { crawl: t, omissions } = CRAWL_TEXTS[language];
+  const item = ({ kind, isLoss, pages, example, names, moreNames }: OmissionCause) => {
+    const facts = dotted([t.example(example), ...(isLoss ? [] : [t.withoutLoss])]);
+    const all = html`<span class="facts">${inEnglish([...names, ...(moreNames ? ["…"] : [])].join(", "))}</span>`;
+    const folded =
+      names.length > MAX_OPEN_NAMES ? html`<details><summary>${t.names(names.length)}</summary>${all}</details>` : all;
+    return html`<li>${omissions[kind]}: ${FORMATS[language].number(pages)}<span class="facts">${facts}</span>${names.length > 0 ? folded : undefined}</li>`;
+  };
+  const sites = [...Map.groupBy(causes, ({ host }) => host)].map(
+    ([host, own]) => html`<h3>${host}</h3><ul class="plain">${own.map(item)}</ul>`,
+  );
+  return sites.length === 0 ? undefined : html`<div class="crawl-causes"><h2>${t.leftOut}</h2>${sites}</div>`;
+}
+
 function urlLists({ crawl, lists, isOneList }: CrawlPage, language: Language): readonly Html[] {
   const { crawl: t, none } = CRAWL_TEXTS[language];
   if (!hasStarted(crawl)) return [];
   if (lists.length === 0) return [html`<p class="empty">${t.noLists}</p>`];
-  return lists.map(({ list, urls, queued, hasMore }) => {
+  const shown = lists.filter(({ list, urls }) => isOneList || list !== "incomplete" || urls.length > 0);
+  return shown.map(({ list, urls, queued, hasMore }) => {
     const after = isOneList ? { after: String(urls.at(-1)?.id) } : {};
     const more = html`<p><a href="${crawlPath(crawl.settings.name, { list, ...after })}">${isOneList ? t.nextPage : t.showAll(t.lists[list])}</a></p>`;
     const length = queued === undefined ? "" : ` (${FORMATS[language].number(queued)})`;

@@ -2,7 +2,7 @@
 
 import Type, { type Static } from "typebox";
 import type { CrawledUrl, UrlListing, UrlQuery } from "../../collect/crawl/frontier/frontier-urls.ts";
-import { CUT_SHORT, IncompletePageSchema } from "../../collect/crawl/report/crawl-report.ts";
+import { CUT_SHORT, IncompletePageSchema, OmissionCauseSchema } from "../../collect/crawl/report/crawl-report.ts";
 import { NEXT, PAGING } from "../../web/responses/paging.ts";
 
 export const INCOMPLETE_PAGES = {
@@ -18,6 +18,11 @@ export const INCOMPLETE_PAGES = {
         ),
       }),
     ),
+    causes: Type.Optional(
+      Type.Array(OmissionCauseSchema, {
+        description: "Each kind of omission once for each host, up to 1,000. Only in the first response",
+      }),
+    ),
     isListed: Type.Boolean({ description: "False if this volume has no list for the run, as after a restore" }),
     next: NEXT,
   },
@@ -30,10 +35,12 @@ export async function incompletePages(
   const found = await list({ after: Number(after ?? 0), limit: limit + 1 });
   const urls = found?.urls.slice(0, limit) ?? [];
   const pages = urls.map(pageOf);
+  const causes = [...(found?.causes ?? [])];
   const hasMore = (found?.urls.length ?? 0) > limit;
   const next = hasMore ? String(urls.at(-1)?.id) : undefined;
   return {
     pages,
+    ...(causes.length > 0 && { causes }),
     isListed: found !== undefined,
     next,
     ...(found?.unlisted !== undefined && { unlisted: found.unlisted }),

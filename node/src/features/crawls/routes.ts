@@ -136,7 +136,7 @@ async function listsOf(
   const most = chosen === undefined ? SHOWN.overview : SHOWN.page;
   const lists = (chosen === undefined ? OVERVIEW : [chosen]).map(async (list) => {
     const found = await crawls.urls(id, { list, after, limit: most + 1 }, signal);
-    if (found === undefined || (chosen === undefined && list === "incomplete" && found.urls.length === 0)) return [];
+    if (found === undefined) return [];
     return [{ ...found, list, urls: found.urls.slice(0, most), hasMore: found.urls.length > most }];
   });
   return (await Promise.all(lists)).flat();

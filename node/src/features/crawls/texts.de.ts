@@ -76,6 +76,7 @@ export const de: typeof en = {
     robots: "Anfragen von Bedienelementen, die robots.txt ausschließt",
     "held-request": "Zurückgehaltene Anfragen, die die Website ändern könnten",
     "held-control": "Nicht ausprobierte Bedienelemente, die die Website ändern könnten",
+    "held-view": "Bedienelemente, die wohl mehr zeigen, aber die Website ändern könnten",
     "consent-banner": "Offen gelassene Einwilligungsbanner, deren Annahme für das Konto gelten könnte",
     connection: "WebSockets und andere Live-Verbindungen, die sich nicht aufzeichnen lassen",
     "endless-response": "Antworten ohne Ende, etwa Event-Streams",
@@ -296,6 +297,9 @@ export const de: typeof en = {
     refresh: "Aktualisieren",
     all: "Alle Crawls",
     summary: "Übersicht der Probleme",
+    leftOut: "Was ausgelassen wurde",
+    withoutLoss: "zählt nicht als unvollständig",
+    names: (count) => `${number(count)} Bedienelemente oder Anfragen`,
     example: (url) => `Beispiel: ${url}`,
     lists: {
       fetched: "Abgerufen",

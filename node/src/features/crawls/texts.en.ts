@@ -82,6 +82,7 @@ export const en = {
     robots: "Requests of controls that robots.txt excludes",
     "held-request": "Requests held back because they could change the site",
     "held-control": "Controls not tried because they could change the site",
+    "held-view": "Controls that seem to show more, but could change the site",
     "consent-banner": "Consent banners left open because accepting them could act for the account",
     connection: "WebSockets and other live connections, which cannot be recorded",
     "endless-response": "Responses without an end, such as event streams",
@@ -302,6 +303,9 @@ export const en = {
     refresh: "Refresh",
     all: "All crawls",
     summary: "Summary of problems",
+    leftOut: "What was left out",
+    withoutLoss: "not counted as incomplete",
+    names: (count: number) => `${number(count)} controls or requests`,
     example: (url: string) => `Example: ${url}`,
     lists: {
       fetched: "Fetched",

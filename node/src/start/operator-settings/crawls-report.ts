@@ -1,8 +1,10 @@
 /** Describes the operator's crawls and campaigns for the admin port. */
+
 import type { SettingProblem, SettingsView } from "../../archive/settings/settings.ts";
 import type { CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import type { CrawlLifecycle } from "../../collect/crawl/lifecycle/crawl-lifecycle.ts";
 import { obstacleText } from "../../collect/crawl/lifecycle/obstacle-text.ts";
+import { isLoss } from "../../collect/crawl/report/crawl-report.ts";
 import type { CampaignProgress, CampaignViews, ParticipantState } from "../../contract/campaign-view.ts";
 import { beyondHostLimit, cutOffBy, hasFailed } from "../../contract/crawl-requests.ts";
 import {
@@ -104,7 +106,7 @@ function resultOf(crawl: CrawlStatus): Outcome {
 }
 
 function completed({ state, report }: CrawlStatus): Outcome {
-  const kinds = (report?.omissions ?? []).flatMap(({ kind }) => (kind === "depth" ? [] : kind)).join(", ");
+  const kinds = (report?.omissions ?? []).flatMap(({ kind }) => (isLoss(kind) ? kind : [])).join(", ");
   const leftOut = beyondHostLimit(report);
   const lacks = [
     leftOut > 0 && `URLs that hostLimits left out: ${leftOut}`,

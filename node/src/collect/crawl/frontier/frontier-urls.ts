@@ -3,10 +3,11 @@ import { existsSync } from "node:fs";
 import type { DatabaseSync } from "node:sqlite";
 import { openForReading } from "../../../archive/storage/database.ts";
 import type { SiteOmissions } from "../../../contract/campaign-view.ts";
-import type { ProblemKind, ReportedOmission } from "../report/crawl-report.ts";
+import type { OmissionCause, ProblemKind, ReportedOmission } from "../report/crawl-report.ts";
 import { withoutSessions } from "../report/reported-urls.ts";
 import { readRunDefinition } from "../run/run-definition.ts";
 import { LISTABLE_VERSION } from "./frontier-schema.ts";
+import { omissionCauses } from "./omission-causes.ts";
 import { hasPageOmissions, INCOMPLETE_IDS, omissionsOfPage } from "./page-omissions.ts";
 import { unrecordedIn } from "./unrecorded-urls.ts";
 
@@ -52,6 +53,8 @@ export interface UrlListing {
   readonly urls: readonly CrawledUrl[];
   /** Length of the queue; counted only for the list `queued`. */
   readonly queued: number | undefined;
+  /** Only for the first page of a list that has the incomplete URLs. */
+  readonly causes?: readonly OmissionCause[];
   /** The sites that have URLs in the list `omitted`; only for the first page of a campaign's `run`. */
   readonly sites?: ReadonlyMap<string, SiteOmissions>;
 }
@@ -92,7 +95,8 @@ export function listUrls(file: string, { list, run, site, after, limit }: UrlQue
   // The crawl thread may still be creating or migrating it.
   if (Number(database.prepare("PRAGMA user_version").get()?.["user_version"]) < LISTABLE_VERSION) return undefined;
   const hasOmissions = hasPageOmissions(database);
-  if ([LISTS[list].where].flat().includes(INCOMPLETE) && !hasOmissions) return undefined;
+  const isOfOmissions = [LISTS[list].where].flat().includes(INCOMPLETE);
+  if (isOfOmissions && !hasOmissions) return undefined;
   // The rows and their counts must be of the same moment. Closing the database ends the transaction.
   database.exec("BEGIN");
   if (!hasRun(database, run)) return undefined;
@@ -104,6 +108,7 @@ export function listUrls(file: string, { list, run, site, after, limit }: UrlQue
       .map((row) => urlOf(row, unrecorded))
       .map((url) => ({ ...url, omissions: hasOmissions ? omissionsOfPage(database, url.id) : [] })),
     queued: list === "queued" ? Number(database.prepare(count).get()?.["n"]) : undefined,
+    ...(isOfOmissions && !after && { causes: omissionCauses(database, site) }),
     ...(run !== undefined && hasOmissions && !after && { sites: omittedBySite(database) }),
   };
 }

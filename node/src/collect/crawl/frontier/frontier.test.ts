@@ -274,6 +274,31 @@ test("the incomplete pages of a site are among its problems", async () => {
   frontier.close();
 });
 
+test("each cause is listed once for a host, with all its names, and only a loss makes a page incomplete", async () => {
+  await using folder = await tempDir("frontier");
+  const file = join(folder.path, "frontier.db");
+  const frontier = new Frontier(file);
+  frontier.begin(
+    "{}",
+    0,
+    ["a.example/1", "a.example/2", "b.example/"].map((url) => page(`https://${url}`)),
+  );
+  const leaveOut = (host: string, kind: "held-control" | "controls", ...names: string[]) =>
+    frontier.settle(settled(frontier.take(host)!, { status: 200, omissions: [{ kind, links: 0, names }] }));
+  const listed = () => listUrls(file, { list: "incomplete", limit: 9 });
+  leaveOut("a.example", "held-control", "Buy", "Post");
+  leaveOut("a.example", "held-control", "Buy", "Rate");
+  leaveOut("b.example", "controls", "Next", "Previous");
+  const held = { host: "a.example", isLoss: false, pages: 2, names: ["Buy", "Post", "Rate"] };
+  expect(frontier.report().incomplete).toBe(1);
+  expect(listed()).toMatchObject({ urls: [{ url: "https://b.example/" }], causes: [held, { isLoss: true }] });
+  frontier.end("finished", 1);
+  frontier.retry(1, "cut-short", 2);
+  leaveOut("b.example", "controls", "Next");
+  expect(listed()?.causes).toMatchObject([held, { pages: 1, names: ["Next"] }]);
+  frontier.close();
+});
+
 test("the source of a link is kept across a restart", async () => {
   await using folder = await tempDir("frontier");
   const file = join(folder.path, "frontier.db");

@@ -97,8 +97,8 @@ export class OrderedSites {
     const failed = this.#sql("SELECT count(*) AS urls FROM urls WHERE site = ? AND state = 'failed'").get(site);
     const totals = urlTotals(this.#database, "site", site);
     const incomplete = countIncomplete(this.#database, "site", site);
-    const count = (which: string) => (incomplete > 0 ? countIncomplete(this.#database, "site", site, which) : 0);
-    const [cutShort, queueFull] = [count(IS_URL_CUT_SHORT), count(IS_URL_QUEUE_FULL)];
+    const count = (which: string) => countIncomplete(this.#database, "site", site, which);
+    const [cutShort, queueFull] = [count(IS_URL_CUT_SHORT), incomplete && count(IS_URL_QUEUE_FULL)];
     const problems = {
       ...totals.problems,
       ...(incomplete > 0 && { incomplete }),

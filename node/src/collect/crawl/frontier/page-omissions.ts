@@ -1,13 +1,20 @@
 /** What was left out of each URL of a run, and the totals of each kind, in the database of the crawl. */
 import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../../../archive/storage/database.ts";
-import { type CrawlReport, CUT_SHORT, type OmissionKind, type ReportedOmission } from "../report/crawl-report.ts";
+import {
+  type CrawlReport,
+  CUT_SHORT,
+  type OmissionKind,
+  type ReportedOmission,
+  WITHOUT_LOSS,
+} from "../report/crawl-report.ts";
 import type { Omission } from "../report/omissions.ts";
 import { withoutSessions } from "../report/reported-urls.ts";
 
 /**
  * Not a migration, so that an earlier version can still open the database. `run` is the start of the run, because that
  * version leaves the rows when it begins the next one. `continued`: how often the URL was captured again.
+ * A name is stored once for its host, with the last page that had it.
  */
 const SCHEMA = `
   CREATE TABLE IF NOT EXISTS page_omissions (
@@ -15,10 +22,17 @@ const SCHEMA = `
     detail TEXT, continued INTEGER NOT NULL, run INTEGER NOT NULL, PRIMARY KEY (page, kind)
   ) WITHOUT ROWID;
   CREATE INDEX IF NOT EXISTS omission_kinds ON page_omissions (kind, page);
+  CREATE TABLE IF NOT EXISTS omitted_names (
+    host TEXT NOT NULL, kind TEXT NOT NULL, name TEXT NOT NULL, page INTEGER NOT NULL, run INTEGER NOT NULL,
+    PRIMARY KEY (host, kind, name)
+  ) WITHOUT ROWID;
+  CREATE INDEX IF NOT EXISTS omitted_name_pages ON omitted_names (page);
+  DELETE FROM omitted_names WHERE run IS NOT (SELECT begun_ms FROM run);
   DELETE FROM page_omissions WHERE run IS NOT (SELECT begun_ms FROM run)`;
 
 /** SQL. The owner of the crawl has chosen its depth, and a page at that depth lacks nothing. */
-const IS_LACK = "kind <> 'depth' AND run = (SELECT begun_ms FROM run)";
+export const IS_LISTED = "kind <> 'depth' AND run = (SELECT begun_ms FROM run)";
+const IS_LACK = `kind NOT IN ('${WITHOUT_LOSS.join("', '")}') AND ${IS_LISTED}`;
 const IS_CUT_SHORT = `kind IN ('${CUT_SHORT.join("', '")}')`;
 /** SQL for the ids of URLs. */
 export const INCOMPLETE_IDS = `SELECT page FROM page_omissions WHERE ${IS_LACK}`;
@@ -43,7 +57,7 @@ export class PageOmissions {
   }
 
   clear(): void {
-    this.#database.exec("DELETE FROM omissions; DELETE FROM page_omissions");
+    this.#database.exec("DELETE FROM omissions; DELETE FROM page_omissions; DELETE FROM omitted_names");
   }
 
   /** Replaces what an earlier capture of the URL in this run left out. */
@@ -51,6 +65,13 @@ export class PageOmissions {
     const before = this.#sql("DELETE FROM page_omissions WHERE page = ? RETURNING *").all(id);
     for (const { kind, example, documents, links } of before.map(omissionOf)) {
       this.#count({ kind, example, documents: -documents, links: -links });
+    }
+    if (before.length > 0) this.#sql("DELETE FROM omitted_names WHERE page = ?").run(id);
+    for (const { kind, names = [] } of omissions) {
+      const keep = this.#sql(
+        "INSERT OR REPLACE INTO omitted_names SELECT host, :kind, :name, urls.id, begun_ms FROM urls, run WHERE urls.id = :id",
+      );
+      for (const name of names) keep.run({ kind, name, id });
     }
     const continued = Number(before[0]?.["continued"] ?? 0);
     for (const [kind, all] of Map.groupBy(omissions, (omission) => omission.kind)) {
@@ -117,7 +138,7 @@ export function countIncomplete(
 }
 
 export function omissionsOfPage(database: DatabaseSync, id: number): readonly ReportedOmission[] {
-  return prepared(database, `SELECT * FROM page_omissions WHERE page = ? AND ${IS_LACK}`).all(id).map(omissionOf);
+  return prepared(database, `SELECT * FROM page_omissions WHERE page = ? AND ${IS_LISTED}`).all(id).map(omissionOf);
 }
 
 function omissionOf({ kind, documents, links, example, detail }: Row): ReportedOmission {

@@ -60,12 +60,20 @@ export const OMISSION_TEXTS = {
   robots: "page with controls whose requests robots.txt excludes",
   "held-request": "page with requests that were held back because they could change the site",
   "held-control": "page with controls that were not tried because they could change the site",
+  "held-view": "page with controls that seem to show more, but were not tried because they could change the site",
   "consent-banner": "page with a consent banner that was left open, because accepting it could act for the account",
   connection: "page with a WebSocket or another live connection, which cannot be recorded",
   "endless-response": "page with a response that has no end, such as an event stream",
   search: "page with a search that is archived only for the words that were tried",
 } as const;
 export type OmissionKind = keyof typeof OMISSION_TEXTS;
+
+/**
+ * They make no page incomplete. The owner of the crawl has chosen its depth, no archive can take an order or a comment,
+ * and nothing suggests that a skipped control loads anything.
+ */
+export const WITHOUT_LOSS: readonly OmissionKind[] = ["depth", "held-control", "similar-controls"];
+export const isLoss = (kind: OmissionKind): boolean => !WITHOUT_LOSS.includes(kind);
 
 /** A page with one of these may get more when it is captured again with a larger budget. */
 export const CUT_SHORT: readonly OmissionKind[] = [
@@ -85,6 +93,17 @@ const OmissionSchema = Type.Object({
   detail: Type.Optional(Type.String({ description: "The requests or controls of that document that are affected." })),
 });
 export type ReportedOmission = Static<typeof OmissionSchema>;
+
+export const OmissionCauseSchema = Type.Object({
+  host: Type.String(),
+  kind: OmissionSchema.properties.kind,
+  isLoss: Type.Boolean({ description: "Whether its pages count as incomplete." }),
+  pages: Count,
+  example: OmissionSchema.properties.example,
+  names: Type.Array(Type.String(), { description: "The affected controls or requests of all these pages." }),
+  moreNames: Type.Optional(Type.Integer({ minimum: 1, description: "Names that did not fit into the response." })),
+});
+export type OmissionCause = Static<typeof OmissionCauseSchema>;
 
 export const IncompletePageSchema = Type.Object({
   url: Type.String({ description: "Of a page, or of a resource that was fetched on its own." }),
@@ -124,10 +143,10 @@ export const CrawlReportSchema = Type.Object({
     }),
   ),
   incomplete: Type.Optional(
-    Type.Integer({ minimum: 0, description: "URLs with an omission other than `depth`. Absent if there are none." }),
+    Type.Integer({ minimum: 0, description: "URLs of which a reader loses something. Absent if there are none." }),
   ),
   cutShort: Type.Optional(
-    Type.Integer({ minimum: 0, description: "Those of them that a larger budget may complete. Absent if none." }),
+    Type.Integer({ minimum: 0, description: "URLs that may get more with a larger budget. Absent if none." }),
   ),
 });
 export type CrawlReport = Static<typeof CrawlReportSchema>;

@@ -9,6 +9,8 @@ export interface Omission {
   readonly url?: string;
   /** Such as the requests or controls that are affected. */
   readonly detail?: string;
+  /** All of them, of which `detail` has the first few. */
+  readonly names?: readonly string[];
 }
 
 /** @returns nothing if no link is left out */

@@ -324,7 +324,7 @@ export class PageCaptures {
     return {
       ...linked,
       links: [...linked.links, ...gaps.links],
-      omissions: [...linked.omissions, ...gaps.omissions, ...rendered.gaps.omissions(hide)],
+      omissions: [...linked.omissions, ...gaps.omissions, ...rendered.gaps.namedOmissions(hide)],
       bytes,
       tried,
       loaded: rendered.loaded.flatMap(({ url, status, mime, payload, isVariant }) =>
