@@ -5,6 +5,7 @@ import { BIN, CACHE } from "../../tools/cluster/cache-folder.mjs";
 import { shellLine } from "../../tools/scripts/shell-line.mjs";
 import { filesOf, MIRRORED, NAMESPACE, OWNED, searchPath, tokenArguments, uploadPath } from "./archives.mjs";
 import { KINDS } from "./health.mjs";
+import { WHITELIST_STEPS } from "./whitelist.mjs";
 
 const FILES = join(CACHE, "demo-files");
 
@@ -14,8 +15,11 @@ const FILES = join(CACHE, "demo-files");
 export const exportCommand = ({ kubeconfig }) =>
   `export KUBECONFIG=${shellLine(kubeconfig)} PATH=${shellLine(BIN)}:"$PATH"`;
 
+/** @param {string[]} args */
+const kubectlLine = (args) => shellLine("kubectl", "-n", NAMESPACE, ...args);
+
 /** @param {Archive} archive */
-export const tokenCommand = ({ name }) => shellLine("kubectl", "-n", NAMESPACE, ...tokenArguments(name));
+export const tokenCommand = ({ name }) => kubectlLine(tokenArguments(name));
 
 /** @param {Archive} archive */
 const curlAsAdmin = (archive) => `curl -fsS -H "Authorization: Bearer $(${tokenCommand(archive)})"`;
@@ -37,15 +41,20 @@ const writeUploads = (archive, collection) =>
 export function writeCommands({ cluster, helm, manifest, archives }) {
   mkdirSync(FILES, { recursive: true });
   const [library] = archives;
+  const { waitForIds, listIds, printSecret } = WHITELIST_STEPS;
   return [
     "# Select the cluster, install the operator, and create the archives.",
     exportCommand(cluster),
     shellLine("helm", ...helm),
-    shellLine("kubectl", "-n", NAMESPACE, "apply", "-f", manifest),
+    kubectlLine(["apply", "-f", manifest]),
+    "# List their ids in the whitelist.",
+    kubectlLine(waitForIds),
+    `IDS=$(${kubectlLine(listIds)})`,
+    `${kubectlLine(printSecret)} --from-literal=node-ids="$IDS" | ${kubectlLine(["apply", "-f", "-"])}`,
     `kubectl -n ${NAMESPACE} wait ${KINDS} --all --for=condition=Ready --timeout=3m`,
     "# Upload the sample sites.",
     ...archives.flatMap((archive) => OWNED[archive.name].flatMap((collection) => writeUploads(archive, collection))),
-    "# Search both archives, and count the copies.",
+    "# Search all archives, and count the copies.",
     `curl -fsS ${shellLine(library.url + searchPath("flood"))} | jq -c '.hits[] | {title, url, sourceNames}'`,
     `${curlAsAdmin(library)} ${library.url}/api/v1/collections/${MIRRORED}/copies | jq .summary`,
   ].join("\n");

@@ -26,14 +26,24 @@ import {
   upload,
 } from "./archives.mjs";
 import { exportCommand, tokenCommand, writeCommands } from "./commands.mjs";
-import { checkObjects, checkSearch, checkThumbnails, KINDS, search, untilHealthy } from "./health.mjs";
-import { applyArchives, helmArguments } from "./release.mjs";
+import {
+  checkObjects,
+  checkPartner,
+  checkPeers,
+  checkSearch,
+  checkThumbnails,
+  KINDS,
+  search,
+  untilHealthy,
+} from "./health.mjs";
+import { helmArguments, provideNamespace, untilReady } from "./release.mjs";
+import { applyWhitelist, COPIED, LISTED, PARTNER, searchAtPartner } from "./whitelist.mjs";
 
 const MANIFEST = fileURLToPath(new URL("./federation.yaml", import.meta.url));
 /** Also for archives that the user adds, and for their browser pods. */
 const NEVER_PULL = ["--set", "image.pullPolicy=Never", "--set", "nodeImage.pullPolicy=Never"];
 const FEW_COLUMNS = 'custom-columns=KIND:.kind,NAME:.metadata.name,READY:.status.conditions[?(@.type=="Ready")].status';
-const USAGE = `npm run demo                 starts two archives in a Kubernetes cluster on this machine
+const USAGE = `npm run demo                 starts three archives in a Kubernetes cluster on this machine
 npm run demo -- --verbose    also prints the steps as commands
 npm run demo -- --down       removes the cluster`;
 
@@ -73,16 +83,15 @@ async function checkHealth(cluster, archives) {
   await step(`every object is Ready, and each file of "${MIRRORED}" has two verified copies`, () =>
     untilHealthy(() => checkObjects(cluster)),
   );
-  await step("each archive finds and shows the pages of both", async () => {
+  await step("the library and the museum find and show the pages of both", async () => {
     for (const query of Object.keys(QUERIES)) await inAll((archive) => checkSearch(archive, query));
   });
   await step("every site has its thumbnail", () => inAll(checkThumbnails));
 }
 
-/** @type {(archive: Archive, query: string) => Promise<void>} */
-async function printSearch(archive, query) {
-  const { hits } = await search(archive, query);
-  print(`\nA search for "${query}" at the ${archive.name} finds ${hits.length} pages, among them:`);
+/** @type {(name: string, query: string, result: import("./problems.mjs").SearchResult) => void} */
+function printSearch(name, query, { hits }) {
+  print(`\nA search for "${query}" at the ${name} finds ${hits.length} pages, among them:`);
   const firstOfEach = hits.filter((hit) => hit === hits.find(({ collection }) => collection === hit.collection));
   for (const { title, url, sourceNames } of firstOfEach)
     print(`  ${title}\n    ${url}, from ${sourceNames.join(" and ")}`);
@@ -93,23 +102,34 @@ async function runDemo(isVerbose) {
   print("1. A Kubernetes cluster starts on this machine, with images built from this folder.");
   const { cluster, images } = await prepare();
 
-  print("\n2. The operator creates the archives of a library and a museum, which form a group.");
+  print("\n2. The operator creates the archives of a library, a museum and a university, which share a whitelist.");
   const helm = [...helmArguments(images), ...NEVER_PULL];
   await step("helm install", () => logged("demo-helm", "helm", helm, { env: cluster.env }), { expectedMs: 15_000 });
-  const names = Object.keys(OWNED);
-  const applied = { namespace: NAMESPACE, names, file: MANIFEST, version: images.node.tag };
-  await step("kubectl apply -f demo/kubernetes/federation.yaml", () => applyArchives(cluster, applied), {
-    expectedMs: 30_000,
+  await step("kubectl apply -f demo/kubernetes/federation.yaml", async () => {
+    await provideNamespace(cluster, NAMESPACE);
+    await kubectl(cluster, ["apply", "-f", MANIFEST]);
   });
+  await step('the Secret "whitelist" gets their node ids', () => applyWhitelist(cluster));
+  const allReady = async () => {
+    for (const name of LISTED) await untilReady(cluster, NAMESPACE, name, images.node.tag);
+  };
+  await step("the archives start", allReady, { expectedMs: 30_000 });
+  await step("they find each other, and appear as FederationPeers", () => untilHealthy(() => checkPeers(cluster)));
 
-  print(`\n3. Each archive gets its own sample sites, and the museum keeps the library's collection "${MIRRORED}".`);
-  const archives = await Promise.all(names.map((name) => publishArchive(cluster, name)));
+  print(
+    `\n3. The library and the museum get sample sites. In their group, the museum keeps the library's "${MIRRORED}".`,
+  );
+  const archives = await Promise.all(Object.keys(OWNED).map((name) => publishArchive(cluster, name)));
   for (const archive of archives) await step(`upload to the ${archive.name}`, () => fill(archive));
   await checkHealth(cluster, archives);
 
+  print(`\n4. The ${PARTNER} is not in the group. A SyncPolicy lets it copy "${COPIED}" from its discovered peers.`);
+  await step("it has every file, and finds the pages of the others", () => untilHealthy(() => checkPartner(cluster)));
+
   const [library, museum] = archives;
   print(`\n${await kubectl(cluster, ["get", KINDS, ...(isVerbose ? [] : ["-o", FEW_COLUMNS])])}`);
-  for (const query of Object.keys(QUERIES)) await printSearch(library, query);
+  printSearch(library.name, "shrinkwrap", await search(library, "shrinkwrap"));
+  printSearch(PARTNER, "flood", await searchAtPartner(cluster, "flood"));
   if (isVerbose) print(`\n${writeCommands({ cluster, helm, manifest: MANIFEST, archives })}`);
   print(`
 Use kubectl:         ${exportCommand(cluster)}

@@ -1,4 +1,4 @@
-# The demo's federation: a group of two archives, one of which keeps a collection of the other.
+# The demo's federation: three archives on one whitelist. Two of them form a group, and the third copies by a SyncPolicy.
 # `kubectl explain archivenode.spec` and `federationgroup.spec` list the other fields.
 apiVersion: archivestream.io/v1alpha1
 kind: ArchiveNode
@@ -32,6 +32,9 @@ spec:
         title: Nature in the valley
         text: Surveys of the plants and animals around the fictitious town of Ferndale.
         featured: true
+  # The demo writes the node ids into this Secret. Listed archives appear as FederationPeers.
+  trust: { allowListRefs: [{ name: whitelist }] }
+  discovery: { mode: Propose }
   # The demo does not build the image with Chromium. The thumbnails come from screenshots in the WARC files.
   browser: { mode: Never }
   # Readers connect directly, not through an Ingress.
@@ -58,6 +61,8 @@ spec:
       description:
         title: Software manuals
         text: The manual of the npm command, by npm, Inc. and contributors, under the Artistic License 2.0.
+  trust: { allowListRefs: [{ name: whitelist }] }
+  discovery: { mode: Propose }
   browser: { mode: Never }
   endpoint: { service: { type: NodePort } }
   resources:
@@ -75,3 +80,27 @@ spec:
   # nodeRef names an ArchiveNode; an archive elsewhere has nodeID and addresses.
   members:
     - { nodeRef: { name: museum }, space: 500Mi }
+---
+# The university is not in the group. It knows the others only through the whitelist.
+apiVersion: archivestream.io/v1alpha1
+kind: ArchiveNode
+metadata: { name: university }
+spec:
+  storage: { size: 2Gi }
+  appearance: { name: Alder University Web Archive }
+  collections: [{ name: nature, access: Public }]
+  trust: { allowListRefs: [{ name: whitelist }] }
+  discovery: { mode: Propose }
+  browser: { mode: Never }
+  resources:
+    requests: { cpu: 100m, memory: 256Mi }
+    limits: { memory: 1Gi }
+---
+# Fills each collection of the university from the peers that have one of the same name.
+apiVersion: archivestream.io/v1alpha1
+kind: SyncPolicy
+metadata: { name: copy-nature }
+spec:
+  nodeName: university
+  peerSelector: {}
+  interval: 10s

@@ -1,11 +1,13 @@
 /** Checks the demo as its user would: with kubectl, and as a reader without a login. Node 20, no dependencies. */
+import { createHash } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import { formatDuration, PlainError } from "../../tools/scripts/steps.mjs";
 import { DATES } from "../samples/sites.mjs";
-import { hostsOf, kubectl, MIRRORED, mirroredAt, OWNED, QUERIES, request, searchPath } from "./archives.mjs";
+import { filesOf, hostsOf, kubectl, MIRRORED, mirroredAt, OWNED, QUERIES, request, searchPath } from "./archives.mjs";
 import { collectionOf, objectProblems, searchProblems } from "./problems.mjs";
+import { COPIED, LISTED, PARTNER, partnerArguments, searchAtPartner } from "./whitelist.mjs";
 
-export const KINDS = "archivenodes,federationgroups,federationpeers";
+export const KINDS = "archivenodes,federationgroups,federationpeers,syncpolicies";
 const WAIT_MS = 240_000;
 const POLL_MS = 1_500;
 
@@ -39,6 +41,27 @@ export async function checkObjects(cluster) {
   return [
     ...items.flatMap(objectProblems),
     ...outdated.map(({ metadata }) => `ArchiveNode ${metadata.name} has not counted the copies of ${MIRRORED}`),
+  ];
+}
+
+/** @param {import("./archives.mjs").Cluster} cluster */
+export async function checkPeers(cluster) {
+  const get = async (...args) => JSON.parse(await kubectl(cluster, ["get", ...args, "-o", "json"])).items;
+  const peers = await get("federationpeers", "-l", "archivestream.io/admitted-for=allow-list");
+  return (await get("archivenodes", ...LISTED))
+    .filter(({ status }) => !peers.some(({ spec }) => spec.nodeID === status.nodeID))
+    .map(({ metadata }) => `The ${metadata.name} has not appeared as a FederationPeer`);
+}
+
+/** @param {import("./archives.mjs").Cluster} cluster */
+export async function checkPartner(cluster) {
+  const listing = await kubectl(cluster, partnerArguments(`/api/v1/collections/${COPIED}/warcs`));
+  const missing = filesOf(COPIED).filter(
+    ({ bytes }) => !listing.includes(createHash("sha256").update(bytes).digest("hex")),
+  );
+  return [
+    ...missing.map(({ name }) => `The ${PARTNER} has not copied ${name}`),
+    ...searchProblems(await searchAtPartner(cluster, "flood"), QUERIES.flood),
   ];
 }
 

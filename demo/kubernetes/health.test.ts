@@ -18,6 +18,8 @@ test.each([
   ["FederationGroup", {}, ["has no current status"]],
   ["FederationGroup", { conditions: [READY, AWAY] }, ["is not MembersReady: Away"]],
   ["FederationPeer", { conditions: [{ ...READY, status: "Unknown", message: "gone" }] }, ["is not Ready: gone"]],
+  ["SyncPolicy", { conditions: [READY], lastRun: { result: "Partial" } }, ["has not succeeded: Partial"]],
+  ["SyncPolicy", { conditions: [READY], lastRun: { result: "Succeeded" } }, []],
   ["Pod", { containerStatuses: NO_IMAGE }, ["is waiting: ImagePullBackOff"]],
   ["Pod", { phase: "Succeeded", conditions: [{ ...READY, status: "False" }] }, []],
 ])("the problems of a %s with the status %j", (kind, status, problems) => {

@@ -8,6 +8,7 @@
  * @property {{
  *   phase?: string,
  *   observedGeneration?: number,
+ *   lastRun?: {result: string},
  *   conditions?: Condition[],
  *   containerStatuses?: {state: {waiting?: {reason: string}}}[],
  * }} [status]
@@ -35,6 +36,8 @@ export function objectProblems({ kind, metadata, status = {} }) {
   if (waiting) return [`${subject} is waiting: ${waiting.reason}`];
   const failed = conditions.filter((one) => MUST_BE_TRUE.has(one.type) && one.status !== "True");
   if (failed.length > 0) return failed.map((one) => `${subject} is not ${one.type}: ${one.message || one.reason}`);
+  if (kind === "SyncPolicy" && status.lastRun?.result !== "Succeeded")
+    return [`${subject} has not succeeded: ${status.lastRun?.result ?? "no run has ended"}`];
   // The kubelet does not keep the generation of static pods up to date.
   const isCurrent = kind === "Pod" || observedGeneration === metadata.generation;
   return isCurrent && conditions.some(({ type }) => type === "Ready") ? [] : [`${subject} has no current status`];

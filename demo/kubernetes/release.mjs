@@ -67,7 +67,8 @@ export async function applyArchives({ env }, { namespace, names, file, version }
   for (const name of names) await untilReady({ env }, namespace, name, version);
 }
 
-async function untilReady({ env }, namespace, name, version) {
+/** @type {(cluster: Cluster, namespace: string, name: string, version?: string) => Promise<void>} */
+export async function untilReady({ env }, namespace, name, version) {
   if (version !== undefined) {
     const taken = `--for=jsonpath={.status.effective.version}=${version}`;
     await output("kubectl", ["-n", namespace, "wait", `archivenode/${name}`, taken, "--timeout=60s"], { env });

@@ -2,23 +2,21 @@
  * The quick start for Kubernetes, run in one shell from an empty folder. Only what a reader enters is replaced: clone,
  * bucket, namespace, local port, and the website. The cluster has the images already: image-builds.test.ts builds them.
  */
-import { copyFile, mkdir, readFile, writeFile } from "node:fs/promises";
+import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { output } from "../../tools/scripts/command.mjs";
 import { ROOT } from "../../tools/scripts/dependencies.mjs";
 import { sha256Of } from "../testkit/clients/uploads.ts";
 import { startBucketInCluster } from "../testkit/cluster/bucket-in-cluster.ts";
 import { kindName, NAMESPACE } from "../testkit/cluster/delivered-archives.ts";
 import { e2eCluster, reinstallOperator, removeOperator } from "../testkit/cluster/e2e-cluster.ts";
-import { commandsBySection, enteredValues } from "../testkit/cluster/guide-in-cluster.ts";
+import { commandsBySection, enteredValues, runSections } from "../testkit/cluster/guide-in-cluster.ts";
 import { freePort } from "../testkit/free-port.ts";
 import { S3_PROGRAM } from "../testkit/servers/s3-service.ts";
 import { startWebsite } from "../testkit/servers/website.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
 
 const TEST_MS = 20 * 60_000;
-const END_OF_SECTION = "=== end of section ===";
 const cluster = e2eCluster();
 const name = kindName(cluster) ?? "";
 
@@ -36,26 +34,23 @@ describe.runIf(name !== "" && S3_PROGRAM !== undefined)("docs/start", () => {
       const port = await freePort();
       const sections = new Map(await commandsBySection("start/kubernetes.md", entered));
       expect(sections.delete("Build the images")).toBe(true);
-      const script = [...sections.values()]
-        .join(`echo; echo '${END_OF_SECTION}'\n`)
-        .replaceAll("namespace archives", `namespace ${NAMESPACE}`)
-        .replaceAll("8080:8080", `${port}:8080`)
-        .replaceAll("127.0.0.1:8080", `127.0.0.1:${port}`)
-        .replaceAll("https://example.org/", `${website.url}/`);
-      // The page changes the context.
-      const kubeconfig = join(folder.path, "kubeconfig");
-      await copyFile(cluster.kubeconfig, kubeconfig);
+      const scripts = [...sections.values()].map((commands) =>
+        commands
+          .replaceAll("namespace archives", `namespace ${NAMESPACE}`)
+          .replaceAll("8080:8080", `${port}:8080`)
+          .replaceAll("127.0.0.1:8080", `127.0.0.1:${port}`)
+          .replaceAll("https://example.org/", `${website.url}/`),
+      );
       const cwd = join(folder.path, "empty");
       await mkdir(cwd);
       const images = { image: cluster.images?.operator, nodeImage: cluster.images?.node };
       await writeFile(join(cwd, "images.yaml"), JSON.stringify(images));
-      await writeFile(join(folder.path, "pages.sh"), `trap 'kill $(jobs -p) 2>/dev/null || true' EXIT\n${script}`);
 
-      const printed = await output("bash", ["-euxo", "pipefail", "../pages.sh"], {
-        cwd,
-        env: { ...cluster.env, KUBECONFIG: kubeconfig, SOURCE: ROOT },
+      const withClone = { ...cluster, env: { ...cluster.env, SOURCE: ROOT } };
+      const [install, archive, group, restore = ""] = await runSections(withClone, scripts, {
+        folder: cwd,
+        deadlineMs: TEST_MS,
       });
-      const [install, archive, group, restore = ""] = printed.split(END_OF_SECTION);
       const hash = sha256Of(await readFile(join(cwd, "page.warc.gz")));
       expect(install).toMatch(/Phase: +Succeeded/);
       expect(archive).toContain(hash);

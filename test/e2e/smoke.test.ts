@@ -1,6 +1,6 @@
 /**
  * One pass through what only a cluster can show: an upgrade, two archives that federate, a read replica, a restart, a
- * promotion, and deletion.
+ * promotion, the guide to whitelists, and deletion.
  * This is the end-to-end test of `npm run test:system`, so it does independent steps concurrently. The tests build on each other, in order.
  *
  * @module-tag system
@@ -19,6 +19,7 @@ import {
   provideRestrictedNamespace,
   reinstallOperator,
 } from "../testkit/cluster/e2e-cluster.ts";
+import { commandsBySection, runSections } from "../testkit/cluster/guide-in-cluster.ts";
 import { type ClusterReader, readInCluster } from "../testkit/cluster/reader-in-cluster.ts";
 import {
   canInstallReleased,
@@ -26,6 +27,9 @@ import {
   UPGRADED_RELEASE,
   untilUpgraded,
 } from "../testkit/cluster/released-operator.ts";
+import { freePort } from "../testkit/free-port.ts";
+import { startWebsite } from "../testkit/servers/website.ts";
+import { tempDir } from "../testkit/temp-dir.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const PODS = ["library-0", "library-1", "annex-0"];
@@ -61,7 +65,8 @@ test.runIf(canInstallReleased(cluster, UPGRADED_RELEASE))(
   "an upgrade from the last release keeps files and identities, and no read fails meanwhile",
   async () => {
     const old = sampleFile({ name: "old", pages: 1 });
-    const image = await installReleased(cluster, UPGRADED_RELEASE, []);
+    // Browser pods would otherwise ask a registry for their image.
+    const image = await installReleased(cluster, UPGRADED_RELEASE, ["--set", "nodeImage.pullPolicy=Never"]);
     await provideRestrictedNamespace(cluster, NAMESPACE);
     await archives.applyPair(LIBRARY);
     await archives.ready("archivenode/library", "archivenode/annex");
@@ -131,6 +136,33 @@ test("a promoted replica accepts uploads, and no read fails meanwhile", async ()
   await archives.upload("library", later);
   await Promise.all(PODS.map((pod) => archives.untilHeld(pod, later)));
   await expectNoFailedRead(reader);
+});
+
+test("the guide to whitelists gives three archives that copy and search, until an id is removed", async () => {
+  await using folder = await tempDir("whitelist");
+  await using website = await startWebsite({ "/": "<title>Example</title><p>This domain is an example.</p>" });
+  const ports = new Map<string, number>();
+  for (const printed of ["8080", "8081", "9090", "9091"]) ports.set(printed, await freePort());
+  const sections = [...(await commandsBySection("federate/whitelist.md", {})).values()].map((commands) =>
+    commands
+      .replaceAll("namespace federation", "namespace archive-e2e-whitelist")
+      .replaceAll(/(?<=127\.0\.0\.1:)\d+|(?<= )\d+(?=:\d)/g, (port) => String(ports.get(port)))
+      .replaceAll("https://example.org/", `${website.url}/`),
+  );
+  const [, listed, copy, searched, removed] = await runSections(cluster, sections, {
+    folder: folder.path,
+    deadlineMs: 9 * 60_000,
+  });
+  const responseIn = (printed = "") => JSON.parse(printed.match(/^\{.*/m)?.[0] ?? "") as FederatedResponse;
+
+  for (const name of ["north", "south", "west"]) expect(listed).toMatch(new RegExp(` ${name} +Discovered +Approved `));
+  expect(copy).toMatch(/^archivestream_sync_files_total\{.*"received".*\} 1$/m);
+  expect(responseIn(searched).hits).toMatchObject([{ url: `${website.url}/`, collection: "news" }]);
+  expect(searched).toMatch(/^archivestream_gossip_peers\{state="alive"\} [12]$/m);
+  expect(searched).toMatch(/^archivestream_search_peers_asked_total\{status="ok"\} [1-9]/m);
+  expect(removed).toMatch(/ west .* Discovered +Pending /);
+  expect(removed).toMatch(/0 of 2 peers respond.*has not admitted this node/);
+  expect(responseIn(removed)).toMatchObject({ hits: [], coverage: { peers: { answered: 0 } } });
 });
 
 test("helm uninstall leaves archives running, without a finalizer that would block their deletion", async () => {

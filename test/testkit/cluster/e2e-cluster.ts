@@ -37,6 +37,7 @@ export const E2E_NAMESPACES = [
   "delivery",
   "site",
   "promotion",
+  "whitelist",
 ].map((name) => `archive-e2e-${name}`);
 
 /** Our CRDs. */

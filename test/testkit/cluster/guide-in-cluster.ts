@@ -1,8 +1,9 @@
 /** Runs the commands of a page of the manual against the end-to-end cluster. */
-import { cp, readFile, writeFile } from "node:fs/promises";
+import { copyFile, cp, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { parse, stringify } from "yaml";
 import { CHART } from "../../../demo/kubernetes/release.mjs";
+import { output } from "../../../tools/scripts/command.mjs";
 import type { startBucketInCluster } from "./bucket-in-cluster.ts";
 import type { E2eCluster } from "./e2e-cluster.ts";
 
@@ -24,6 +25,34 @@ export async function commandsBySection(
       ),
   ]);
   return new Map(sections.filter(([, commands]) => commands !== ""));
+}
+
+const END_OF_SECTION = "=== end of section ===";
+
+/**
+ * Runs the sections in one shell, in `folder`, and stops at the first command that fails.
+ *
+ * @returns what each section prints
+ */
+export async function runSections(
+  cluster: E2eCluster,
+  sections: readonly string[],
+  { folder, deadlineMs }: { readonly folder: string; readonly deadlineMs: number },
+): Promise<readonly string[]> {
+  // Pages change the context.
+  const kubeconfig = join(folder, "kubeconfig");
+  await copyFile(cluster.kubeconfig, kubeconfig);
+  const script = sections.join(`echo; echo '${END_OF_SECTION}'\n`);
+  await writeFile(join(folder, "pages.sh"), `trap 'kill $(jobs -p) 2>/dev/null || true' EXIT\n${script}`);
+  const printed = await output(
+    "timeout",
+    ["--foreground", `${deadlineMs / 1000}`, "bash", "-euxo", "pipefail", "pages.sh"],
+    {
+      cwd: folder,
+      env: { ...cluster.env, KUBECONFIG: kubeconfig },
+    },
+  );
+  return printed.split(END_OF_SECTION);
 }
 
 /** The chart and the bucket. The chart is copied into `folder`, and names the images, as that of a release does. */
