@@ -170,3 +170,10 @@ test.each([
   const rules = { isLoggedIn: true, isForeign: false, mayFollow: () => true };
   expect(showsMore({ ...CONTROL, ...control }, rules)).toBe(expected);
 });
+
+test("the entry of a navigation that links to its own page is tried on one page only", () => {
+  const entry = (label: string) => ({ ...CONTROL, key: label, label, isPlain: true, isOfSite: true });
+  const tried = new TriedControls();
+  tried.record("", entry("Ferns"), { isUseful: false, isRepeated: false });
+  expect(tried.verdictOf("", entry("Mosses"))).toBe("done");
+});

@@ -134,8 +134,12 @@ export const nameOf = ({ label, choice = label, role, kind }: Control): string =
 /** Scripts turn a link with such a label into a search dialog. */
 const opensSearch = (label: string): boolean => label.length < 30 && SEARCH.test(wordsOf(label).split(" ", 1)[0] ?? "");
 
-/** What a crawl remembers a control by. The link to a site's search may have another address on each page. */
-export function identityOf({ key, kind, label, url }: Control): string {
+/**
+ * What a crawl remembers a control by. The link to a site's search may have another address on each page, and on each
+ * page another entry of its navigation links to the page itself.
+ */
+export function identityOf({ key, kind, label, url, names, isPlain, isOfSite }: Control): string {
+  if (isPlain === true && isOfSite) return `own page ${kind} ${names}`;
   return url !== undefined && opensSearch(label) ? `${kind} ${label}` : key;
 }
 

@@ -66,10 +66,6 @@ export class FetchResults {
     });
     const problem = isLoop ? LOOP : settled.problem;
     if (problem !== undefined) this.recordProblem(target.id, problem);
-    else if (target.origin === "search") {
-      // A link may have turned it into a page meanwhile.
-      prepared(this.#database, "UPDATE urls SET state = 'waiting' WHERE id = ? AND level = 0").run(target.id);
-    }
   }
 
   takeBack(row: Readonly<Record<string, unknown>>, isRetried: boolean): void {

@@ -299,6 +299,16 @@ test("each cause is listed once for a host, with all its names, and only a loss 
   frontier.close();
 });
 
+test("the searches that an earlier version has queued are dropped", async () => {
+  await using folder = await tempDir("frontier");
+  const frontier = new Frontier(join(folder.path, "frontier.db"));
+  frontier.begin("{}", 0, [page("https://example.org/?q=Oak", { level: 1, origin: "search" as never })]);
+  expect(frontier.hosts).toEqual(["example.org"]);
+  frontier.resume();
+  expect(frontier.hosts).toEqual([]);
+  frontier.close();
+});
+
 test("the source of a link is kept across a restart", async () => {
   await using folder = await tempDir("frontier");
   const file = join(folder.path, "frontier.db");

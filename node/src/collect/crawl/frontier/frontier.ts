@@ -97,6 +97,8 @@ export class Frontier {
   /** Requeues the URLs that were in progress when the volume failed. */
   resume(): void {
     this.#database.exec("UPDATE urls SET state = 'waiting' WHERE state = 'running'");
+    // Earlier versions queued a search of the site for each page.
+    this.#database.exec("DELETE FROM urls WHERE state IN ('waiting', 'held') AND origin = 'search'");
   }
 
   get run(): Run | undefined {

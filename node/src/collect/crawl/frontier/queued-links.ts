@@ -57,8 +57,7 @@ export class QueuedLinks {
   }
 
   /**
-   * A resource that is held for a site which was taken away goes to the next site that needs it. A URL that only a
-   * search had led to becomes a page when it is linked, and is captured again, so that its own links are followed.
+   * A resource that is held for a site which was taken away goes to the next site that needs it.
    *
    * @param chain - number of consecutive duplicate pages, up to the one with these links
    * @param from - that page
@@ -68,11 +67,8 @@ export class QueuedLinks {
       this.#database,
       `INSERT INTO urls (key, host, depth, level, hops, origin, chain, listed, site, seed, browser)
        VALUES (:key, :host, :depth, :level, :hops, :origin, :chain, :listed, :site, :seed, :browser)
-       ON CONFLICT DO UPDATE SET site = excluded.site, seed = excluded.seed,
-         state = iif(state = 'held' OR (state = 'fetched' AND problem IS NULL), 'waiting', state),
-         level = iif(origin = 'search', excluded.level, level), depth = iif(origin = 'search', excluded.depth, depth),
-         origin = iif(origin = 'search', excluded.origin, origin)
-       WHERE (state = 'held' AND level > 0) OR (origin = 'search' AND excluded.level = 0)`,
+       ON CONFLICT DO UPDATE SET site = excluded.site, seed = excluded.seed, state = 'waiting'
+       WHERE state = 'held' AND level > 0`,
     );
     let chars = 0;
     const stored: StoredSources = { ids: new Map(), digests: new Map() };

@@ -32,12 +32,11 @@ export interface Target {
   /** Redirects in a row that led to it. */
   readonly hops: number;
   /**
-   * `sitemap`: guessed, not linked. `entry`: of a feed that is a seed; captured once, also by later runs. `search`: the
-   * results of the site's search for a page, as a resource of that page.
+   * `sitemap`: guessed, not linked. `entry`: of a feed that is a seed; captured once, also by later runs.
    * `linked`: outside the scope, so its own links are not followed.
    * `unused`: an icon or a font that a browser did not need for its page. `iiif`: a IIIF document declares it.
    */
-  readonly origin?: "sitemap" | "entry" | "linked" | "unused" | "iiif" | "search" | undefined;
+  readonly origin?: "sitemap" | "entry" | "linked" | "unused" | "iiif" | undefined;
   /** A sitemap that robots.txt or an index names, so it should exist. */
   readonly isListed?: boolean | undefined;
   /** In a crawl that is handed sites, the one whose seed led to it. Its host may belong to another one. */
@@ -54,7 +53,7 @@ export const seedTarget = (url: string): Target => ({ url, depth: 0, level: 0, h
 
 /** For the safety rule. A person has chosen a seed, but not where it redirects. */
 export function causeOf({ depth, level, hops, origin }: Target): "person" | "page" | "link" {
-  if (level > 0 && origin !== "search") return "page";
+  if (level > 0) return "page";
   return depth === 0 && hops === 0 && origin === undefined ? "person" : "link";
 }
 

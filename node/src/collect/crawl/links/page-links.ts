@@ -191,32 +191,15 @@ async function htmlLinks(page: FetchedPage, target: Target, following: FollowRul
   const { base, importMap, policy = referrerPolicyOf(policyHeaderOf(page)) } = html;
   const source = { referrer: page.url, policy, base, importMap };
   const found = documentLinks(page, { ...html, source }, target, following, MAX_FRAME_LEVEL);
-  const isResults = target.origin === "search";
   return {
     ...found,
-    links: withOwnPolicies([...found.links, ...(isResults ? markedHit(html.pages, target) : [])], html.policies),
-    needsBrowser: isResults && html.needsBrowser && html.forward === undefined,
+    links: withOwnPolicies(found.links, html.policies),
     omissions: [...found.omissions, ...unread("page-unread", !body.isWhole)],
     ...(target.level === 0 ? classifyPage(page, html, following) : {}),
     identity:
-      page.status === 200 && html.forward === undefined && !isResults
-        ? identityOf(page.url, body.text, html.pages)
-        : undefined,
+      page.status === 200 && html.forward === undefined ? identityOf(page.url, body.text, html.pages) : undefined,
     ...redirected(html.forward, { ...target, source: forPages(source) }, following),
   };
-}
-
-/** The results of a search for a page. They do not count as a page, and their links are not followed. */
-export function resultsTarget(url: string, page: Target, source: LinkSource | undefined): Target {
-  return { url, depth: page.depth, level: page.level + 1, hops: 0, origin: "search", source: forPages(source) };
-}
-
-/** The link from results to the page that was searched for, if it adds a query, such as the words to highlight. */
-function markedHit(links: readonly string[], results: Target): readonly Target[] {
-  const page = results.level === 1 ? results.source?.referrer : undefined;
-  if (page === undefined || links.includes(page)) return [];
-  const hit = links.find((link) => link.startsWith(`${page}${page.includes("?") ? "&" : "?"}`));
-  return hit === undefined ? [] : [resultsTarget(hit, results, results.source)];
 }
 
 /** @param format - `undefined`: it has no links */
@@ -268,8 +251,8 @@ function documentLinks(
   following: FollowRules,
   maxLevel: number,
 ): PageAnalysis {
-  // A frame's content is a page too, often the site's menu. The pages and orders of results have no end.
-  const place = following.isInScope(url) && target.origin !== "search" ? { ...target, level: 0 } : target;
+  // A frame's content is a page too, often the site's menu.
+  const place = following.isInScope(url) ? { ...target, level: 0 } : target;
   const resources = target.level < maxLevel ? resourceTargets(embedded, target) : [];
   return {
     ...NOTHING,
@@ -401,7 +384,7 @@ function redirected(
   if (forward === undefined) return {};
   const { url, cookies } = forward;
   const { hops, level, origin } = target;
-  const isWanted = (origin !== "search" && (level > 0 || origin !== undefined || isSeed(target))) || isInScope(url);
+  const isWanted = level > 0 || origin !== undefined || isSeed(target) || isInScope(url);
   const follows = hops < MAX_HOPS && (isWanted || linkedPages);
   const next: Target = { ...target, url, hops: hops + 1, ...(!isWanted && { origin: "linked" }) };
   return {

@@ -235,8 +235,6 @@ export class PageCaptures {
     });
     // Only now, since a page that is interrupted loses the links that its controls revealed.
     if (found.tried !== undefined) this.#parts.frontier.controls.add(found.tried);
-    // A link may have turned results into a page.
-    if (target.origin === "search") this.#parts.hosts.add(new URL(page.url).host);
     // A new page returns links to the queue that were taken for a trap.
     if (identity !== undefined) this.#parts.hosts.add(new URL(page.url).host);
     for (const seed of seeds) this.#scopes.get(target)?.add(seed);
