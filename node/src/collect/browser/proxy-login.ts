@@ -24,11 +24,14 @@ export async function logInAtProxy(browser: Browser): Promise<NewContext> {
     const target = await session.send("Target.getTargetInfo", { targetId: frameId }).catch(ignore);
     return logins.get(target?.targetInfo.browserContextId);
   };
-  session.on("Fetch.authRequired", async ({ requestId, frameId, authChallenge: { source } }) => {
+  session.on("Fetch.authRequired", ({ requestId, frameId, authChallenge: { source } }) => {
+    void answer(requestId, frameId, source);
+  });
+  const answer = async (requestId: string, frameId: string, source: string | undefined) => {
     const login = source === "Proxy" ? await loginOf(frameId) : undefined;
     const authChallengeResponse = { response: login ? "ProvideCredentials" : "CancelAuth", ...login } as const;
     session.send("Fetch.continueWithAuth", { requestId, authChallengeResponse }).catch(ignore);
-  });
+  };
   await session.send("Fetch.enable", { handleAuthRequests: true, patterns: [{ resourceType: "Document" }] });
   const contextIds = async () => (await session.send("Target.getBrowserContexts")).browserContextIds;
   // Playwright does not reveal the id of a context, so they are created one at a time.

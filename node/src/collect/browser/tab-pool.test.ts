@@ -14,7 +14,7 @@ function poolOf(pools: PoolsInUse, pod?: BrowserPod) {
   /** Opens a page of each host at once. @returns their tabs */
   const visit = async (hosts: string) => {
     await using pages = new AsyncDisposableStack();
-    return [...hosts].map((host) => pages.use(pool.take(host)).tab.id).join("");
+    return Array.from(hosts, (host) => pages.use(pool.take(host)).tab.id).join("");
   };
   return { pool, open, visit };
 }

@@ -330,10 +330,8 @@ export class Frontier {
 
   #first(host: string, stages: readonly Stage[]): QueuedTarget | undefined {
     const first = prepared(this.#database, FIRST_IN_STAGE);
-    const row = stages
-      .values()
-      .map((stage) => first.get({ host, stage }))
-      .find(Boolean);
+    let row: ReturnType<typeof first.get>;
+    for (const stage of stages) row ??= first.get({ host, stage });
     if (row === undefined) return undefined;
     return {
       id: Number(row["id"]),
