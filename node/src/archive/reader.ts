@@ -205,6 +205,11 @@ class ViewReader {
     return this.#with({ ...this.#view, accept });
   }
 
+  /** For captures that are shown in place of this URL. The reader's own request, which is named first, is kept. */
+  inPlaceOf(url: string | undefined): ViewReader {
+    return this.#with({ ...this.#view, requestedUrl: this.#view.requestedUrl ?? url });
+  }
+
   /** The streams of a playlist that this view cannot show for a page of that time. Consumes a playlist. */
   missingStreams(playlist: RawCapture, timestamp: string, signal: AbortSignal) {
     return missingStreams(playlist, (url) => this.nearest(timestamp, url, signal, "resource"));

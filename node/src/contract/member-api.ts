@@ -108,6 +108,8 @@ export const CAPTURE_USE_HEADER = "archive-capture-use";
 export const CAPTURE_REPLAY_HEADER = "archive-capture-replay";
 /** As its value: only among the captures of this URL. The sender tries similar ones itself, and tells the reader. */
 export const SAME_URL = "same-url";
+/** With it: the URL in whose place the capture is shown, in base64. Its access rules apply too. */
+export const REQUESTED_URL_HEADER = "archive-requested-url";
 
 /** The replica admitted its reader because the collection is public there, which may be outdated. */
 export const CAPTURE_PUBLIC_HEADER = "archive-capture-public";

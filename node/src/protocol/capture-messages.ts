@@ -25,6 +25,13 @@ export const CaptureListQuery = Type.Object({
   use: Type.Optional(
     Type.String({ maxLength: 32, description: "`resource`: `near` is the time of the page that embeds this URL" }),
   ),
+  requested_url: Type.Optional(
+    Type.String({
+      minLength: 1,
+      maxLength: 16_384,
+      description: "`url` is shown in place of this URL, whose access rules apply too",
+    }),
+  ),
   from: Type.Optional(Timestamp),
   limit: Type.Integer({ minimum: 1, maximum: CAPTURE_LIST.rows, default: CAPTURE_LIST.rows }),
 });

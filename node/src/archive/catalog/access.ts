@@ -3,6 +3,7 @@
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { timestampOf, timestampText } from "../../contract/timestamp.ts";
 import { surt } from "../captures/surt.ts";
+import { withoutTracking } from "../captures/tracking-parameters.ts";
 import { ALL_TIMES, type HiddenCaptures, type Hiding } from "../withdrawals/hidden-captures.ts";
 import { keysBeginning } from "./key-ranges.ts";
 import { type Decision, ruleSetOf } from "./rule-set.ts";
@@ -15,6 +16,8 @@ export interface AccessScope {
   readonly hidings?: readonly Hiding[];
   /** Of an index-only mirror: the node id of its owner. */
   readonly indexOf?: string;
+  /** Of the URL in whose place captures are shown. `isVisible` treats them as further keys of each capture. */
+  readonly requestedKeys?: readonly string[];
 }
 
 export function scopeOf(collection: CollectionConfig, now: Date, withdrawn?: Hiding): AccessScope {
@@ -43,9 +46,18 @@ export interface SeenCapture {
 
 export function isVisible(scope: AccessScope, capture: SeenCapture): boolean {
   if (scope.cutoff !== undefined && capture.timestamp > scope.cutoff) return false;
-  const { hidings = [] } = scope;
+  const { hidings = [], requestedKeys = [] } = scope;
   if (hidings.length === 0) return true;
-  return !keysOf(capture).some((urlkey) => hidings.some((hiding) => hiding.hides(urlkey, capture.timestamp)));
+  return ![...keysOf(capture), ...requestedKeys].some((urlkey) =>
+    hidings.some((hiding) => hiding.hides(urlkey, capture.timestamp)),
+  );
+}
+
+/** The keys by which a requested URL is hidden. Appending a request body or tracking parameters evades no rule. */
+export function requestedKeysOf(url: string | undefined): readonly string[] {
+  if (url === undefined) return [];
+  const withoutBody = url.replace(/[?&]__wb_method=.*/s, "");
+  return [...new Set([url, withoutBody, withoutTracking(withoutBody)])].map((one) => surt(one));
 }
 
 /** `isVisible` for many captures of one key, none of which has a `method`. @param times - 14 digits as numbers */

@@ -44,8 +44,6 @@ export interface Echo {
   /** Empty if the recorded request had none. */
   readonly recorded: string;
   readonly requested: string;
-  /** Only the other captures of the path suggest that it is a counter. */
-  readonly isInferred?: true;
 }
 
 /** The details of the error `HELD_ELSEWHERE`: the chosen capture belongs to an index-only mirror. */

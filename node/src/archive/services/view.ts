@@ -25,6 +25,8 @@ export interface View {
   readonly digest?: string;
   /** Set for the CDX API, which also lists the notes of crawlers. */
   readonly withNotes?: true;
+  /** Captures are opened in place of this URL, so whatever would hide a capture of it hides them too. */
+  readonly requestedUrl?: string | undefined;
 }
 
 /** What this archive itself holds of one collection. */

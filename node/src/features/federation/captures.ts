@@ -176,10 +176,11 @@ function viewFor(
 
 async function list(
   { captureLists }: Services,
-  view: View,
-  { url, near, use, from, limit }: Query,
+  readable: View,
+  { url, near, use, from, limit, requested_url: requestedUrl }: Query,
   signal: AbortSignal,
 ): Promise<readonly ListedCapture[]> {
+  const view = { ...readable, requestedUrl };
   if (near === undefined) return captureLists.list(view, url, { from, limit }, signal);
   const best = await captureLists.best(view, url, near, signal, use === "resource" ? use : "page");
   return best === undefined ? [] : [best];

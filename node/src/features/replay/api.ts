@@ -19,6 +19,7 @@ import {
   CAPTURE_PUBLIC_HEADER,
   CAPTURE_REPLAY_HEADER,
   CAPTURE_USE_HEADER,
+  REQUESTED_URL_HEADER,
   SAME_URL,
 } from "../../contract/member-api.ts";
 import { archivedPath, PEER_ARCHIVES, type Purpose } from "../../contract/replay-path.ts";
@@ -31,6 +32,7 @@ import { archivedUrl } from "../../web/requests/archived-url.ts";
 import { PUBLIC, PUBLIC_VIEW } from "../../web/requests/declarations.ts";
 import { deadlineSignal, requestSignal } from "../../web/requests/request-signal.ts";
 import { requestedView, type ViewOptions } from "../../web/requests/requested-view.ts";
+import { inAcceptedCoding, optionalCoding } from "../../web/responses/accepted-coding.ts";
 import { PRIVATE } from "../../web/responses/cache-control.ts";
 import { replayHeaders, replayPolicy, type ShownAs } from "../../web/responses/capture-headers.ts";
 import { findRequestedCapture, findResponse, outcomeOf, sentIn } from "../../web/responses/find-requested-capture.ts";
@@ -229,7 +231,8 @@ async function sendCapture(
     // Only a read replica that asks on behalf of a browser gets a recorded capture with echoes.
     if (purpose === "id" && one.echoes === undefined) return one;
     const shown = { collection: view.name, pathPrefix, requested: { url, timestamp } };
-    return pages.browsable(one, { ...shown, purpose: purpose === "id" ? "xhr" : purpose }, signal);
+    const browsable = await pages.browsable(one, { ...shown, purpose: purpose === "id" ? "xhr" : purpose }, signal);
+    return inAcceptedCoding(browsable, request.headers["accept-encoding"]);
   };
   const open = async (): Promise<RawCapture | undefined> => {
     const signal = deadlineSignal(request, deadlineMs);
@@ -251,8 +254,11 @@ async function sendCapture(
   whileCaptureAllowed(request, found, open);
   const shownAs = { collection: view.name, purpose, pathPrefix, isConfined: isConfined(view) };
   const vary = purpose === "mp" ? ["Sec-Fetch-Dest"] : [];
+  if (purpose !== "id" && optionalCoding(found) !== undefined) vary.push("Accept-Encoding");
   describeChoice(reply, found, { view, vary, isPage: use === "page", isExact: found.timestamp === timestamp }, options);
-  if (validate(reply, found, [pages.build, shownAs, replayPolicy(shownAs)])) return sendNotModified(reply, found);
+  const accepted = vary.includes("Accept-Encoding") && request.headers["accept-encoding"];
+  if (validate(reply, found, [pages.build, shownAs, replayPolicy(shownAs), accepted]))
+    return sendNotModified(reply, found);
   return sendShown(reply, { capture: await show(found, deadline), shownAs, use, open }, options);
 }
 
@@ -316,6 +322,7 @@ async function leavesView(
 }
 
 interface RecordedChoice {
+  readonly requestedUrl: string | undefined;
   readonly use: "page" | "resource";
   /** Set if it is chosen as for a browser. */
   readonly replayed: string | string[] | undefined;
@@ -327,7 +334,8 @@ function recordedChoice({ headers }: FastifyRequest, reply: FastifyReply): Recor
   const replayed = headers[CAPTURE_REPLAY_HEADER];
   // A cache would send this choice to those who ask for the exact time.
   if (use === "resource" || replayed !== undefined) reply.header("cache-control", "no-store");
-  return { use, replayed };
+  const encoded = headers[REQUESTED_URL_HEADER];
+  return { use, replayed, requestedUrl: encoded && Buffer.from(String(encoded), "base64").toString() };
 }
 
 function openRecorded(
@@ -336,8 +344,12 @@ function openRecorded(
   signal: AbortSignal,
 ): Promise<RawCapture | undefined> {
   const { replayed, accept = "*/*", timestamp, url, use } = wanted;
-  if (replayed !== undefined && replayed !== SAME_URL) return findRequestedCapture(view, wanted, signal);
-  return (replayed === undefined ? view : view.accepting(accept)).nearest(timestamp, url, signal, use);
+  if (replayed === undefined) return view.nearest(timestamp, url, signal, use);
+  const shown = view.accepting(accept).inPlaceOf(wanted.requestedUrl);
+  if (replayed === SAME_URL) return shown.nearest(timestamp, url, signal, use);
+  // The sender could not tell its reader of a page with another URL.
+  if (use === "page") return shown.withAllHolders().nearest(timestamp, url, signal, use);
+  return findRequestedCapture(shown, wanted, signal);
 }
 
 function notFound(isIncomplete: boolean): HttpProblem {

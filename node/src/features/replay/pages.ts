@@ -1,6 +1,8 @@
 /** The replay page: a toolbar that describes the capture, above a frame that shows it. Pure. */
+
 import { archivedPath, replayPath } from "../../contract/replay-path.ts";
 import { type SiteSpace, siteAddress } from "../../contract/site-host.ts";
+import { isOtherUrl } from "../../replay/notice/notices.ts";
 import type { Neighbours } from "../../web/responses/neighbour-captures.ts";
 import { pageScript } from "../../web/ui/assets.ts";
 import { clockOf, FORMATS } from "../../web/ui/formats.ts";
@@ -124,7 +126,7 @@ ${steps(page, language)}
 <button name="tool" value="clock" class="to-present">${t.presentClock}</button>
 <button name="tool" value="clock" class="to-capture">${t.captureClock}</button></p></details></div>
 ${holder === undefined ? undefined : html`<span class="facts">${t.heldBy} <bdi>${holder}</bdi></span>`}
-${page.address.includes("?") && !url.includes("?") ? html`<span role="status">${t.withoutQuery}</span>` : undefined}
+${isOtherUrl(page.address, url) ? html`<span role="status">${url.includes("?") ? t.otherQuery : t.withoutQuery}</span>` : undefined}
 ${page.isTruncated ? html`<span role="status">${t.truncated}</span>` : undefined}
 ${page.notes?.[language].map((note) => html`<span role="status">${note}</span>`)}
 ${isIncomplete ? html`<span role="status">${t.incomplete}</span>` : undefined}</header>`;

@@ -10,6 +10,7 @@ export const de: typeof en = {
   next: "Nächste Aufnahme",
   allCaptures: "Alle Aufnahmen",
   incomplete: "Ein Archiv antwortet nicht: Teile können fehlen",
+  otherQuery: "Mit anderen URL-Parametern erfasst",
   withoutQuery: "Ohne die URL-Parameter erfasst",
   truncated: "Nur teilweise erfasst",
   heldBy: "Im Bestand von",

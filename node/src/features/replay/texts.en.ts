@@ -8,6 +8,7 @@ export const en = {
   next: "Next capture",
   allCaptures: "All captures",
   incomplete: "An archive did not answer: parts may be missing",
+  otherQuery: "Captured with another query",
   withoutQuery: "Captured without the query",
   truncated: "Captured only in part",
   heldBy: "Held by",

@@ -47,6 +47,8 @@ import {
 const TIMEOUTS_MS = { withoutLocal: 3_000, withLocal: 1_000, list: 5_000 } as const;
 /** Number of captures tried, nearest first, before the URL counts as not archived. */
 const MAX_TRIES = 3;
+/** Of a URL and its substitute in a query. Servers accept 16 KiB for it together with the headers. */
+const MAX_URLS_CHARS = 14_000;
 
 export interface FederatedCapturesDeps {
   readonly captures: RawCaptureService;
@@ -67,7 +69,8 @@ export function createFederatedCaptures(deps: FederatedCapturesDeps): CaptureSea
     nearest: async (view, timestamp, url, signal, use = "page") => {
       const others = othersFor(deps, view);
       if (others === undefined) return deps.captures.nearest(view, timestamp, url, signal, use);
-      return nearestOfAll(deps, view, { timestamp, url, use, accept: view.accept, ...others }, signal);
+      const { accept, requestedUrl } = view;
+      return nearestOfAll(deps, view, { timestamp, url, use, accept, requestedUrl, ...others }, signal);
     },
     listAll: (...requested) => listAll(deps, ...requested),
     holderOutcomes: (view) => dividedIn(view, deps.dividedOf).flatMap((divided) => deps.peers.outcomes(divided)),
@@ -151,6 +154,8 @@ async function openAtPeer(
   // The peer serves the capture nearest to the time, which need not be the one that it listed.
   let isShown = false;
   try {
+    // The peer has applied its rules for the requested URL only to the time that it listed.
+    if (wanted.requestedUrl !== undefined) return undefined;
     isShown = (await peers.shown([{ url: listed.url, timestamp: opened.timestamp }], wanted, signal)).length > 0;
     return isShown ? asAskedByReader(opened, wanted) : undefined;
   } finally {
@@ -181,7 +186,7 @@ function othersFor({ mayAskAnonymously, dividedOf }: FederatedCapturesDeps, view
   return divided && { audience: divided.audience, divided };
 }
 
-interface Wanted extends Others {
+interface Wanted extends Others, Pick<View, "requestedUrl"> {
   readonly timestamp: string;
   readonly url: string;
   readonly use: CaptureUse;
@@ -259,7 +264,14 @@ async function candidates(
   timeoutMs: number,
   signal: AbortSignal,
 ): Promise<Candidate[]> {
-  const asked = { near: timestamp, ...(use === "resource" && { use }) };
+  const { url, requestedUrl } = wanted;
+  // A peer would refuse a longer request, and then be skipped as unavailable.
+  if (requestedUrl && new URLSearchParams({ url, requestedUrl }).toString().length > MAX_URLS_CHARS) return [];
+  const asked = {
+    near: timestamp,
+    ...(use === "resource" && { use }),
+    ...(requestedUrl && { requested_url: requestedUrl }),
+  };
   const responses = await queryPeers(deps, { ...wanted, asked, limit: 1 }, timeoutMs, signal);
   // Of equal captures, one whose content is already on its way is taken.
   return responses

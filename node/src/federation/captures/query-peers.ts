@@ -6,6 +6,7 @@ import Value from "typebox/value";
 import type { Audience, CaptureQueryOutcome, ListedCapture, View } from "../../archive/archive.ts";
 import { withoutSession } from "../../archive/captures/session-ids.ts";
 import { surt } from "../../archive/captures/surt.ts";
+import { requestedKeysOf } from "../../archive/catalog/access.ts";
 import type { DividedCollection, Holder } from "../../archive/services/divided-collections.ts";
 import type { Withheld } from "../../archive/withdrawals/withheld.ts";
 import { MAX_SEARCH_PEERS } from "../../contract/search-peers.ts";
@@ -30,7 +31,7 @@ const CONTENT_BYTES = [READ.contentBytes, 256 * 1024, 256 * 1024, 256 * 1024];
 const SKIP_MS = { usual: 30_000, failedHolder: 2_000 } as const;
 export const HOLDER_TIMEOUT_MS = 5_000;
 
-export interface PeerQuery extends Pick<View, "peers"> {
+export interface PeerQuery extends Pick<View, "peers" | "requestedUrl"> {
   readonly audience: Audience;
   /** Asks only its holders, under its rules. Absent: all peers, for all their collections. */
   readonly divided?: DividedCollection | undefined;
@@ -129,11 +130,11 @@ export class PeerCaptureQueries {
   /** Those captures of a URL that this archive does not withhold from the audience. */
   async shown<C extends Pick<ListedCapture, "url" | "timestamp" | "file">>(
     captures: readonly C[],
-    { url, audience, divided }: Pick<PeerQuery, "url" | "audience" | "divided">,
+    { url, requestedUrl, audience, divided }: Pick<PeerQuery, "url" | "requestedUrl" | "audience" | "divided">,
     signal: AbortSignal,
   ): Promise<readonly C[]> {
     // The requested URL may have a request body or a session id that the recorded one lacks.
-    const keysOf = memoized((recorded) => [...new Set([surt(url), surt(recorded)])]);
+    const keysOf = memoized((recorded) => [...new Set([surt(url), surt(recorded), ...requestedKeysOf(requestedUrl)])]);
     const listed = captures.flatMap((capture) =>
       keysOf(capture.url).map((urlkey) => ({
         capture,

@@ -16,6 +16,7 @@ import {
   CAPTURE_PUBLIC_HEADER,
   CAPTURE_REPLAY_HEADER,
   CAPTURE_USE_HEADER,
+  REQUESTED_URL_HEADER,
   SAME_URL,
 } from "../../contract/member-api.ts";
 import { FORWARDED_LOOKUP_HEADER, replayPath } from "../../contract/replay-path.ts";
@@ -132,8 +133,11 @@ async function ofAllArchives(
 }
 
 /** `Accept` also carries the other headers that a script has set (`variant-choice.ts`). */
-function variantHeaders({ accept }: View): Readonly<Record<string, string>> {
-  return accept === undefined ? {} : { accept, [CAPTURE_REPLAY_HEADER]: SAME_URL };
+function variantHeaders({ accept, requestedUrl }: View): Readonly<Record<string, string>> {
+  return {
+    ...(accept !== undefined && { accept, [CAPTURE_REPLAY_HEADER]: SAME_URL }),
+    ...(requestedUrl && { [REQUESTED_URL_HEADER]: Buffer.from(requestedUrl).toString("base64") }),
+  };
 }
 
 /** Closes the capture that is not chosen. */

@@ -20,6 +20,10 @@ export function substituteNotes(shown: Substitution & { readonly timestamp: stri
   return { en: notesIn(en), de: notesIn(de) };
 }
 
+export function isOtherUrl(requested: string, captured: string): boolean {
+  return !spelledLike(withoutSession(requested))({ url: withoutSession(captured) });
+}
+
 interface ShownPage {
   readonly place: { readonly url: string; readonly timestamp: string };
   readonly requested?: { readonly url: string } | undefined;
@@ -34,11 +38,11 @@ interface ShownPage {
  * @returns `undefined` for a complete capture of the requested URL and time
  */
 export function noticeOf({ place, requested = place, isTruncated = false, substitution, site }: ShownPage) {
-  const isOtherUrl = !spelledLike(withoutSession(requested.url))({ url: withoutSession(place.url) });
-  if (!isOtherUrl && !isTruncated && substitution === undefined) return undefined;
+  const isOther = isOtherUrl(requested.url, place.url);
+  if (!isOther && !isTruncated && substitution === undefined) return undefined;
   const notes = substituteNotes({ ...substitution, timestamp: place.timestamp });
   const linesIn = ({ otherUrl, truncated }: typeof en) =>
-    [isOtherUrl ? otherUrl.split("{url}").join(place.url) : [], isTruncated ? truncated : []].flat();
+    [isOther ? otherUrl.split("{url}").join(place.url) : [], isTruncated ? truncated : []].flat();
   return {
     lines: { en: [...linesIn(en), ...notes.en], de: [...linesIn(de), ...notes.de] },
     archive: site?.space.archive,

@@ -19,6 +19,7 @@ const LAST_PARTS =
   sourceOf([
     new URL("../notice/in-page-notice.js", import.meta.url),
     new URL("../variants/in-page-pictures.js", import.meta.url),
+    new URL("../variants/in-page-video.js", import.meta.url),
     new URL("../flash/in-page-flash.js", import.meta.url),
   ]);
 const partsOf = (names: string): string =>

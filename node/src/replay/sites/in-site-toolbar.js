@@ -153,8 +153,9 @@ const newToolbar = () => {
       .find((code) => code in page.texts) ?? "en";
   const texts = /** @type {ToolbarTexts} */ (page.texts[lang]);
   addPart(root, "style", { textContent: STYLE });
+  keepClear(host, addPart(root, "style", {}));
   const bar = addPart(root, "nav", { lang, ariaLabel: texts.label });
-  // It may cover controls of the page.
+  // Controls in a frame or a canvas cannot be found, so it may cover them.
   const closing = { ...signed("\u00d7", texts.hide), onclick: () => host.remove() };
   return { host, bar, lang, texts, closing };
 };

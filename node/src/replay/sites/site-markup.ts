@@ -21,6 +21,7 @@ const PARTS = [
   "storage",
   "time",
   "identity",
+  "clearance",
   "toolbar",
 ];
 /** Browsers do their work for sites on separate hosts. */

@@ -1,11 +1,11 @@
 /** Looks up and opens captures, in one collection or in all collections of a view. */
 
 import type { ArchiveServices } from "../../archive/archive.ts";
-import { isError } from "../../archive/captures/capture-choice.ts";
+import { type CaptureUse, isError } from "../../archive/captures/capture-choice.ts";
 import { originsStartingWith } from "../../archive/captures/captured-origins.ts";
 import { isNote } from "../../archive/captures/record-class.ts";
 import { surt } from "../../archive/captures/surt.ts";
-import { type AccessScope, isVisible, visibleTimes } from "../../archive/catalog/access.ts";
+import { type AccessScope, isVisible, requestedKeysOf, visibleTimes } from "../../archive/catalog/access.ts";
 import type { CaptureIndex } from "../../archive/catalog/capture-index.ts";
 import type { AllTimesInput } from "../../archive/catalog/capture-times.ts";
 import { withoutNotes } from "../../archive/catalog/notes.ts";
@@ -33,7 +33,7 @@ import { bestCapture } from "../../replay/nearest.ts";
 import { preferringCopies } from "../../replay/prefer-copies.ts";
 import { RecentRecords } from "../../replay/recent-records.ts";
 import { nearestCapture } from "../../replay/shown-capture.ts";
-import { findResource } from "../../web/responses/find-requested-capture.ts";
+import { urlsToTry } from "../../web/responses/url-lookup.ts";
 
 interface Parts {
   readonly index: CaptureIndex;
@@ -106,23 +106,31 @@ function shownCaptures(
     captures,
     captureLists,
     isDamaged: (hash) => integrity.damaged.has(hash),
-    resource: (view, wanted, signal) => {
-      const find = async (url: string) => {
-        const held = await captureLists.best(view, url, wanted.timestamp, signal, "resource");
-        if (held?.mime !== "text/html") return held && { url, held };
-        // A frame is a page, for which replay tries no other URL and replaces fewer errors.
-        if (url !== wanted.url) return undefined;
-        const framed = isError(held) ? held : await captureLists.best(view, url, wanted.timestamp, signal, "page");
-        return framed && { url, held: framed };
+    resource: async (view, wanted, signal) => {
+      const others = { ...view, requestedUrl: wanted.url };
+      const reader = { cdx: cdx.query.bind(cdx, others), nearest: captures.nearest.bind(captures, others) };
+      const find = async (use: CaptureUse) => {
+        for await (const url of urlsToTry(reader, { ...wanted, use }, signal)) {
+          const held = await captureLists.best(url === wanted.url ? view : others, url, wanted.timestamp, signal, use);
+          if (held !== undefined) return { url, held };
+        }
+        return undefined;
       };
-      return findResource(find, { cdx: (...query) => cdx.query(view, ...query) }, wanted, signal);
+      const found = await find("resource");
+      // A frame is a page, for which replay tries other URLs and replaces fewer errors.
+      const mayBeFrame = found === undefined || (found.held.mime === "text/html" && !isError(found.held));
+      return mayBeFrame ? find("page") : found;
     },
   };
 }
 
 /** @throws {CdxError} `COLLECTION_UNKNOWN` */
-function readingOf(index: CaptureReader, scopeOf: ScopeOf, view: View): Reading {
-  const { name } = view;
+function readingOf(index: CaptureReader, ownScopeOf: ScopeOf, view: View): Reading {
+  const { name, requestedUrl } = view;
+  const scopeOf: ScopeOf = (collection) => {
+    const scope = ownScopeOf(collection);
+    return scope && requestedUrl !== undefined ? { ...scope, requestedKeys: requestedKeysOf(requestedUrl) } : scope;
+  };
   if (view.collections[0] !== name) {
     const scopes = view.collections.flatMap((name) => scopeOf(name) ?? []);
     return { captures: joinCaptures(index, scopes), scope: openScope(view.name), isJoined: true };

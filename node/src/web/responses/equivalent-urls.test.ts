@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { equivalentsAmong, plainUrl } from "./equivalent-urls.ts";
+import { bareUrl, equivalentsAmong, plainUrl, withRules } from "./equivalent-urls.ts";
 
 const SITE = "https://example.org/";
 /** 1714979289 in Unix time. */
@@ -7,7 +7,9 @@ const CAPTURED = "20240506070809";
 
 async function equivalents(asked: string, recorded: readonly string[]): Promise<readonly string[]> {
   const captures = recorded.map((query) => ({ url: `${SITE}?${query}`, timestamp: CAPTURED }));
-  return (await equivalentsAmong(`${SITE}?${asked}`, captures)).map(({ url }) => url.slice(SITE.length + 1));
+  return (await equivalentsAmong(withRules(`${SITE}?${asked}`, "resource"), captures)).map(({ url }) =>
+    url.slice(SITE.length + 1),
+  );
 }
 
 test.each([
@@ -62,5 +64,6 @@ test.each([
   ["photo.jpg?id=5&v=2", undefined],
   ["watch?v=3", undefined],
 ])("without what defeats caches, %s is %s", (url, expected) => {
-  expect(plainUrl(SITE + url)).toBe(expected && SITE + expected);
+  const ruled = withRules(SITE + url, "resource");
+  expect(bareUrl(ruled)?.url ?? plainUrl(ruled)).toBe(SITE + (expected ?? url));
 });

@@ -1,98 +1,127 @@
-/**
- * Decides whether two URLs of a resource can only mean the same: they differ in nothing but what scripts add to defeat
- * caches or to recognise their responses. A name or a long number alone proves nothing, since `t=13` is a topic and `ean=4000000000017` a product. Pure.
- */
+/** Compares a requested URL with captured ones by the rules of `url-rules.ts`. Pure. */
+import type { CaptureUse } from "../../archive/captures/capture-choice.ts";
+import { withoutSession } from "../../archive/captures/session-ids.ts";
 import type { Echo } from "../../archive/services/raw-capture-service.ts";
-import { epochSecondsOf } from "../../contract/timestamp.ts";
+import { earliestTimestamp, epochSecondsOf } from "../../contract/timestamp.ts";
+import { areClockReadings, type Parameter, URL_RULES, type UrlRule } from "./url-rules.ts";
 
-/** A parameter without `=` has an empty name. */
-type Parameter = readonly [name: string, value: string];
-
-/** Names that have no other use, whatever the value. */
-const ALWAYS_VOLATILE = /^(?:cache[-_]?bust(?:er)?|no[-_]?cache)$/;
-const CALLBACK_NAME = /^(?:_*(?:jsonp?[-_]?)?callback|jsonp(?:[-_]?cb)?|json\.wrf)$/;
-/** The JSONP callbacks that libraries generate, under any name. */
-const GENERATED_CALLBACK = /^(?:jquery\d*_\d+|angular\.callbacks\._\w+|(?:__|ng_)?jsonp[a-z_]*\d\w*|__jp\d+)$/;
-const NUMBERED_FUNCTION = /^[a-z_$][a-z_$.]*\d[\w$]*$/;
-/** Sites count requests under these names, but others name an article or a lottery draw with them. */
-const COUNTER_NAME =
-  /^_*(?:draw|echo|counter|nonce|serial|tick|rid|seq(?:uence)?[-_]?(?:id|no|num|number)?|req(?:uest)?[-_]?(?:id|no|num|number|seq|count|counter)?)$/;
 /** Such a value is random, or a time in milliseconds. */
 const UNIQUE_CHARS = 13;
-/** Names that are volatile with a long number. */
-const VOLATILE_NAME = /^(?:_+|_dc|cache|cb|ord|rand(?:om)?|rnd|uniq(?:ue)?)$/;
-const LONG_NUMBER = /^(?:\d{5,}(?:\.\d+)?|0?\.\d{5,})$/;
-/** A result of `Math.random()`, under a name that no coordinate has. */
-const RANDOM_NAME = /^(?:|r|_?t|ts|v)$/;
-const RANDOM = /^0?\.\d{12,}$/;
-/** Unix time in seconds or milliseconds. */
-const CLOCK = /^\d{10}(?:\d{3})?$/;
-/** How long before a request its script may have read the clock. */
-const CLOCK_TOLERANCE_SECONDS = 300;
-
-const STATIC_FILE =
-  /\.(?:html?|m?js|css|json|xml|txt|png|jpe?g|gif|webp|avif|svg|ico|woff2?|ttf|otf|eot|mp[34]|webm|ogg)$/i;
-/** Names under which the release of a static file is appended. */
-const VERSION_NAME = /^(?:|v|ver|version)$/;
 /** Comparing takes quadratic time at worst. A table sends seven for each column. */
 const MAX_PARAMETERS = 1_000;
-const CLOCK_NAME = /^(?:_?t|ts)$/;
+/** The index appends it to the URL of a request with a body. */
+const METHOD = "__wb_method";
 
-interface Recorded {
+export interface Recorded {
   readonly url: string;
   readonly timestamp: string;
+  readonly isError?: boolean;
 }
 
 interface Parsed extends Recorded {
-  /** Those that are not volatile, sorted by name. */
+  /** Those that no rule ignores, sorted. */
   readonly parameters: readonly Parameter[];
 }
 
-/** Whether a script may have made the URL unique, so that an equivalent one may have been recorded. */
-export function mayBeVolatile(url: string): boolean {
-  return parametersOf(url).some(
-    (parameter, _at, all) => isVolatile(parameter, all) || CLOCK.test(parameter[1]) || COUNTER_NAME.test(parameter[0]),
-  );
+export interface RuledUrl {
+  readonly url: string;
+  readonly parameters: readonly Parameter[];
+  /** Those that apply to it. */
+  readonly rules: readonly UrlRule[];
+}
+
+export function withRules(url: string, use: CaptureUse): RuledUrl {
+  const parameters = parametersOf(url);
+  const has = (name: string): boolean => Boolean(valueIn(parameters, name));
+  const place = pathOf(url).replace(/^https?:\/\//i, "");
+  const applies = (rule: UrlRule): boolean =>
+    (rule.use ?? use) === use && (rule.at?.test(place) ?? true) && (rule.identifiedBy?.required.every(has) ?? true);
+  // A reader has filled in the fields of a form.
+  const isForm = use === "page" && url.includes(`${METHOD}=`);
+  return { url, parameters, rules: isForm ? [] : Object.values(URL_RULES).filter(applies) };
 }
 
 /**
- * The recorded requests that were for the same resource.
+ * Where the index may have equivalent URLs: how they begin, and a text that their keys contain.
  *
- * @param captures - of the same path
+ * @returns `undefined` if no rule lets anything in the URL differ
  */
-export async function equivalentsAmong(
-  url: string,
-  captures: AsyncIterable<Recorded> | Iterable<Recorded>,
-): Promise<readonly Recorded[]> {
-  const asked = identifying(url);
-  const recorded: Parsed[] = [];
-  for await (const capture of captures) recorded.push({ ...capture, parameters: identifying(capture.url) });
-  const same = recorded.filter((other) => isEquivalent(asked, other));
-  const counter = same.length > 0 ? undefined : asked.find(([name]) => COUNTER_NAME.test(name))?.[0];
-  if (counter === undefined || !countsRequests(counter, recorded)) return same;
-  return recorded.filter((other) => isEquivalent(asked, other, counter));
+export function rangeOfEquivalents({
+  url,
+  parameters,
+  rules,
+}: RuledUrl): { readonly prefix: string; readonly keyPart?: string } | undefined {
+  if (rules.some(({ width }) => width !== undefined)) return { prefix: stemOf(url, rules) };
+  if (!parameters.some((one) => rules.some((rule) => concerns(rule, one, parameters)))) return undefined;
+  const [name] = rules.flatMap(({ identifiedBy }) => identifiedBy?.required ?? []);
+  const id = name && /^[\w-]{1,200}/.exec(valueIn(parameters, name) ?? "")?.[0];
+  return { prefix: `${pathOf(url)}?`, ...(id && { keyPart: `${name}=${id}` }) };
 }
 
-/** Only readings of the clock may differ: the recorded value is the time of its capture, and the requested one is not before it. */
-function isEquivalent(asked: readonly Parameter[], { parameters: held, timestamp }: Parsed, counter?: string): boolean {
-  const secondsAfterCapture = (value: string): number =>
-    CLOCK.test(value) ? Number(value.slice(0, 10)) - epochSecondsOf(timestamp) : Number.NaN;
-  return (
+/**
+ * The recorded requests that were for the same content.
+ *
+ * @param captures - in its range, with the prefix spelled as there
+ */
+export async function equivalentsAmong(
+  { url, rules }: RuledUrl,
+  captures: AsyncIterable<Recorded> | Iterable<Recorded>,
+): Promise<readonly Recorded[]> {
+  const asked = identifying(url, rules);
+  const stem = stemOf(url, rules);
+  const recorded: Parsed[] = [];
+  for await (const capture of captures) {
+    if (stemOf(capture.url, rules) === stem) recorded.push({ ...capture, parameters: identifying(capture.url, rules) });
+  }
+  const suspected = (proof: UrlRule["provenBy"]) =>
+    asked.filter((one) => rules.some(({ provenBy, suspects }) => provenBy === proof && suspects?.(one)));
+  const clocks = new Set(suspected("capture-time"));
+  const isEquivalent = ({ parameters: held, timestamp }: Parsed, counter?: string): boolean =>
     asked.length === held.length &&
-    asked.every(([name, value], index) => {
-      const [heldName, heldValue = ""] = held[index] ?? [];
+    asked.every((parameter, at) => {
+      const [name, value] = parameter;
+      const [heldName, heldValue = ""] = held[at] ?? [];
       if (name !== heldName) return false;
-      if (value === heldValue || name === counter) return true;
-      const wasClock = Math.abs(secondsAfterCapture(heldValue)) <= CLOCK_TOLERANCE_SECONDS;
-      return wasClock && secondsAfterCapture(value) >= -CLOCK_TOLERANCE_SECONDS;
-    })
-  );
+      return (
+        value === heldValue ||
+        name === counter ||
+        (clocks.has(parameter) && areClockReadings(value, heldValue, timestamp))
+      );
+    });
+  const same = recorded.filter((other) => isEquivalent(other));
+  const counter = same.length > 0 ? undefined : suspected("other-captures")[0]?.[0];
+  if (counter === undefined || !countsRequests(counter, recorded)) return same;
+  return recorded.filter((other) => isEquivalent(other, counter));
+}
+
+/** The nearest in time. Of a scaled image: the smallest that is wide enough, or else the widest. */
+export function bestEquivalent(
+  { url, rules }: RuledUrl,
+  equivalents: readonly Recorded[],
+  timestamp: string,
+): string | undefined {
+  const width = rules.find((rule) => rule.width !== undefined)?.width;
+  // A URL without a width is the original.
+  const pixelsOf = (one: string): number => Number(width?.exec(one)?.[1] ?? Number.MAX_SAFE_INTEGER);
+  const wantedPixels = pixelsOf(url);
+  const wantedSeconds = epochSecondsOf(earliestTimestamp(timestamp));
+  return equivalents
+    .filter(({ isError }) => width === undefined || !isError)
+    .map((one) => ({
+      url: one.url,
+      excess: pixelsOf(one.url) - wantedPixels,
+      seconds: Math.abs(epochSecondsOf(one.timestamp) - wantedSeconds),
+    }))
+    .sort(
+      (a, b) =>
+        Number(a.excess < 0) - Number(b.excess < 0) || Math.abs(a.excess) - Math.abs(b.excess) || a.seconds - b.seconds,
+    )[0]?.url;
 }
 
 /** A counter starts at 0 or 1, and changes together with the other parameters. An id changes while they stay the same. */
 function countsRequests(counter: string, recorded: readonly Parsed[]): boolean {
   const requests = recorded.flatMap(({ parameters }) => {
-    const value = parameters.find(([name]) => name === counter)?.[1];
+    const value = valueIn(parameters, counter);
     return value === undefined ? [] : { value, rest: parameters.filter(([name]) => name !== counter).join("&") };
   });
   const values = [...new Set(requests.map(({ value }) => value))];
@@ -102,69 +131,73 @@ function countsRequests(counter: string, recorded: readonly Parsed[]): boolean {
   return isGenerated && values.length > 1 && rests.size > distinct.size / 2;
 }
 
-/** The counters and callbacks in which a request differs from an equivalent one. */
-export function echoesOf(url: string, recordedUrl: string): readonly Echo[] {
+/** The counters and callbacks in which a request differs from an equivalent one, and whether the content may differ. */
+export function differencesFrom(
+  { url, parameters, rules }: RuledUrl,
+  recordedUrl: string,
+): { readonly echoes: readonly Echo[]; readonly isReported: boolean } {
   const recordedValues = new Map(parametersOf(recordedUrl));
-  const asked = parametersOf(url);
-  return parametersAsWritten(url).flatMap(([, requested], at): Echo | [] => {
-    const parameter = asked[at] as Parameter;
+  const differing = parametersAsWritten(url).flatMap(([, requested], at) => {
+    const parameter = parameters[at] as Parameter;
     const [name, value] = parameter;
     const recorded = recordedValues.get(name) ?? "";
-    if (recorded === value) return [];
-    if (isCallback(parameter)) return { kind: "callback", name, recorded, requested };
-    if (isCounter(parameter, asked)) return { kind: "counter", name, recorded, requested };
-    return COUNTER_NAME.test(name) ? { kind: "counter", name, recorded, requested, isInferred: true } : [];
+    const concerned = recorded === value ? [] : rules.filter((one) => concerns(one, parameter, parameters));
+    const rule = concerned.find(({ echo }) => echo !== undefined) ?? concerned[0];
+    return rule === undefined ? [] : { rule, name, recorded, requested };
   });
+  const used = [...differing.map(({ rule }) => rule), ...rules.filter((rule) => isOtherSize(rule, url, recordedUrl))];
+  return {
+    echoes: differing.flatMap(({ rule, ...values }) => (rule.echo === undefined ? [] : { kind: rule.echo, ...values })),
+    isReported: used.some(({ isReported }) => isReported),
+  };
 }
 
-/**
- * The URL without volatile parameters, and that of a static file without its release number.
- *
- * @returns `undefined` when nothing can be left out
- */
-export function plainUrl(url: string): string | undefined {
-  const [path = "", query] = url.split(/\?(.*)/s, 2);
-  if (query === undefined) return undefined;
-  const given = query.split("&");
-  const all = parametersOf(url);
-  const kept = given.filter((text) => !isVolatile(parameterOf(text), all));
-  if (STATIC_FILE.test(path) && kept.every((text) => isRelease(parameterOf(text)))) return path;
-  if (kept.length === given.length) return undefined;
-  return kept.length === 0 ? path : `${path}?${kept.join("&")}`;
+function isOtherSize({ width }: UrlRule, url: string, other: string): boolean {
+  return width !== undefined && (pathOf(url) !== pathOf(other) || width.exec(url)?.[1] !== width.exec(other)?.[1]);
 }
 
-function isCallback([name, value]: Parameter): boolean {
-  return CALLBACK_NAME.test(name) || GENERATED_CALLBACK.test(value) || (name === "cb" && NUMBERED_FUNCTION.test(value));
+/** The URL without what the rules ignore. */
+export function plainUrl({ url, parameters, rules }: RuledUrl): string {
+  const given = url.split(/\?(.*)/s, 2)[1]?.split("&") ?? [];
+  const kept = given.filter((text) => !rules.some((rule) => ignores(rule, parameterOf(text), parameters)));
+  return stemOf(url, rules) + (kept.length === 0 ? "" : `?${kept.join("&")}`);
 }
 
-/** The counters of DataTables and of JSON-RPC. The index numbers the second `id` of a body, which may be the counter. */
-function isCounter([name]: Parameter, all: readonly Parameter[]): boolean {
-  const has = (wanted: string) => all.some(([other]) => other === wanted);
-  if (name === "draw") return has("start") && has("length");
-  return name === "secho" || (name === "id" && has("jsonrpc") && !has("id.2_"));
+/** The URL without any query, if a rule allows that. */
+export function bareUrl(ruled: RuledUrl): { readonly url: string; readonly rule: UrlRule } | undefined {
+  const plain = plainUrl(ruled);
+  const rule = ruled.rules.find(({ dropsQuery }) => dropsQuery?.(plain, parametersOf(plain)));
+  return rule && { url: pathOf(plain), rule };
 }
 
-function isVolatile(parameter: Parameter, all: readonly Parameter[]): boolean {
-  const [name, value] = parameter;
-  return (
-    isCallback(parameter) ||
-    isCounter(parameter, all) ||
-    (name === "_" && /^\d+$/.test(value)) ||
-    ALWAYS_VOLATILE.test(name) ||
-    (VOLATILE_NAME.test(name) && LONG_NUMBER.test(value)) ||
-    (RANDOM_NAME.test(name) && RANDOM.test(value))
-  );
+function ignores(rule: UrlRule, parameter: Parameter, all: readonly Parameter[]): boolean {
+  if (rule.identifiedBy === undefined) return rule.ignores?.(parameter, all) === true;
+  const { required, optional = [] } = rule.identifiedBy;
+  return ![METHOD, ...required, ...optional].includes(parameter[0]);
 }
 
-function isRelease([name, value]: Parameter): boolean {
-  return VERSION_NAME.test(name) || (CLOCK_NAME.test(name) && CLOCK.test(value));
+function concerns(rule: UrlRule, parameter: Parameter, all: readonly Parameter[]): boolean {
+  return ignores(rule, parameter, all) || rule.suspects?.(parameter) === true;
 }
 
-/** Sorted by name. */
-function identifying(url: string): readonly Parameter[] {
-  return parametersOf(url)
-    .filter((parameter, _at, all) => !isVolatile(parameter, all))
-    .sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0));
+function identifying(url: string, rules: readonly UrlRule[]): readonly Parameter[] {
+  const order = (a: string, b: string): number => Number(a > b) - Number(a < b);
+  return parametersOf(withoutSession(url))
+    .filter((parameter, _at, all) => !rules.some((rule) => ignores(rule, parameter, all)))
+    .sort((a, b) => order(a[0], b[0]) || order(a[1], b[1]));
+}
+
+function pathOf(url: string): string {
+  return url.split("?", 1)[0] ?? url;
+}
+
+/** The part before the query that must be equal. */
+function stemOf(url: string, rules: readonly UrlRule[]): string {
+  return rules.reduce((path, { pathSuffix }) => (pathSuffix ? path.replace(pathSuffix, "") : path), pathOf(url));
+}
+
+function valueIn(parameters: readonly Parameter[], wanted: string): string | undefined {
+  return parameters.find(([name]) => name === wanted)?.[1];
 }
 
 /** In lower case, like index keys. */

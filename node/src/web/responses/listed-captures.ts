@@ -20,6 +20,8 @@ export interface CaptureQuery {
   /** `exact` unless the URL ends with `*`. */
   readonly matchType?: "exact";
   readonly fields: string;
+  /** `field:text`: only captures with that text in the field. */
+  readonly filter?: string;
   readonly from?: string;
   readonly to?: string;
   readonly sort?: "reverse";

@@ -16,11 +16,10 @@ const PROGRAM = /\.(?:php\d?|aspx?|ashx|jspx?|cgi|pl|cfm|do|action)(?:\/|$)/i;
 /** A number selects content, as in `page=2` or `id=7`, unless a reader has typed it. */
 const NUMBERED = /(?:^|&)(?!(?:q|query|search|h|highlight)=)(?:[^&=]*=)?\d+(?=&|$)/i;
 
-/** @returns the URL without its query; `undefined` if the query probably selects another page */
-export function staticPageUrl(url: string): string | undefined {
-  const [path = "", query] = url.split(/\?(.*)/s, 2);
-  if (query === undefined || NUMBERED.test(query) || query.includes("__wb_method=")) return undefined;
-  return PROGRAM.test(URL.parse(path)?.pathname ?? "") ? undefined : path;
+/** False if the query probably selects another page. */
+export function mayBeStaticPage(url: string): boolean {
+  const [path = "", query = ""] = url.split(/\?(.*)/s, 2);
+  return !NUMBERED.test(query) && !PROGRAM.test(URL.parse(path)?.pathname ?? "");
 }
 
 /**
