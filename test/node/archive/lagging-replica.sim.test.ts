@@ -62,7 +62,9 @@ test("the primary refuses what a replica still takes for public", async () => {
 
 test("the primary chooses the variant for a replica's reader, or says that it has none", async () => {
   await using dir = await tempDir("variants");
-  const config = configOf(dir.path, [{ name: "open", access: "Public", embargoSeconds: 0, exclude: [] }]);
+  const config = configOf(dir.path, [
+    { name: "open", access: "Public", embargoSeconds: 0, exclude: ["town.example/hours?_=1"] },
+  ]);
   const archive = await startedArchive(config);
   await using stack = new AsyncDisposableStack();
   stack.defer(() => archive.stop(AbortSignal.timeout(DEADLINE_MS)));
@@ -78,11 +80,13 @@ test("the primary chooses the variant for a replica's reader, or says that it ha
     isPublic: () => true,
     token: async () => "",
   });
-  const shownFor = async (accept: string) => {
-    const view = { name: "open", collections: ["open"], audience: "public", accept } as const;
+  const shownFor = async (accept: string, requestedUrl?: string) => {
+    const view = { name: "open", collections: ["open"], audience: "public", accept, requestedUrl } as const;
     await using capture = await replica.nearest(view, "2026", uri, AbortSignal.timeout(DEADLINE_MS), "resource");
     return capture && [await text(capture.body), capture.variant];
   };
   for (const type of ["text/csv", "application/json"]) expect(await shownFor(type)).toEqual([type, "requested"]);
   expect((await shownFor("text/xml"))?.[1]).toBe("other");
+  expect(await shownFor("text/csv", `${uri}?_=2`)).toBeDefined();
+  expect(await shownFor("text/csv", `${uri}?_=1`)).toBeUndefined();
 });

@@ -191,6 +191,24 @@ test("each resource takes one request, and none the second time", async () => {
   expect((await at.get(large)).rawPayload.equals(LARGE)).toBe(true);
 });
 
+test.each([[["read"]], [[]]])(
+  "what either archive has withdrawn gets no substitute, with the features %j",
+  async (features) => {
+    const link = (source: string) => `http://town.example/a.png?utm_source=${source}${features.length}`;
+    for (const [source, { archive }] of Object.entries({ own, peer }))
+      await archive.services.withdrawnPages.withdraw(
+        "town",
+        { address: link(source), reason: "a test", tellReaders: false },
+        "",
+      );
+    await using at = await reader({ features });
+    for (const view of ["memento", "town"]) {
+      const statusOf = async (source: string) => (await at.get(`/${view}/2010im_/${link(source)}`)).statusCode;
+      expect([await statusOf("feed"), await statusOf("own"), await statusOf("peer")]).toEqual([200, 404, 404]);
+    }
+  },
+);
+
 test("nothing is cached from a peer of an earlier version, which cannot report withdrawals", async () => {
   await using at = await reader({ features: [] });
   for (const _visit of [1, 2]) expect(await at.requestsFor(atPeer(IMAGES[0] ?? ""))).toBe(2);

@@ -281,6 +281,30 @@ describe.skipIf(!hasBrowser())("archived sites", { timeout: 60_000 }, () => {
     await tab.close();
   });
 
+  test("the toolbar makes way for a consent button, and returns", async () => {
+    await store({
+      "https://consent.example/": `<!doctype html><p style="height: 300vh"></p>
+        <div style="position: fixed; inset: auto 0 0; padding: 20px; text-align: right"><button onclick="this.parentNode.remove()">Agree</button></div>`,
+    });
+    const tab = await open("https://consent.example/");
+    await tab.locator("archive-toolbar").waitFor();
+    await tab.getByRole("button", { name: "Agree" }).click();
+    await tab.waitForFunction(`getComputedStyle(document.querySelector("archive-toolbar")).bottom === "8px"`);
+    await tab.close();
+  });
+
+  test("embeds see the original link of a post, and YouTube's player sees no media sources", async () => {
+    const url = "https://www.youtube.com/embed/a";
+    await store({ [url]: `<blockquote class="post"><a href="https://social.example/status/1">post</a></blockquote>` });
+    const tab = await open(url);
+    await textOf(tab, "blockquote", "post");
+    expect(await tab.evaluate("[document.links[0].href, typeof MediaSource]")).toEqual([
+      "https://social.example/status/1",
+      "undefined",
+    ]);
+    await tab.close();
+  });
+
   test("forms, varying URLs and range requests for files recorded in one part are served", async () => {
     const json = { "Content-Type": "application/json" };
     const exchange = (uri: string, body: string, answer: string, type = "application/json") => {

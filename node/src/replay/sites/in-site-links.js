@@ -32,6 +32,14 @@ const rewriteLink = (event) => {
 for (const type of ["pointerover", "focusin", "click", "auxclick", "contextmenu"])
   addEventListener(type, rewriteLink, true);
 
+// The code for embedding a post is a quotation with a class, from whose link a script reads what to show.
+replaceProperty(HTMLAnchorElement, "href", {
+  get: (address, link) =>
+    address === "" || address.startsWith(`${ownHost}/`) || link.closest("blockquote[class]") === null
+      ? address
+      : originalAddress(address),
+});
+
 // Downloads bypass the service worker, so the file is fetched and saved as a blob.
 /** @param {string | null} disposition */
 const nameIn = (disposition) => {

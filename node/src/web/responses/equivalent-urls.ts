@@ -41,21 +41,22 @@ export function withRules(url: string, use: CaptureUse): RuledUrl {
   return { url, parameters, rules: isForm ? [] : Object.values(URL_RULES).filter(applies) };
 }
 
-/**
- * Where the index may have equivalent URLs: how they begin, and a text that their keys contain.
- *
- * @returns `undefined` if no rule lets anything in the URL differ
- */
-export function rangeOfEquivalents({
-  url,
-  parameters,
-  rules,
-}: RuledUrl): { readonly prefix: string; readonly keyPart?: string } | undefined {
-  if (rules.some(({ width }) => width !== undefined)) return { prefix: stemOf(url, rules) };
+/** Where the index may have equivalent URLs. */
+export interface UrlRange {
+  readonly prefix: string;
+  /** A text that their keys contain. */
+  readonly keyPart?: string;
+  readonly hasBody: boolean;
+}
+
+/** @returns `undefined` if no rule lets anything in the URL differ */
+export function rangeOfEquivalents({ url, parameters, rules }: RuledUrl): UrlRange | undefined {
+  const hasBody = url.includes(`${METHOD}=`);
+  if (!hasBody && rules.some(({ width }) => width !== undefined)) return { prefix: stemOf(url, rules), hasBody };
   if (!parameters.some((one) => rules.some((rule) => concerns(rule, one, parameters)))) return undefined;
   const [name] = rules.flatMap(({ identifiedBy }) => identifiedBy?.required ?? []);
   const id = name && /^[\w-]{1,200}/.exec(valueIn(parameters, name) ?? "")?.[0];
-  return { prefix: `${pathOf(url)}?`, ...(id && { keyPart: `${name}=${id}` }) };
+  return { prefix: `${pathOf(url)}?`, hasBody, ...(id && { keyPart: `${name}=${id}` }) };
 }
 
 /**

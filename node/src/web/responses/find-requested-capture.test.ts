@@ -1,4 +1,5 @@
 /** Which capture a request gets, with rewritten addresses, on the host of a site, and by Memento. */
+import { brotliCompressSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type NodeClient, nodeClient } from "../../../../test/testkit/clients/node-client.ts";
 import {
@@ -20,10 +21,17 @@ const YEARS_LATER = "2026-01-01T00:00:00Z";
 const PAGE = '<img src="/retried.png"><img src="/broken.png"><img src="/unchanged.png"><img src="/orphan.png">';
 const LARGE_SCRIPT = `location.hostname;${" ".repeat(2 ** 20)}`;
 
+const WIX = "https://static.wixstatic.com/media/a1_b2~mv2.jpg";
+const SQUARESPACE = "https://static1.squarespace.com/static/1/t/2/";
+const FILM = "https://r1---sn-a.googlevideo.com/videoplayback?id=o-Ab";
+const PLAYER = "https://www.youtube.com/youtubei/v1/player?__wb_method=POST";
+
+const urlOf = (path: string) => (path.startsWith("https:") ? path : SITE + path);
+
 function record(path: string, body: string, status = 200, date = AT, fields = {}) {
   const type = /^(?:checked|static)/.test(path) ? "text/html" : "text/plain";
   return warcRecord({
-    uri: SITE + path,
+    uri: urlOf(path),
     date,
     fields,
     block: httpResponse({ status, headers: { "Content-Type": type }, body }),
@@ -32,6 +40,26 @@ function record(path: string, body: string, status = 200, date = AT, fields = {}
 
 const CUT = { "WARC-Truncated": "disconnect" };
 const RECORDS = [
+  record("topic?t=12&utm_source=feed", "topic 12 from the feed"),
+  record("mailed?utm_source=letter", "mailed"),
+  record("blocked?utm_source=letter", "blocked"),
+  record("embed/map?id=1&width=600&origin=https%3A%2F%2Fa.example&title=a%26b", "map"),
+  record("embed/route?origin=Ulm", "route"),
+  record("tyres?width=205", "tyres"),
+  record(`${WIX}/v1/fill/w_49,h_20,blur_2/a.jpg`, "49"),
+  record(`${WIX}/v1/fill/w_600,h_300/A%20b.jpg`, "600"),
+  record(`${WIX}/v1/fill/w_900,h_450/a.jpg`, "900"),
+  record(`${WIX}/v1/fill/w_990,h_495/a.jpg`, "failure", 500),
+  record(`${WIX}/v1/crop/x_1,y_0,w_5,h_5/fill/w_1000,h_1000/a.jpg`, "detail"),
+  record(`${SQUARESPACE}?format=750w`, "750"),
+  record(`${SQUARESPACE}other.jpg?format=300w`, "other"),
+  record(`${FILM}&itag=18&cpn=one`, "film"),
+  record(`${PLAYER}&videoId=aB&cpn=one`, "description"),
+  warcRecord({ uri: `${SITE}loop`, block: httpResponse({ status: 302, headers: { Location: "?utm_source=a" } }) }),
+  warcRecord({
+    uri: `${SITE}packed`,
+    block: httpResponse({ headers: { "Content-Encoding": "br" }, body: brotliCompressSync("unpacked") }),
+  }),
   record("cut", "whole page", 200, "2024-05-01T00:00:00Z"),
   record("cut", "who", 200, EARLIER, CUT),
   record("cut", "whol", 200, LATER, CUT),
@@ -96,7 +124,12 @@ let client: NodeClient;
 
 beforeAll(async () => {
   dir = await tempDir("requested-capture");
-  const config = configOf(dir.path, [{ name: "default", access: "Public", embargoSeconds: 0, exclude: [] }]);
+  const visibilityRules = ["blocked", "static.html?q=secret", "app.js?v=9"].map(
+    (path) => `exclude ${SITE}${path} exact`,
+  );
+  const config = configOf(dir.path, [
+    { name: "default", access: "Public", embargoSeconds: 0, exclude: [], visibilityRules },
+  ]);
   archive = await startedArchive(config);
   app = await localWebApp(archive, config, undefined, ({ untrusted }) => ({ untrusted: { ...untrusted, longPages } }));
   client = nodeClient(await app.listen({ host: "127.0.0.1", port: 0 }));
@@ -111,12 +144,12 @@ afterAll(async () => {
 
 const host = `${TIME}---town-example.localhost`;
 const atSite = (kind: string, path: string) =>
-  `/.archivestream/capture?${new URLSearchParams({ for: kind, url: SITE + path }).toString()}`;
+  `/.archivestream/capture?${new URLSearchParams({ for: kind, url: urlOf(path) }).toString()}`;
 
 /** `undefined` if no capture was sent. */
 const MODES: Readonly<Record<string, (kind: string, path: string) => Promise<string | undefined>>> = {
   rewriting: async (kind, path) => {
-    const { headers, text } = await client.call(`/default/${TIME}${kind === "page" ? "mp" : "oe"}_/${SITE}${path}`);
+    const { headers, text } = await client.call(`/default/${TIME}${kind === "page" ? "mp" : "oe"}_/${urlOf(path)}`);
     return headers["memento-datetime"] && text;
   },
   "site host": async (kind, path) => {
@@ -127,6 +160,30 @@ const MODES: Readonly<Record<string, (kind: string, path: string) => Promise<str
 
 describe.each(Object.entries(MODES))("%s", (_mode, get) => {
   test.each([
+    ["page", "topic?t=12&fbclid=1", "topic 12"],
+    ["page", "topic?t=12&utm_source=feed", "topic 12 from the feed"],
+    ["page", "topic?t=13&fbclid=1", undefined],
+    ["page", "watch?v=Ab&gclid=1", "video Ab"],
+    ["page", "mailed?utm_source=letter&fbclid=1", "mailed"],
+    ["page", "loop?utm_source=a", undefined],
+    ["page", "blocked?fbclid=1", undefined],
+    ["page", "static.html?q=secret", undefined],
+    ["page", "static.html?q=secret&fbclid=a", undefined],
+    ["part", "app.js?v=9", undefined],
+    ["page", "embed/map?id=1&width=375&origin=http%3A%2F%2Flocalhost&title=a%26b", "map"],
+    ["page", "embed/map?id=2&width=375&origin=http%3A%2F%2Flocalhost&title=a%26b", undefined],
+    ["page", "embed/route?origin=Bonn", undefined],
+    ["page", "tyres?width=195", undefined],
+    ["part", `${WIX}/v1/fill/w_100,h_50/a.jpg`, "600"],
+    ["part", `${WIX}/v1/fit/w_1000,h_500/a.webp`, "900"],
+    ["part", `${WIX}/v1/crop/x_1,y_0,w_5,h_5/fill/w_9,h_9/a.jpg`, "detail"],
+    ["part", `${WIX}/v1/crop/x_7,y_0,w_5,h_5/fill/w_9,h_9/a.jpg`, undefined],
+    ["part", `${SQUARESPACE}?format=300w`, "750"],
+    ["part", `${FILM}&itag=18&cpn=two`, "film"],
+    ["part", `${FILM}&itag=251&cpn=two`, undefined],
+    ["part", `${FILM}&itag=18&cpn=two&range=5-9`, undefined],
+    ["part", `${PLAYER}&videoId=aB&cpn=two&screenWidthPoints=1`, "description"],
+    ["part", `${PLAYER}&videoId=a&cpn=one`, undefined],
     ["page", "topic?t=13", undefined],
     ["part", "topic?t=13", undefined],
     ["page", "list.html?page=2", undefined],
@@ -176,6 +233,22 @@ test("the toolbar says that a page was captured without the query, which the pag
   const { text } = await client.call(`/default/${TIME}/${SITE}static.html?q=ferns`);
   expect(text).toContain("Captured without the query");
   expect(text).toContain(`mp_/${SITE}static.html?q=ferns"`);
+});
+
+test("readers are told of a page with another query, and of an image in another size", async () => {
+  const get = (path: string) => client.call(`/default/${TIME}${path}`);
+  expect((await get(`/${SITE}topic?t=12&fbclid=1`)).text).toContain("Captured with another query");
+  expect((await get(`/${SITE}topic?t=12`)).text).not.toContain("Captured with");
+  expect((await get(`im_/${WIX}/v1/fill/w_1,h_1/a.jpg`)).headers["archive-substitute"]).toBe("other-request");
+  expect((await get(`id_/${SITE}topic?t=12&fbclid=1`)).status).toBe(404);
+});
+
+test("Brotli is removed only for a browser that does not accept it", async () => {
+  const get = (accepted: string) =>
+    client.call(`/default/${TIME}xhr_/${SITE}packed`, { headers: { "accept-encoding": accepted } });
+  const { text, headers } = await get("gzip, deflate");
+  expect([text, headers["content-encoding"], headers["vary"]]).toEqual(["unpacked", undefined, "Accept-Encoding"]);
+  expect((await get("gzip, br")).headers["content-encoding"]).toBe("br");
 });
 
 test.each(["page", "part"])("a form that was not recorded gets no other response as a %s", async (kind) => {

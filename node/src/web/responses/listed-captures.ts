@@ -9,6 +9,8 @@ export interface ListedCapture {
   readonly url: string;
   readonly timestamp: string;
   readonly status?: string;
+  /** Set if the request was not a GET. */
+  readonly method?: string;
   readonly mime?: string;
   readonly digest?: string;
   /** Name of the peer that has it; absent if this archive has it. */

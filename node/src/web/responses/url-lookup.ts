@@ -10,6 +10,7 @@ import {
   plainUrl,
   type Recorded,
   rangeOfEquivalents,
+  type UrlRange,
   withRules,
 } from "./equivalent-urls.ts";
 import { allCaptures, type CaptureQuery, type CdxView, capturesOf } from "./listed-captures.ts";
@@ -95,27 +96,30 @@ async function readsQuery(view: CdxView, page: Recorded, signal: AbortSignal): P
 /** The captures of a range, as far as they may be compared. */
 async function* capturesIn(
   view: CdxView,
-  { prefix, keyPart }: NonNullable<ReturnType<typeof rangeOfEquivalents>>,
+  { prefix, keyPart, hasBody }: UrlRange,
   signal: AbortSignal,
 ): AsyncGenerator<Recorded, void> {
-  const path = prefix.replace(/\?$/, "");
-  const pathKey = surt(path);
   const listed = {
     // An image without a file name has a slash before its query, but its key has none.
     url: `${prefix.replace(/\/$/, "")}*`,
-    fields: "urlkey,url,timestamp,status",
+    // Only the key has the request body. But it has lost the case of values, and the escaping of `&` in them.
+    fields: `${hasBody ? "urlkey" : "url,method"},timestamp,status`,
     limit: MAX_CANDIDATES,
     ...(keyPart && { filter: `urlkey:${keyPart}` }),
   };
   let characters = 0;
   for await (const part of capturesOf(view, listed, signal)) {
-    for (const { urlkey = "", url, timestamp, status } of part) {
-      characters += urlkey.length + url.length + path.length;
+    for (const { urlkey, url, method = "GET", timestamp, status } of part) {
+      const recorded = urlkey ?? url;
+      characters += recorded.length + prefix.length;
       if (characters > MAX_TOTAL_CHARS) return;
-      const [restOfPath] = urlkey.slice(pathKey.length).split("?", 1);
-      // Only the key has the request body. But it has lost the case of values, and the escaping of `&` in them.
-      const [query = ""] = /\?[^#]*/.exec(urlkey.includes("__wb_method=") ? urlkey : url) ?? [];
-      yield { url: `${path}${restOfPath}${query}`, timestamp, isError: Number(status) >= 400 };
+      if (method === "GET") yield { url: spelledWith(prefix, recorded), timestamp, isError: Number(status) >= 400 };
     }
   }
+}
+
+/** A recorded URL or key, beginning with the prefix under which it was listed. */
+function spelledWith(prefix: string, recorded: string): string {
+  const [, path = "", query = ""] = /^([^?#]*)([^#]*)/.exec(recorded) ?? [];
+  return prefix.endsWith("?") ? prefix + query.slice(1) : prefix + surt(path).slice(surt(prefix).length) + query;
 }
