@@ -252,9 +252,8 @@ export class PageVisit {
     const { recorder, gate, signal } = this.#parts;
     for (const other of context.pages()) if (other !== page) await other.close();
     if (gate.cause === "page") return;
+    // The exploration has restored the tab's `sessionStorage`. A new tab would cost as much as a page.
     await this.#removeTraces();
-    // It has the page's `sessionStorage`.
-    await page.close();
     // Requests may outlive their page.
     await delay(TIMES_MS.rendering, undefined, { signal });
     await recorder.waitForIdle(TIMES_MS.rendering, TIMES_MS.quiet, signal);
