@@ -34,7 +34,7 @@ export async function showOmissions(
     rows.length === 0 && causes.length > 0
       ? "no page is incomplete"
       : tableOf(rows, columnsOf("page", "kind", "detail"));
-  return show(pages, [table, ...causes].join("\n\n"));
+  return show(pages, `${[table.trimEnd(), ...causes].join("\n\n")}\n`);
 }
 
 function causeText({ host, kind, isLoss, pages, names, moreNames }: NonNullable<Part["causes"]>[number]): string {

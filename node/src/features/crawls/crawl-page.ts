@@ -166,12 +166,14 @@ function summary({ report }: CrawlStatus, causes: readonly OmissionCause[], lang
 
 function causesBySite(causes: readonly OmissionCause[], language: Language): Html | undefined {
   const { crawl: t, omissions } = CRAWL_TEXTS[language];
-  const item = ({ kind, isLoss, pages, example, names, moreNames }: OmissionCause) => {
+  const item = ({ host, kind, isLoss, pages, example, names, moreNames }: OmissionCause) => {
     const facts = dotted([t.example(example), ...(isLoss ? [] : [t.withoutLoss])]);
     const all = html`<span class="facts">${inEnglish([...names, ...(moreNames ? ["…"] : [])].join(", "))}</span>`;
     const folded =
-      names.length > MAX_OPEN_NAMES ? html`<details><summary>${t.names(names.length)}</summary>${all}</details>` : all;
-    return html`<li>${omissions[kind]}: ${FORMATS[language].number(pages)}<span class="facts">${facts}</span>${names.length > 0 ? folded : undefined}</li>`;
+      names.length > MAX_OPEN_NAMES
+        ? html`<details id="${host}-${kind}"><summary>${t.names(names.length)}</summary>${all}</details>`
+        : all;
+    return html`<li>${omissions[kind]}: ${t.affected(pages)}<span class="facts">${facts}</span>${names.length > 0 ? folded : undefined}</li>`;
   };
   const sites = [...Map.groupBy(causes, ({ host }) => host)].map(
     ([host, own]) => html`<h3>${host}</h3><ul class="plain">${own.map(item)}</ul>`,

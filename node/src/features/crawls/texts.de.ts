@@ -298,6 +298,7 @@ export const de: typeof en = {
     all: "Alle Crawls",
     summary: "Übersicht der Probleme",
     leftOut: "Was ausgelassen wurde",
+    affected: (urls) => `${number(urls)} ${urls === 1 ? "URL" : "URLs"}`,
     withoutLoss: "zählt nicht als unvollständig",
     names: (count) => `${number(count)} Bedienelemente oder Anfragen`,
     example: (url) => `Beispiel: ${url}`,

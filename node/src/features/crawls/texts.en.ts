@@ -304,6 +304,7 @@ export const en = {
     all: "All crawls",
     summary: "Summary of problems",
     leftOut: "What was left out",
+    affected: (urls: number) => `${number(urls)} ${urls === 1 ? "URL" : "URLs"}`,
     withoutLoss: "not counted as incomplete",
     names: (count: number) => `${number(count)} controls or requests`,
     example: (url: string) => `Example: ${url}`,

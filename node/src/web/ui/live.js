@@ -27,6 +27,7 @@
     const page = new DOMParser().parseFromString(await answer.text(), "text/html");
     const current = page.getElementById("live");
     if (current === null) continue;
+    for (const { id } of live().querySelectorAll("details[open]")) page.getElementById(id)?.setAttribute("open", "");
     update(live(), current);
     // Screen readers announce changes to it.
     const status = /** @type {HTMLElement} */ (document.getElementById("status"));
