@@ -161,8 +161,9 @@ function headersInBrowser(
   { userAgent, contact }: Settings,
   headers: Readonly<Record<string, string>>,
 ): Readonly<Record<string, string>> {
-  const name = userAgent ?? `${headers["user-agent"] ?? ""} ${CRAWLER_AGENT}`.trimStart();
-  return { ...headers, "user-agent": withContact(name, contact), ...senderOf(contact) };
+  const name = userAgent ?? headers["user-agent"]?.concat(" ", CRAWLER_AGENT);
+  const agent = name === undefined ? {} : { "user-agent": withContact(name, contact) };
+  return { ...headers, ...agent, ...senderOf(contact) };
 }
 
 const senderOf = (contact = ""): Readonly<Record<string, string>> =>
