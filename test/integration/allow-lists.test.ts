@@ -5,7 +5,7 @@
  */
 import { type FederationPeer, LABELS } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
-import { ADMIN_PATHS, type FederationDocument } from "@archivestream/node/contract";
+import { ADMIN_PATHS, type AdminPeers, type FederationDocument } from "@archivestream/node/contract";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { serviceUrl } from "../../operator/src/cluster/peer-address.ts";
 import { discoveredName } from "../../operator/src/model/generated-names.ts";
@@ -46,7 +46,7 @@ beforeAll(async () => {
   operator = await world.startOperator();
   reportHealthy(operator.standIn);
   // Every pod reports it, whether or not its archive lists it.
-  const outside = {
+  const outside: AdminPeers["peers"][number] = {
     ...{ nodeID: OUTSIDE, name: "City", state: "dead", trust: "proven" },
     failure: { reason: "AddressForbidden", message: "198.18.7.7 is not public" },
     advertised: { capabilities: [], endpoints: [PRIVATE_ADDRESS] },
