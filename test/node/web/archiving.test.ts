@@ -73,7 +73,7 @@ describe.skipIf(!hasBrowser())("in Chromium", () => {
 
   test("the progress of a crawl is shown while its button has the focus", async () => {
     await page.goto(`${node.webUrl}/save/${new URL("/series/1", live).href}`);
-    await page.getByLabel("Scope").selectOption("Host");
+    await page.getByLabel("Scope", { exact: true }).selectOption("Host");
     await page.getByLabel("private network").check();
     await page.getByRole("button", { name: "Archive", exact: true }).click();
     const stop = page.getByRole("button", { name: "Stop" });
