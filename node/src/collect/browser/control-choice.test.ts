@@ -172,7 +172,14 @@ test.each([
 });
 
 test("the entry of a navigation that links to its own page is tried on one page only", () => {
-  const entry = (label: string) => ({ ...CONTROL, key: label, label, isPlain: true, isOfSite: true });
+  const entry = (label: string) => ({
+    ...CONTROL,
+    role: "button" as const,
+    key: label,
+    label,
+    isPlain: true,
+    isOfSite: true,
+  });
   const tried = new TriedControls();
   tried.record("", entry("Ferns"), { isUseful: false, isRepeated: false });
   expect(tried.verdictOf("", entry("Mosses"))).toBe("done");
