@@ -131,6 +131,8 @@ export const FeaturesSchema = Type.Object({
   /** 0: the whole query matches. 1: all plain words but one. 2: any. */
   level: Type.Union([Type.Literal(0), Type.Literal(1), Type.Literal(2)]),
   impacts: Type.Array(Type.Integer({ minimum: 0, maximum: 255 }), { maxItems: SEARCH_LIMITS.units }),
+  /** `resource` or `error`. Absent or unknown: a page or document. */
+  class: Type.Optional(Type.String({ maxLength: 32 })),
   depth: Type.Integer({ minimum: 0, maximum: 255 }),
   simhash: Type.String({ pattern: "^[0-9a-f]{16}$" }),
   /** Absent together with `title` for hits far from the best. */

@@ -229,13 +229,21 @@ function yearsOf({ years }: Candidate): Pick<OtherHitMessage, "years"> {
   return years === undefined || years.length > SEARCH_LIMITS.facetValues ? {} : { years: [...years] };
 }
 
-function featuresOf({ level, impacts, depth, simhash, positionFeatures }: Candidate): FeaturesMessage {
+function featuresOf({
+  level,
+  impacts,
+  class: textClass,
+  depth,
+  simhash,
+  positionFeatures,
+}: Candidate): FeaturesMessage {
   const features: FeaturesMessage = {
     level,
     impacts: [...impacts],
     depth,
     simhash: hexOf(simhash[0]) + hexOf(simhash[1]),
   };
+  if (textClass !== "page") features.class = textClass;
   if (positionFeatures === undefined) return features;
   features.proximity = positionFeatures.proximity;
   features.title = { units: [...positionFeatures.title.units], length: positionFeatures.title.length };

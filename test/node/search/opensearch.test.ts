@@ -3,6 +3,7 @@
  *
  * @module-tag system
  */
+
 import { randomBytes } from "node:crypto";
 import { afterAll, beforeAll, describe, test } from "vitest";
 import { fullTextDatesCompliance } from "../../compliance/full-text-dates.ts";
@@ -10,6 +11,7 @@ import { fullTextIndexCompliance, type Rules } from "../../compliance/full-text-
 import { fullTextOperatorsCompliance } from "../../compliance/full-text-operators.ts";
 import { temporaryFullTextArchive } from "../../testkit/search/full-text-archive.ts";
 import { hasOpenSearch, type OpenSearchServer, startOpenSearch } from "../../testkit/servers/opensearch-server.ts";
+import { upgradeClasses } from "./class-upgrade.ts";
 import { failureCases } from "./opensearch/failures.ts";
 import { migrationCases } from "./opensearch/migration.ts";
 import { reusedArchive } from "./opensearch/reused-archive.ts";
@@ -45,6 +47,8 @@ for (const major of VERSIONS) {
     describe("long scenarios", { tags: "full" }, () => {
       migrationCases(openSearch);
       sharingCases(openSearch);
+      test("after an upgrade, pages rank first and notes are no hits", () =>
+        upgradeClasses({ ...openSearch.newIndex(), embeddedIndex: "Delete" }));
       test("after an upgrade, stored captures get their new text", () =>
         upgradeTexts({ ...openSearch.newIndex(), embeddedIndex: "Delete" }));
     });

@@ -3,6 +3,7 @@
  *
  * @module-tag system
  */
+
 import { hash, randomBytes } from "node:crypto";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
@@ -14,6 +15,7 @@ import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/a
 import { officeFile, pdfFile } from "../../testkit/samples/document-builder.ts";
 import { officeSample } from "../../testkit/samples/office-samples.ts";
 import { gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
+import { expectPagesFirst, MIXED_RECORDS, upgradeClasses } from "./class-upgrade.ts";
 import { upgradeTexts } from "./text-upgrade.ts";
 
 const MIB = 1024 ** 2;
@@ -186,3 +188,10 @@ Content-Type: text/html; charset=utf-8\r\nContent-Transfer-Encoding: quoted-prin
 });
 
 test("after an upgrade, stored captures get their new text", { tags: "full" }, () => upgradeTexts(undefined));
+
+test("pages rank first, then resources, then errors, and notes are no hits", async () => {
+  await store(MIXED_RECORDS);
+  await expectPagesFirst(archive);
+});
+
+test("after an upgrade, pages rank first and notes are no hits", () => upgradeClasses(undefined));

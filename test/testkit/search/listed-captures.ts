@@ -12,6 +12,7 @@ export interface ListedCapture {
   readonly digest: string;
   readonly mime?: string;
   readonly contentType?: string;
+  readonly status?: number;
   readonly revisit?: boolean;
   /** The URL that a revisit refers to. */
   readonly refersTo?: string;
@@ -68,6 +69,7 @@ function toCapture(listed: ListedCapture): SourceCapture {
     timestamp: listed.timestamp,
     digest: listed.digest,
     mime: listed.mime ?? "text/html",
+    status: listed.status,
     revisit: listed.revisit ?? false,
     isShownText: listed.isShownText ?? false,
     refersTo: listed.refersTo === undefined ? undefined : listedKey(listed.refersTo),

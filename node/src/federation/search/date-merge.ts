@@ -1,7 +1,7 @@
 /** Merges the hits of several indexes into one list by date, in which a page appears once. Pure. */
 import type { DateOrder } from "../../protocol/search-messages.ts";
 import { byDate, type Dated } from "../../search/query/date-order.ts";
-import { roughScore, weightsOf } from "../../search/query/ranking.ts";
+import { hitScore, weightsOf } from "../../search/query/ranking.ts";
 import { countPages, hasMoreMatches } from "./counts.ts";
 import { keyOf, type Leaf, type LeafHit } from "./leaf-response.ts";
 import {
@@ -101,7 +101,7 @@ function pageOf(same: readonly DatedHit[], weights: Float64Array): MergedPage | 
     urlkey,
     digest,
     host,
-    score: roughScore(features?.impacts ?? [], weights),
+    score: hitScore(features, weights),
     simhash: features === undefined ? [0, 0] : parseSimhash(features.simhash),
     shown: shown && { ...shown, captures: captures.reduce(joinCaptures) },
     sources: [...new Set(same.map(({ nodeId }) => nodeId))].sort(),

@@ -3,7 +3,7 @@
  * of hits, and merging them all would take a large part of the time limit. Pure.
  */
 import type { Level } from "../../search/query/index-query.ts";
-import { roughScore } from "../../search/query/ranking.ts";
+import { hitScore } from "../../search/query/ranking.ts";
 import type { Leaf, LeafHit } from "./leaf-response.ts";
 
 export interface LeadingOptions {
@@ -27,7 +27,7 @@ export function leadingHits(leaves: readonly Leaf[], options: LeadingOptions): r
   const hits = Array.of<LeafHit>().concat(...leaves.filter(isTrusted).map((leaf) => leaf.hits));
   if (hits.length < MIN_HITS_PER_PAGE * pages) return leaves;
   const scores = new Float64Array(hits.length);
-  for (let at = 0; at < hits.length; at += 1) scores[at] = roughScore(hits[at]?.features?.impacts ?? [], weights);
+  for (let at = 0; at < hits.length; at += 1) scores[at] = hitScore(hits[at]?.features, weights);
   const cutoff = cutoffOf(hits, scores, pages);
   if (cutoff === undefined) return leaves;
 

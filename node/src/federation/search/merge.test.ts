@@ -178,3 +178,17 @@ test("hits that cannot be scored come last, in their own order, and only add a s
   ]);
   expect(totalIsLowerBound).toBe(true);
 });
+
+test("pages rank before the resources and errors of other archives, also if an earlier version has a copy", () => {
+  const hit = (name: string, impact: number, textClass?: string): LeafHit => {
+    const plain = hitOf({ name, host: "one.example", impacts: [impact, impact], level: 0 });
+    return { ...plain, features: plain.features && { ...plain.features, ...(textClass && { class: textClass }) } };
+  };
+  const earlier = leafOf("a", [], [hit("icon", 240), hit("page", 100)]);
+  const current = leafOf(
+    "b",
+    [],
+    [hit("gone", 250, "error"), hit("icon", 240, "resource"), hit("new", 90, "constructor")],
+  );
+  expect(urls([earlier, current]).map((url) => url.split("/").at(-1))).toEqual(["page", "new", "icon", "gone"]);
+});

@@ -9,11 +9,12 @@ import type { FeaturesMessage, StatsMessage } from "../../protocol/search-messag
 import { tieBreakerOf } from "../../search/index/tie-breaker.ts";
 import type { Level } from "../../search/query/index-query.ts";
 import {
+  classFactor,
   compareKeys,
+  hitScore,
   MAX_BOOST,
   RESCORED_HITS,
   rankHits,
-  roughScore,
   type Statistics,
   WINDOW,
   weightsOf,
@@ -213,7 +214,9 @@ function joined(a: Copy, b: Copy, untrusted: ReadonlySet<string>): Copy {
   return { urlkey, digest, host, shown: joinShown(a.shown, b.shown), features, sources, tie };
 }
 
-function joinFeatures(a: FeaturesMessage, b: FeaturesMessage): FeaturesMessage {
+function joinFeatures(first: FeaturesMessage, b: FeaturesMessage): FeaturesMessage {
+  // Earlier versions send no class.
+  const a = first.class === undefined && b.class !== undefined ? { ...first, class: b.class } : first;
   const { proximity = b.proximity, title = b.title } = a;
   const level = Math.min(a.level, b.level) as Level;
   if (level === a.level && proximity === a.proximity && title === a.title) return a;
@@ -246,6 +249,7 @@ function chooseLevel(copies: readonly Copy[]): Level {
 function rank(copies: readonly Copy[], statistics: Statistics) {
   return rankHits(copies, statistics, {
     impacts: ({ features }) => features.impacts,
+    factor: ({ features }) => classFactor(features.class),
     depth: ({ features }) => features.depth,
     tie: ({ tie }) => tie,
     key: (hit) => hit,
@@ -414,7 +418,7 @@ function isExact(ranking: MergedRanking, shown: number): boolean {
 /** Upper bound for the scores that are not known exactly; 0 when all scores are known. */
 function maxUnknownScore({ leaves, hits, level, statistics }: MergedRanking): number {
   const weights = weightsOf(statistics);
-  const rough = hits.map((hit) => ({ hit, score: roughScore(hit.features.impacts, weights) }));
+  const rough = hits.map((hit) => ({ hit, score: hitScore(hit.features, weights) }));
   // In the order in which archives examine their hits, because many have the same score.
   const best = rough
     .toSorted((a, b) => b.score - a.score || a.hit.tie - b.hit.tie || compareKeys(a.hit, b.hit))

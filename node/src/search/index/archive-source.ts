@@ -11,6 +11,7 @@ import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { indexRowOf, indexTextOf, isIndexRecord } from "../../archive/captures/index-records.ts";
+import { contentStatus, isNote } from "../../archive/captures/record-class.ts";
 import { surt } from "../../archive/captures/surt.ts";
 import type { CatalogReads } from "../../archive/catalog/calls.ts";
 import { catalogQueries } from "../../archive/catalog/queries.ts";
@@ -27,6 +28,7 @@ import type { ArchiveRecord, RecordPlace } from "../../archive/warc/record.ts";
 import { readArchive, readRecordAt } from "../../archive/warc/record-reader.ts";
 import { fieldOf } from "../../contract/header-field.ts";
 import { holdsResults } from "../../contract/site-search.ts";
+import { epochSecondsOf, timestampOf } from "../../contract/timestamp.ts";
 import { isMedia, isSearchable, PAGE_URL, RENDERED_TEXT_URL } from "./capture-body.ts";
 import { OriginalFiles } from "./original-files.ts";
 import type {
@@ -67,6 +69,7 @@ export function openIndexSource(options: unknown): IndexSource {
     withdrawnAfter: async (sequence, limit) => queries.withdrawnAfter({ sequence, limit }),
     captures: (blob, signal, wanted) =>
       wanted === undefined ? capturesOf(parts, blob, signal) : capturesAt(parts, blob, wanted, signal),
+    recordsAt: (...wanted) => recordsAt(queries, ...wanted),
     release: () => originals.close(),
     close: async () => {
       await files[Symbol.asyncDispose]();
@@ -126,16 +129,33 @@ function isPassedOver(row: StoredCapture): boolean {
 async function* capturesAt(
   { queries, originals, spoolFolder }: CaptureParts,
   { collection, hash }: SourceBlob,
-  { urlkey, timestamp }: CaptureKey,
+  wanted: CaptureKey,
   signal: AbortSignal,
 ): AsyncGenerator<SourceCapture, void> {
-  const range = { keyFrom: urlkey, keyTo: undefined, timeFrom: timestamp, timeTo: timestamp, descending: false };
-  const { captures } = queries.scan({ collection, range, after: undefined, limit: ROWS_PER_CALL });
+  const captures = recordsAt(queries, collection, wanted, 0).filter((one) => !isNote(one));
   for (const row of captures.filter((one) => one.hash === hash || one.original === hash)) {
     const source = await originals.open(row.hash);
     await using opened = await readRecordAt(endingWith(source, row.place), row.place, signal);
     yield sourceCapture(row, opened.record, spoolFolder);
   }
+}
+
+function recordsAt(
+  queries: Pick<CatalogReads, "scan">,
+  collection: string,
+  { urlkey, timestamp }: CaptureKey,
+  withinSeconds: number,
+): readonly StoredCapture[] {
+  const [timeFrom, timeTo] = [shifted(timestamp, -withinSeconds), shifted(timestamp, withinSeconds)];
+  const range = { keyFrom: urlkey, keyTo: undefined, timeFrom, timeTo, descending: false };
+  return queries.scan({ collection, range, after: undefined, limit: ROWS_PER_CALL }).captures;
+}
+
+/** A timestamp that is not a date stays as it is. */
+function shifted(timestamp: string, seconds: number): string {
+  if (seconds === 0) return timestamp;
+  const time = new Date((epochSecondsOf(timestamp) + seconds) * 1_000);
+  return Number.isNaN(time.getTime()) ? timestamp : timestampOf(time);
 }
 
 function* rowsOf(queries: Pick<CatalogReads, "blobCaptures">, sequence: number): Generator<StoredCapture, undefined> {
@@ -176,12 +196,14 @@ function listedCapture(row: StoredCapture): SourceCapture {
     mime: row.mime === "-" ? "" : row.mime.toLowerCase(),
     digest: digestKey(row.digest),
     revisit: row.type === "revisit",
+    status: contentStatus(row),
+    isNote: isNote(row),
     payload: async () => ({ contentType: undefined, body: new Uint8Array() }),
   };
 }
 
 function sourceCapture(row: StoredCapture, record: ArchiveRecord, spoolFolder: string): SourceCapture {
-  const { urlkey, url, timestamp, mime, digest, revisit } = listedCapture(row);
+  const { urlkey, url, timestamp, mime, digest, revisit, status, isNote } = listedCapture(row);
   return {
     urlkey,
     url,
@@ -189,6 +211,8 @@ function sourceCapture(row: StoredCapture, record: ArchiveRecord, spoolFolder: s
     mime,
     digest,
     revisit,
+    status,
+    isNote,
     identifiedMime: fieldOf(record.headers, "warc-identified-payload-type")?.split(";", 1)[0]?.trim().toLowerCase(),
     refersTo: row.type === "revisit" && row.digest !== "-" ? targetOf(record) : undefined,
     extracted: isIndexRecord(record) ? () => extractedText(record) : undefined,

@@ -28,9 +28,14 @@ const statements = (database: DatabaseSync) => ({
      FROM sightings WHERE page = ? GROUP BY doc`,
   ),
   doc: database.prepare("SELECT blob, length FROM docs WHERE id = ?"),
-  keepDoc: database.prepare("UPDATE docs SET first = :first, last = :last, blob = :blob, rev = :rev WHERE id = :doc"),
+  keepDoc: database.prepare(
+    "UPDATE docs SET first = :first, last = :last, blob = :blob, rev = :rev, status = NULL WHERE id = :doc",
+  ),
   addToBlob: database.prepare(
     "UPDATE blob_stats SET docs = docs + 1, total_len = total_len + :length WHERE blob = :blob",
+  ),
+  takeFromBlob: database.prepare(
+    "UPDATE blob_stats SET docs = docs - 1, total_len = total_len - d.length FROM docs d WHERE d.id = ? AND blob_stats.blob = d.blob",
   ),
   revisitsWait: database.prepare(
     `INSERT OR IGNORE INTO waiting(collection, urlkey, digest, timestamp, blob)
@@ -90,6 +95,14 @@ export class BlobRemoval {
 
   /** Removes a document with a borrowed text. Its revisits wait again. */
   dropBorrower({ page, doc }: { readonly page: number; readonly doc: number }): void {
+    this.#drop(page, doc);
+    this.#sql.dropEmptyPage.run(page);
+  }
+
+  /** Removes a crawler's note that an earlier program indexed. */
+  dropNote({ page, doc }: { readonly page: number; readonly doc: number }): void {
+    this.#sql.takeFromBlob.run(doc);
+    this.#sql.dropRevisits.run(page, doc);
     this.#drop(page, doc);
     this.#sql.dropEmptyPage.run(page);
   }

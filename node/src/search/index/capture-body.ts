@@ -21,7 +21,8 @@ const NEVER_PAGES =
   /^(text\/(css|javascript)|application\/(javascript|x-javascript|octet-stream)|font\/|application\/font)/;
 
 /** Whether a capture belongs in the index. */
-export function isSearchable(capture: Pick<SourceCapture, "mime" | "revisit">): boolean {
+export function isSearchable(capture: Pick<SourceCapture, "mime" | "revisit" | "isNote">): boolean {
+  if (capture.isNote === true) return false;
   return capture.revisit || isUntyped(capture.mime) || !NEVER_PAGES.test(capture.mime);
 }
 

@@ -22,7 +22,7 @@ const statements = (database: DatabaseSync) => ({
   lastBegun: database.prepare("SELECT coalesce(max(blob), 0) AS blob FROM blob_stats"),
   lastDoc: database.prepare("SELECT coalesce(max(id), 0) AS doc FROM docs"),
   former: database.prepare(
-    `SELECT length, title_words, first, last, blob, reason, coalesce(retries, 0) AS retries, coalesce(arrival, id) AS arrival
+    `SELECT length, title_words, first, last, blob, status, reason, coalesce(retries, 0) AS retries, coalesce(arrival, id) AS arrival
      FROM docs LEFT JOIN omissions o ON o.doc = id LEFT JOIN arrivals a ON a.doc = id WHERE id = ?`,
   ),
   borrowed: database.prepare(
@@ -156,7 +156,8 @@ export class DocumentRenewal {
     this.#sql.drop.run(doc);
     this.#sql.dropText.run(doc * PASSAGE_IDS, PASSAGE_IDS);
     this.#sql.noteRemoved.run(this.#nextRev(), doc);
-    const location = { page, urlkey, blob, digest, timestamp: first, rev: this.#nextRev() };
+    const status = former["status"] === null ? undefined : Number(former["status"]);
+    const location = { page, urlkey, blob, digest, status, timestamp: first, rev: this.#nextRev() };
     const added = this.#documents.add(location, document, Number(former["retries"]));
     this.#sql.keepArrival.run(added.doc, Number(former["arrival"]));
     this.#sql.keepTimes.run({ first, last, doc: added.doc });

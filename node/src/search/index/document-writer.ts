@@ -1,4 +1,5 @@
 /** Writes a document inside the writer's transaction: its row to the database, its words and text to a text store. */
+
 import type { DatabaseSync } from "node:sqlite";
 import { BatchPostings } from "./batch-postings.ts";
 import { ByteReader } from "./byte-reader.ts";
@@ -6,6 +7,7 @@ import { Omissions } from "./omissions.ts";
 import { type ContentEncoder, embeddedContent, type PackedDocument } from "./packed-document.ts";
 import { PASSAGE_IDS } from "./passages.ts";
 import type { SegmentWriter } from "./segments.ts";
+import { textClassOf } from "./text-class.ts";
 import { tieBreakerOf } from "./tie-breaker.ts";
 
 /** Where a document belongs. */
@@ -18,14 +20,16 @@ export interface DocumentLocation {
   /** 14 digits as a number. */
   readonly timestamp: number;
   readonly rev: number;
+  /** `undefined`: it has to be looked up. */
+  readonly status: number | undefined;
 }
 
 /** Positional parameters bind faster. `OR FAIL` saves the statement journal: after an error, the batch is rolled back. */
 const statements = (database: DatabaseSync) => ({
   addDoc: database.prepare(
     `INSERT OR FAIL INTO docs(page, digest, url, host, mime, language, title, title_words, length, depth, first, last, simhash_a,
-       simhash_b, tie, blob, rev, main_words)
-     VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
+       simhash_b, tie, blob, rev, main_words, status, class)
+     VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
   ),
 });
 
@@ -50,7 +54,7 @@ export class DocumentWriter {
     retries = 0,
   ): { readonly doc: number; readonly length: number } {
     const { titleWords, bodyWords } = document;
-    const { page, digest, timestamp, blob, rev } = location;
+    const { page, digest, timestamp, blob, rev, status } = location;
     const length = titleWords + bodyWords;
     const [simhashA, simhashB] = document.simhash;
     const { lastInsertRowid } = this.#sql.addDoc.run(
@@ -72,6 +76,8 @@ export class DocumentWriter {
       blob,
       rev,
       document.mainWords ?? null,
+      status ?? null,
+      textClassOf(document, status),
     );
     const doc = Number(lastInsertRowid);
     this.#texts.add(doc, document);

@@ -3,6 +3,7 @@
  * keeps batches small, so that commits are frequent.
  */
 
+import { fileName } from "../text/file-name.ts";
 import { addedByScripts, type OwnText } from "../text/rendered-text.ts";
 import { isSearchable } from "./capture-body.ts";
 import { beginText, type TextDeps } from "./capture-text.ts";
@@ -30,9 +31,9 @@ export async function beginReadEntry(
   deps: BatchDeps,
   signal: AbortSignal,
 ): Promise<BegunEntry<WritableEntry>> {
-  const { urlkey, timestamp, digest } = capture;
+  const { urlkey, timestamp, digest, status } = capture;
   if (job !== undefined && !deps.holds(blob.collection, urlkey, digest)) {
-    return { entry: { urlkey, timestamp, digest, bringsText: true, document: await job(signal) } };
+    return { entry: { urlkey, timestamp, digest, status, bringsText: true, document: await job(signal) } };
   }
   const begun = await beginEntry(capture, blob, deps);
   if (begun.later === undefined) await long?.[Symbol.asyncDispose]();
@@ -42,7 +43,7 @@ export async function beginReadEntry(
 /** Starts to turn a capture into an entry. Its bytes have been read when this resolves. */
 async function beginEntry(capture: SourceCapture, blob: SourceBlob, deps: BatchDeps): Promise<BegunEntry> {
   if (!isSearchable(capture)) return { entry: undefined };
-  const { url, urlkey, timestamp, digest } = capture;
+  const { url, urlkey, timestamp, digest, status } = capture;
   if (capture.revisit || deps.holds(blob.collection, urlkey, digest)) {
     const { revisit, refersTo } = capture;
     const other = revisit && refersTo !== undefined && refersTo !== urlkey && { url, target: refersTo };
@@ -50,6 +51,7 @@ async function beginEntry(capture: SourceCapture, blob: SourceBlob, deps: BatchD
       urlkey,
       timestamp,
       digest,
+      status,
       bringsText: !revisit,
       isShownText: !revisit && capture.isShownText === true,
     };
@@ -57,7 +59,7 @@ async function beginEntry(capture: SourceCapture, blob: SourceBlob, deps: BatchD
   }
   const entryOf = ({ mime, text }: TypedText): BatchEntry => {
     const document = makeDocument({ ...capture, mime }, text);
-    return { urlkey, timestamp, digest, bringsText: true, document };
+    return { urlkey, timestamp, digest, status, bringsText: true, document };
   };
   const begun = await beginText(capture, deps);
   if (begun.later !== undefined) return { later: begun.later.then(entryOf), bytes: begun.bytes };
@@ -78,7 +80,7 @@ async function renderedEntry(
 ): Promise<BatchEntry | undefined> {
   const { urlkey, timestamp, digest } = capture;
   const own = await deps.ownText(blob.collection, capture);
-  const isTitled = mime === "text/html";
+  const isTitled = mime === "text/html" && text.title !== fileName(capture.url);
   const added = addedByScripts(isTitled || own === undefined ? text : { ...text, title: own.title }, own);
   return (
     added && { urlkey, timestamp, digest, bringsText: true, isShownText: true, document: makeDocument(capture, added) }

@@ -3,10 +3,12 @@
  * in one transaction, which may have the pages of many blobs. So they agree after a crash, and indexing resumes where
  * it stopped.
  */
+
 import type { DatabaseSync } from "node:sqlite";
 import { BlobRemoval } from "./blob-removal.ts";
 import { BorrowedTexts, type DueRevisit, type ResolvedRevisit } from "./borrowed-texts.ts";
 import type { IndexDocument } from "./document.ts";
+import { DocumentClasses } from "./document-classes.ts";
 import { DocumentRenewal } from "./document-renewal.ts";
 import { DocumentWriter, embeddedTexts, type TextStore } from "./document-writer.ts";
 import { KnownTexts } from "./known-texts.ts";
@@ -15,7 +17,7 @@ import { type PackedDocument, packDocument } from "./packed-document.ts";
 import { RENDERED_TEXT } from "./schema.ts";
 import { SegmentWriter } from "./segments.ts";
 import { SkippedBlobs } from "./skipped-blobs.ts";
-import type { SourceBlob, WithdrawnBlob } from "./source.ts";
+import type { RecordLookup, SourceBlob, WithdrawnBlob } from "./source.ts";
 
 /** A blob whose text is in the index. */
 export interface IndexedBlob {
@@ -38,6 +40,8 @@ export interface BatchEntry {
   readonly urlkey: string;
   readonly timestamp: string;
   readonly digest: string;
+  /** See `SourceCapture`. */
+  readonly status?: number | undefined;
   /** True when the payload is in this blob; false for a revisit. */
   readonly bringsText: boolean;
   /** See `SourceCapture`. Does not count as a capture of the page. */
@@ -56,6 +60,8 @@ export interface WritableEntry extends Omit<BatchEntry, "document"> {
 interface NewSighting {
   /** See the table `sightings`. */
   readonly text: number;
+  /** If it is lower than that of the document, the document is classified again. */
+  readonly status: number;
   readonly page: number;
   readonly doc: number;
   readonly timestamp: number;
@@ -71,7 +77,9 @@ const statements = (database: DatabaseSync) => ({
   // `OR FAIL` saves the statement journal: after an error, the batch is rolled back.
   addPage: database.prepare("INSERT OR FAIL INTO pages(collection, urlkey) VALUES (?, ?)"),
   doc: database.prepare("SELECT id, first, last FROM docs WHERE page = ? AND digest = ?"),
-  widenDoc: database.prepare("UPDATE docs SET first = min(first, ?1), last = max(last, ?1), rev = ?2 WHERE id = ?3"),
+  widenDoc: database.prepare(
+    "UPDATE docs SET first = min(first, ?1), last = max(last, ?1), rev = ?2, status = iif(status > ?4, NULL, status) WHERE id = ?3",
+  ),
   addSighting: database.prepare(
     `INSERT INTO sightings(page, timestamp, doc, blob, text) VALUES (?, ?, ?, ?, ?)
      ON CONFLICT DO UPDATE SET text = max(text, excluded.text)`,
@@ -147,6 +155,7 @@ export class IndexWriter {
   readonly #removal: BlobRemoval;
   readonly #renewal: DocumentRenewal;
   readonly #borrowed: BorrowedTexts;
+  readonly #classes: DocumentClasses;
   #rev: number;
   /** False until a revisit waits for its text. Most archives have none, and need not look for them. */
   #mayWait: boolean;
@@ -168,6 +177,7 @@ export class IndexWriter {
     };
     this.#borrowed = new BorrowedTexts(database);
     this.#removal = new BlobRemoval(database, { segments: this.#segments, borrowed: this.#borrowed, nextRev });
+    this.#classes = new DocumentClasses(database, this.#removal, nextRev);
     this.#renewal = new DocumentRenewal(database, this.#documents, nextRev);
     this.#renewal.begin();
     const isRenewable = (doc: number): boolean => this.#renewal.isRenewable(doc);
@@ -218,6 +228,17 @@ export class IndexWriter {
     this.#mayWait ||= borrowers.length > 0;
     for (const borrower of borrowers) this.#inBatch(() => this.#removal.dropBorrower(borrower));
     return borrowers.length > 0;
+  }
+
+  /**
+   * Classifies some documents whose status is unknown. The next {@link flush} commits that.
+   *
+   * @returns whether there were any
+   */
+  classify(recordsAt: RecordLookup): boolean {
+    const { isDue } = this.#classes;
+    if (isDue) this.#inBatch(() => this.#classes.step(recordsAt));
+    return isDue;
   }
 
   get omissions(): Pick<Omissions, "isWaiting" | "claim"> {
@@ -435,7 +456,9 @@ export class IndexWriter {
       return undefined;
     }
     const page = Number(known ?? this.#sql.addPage.run(blob.collection, urlkey).lastInsertRowid);
-    const location = { page, urlkey, blob: blob.sequence, digest, timestamp, rev: this.#rev };
+    // Rendered and borrowed texts come from another record than the response.
+    const status = bringsText && entry.isShownText !== true ? (entry.status ?? 200) : undefined;
+    const location = { page, urlkey, blob: blob.sequence, digest, status, timestamp, rev: this.#rev };
     const { doc, length } = this.#documents.add(location, this.#packed(document));
     this.#sql.addSighting.run(page, timestamp, doc, blob.sequence, textKindOf(entry));
     if (bringsText) this.#borrowed.notePayload(key, doc);
@@ -444,10 +467,10 @@ export class IndexWriter {
   }
 
   #addToDocument({ collection, sequence: blob }: SourceBlob, entry: WritableEntry, page: number, doc: number): void {
-    const { urlkey, digest, bringsText } = entry;
+    const { urlkey, digest, bringsText, status = 200 } = entry;
     const document = entry.document && this.#packed(entry.document);
     if (bringsText) this.#borrowed.notePayload({ collection, urlkey, digest }, doc);
-    this.#addSighting({ page, doc, timestamp: Number(entry.timestamp), blob, text: textKindOf(entry) });
+    this.#addSighting({ page, doc, timestamp: Number(entry.timestamp), blob, status, text: textKindOf(entry) });
     if (document !== undefined) this.#renewal.offer({ doc, page, urlkey, digest, document });
   }
 
@@ -455,9 +478,9 @@ export class IndexWriter {
     return "content" in document ? document : packDocument(document, this.#store.encode);
   }
 
-  #addSighting({ page, doc, timestamp, blob, text }: NewSighting): void {
+  #addSighting({ page, doc, timestamp, blob, text, status }: NewSighting): void {
     this.#sql.addSighting.run(page, timestamp, doc, blob, text);
-    this.#sql.widenDoc.run(timestamp, this.#rev, doc);
+    this.#sql.widenDoc.run(timestamp, this.#rev, doc, status);
   }
 
   /** Attaches the revisits that were waiting for this text. */
@@ -470,6 +493,7 @@ export class IndexWriter {
         timestamp: Number(row["timestamp"]),
         blob: Number(row["blob"]),
         text: 0,
+        status: 200,
       });
     }
     if (waiting.length > 0) this.#sql.stopWaiting.run(key);

@@ -3,6 +3,7 @@
  * kept by the same code as in the embedded index. New texts wait in an outbox, committed together with the indexer's position, until
  * OpenSearch has acknowledged them. Changes are exported in the order of their revisions, and sending one twice is harmless.
  */
+
 import { randomBytes } from "node:crypto";
 import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../../archive/storage/database.ts";
@@ -10,6 +11,7 @@ import type { TextStore } from "./document-writer.ts";
 import { IndexWriter } from "./index-writer.ts";
 import type { ContentEncoder } from "./packed-document.ts";
 import { openReader, openWriter, RENDERED_TEXT, removeDatabase } from "./schema.ts";
+import type { TextClass } from "./text-class.ts";
 
 /** Revisions are reduced by this for the checksum, so that their sum stays exact in a double. */
 export const CHECKSUM_MODULUS = 65_521;
@@ -23,7 +25,7 @@ CREATE TABLE IF NOT EXISTS export(id INTEGER PRIMARY KEY CHECK (id = 1), source 
 
 const CHANGES = `SELECT rev, id AS doc, 0 AS is_removed FROM docs WHERE rev > ?1
   UNION ALL SELECT rev, doc, 1 FROM removed_docs WHERE rev > ?1 ORDER BY rev LIMIT ?2`;
-const DOCUMENT = `SELECT page, collection, urlkey, digest, url, tie, json, coalesce(arrival, d.id) AS arrival,
+const DOCUMENT = `SELECT page, collection, urlkey, digest, url, tie, class, json, coalesce(arrival, d.id) AS arrival,
     EXISTS (SELECT 1 FROM docs o WHERE o.page = d.page AND o.id < d.id) AS is_repeat
   FROM docs d JOIN pages p ON p.id = d.page LEFT JOIN outbox ON outbox.doc = d.id
   LEFT JOIN arrivals ON arrivals.doc = d.id WHERE d.id = ?`;
@@ -52,6 +54,7 @@ export interface LedgerDocument {
   readonly digest: string;
   readonly url: string;
   readonly tie: number;
+  readonly class: TextClass;
   /** Whether its page has an earlier text. */
   readonly isRepeat: boolean;
   readonly sightings: readonly Sighting[];
@@ -190,6 +193,7 @@ export class Ledger implements Disposable {
       digest: String(row["digest"]),
       url: String(row["url"]),
       tie: Number(row["tie"]),
+      class: row["class"] as TextClass,
       isRepeat: row["is_repeat"] === 1,
       json: row["json"] instanceof Uint8Array ? row["json"] : undefined,
       sightings: sightings.map((sighting) => ({

@@ -52,7 +52,7 @@ const copied = (value: string | undefined): string | undefined => value && ownCo
 
 /** With neither payload nor text, the capture has no text. */
 function detached(source: SourceCapture, read: SourcePayload | undefined, text: TypedText | undefined): ReadCapture {
-  const { url, urlkey, timestamp, mime, digest, revisit, isShownText = false } = source;
+  const { url, urlkey, timestamp, mime, digest, revisit, status, isNote, isShownText = false } = source;
   const { body, long, omission } = read ?? NO_PAYLOAD;
   const contentType = copied(read?.contentType);
   const refersTo = copied(source.refersTo);
@@ -69,6 +69,8 @@ function detached(source: SourceCapture, read: SourcePayload | undefined, text: 
     mime,
     digest,
     revisit,
+    status,
+    isNote,
     isShownText,
     refersTo,
     identifiedMime,

@@ -1,6 +1,7 @@
 /**
  * Re-reads the files whose text an earlier version extracted, and those with documents that got too little time or space.
- * Call it when no new files are waiting: they take priority. The index stays searchable throughout.
+ * Classifies documents from the catalog. Call these when no new files are waiting: they take priority. The index stays
+ * searchable throughout.
  */
 import { setImmediate } from "node:timers/promises";
 import { messageOf } from "../../contract/coded-error.ts";
@@ -44,6 +45,17 @@ export async function renewDocuments(deps: FollowDeps, signal: AbortSignal): Pro
   if (!(await purge(deps, signal))) return;
   renewal.end();
   post({ kind: "renewing", files: 0 });
+}
+
+/** See `document-classes.ts`. */
+export async function classifyDocuments(deps: FollowDeps, signal: AbortSignal): Promise<void> {
+  const { writer, source } = deps;
+  if (signal.aborted || source.recordsAt === undefined || !writer.classify(source.recordsAt)) return;
+  do {
+    commit(deps);
+    if (!(await yieldToNewFiles(deps, signal))) return;
+  } while (writer.classify(source.recordsAt));
+  if (writer.renewal.isDone) await purge(deps, signal);
 }
 
 export async function retryOmissions(deps: FollowDeps, signal: AbortSignal): Promise<void> {

@@ -94,6 +94,14 @@ CREATE TABLE arrivals(doc INTEGER PRIMARY KEY, arrival INTEGER NOT NULL);
 CREATE TRIGGER arrivals_of_removed AFTER DELETE ON docs BEGIN DELETE FROM arrivals WHERE doc = old.id; END;
 `;
 
+/** Earlier programs can use a database that has these, too. Their documents get no status. */
+const CLASSES = `
+-- The lowest HTTP status with which a text was captured. NULL: it has to be looked up (document-classes.ts).
+ALTER TABLE docs ADD COLUMN status INTEGER;
+ALTER TABLE docs ADD COLUMN class TEXT DEFAULT 'page';
+CREATE INDEX docs_unclassified ON docs(id) WHERE status IS NULL;
+`;
+
 /** Has a ledger export its documents with revisits again, because OpenSearch must know which captures hold their texts. */
 const EXPORT_REVISITS = `
 UPDATE docs SET rev = changed.rev FROM (
@@ -113,6 +121,11 @@ export function hasOmissions(database: DatabaseSync): boolean {
 /** False for a snapshot that an earlier program wrote. */
 export function hasArrivals(database: DatabaseSync): boolean {
   return hasTable(database, "arrivals");
+}
+
+/** False for a snapshot that an earlier program wrote. */
+export function hasClasses(database: DatabaseSync): boolean {
+  return hasTable(database, "docs_unclassified");
 }
 
 function hasTable(database: DatabaseSync, name: string): boolean {
@@ -191,6 +204,7 @@ function migrate(database: DatabaseSync, version: string | undefined): void {
     ADDED_TABLES,
     hasOmissions(database) ? "" : OMISSIONS,
     hasArrivals(database) ? "" : ARRIVALS,
+    hasClasses(database) ? "" : CLASSES,
     version !== VERSION && hasTable(database, "export") ? EXPORT_REVISITS : "",
   ];
   database.exec(`BEGIN; ${steps.join(";")}; INSERT OR REPLACE INTO meta VALUES ('version', '${VERSION}'); COMMIT`);
@@ -201,7 +215,7 @@ function openCurrent(file: string): Opened {
   try {
     configure(database, true);
     const version = versionOf(database);
-    if (version === VERSION && hasOmissions(database) && hasArrivals(database)) return database;
+    if (version === VERSION && hasOmissions(database) && hasArrivals(database) && hasClasses(database)) return database;
     if (version === VERSION || version === FORMER_VERSION || version === undefined) {
       migrate(database, version);
       return database;

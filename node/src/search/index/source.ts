@@ -1,4 +1,5 @@
 /** What the indexer needs from the archive: blobs in the order they were committed, and the captures of each. */
+import type { ClassifiedFields } from "../../archive/captures/record-class.ts";
 import type { Omission } from "../../contract/text-omissions.ts";
 import type { PageText } from "../text/text-extractor.ts";
 
@@ -60,6 +61,10 @@ export interface SourceCapture {
   readonly digest: string;
   /** True for a revisit record, which refers to a payload stored elsewhere and has no text. */
   readonly revisit: boolean;
+  /** The HTTP status of its content. Default: 200. */
+  readonly status?: number | undefined;
+  /** A crawler's note is not indexed, but counts for the position in its blob. */
+  readonly isNote?: boolean | undefined;
   /** Key of the URL that a revisit names as its original. */
   readonly refersTo?: string | undefined;
   /**
@@ -78,6 +83,13 @@ export interface SourceCapture {
 
 export type CaptureKey = Pick<SourceCapture, "urlkey" | "timestamp">;
 
+/** Lists the records of a key around a time, as the catalog has them. */
+export type RecordLookup = (
+  collection: string,
+  key: CaptureKey,
+  withinSeconds: number,
+) => readonly (ClassifiedFields & { readonly digest: string })[];
+
 /** Created in the indexer's thread, by the module named in its options. */
 export interface IndexSource {
   /** Whether many files are being read for their captures. Their texts wait until that has ended. */
@@ -90,6 +102,8 @@ export interface IndexSource {
    * @param wanted - captures of other keys and times may be left out
    */
   readonly captures: (blob: SourceBlob, signal: AbortSignal, wanted?: CaptureKey) => AsyncIterable<SourceCapture>;
+  /** Absent: documents keep the class that they got when they were added. */
+  readonly recordsAt?: RecordLookup;
   /** Closes the file that stays open after a call of `captures` with `wanted`. */
   readonly release?: () => Promise<void>;
   /** Withdrawals after a sequence number, ascending. Once one is listed here, the other methods leave out its blob. */

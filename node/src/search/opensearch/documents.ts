@@ -11,7 +11,7 @@ import { yearOf } from "../query/capture-years.ts";
 import { typeNames } from "../query/doc-filter.ts";
 import { ANALYZER } from "../text/analyzer.ts";
 
-/** Changes with the fields. The index is then rebuilt. */
+/** Changes with the fields, unless they can be added to an existing index. The index is then rebuilt. */
 export const FORMAT = `2:${ANALYZER}`;
 
 /** Lucene refuses terms of more than 32,766 bytes. Longer keys are compared by their prefix. */
@@ -55,6 +55,8 @@ export const PROPERTIES = {
   mime: { type: "keyword", index: false },
   types: FILTERED,
   language: { type: "keyword" },
+  /** Absent in documents of earlier programs, until they turn out not to be pages. */
+  class: { type: "keyword" },
   has_title: { type: "boolean" },
   is_repeat: { type: "boolean" },
   files: { type: "keyword" },
@@ -165,6 +167,7 @@ function captureMembers(document: LedgerDocument, rev: number): object {
     files: [...new Set([...sightings, ...(original === undefined ? [] : [original])].map(({ file }) => file))],
     times: [...new Set(sightings.map(({ timestamp }) => timestamp))],
     captured: [...new Set(sightings.filter(({ isCapture }) => isCapture).map(({ timestamp }) => timestamp))],
+    class: document.class,
     last,
     year: yearOf(last),
     checksum: rev % CHECKSUM_MODULUS,

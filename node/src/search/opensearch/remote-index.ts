@@ -30,6 +30,8 @@ export interface Inspection {
   readonly searched: "own" | "former" | "none";
   /** Name of the block that makes it read-only. */
   readonly block: string | undefined;
+  /** An earlier program created it without the field `class`. */
+  readonly lacksClass: boolean;
   readonly formerIndexes: readonly string[];
   /** Indexes that are marked as current, including former ones. */
   readonly marked: readonly string[];
@@ -67,6 +69,7 @@ export class RemoteIndex {
       exists: own !== undefined,
       searched: isSearched(own) ? "own" : former,
       block: Object.entries(own?.settings.index.blocks ?? {}).find(([, value]) => value === "true")?.[0],
+      lacksClass: own !== undefined && own.mappings?.properties?.["class"] === undefined,
       formerIndexes: Object.keys(others),
       marked: Object.entries({ ...others, [this.name]: own }).flatMap(([name, index]) =>
         markOf(index) === undefined ? [] : name,
@@ -101,6 +104,11 @@ export class RemoteIndex {
     const mappings = { dynamic: false, _meta: { archive: owner }, properties: PROPERTIES };
     const body = { settings, mappings, aliases: { [this.#writeAlias]: {} } };
     await this.#request({ method: "PUT", path: `/${this.name}`, query: { timeout: SHARD_WAIT }, body });
+  }
+
+  async addClassField(): Promise<void> {
+    const body = { properties: { class: PROPERTIES.class } };
+    await this.#request({ method: "PUT", path: `/${this.name}/_mapping`, body });
   }
 
   /** Resolves when OpenSearch has stored all changes durably. */

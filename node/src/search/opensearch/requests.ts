@@ -12,7 +12,10 @@ export const MAX_LISTED = 1_000;
 export const searchAlias = ({ index }: Pick<OpenSearchConfig, "index">): string => `${index}.search`;
 
 export interface IndexMapping {
-  readonly mappings?: { readonly _meta?: { readonly archive?: string; readonly confirmed?: string } };
+  readonly mappings?: {
+    readonly properties?: Readonly<Record<string, unknown>>;
+    readonly _meta?: { readonly archive?: string; readonly confirmed?: string };
+  };
 }
 
 /** Node id of the archive that created an index. */

@@ -2,10 +2,12 @@
  * Runs queries against OpenSearch. OpenSearch finds, counts and roughly ranks all matches. The best ones are then
  * ranked by the code of the embedded index, so both engines give the same scores.
  */
+
 import { createHash } from "node:crypto";
 import { countOf, packSample } from "../../protocol/document-samples.ts";
 import type { DateOrder } from "../../protocol/search-messages.ts";
 import { IMPACT_MAX } from "../index/impact.ts";
+import type { TextClass } from "../index/text-class.ts";
 import { COUNTED_VALUES, MERGED_FACET_VALUES } from "../query/facets.ts";
 import type { ProfileResult } from "../query/index-profile.ts";
 import type {
@@ -22,7 +24,16 @@ import type {
   PageRange,
 } from "../query/index-query.ts";
 import { BROKEN_LIST } from "../query/index-query.ts";
-import { RESCORED_HITS, rankHits, roughScore, type Statistics, WINDOW, weightsOf } from "../query/ranking.ts";
+import {
+  CLASS_FACTORS,
+  classFactor,
+  hitScore,
+  RESCORED_HITS,
+  rankHits,
+  type Statistics,
+  WINDOW,
+  weightsOf,
+} from "../query/ranking.ts";
 import { levelsOf, MIN_MATCHES } from "../query/relaxation.ts";
 import { chooseShown, diversify, matchesVisibleText } from "../query/shown-hits.ts";
 import { correctionsOf } from "./corrections.ts";
@@ -42,11 +53,20 @@ const LISTED = 100;
 const INDEX = "OpenSearch";
 const TITLES_PER_REQUEST = 5_000;
 
+const CLASS_WEIGHTS = Object.entries(CLASS_FACTORS).map(([name, weight]) => ({
+  filter: { term: { class: name } },
+  weight,
+}));
+
 const NUMBERS = ["doc", "page", "tie", "depth", "simhash_a", "simhash_b", "text_bytes", "year"] as const;
 const TEXTS = ["urlkey", "digest", "host", "mime"] as const;
 /** An index of an earlier format is searched until its replacement is verified. Format 1 has no `text_bytes` and no stored title. */
 type RankedFields = Record<Exclude<(typeof NUMBERS)[number], "text_bytes">, [number]> &
-  Record<(typeof TEXTS)[number], [string]> & { readonly text_bytes?: [number]; readonly language?: [string] };
+  Record<(typeof TEXTS)[number], [string]> & {
+    readonly text_bytes?: [number];
+    readonly language?: [string];
+    readonly class?: [TextClass];
+  };
 type Match = Omit<Candidate, "score" | "positionFeatures"> & { readonly tie: number; readonly sizeBytes: number };
 
 export interface TitlesInput extends Pick<CollectionScope, "withdrawnFiles"> {
@@ -293,7 +313,7 @@ function scored(matches: readonly Match[], statistics: Statistics): readonly Can
   const weights = weightsOf(statistics);
   return matches.map(({ tie: _tie, sizeBytes: _size, ...match }) => ({
     ...match,
-    score: roughScore(match.impacts, weights),
+    score: hitScore(match, weights),
     positionFeatures: undefined,
   }));
 }
@@ -307,15 +327,18 @@ async function searchLevel(session: SearchSession, level: Level, search: LevelSe
     const boost = (weights[unit] ?? 0) / IMPACT_MAX;
     return terms.length === 0 ? [] : { bool: { must: { dis_max: { queries, _name: String(unit) } }, boost } };
   });
+  const query = { bool: { filter: [matchingAt(level, words), permitted], should, minimum_should_match: 0 } };
+  // Without words, the class alone decides.
+  const hasWords = words.units.length > 0;
   const body = {
-    query: { bool: { filter: [matchingAt(level, words), permitted], should, minimum_should_match: 0 } },
+    query: { function_score: { query, functions: CLASS_WEIGHTS, boost_mode: hasWords ? "multiply" : "replace" } },
     size,
     sort: ["_score", "tie"],
     ...(only && { post_filter: only }),
     ...(counting.hasRepeats && { collapse: { field: "page" } }),
     track_total_hits: false,
     stored_fields: "_none_",
-    docvalue_fields: [...NUMBERS, ...TEXTS, "language"],
+    docvalue_fields: [...NUMBERS, ...TEXTS, "language", "class"],
     aggs: countAggregations(counting),
     ...session.timeout,
   };
@@ -327,7 +350,7 @@ async function searchLevel(session: SearchSession, level: Level, search: LevelSe
   const counts = countsOf(response, counting);
   // Of a page with several matching texts only one is listed, and another archive's statistics could prefer another.
   const isOneEach = hits.length === total.value || response.aggregations.repeats.doc_count === 0;
-  const lowest = hits.length === total.value ? 0 : (hits.at(-1)?.sort[0] ?? 0) * ROUNDING;
+  const lowest = hits.length === total.value || !hasWords ? 0 : (hits.at(-1)?.sort[0] ?? 0) * ROUNDING;
   return {
     level,
     counts: hits.length < size && counting.hasRepeats ? { ...counts, total: hits.length } : counts,
@@ -343,6 +366,7 @@ function matchOf({ fields, matched_queries }: Hit<never, RankedFields>, level: L
     page: fields.page[0],
     tie: fields.tie[0],
     sizeBytes: fields.text_bytes?.[0] ?? 0,
+    class: fields.class?.[0] ?? "page",
     depth: fields.depth[0],
     urlkey: fields.urlkey[0],
     digest: fields.digest[0],
@@ -373,6 +397,7 @@ async function rank(
   const ranked = () =>
     rankHits(matches, statistics, {
       impacts: ({ impacts }) => impacts,
+      factor: (match) => classFactor(match.class),
       depth: ({ depth }) => depth,
       tie: ({ tie }) => tie,
       key: (match) => match,

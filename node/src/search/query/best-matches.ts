@@ -66,12 +66,6 @@ function searchImpacts({ docs, impacts }: TermList, wanted: Uint32Array, from: n
   }
 }
 
-/** Whether a text's impact is at least as high as another's for every word. */
-function dominates(unitsImpacts: readonly UnitImpacts[], doc: number, other: number): boolean {
-  for (const { best } of unitsImpacts) if ((best[doc] ?? 0) < (best[other] ?? 0)) return false;
-  return true;
-}
-
 /**
  * Finds texts that cannot be shown because another text of their page is at least as good in every word. Of equal ones,
  * the one with the lower tie-breaker stays.
@@ -94,14 +88,20 @@ class TextsOfPages {
     if (this.#columns.textsOf(page) === 1) return false;
     const known = this.#best[page] ?? 0;
     if (known === doc) return false;
-    if (known !== 0 && dominates(this.#unitsImpacts, known, doc) && !this.#winsTie(doc, known)) return true;
-    if (known === 0 || dominates(this.#unitsImpacts, doc, known)) this.#best[page] = doc;
+    if (known !== 0 && this.#dominates(known, doc) && !this.#winsTie(doc, known)) return true;
+    if (known === 0 || this.#dominates(doc, known)) this.#best[page] = doc;
     return false;
+  }
+
+  /** Whether a text's class, and its impact for every word, are at least as good as another's. */
+  #dominates(doc: number, other: number): boolean {
+    for (const { best } of this.#unitsImpacts) if ((best[doc] ?? 0) < (best[other] ?? 0)) return false;
+    return this.#columns.factorOf(doc) >= this.#columns.factorOf(other);
   }
 
   #winsTie(doc: number, known: number): boolean {
     const { tie } = this.#columns;
-    return dominates(this.#unitsImpacts, doc, known) && (tie[doc] ?? 0) < (tie[known] ?? 0);
+    return this.#dominates(doc, known) && (tie[doc] ?? 0) < (tie[known] ?? 0);
   }
 }
 
@@ -169,6 +169,10 @@ class ImpactFloor {
   }
 }
 
+function applyClasses(docs: Uint32Array, scores: Float64Array, columns: DocColumns): void {
+  for (let at = 0; at < docs.length; at += 1) scores[at] = (scores[at] ?? 0) * columns.factorOf(docs[at] ?? 0);
+}
+
 /** Scores matches and keeps the best. */
 class MatchScorer {
   readonly #unitsImpacts: readonly UnitImpacts[];
@@ -176,7 +180,7 @@ class MatchScorer {
   readonly #best: TopDocuments;
   readonly #scores: RoughScores;
   readonly #floor: ImpactFloor;
-  readonly #isOneEach: boolean;
+  readonly #columns: DocColumns;
 
   constructor(units: readonly Unit[], options: TopOptions, lend: (bytes?: number) => Uint8Array) {
     const { columns, weights, limit } = options;
@@ -184,7 +188,7 @@ class MatchScorer {
     this.#unitsImpacts = units.map((unit) => ({ unit, best: unit.terms.length === 0 ? nothing : lend() }));
     this.#texts = new TextsOfPages(this.#unitsImpacts, columns, lend);
     this.#floor = new ImpactFloor(this.#unitsImpacts, options);
-    this.#isOneEach = columns.isOneEach;
+    this.#columns = columns;
     this.#best = new TopDocuments(limit, columns.tie);
     const impacts = this.#unitsImpacts.map(({ best }) => best);
     this.#scores = new RoughScores(impacts, weights, MAX_DOCS_PER_BATCH);
@@ -197,7 +201,10 @@ class MatchScorer {
     for (const unitImpacts of this.#unitsImpacts)
       if (unitImpacts !== this.#floor.deciding) readImpacts(unitImpacts, docs);
     const scores = this.#scores.of(docs);
-    if (this.#isOneEach) this.#best.offerAll(docs, scores);
+    // Without words, the class alone decides.
+    if (this.#unitsImpacts.length === 0) scores.fill(1);
+    applyClasses(docs, scores, this.#columns);
+    if (this.#columns.isOneEach) this.#best.offerAll(docs, scores);
     else this.#offerTexts(docs, scores);
   }
 
@@ -215,7 +222,8 @@ class MatchScorer {
     // Some were kept before the best text of their page was seen.
     const docs = new Set([...[...this.#best.docs].filter((doc) => !this.#texts.isDominated(doc)), ...always]);
     const impactsOf = (doc: number): readonly number[] => this.#unitsImpacts.map(({ best }) => best[doc] ?? 0);
-    return { best: Array.from(docs, (doc) => ({ doc, impacts: impactsOf(doc) })), rest: this.#best.rest };
+    const rest = this.#unitsImpacts.length === 0 ? 0 : this.#best.rest;
+    return { best: Array.from(docs, (doc) => ({ doc, impacts: impactsOf(doc) })), rest };
   }
 }
 

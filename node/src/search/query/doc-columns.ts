@@ -3,11 +3,15 @@
  * takes a millisecond this way, instead of 50,000 database look-ups. A document takes about 55 bytes. The arrays are
  * kept current by following `rev`.
  */
+
 import type { DatabaseSync } from "node:sqlite";
+import { hasClasses } from "../index/schema.ts";
+import type { TextClass } from "../index/text-class.ts";
 import { Arrivals } from "./arrivals.ts";
 import { CaptureYears, grown, YEAR_UNIT, YearSets, yearOf } from "./capture-years.ts";
 import { addDoc, grownSet, removeDoc } from "./doc-sets.ts";
 import { LowHashes } from "./low-hashes.ts";
+import { classFactor } from "./ranking.ts";
 
 /** Maps strings to small numbers; 0 = none. */
 export class Dictionary {
@@ -78,11 +82,18 @@ type Row = [
   collection: string,
   titleWords: number,
   tie: number,
+  classNumber: number,
   captures: string | null,
 ];
 
-const CHANGED = `SELECT docs.id, page, host, mime, language, first, last, depth, simhash_a, simhash_b, rev, collection,
-  title_words, tie, CASE WHEN first / ${YEAR_UNIT} < last / ${YEAR_UNIT} THEN (SELECT group_concat(timestamp) FROM sightings s
+const CLASSES: readonly TextClass[] = ["page", "resource", "error"];
+const FACTORS = Float64Array.from(CLASSES, classFactor);
+const CLASS_NUMBER = `CASE class ${CLASSES.map((name, at) => `WHEN '${name}' THEN ${at}`).join(" ")} ELSE 0 END`;
+
+const changedDocuments = (
+  classNumber: string,
+): string => `SELECT docs.id, page, host, mime, language, first, last, depth, simhash_a, simhash_b, rev, collection,
+  title_words, tie, ${classNumber}, CASE WHEN first / ${YEAR_UNIT} < last / ${YEAR_UNIT} THEN (SELECT group_concat(timestamp) FROM sightings s
     WHERE s.page = docs.page AND s.timestamp BETWEEN first AND last AND s.doc = docs.id) END
   FROM docs JOIN pages ON pages.id = docs.page WHERE rev > ? ORDER BY rev`;
 const REMOVED = "SELECT rev, doc FROM removed_docs WHERE rev > ? ORDER BY rev";
@@ -121,6 +132,8 @@ export class DocColumns {
   readonly #languageDocs = new Map<number, number>();
   /** Number of documents per page. */
   #texts = new Uint32Array(FIRST_CAPACITY);
+  #class = new Uint8Array(FIRST_CAPACITY);
+  #hasClasses = false;
   #repeated = 0;
   #rev = 0;
   #maxPage = 0;
@@ -139,6 +152,15 @@ export class DocColumns {
     return this.#texts[page] ?? 0;
   }
 
+  classOf(doc: number): TextClass {
+    return CLASSES[this.#class[doc] ?? 0] ?? "page";
+  }
+
+  /** The `classFactor` of a document. */
+  factorOf(doc: number): number {
+    return FACTORS[this.#class[doc] ?? 0] ?? 1;
+  }
+
   /** The number of the set of years in which a document was captured. */
   yearSetOf(doc: number): number {
     return this.kinds.all[this.kind[doc] ?? 0]?.yearSet ?? 0;
@@ -153,7 +175,8 @@ export class DocColumns {
   refresh(database: DatabaseSync): void {
     const since = this.#rev;
     const removed = database.prepare(REMOVED).all(since);
-    const changed = database.prepare(CHANGED);
+    this.#hasClasses ||= hasClasses(database);
+    const changed = database.prepare(changedDocuments(this.#hasClasses ? CLASS_NUMBER : "0"));
     changed.setReturnArrays(true);
     // node:sqlite types rows as objects; setReturnArrays makes them arrays in column order.
     for (const row of changed.iterate(since) as unknown as Iterable<Row>) this.#take(row);
@@ -183,6 +206,7 @@ export class DocColumns {
       collection,
       titleWords,
       tie,
+      classNumber,
       captures,
     ] = row;
     if (id >= this.page.length) this.#grow(id);
@@ -205,6 +229,7 @@ export class DocColumns {
     this.simhashA[id] = simhashA;
     this.simhashB[id] = simhashB;
     this.titleWords[id] = Math.min(255, titleWords);
+    this.#class[id] = classNumber;
     this.tie[id] = tie;
     this.lowTies.add(id, tie);
     this.#rev = Math.max(this.#rev, rev);
@@ -257,6 +282,7 @@ export class DocColumns {
     this.simhashB = grown(this.simhashB, new Uint32Array(size));
     this.titleWords = grown(this.titleWords, new Uint8Array(size));
     this.tie = grown(this.tie, new Uint32Array(size));
+    this.#class = grown(this.#class, new Uint8Array(size));
     this.lowTies.grow(size);
     this.present = grownSet(this.present, size);
   }

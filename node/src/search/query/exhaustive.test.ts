@@ -29,6 +29,11 @@ const PAGES = 7_000;
 const PAGES_PER_FILE = 1_400;
 const HOSTS = 40;
 const FIRST_TEN = { offset: 0, limit: 10 };
+/** Of resources and errors, with the factors of their scores. */
+const STATUSES = [
+  [202, 1 / 8],
+  [404, 1 / 16],
+] as const;
 const SEED = 60;
 const TEST_MS = 120_000;
 
@@ -40,10 +45,11 @@ function makeText(page: number, version: number) {
   const body = Array.from({ length: 1 + Math.floor(random() ** 8 * 200 + random() * 12) }, word);
   const year = 2015 + Math.floor(random() * 5) + 5 * version;
   const text = { title: title.join(" "), body: body.join(" "), language: "xx", timestamp: `${year}0101000000` };
-  const entry = { ...pageEntry(`https://site${page % HOSTS}.example/${page}`, text), digest: String(version) };
+  const [status, factor] = STATUSES[Math.floor(random() * 8)] ?? [200, 1];
+  const entry = { ...pageEntry(`https://site${page % HOSTS}.example/${page}`, text), digest: String(version), status };
   const { vocabulary, terms, impacts, host, depth, simhash } = entry.document ?? expect.unreachable();
   return {
-    ...{ entry, title, body, year, host, depth, simhash, tie: tieBreakerOf(entry) },
+    ...{ entry, factor, title, body, year, host, depth, simhash, tie: tieBreakerOf(entry) },
     collection: page >= PAGES - PAGES_PER_FILE ? "closed" : "web",
     impacts: new Map(vocabulary.terms.termsOf(terms).map((term, at) => [term, impacts[at] ?? 0])),
   };
@@ -111,7 +117,8 @@ function exhaustively(texts: readonly Text[], query: IndexQuery) {
     impacts: units.map((terms) => Math.max(...terms.map((term) => text.impacts.get(term) ?? 0))),
   }));
   type Hit = (typeof hits)[number];
-  const isAsGood = (a: Hit, b: Hit): boolean => a.impacts.every((impact, unit) => impact >= (b.impacts[unit] ?? 0));
+  const isAsGood = (a: Hit, b: Hit): boolean =>
+    a.text.factor >= b.text.factor && a.impacts.every((impact, unit) => impact >= (b.impacts[unit] ?? 0));
   const beats = (a: Hit, b: Hit): boolean => isAsGood(a, b) && (!isAsGood(b, a) || a.tie < b.tie);
   const pages = [...Map.groupBy(hits, ({ text }) => text.entry.urlkey).values()];
   const estimate = (some: readonly Text[]): number => countOf(sampleOf(new Uint32Array(some.map(({ tie }) => tie))));
@@ -123,6 +130,7 @@ function exhaustively(texts: readonly Text[], query: IndexQuery) {
     { documents: estimate(visible), frequencies },
     {
       impacts: ({ impacts }) => impacts,
+      factor: ({ text }) => text.factor,
       depth: ({ text }) => text.depth,
       tie: ({ tie }) => tie,
       key: ({ text }) => text.entry,

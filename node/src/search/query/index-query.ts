@@ -1,8 +1,10 @@
 /** Queries and results of a full-text index. They are plain data, because they are sent between threads. */
+
 import type { ParsedQuery } from "../../archive/archive.ts";
 import type { Facet } from "../../archive/services/search-services.ts";
 import type { HiddenCaptures } from "../../archive/withdrawals/hidden-captures.ts";
 import type { Omission } from "../../contract/text-omissions.ts";
+import type { TextClass } from "../index/text-class.ts";
 import type { PositionFeatures } from "./ranking.ts";
 
 export type { Clause, Condition, FacetFilter } from "../../archive/services/search-services.ts";
@@ -80,6 +82,7 @@ export interface Candidate extends RankedDocument {
   readonly level: Level;
   /** Best impact of each unit, 0 to 255. Not a typed array, which is slow to pass between threads. */
   readonly impacts: readonly number[];
+  readonly class: TextClass;
   /** Path segments of its URL. */
   readonly depth: number;
   /** Its values in the facets, empty where it has none; absent if they are not known. */

@@ -467,7 +467,7 @@ function inDateOrder(
   const weights = weightsOf(ranking);
   const { best } = bestMatches(NO_MATCHES.docs, units, { ...options, weights, always });
   return {
-    ranked: best.map((hit) => ({ hit, score: roughScore(hit.impacts, weights) })),
+    ranked: best.map((hit) => ({ hit, score: roughScore(hit.impacts, weights) * columns.factorOf(hit.doc) })),
     rest: always.length < limit ? 0 : undefined,
   };
 }
@@ -530,6 +530,10 @@ class CandidateReader implements RankingSource<ScoredDocument> {
     return hit.impacts;
   }
 
+  factor({ doc }: ScoredDocument): number {
+    return this.#columns.factorOf(doc);
+  }
+
   depth({ doc }: ScoredDocument): number {
     return this.#columns.depth[doc] ?? 0;
   }
@@ -576,6 +580,7 @@ class CandidateReader implements RankingSource<ScoredDocument> {
       page: this.#columns.page[hit.doc] ?? 0,
       level,
       impacts: hit.impacts,
+      class: this.#columns.classOf(doc),
       depth: this.depth(hit),
       facets: {
         type: mimes.value(mime[hit.doc] ?? 0),

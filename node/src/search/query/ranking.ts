@@ -7,7 +7,7 @@
 import { IMPACT_MAX } from "../index/impact.ts";
 import { tieBreakerOf } from "../index/tie-breaker.ts";
 
-/** Name of these rules. Change it whenever a change here or in features.ts changes any score. */
+/** Name of these rules. Change it whenever the features of archives with the former name can no longer be compared. */
 export const SCORER = "archivestream-2";
 
 /** Number of best hits by rough score that are rescored with position features (word order, title). */
@@ -40,6 +40,8 @@ export interface Statistics {
 export interface RankingSource<H> {
   /** Impact of each unit, 0 to 255; 0 = the document does not have it. */
   readonly impacts: (hit: H) => ArrayLike<number>;
+  /** `classFactor` of the hit. */
+  readonly factor: (hit: H) => number;
   readonly depth: (hit: H) => number;
   /** `tieBreakerOf` of the hit's key. */
   readonly tie: (hit: H) => number;
@@ -74,6 +76,24 @@ export const impactShare = (impact: number, weight: number): number => (weight *
 /** Lowers the score of a document that lacks some of the query's units. */
 export const presenceFactor = (present: number, units: number): number =>
   units === 0 ? 0 : Math.sqrt(present / units);
+
+/**
+ * A file's name is its title and a part of its URL, which gives nearly the highest impact. These factors put it behind
+ * a page of usual length that has the word once. They are powers of two, so that all engines compute the same scores.
+ */
+export const CLASS_FACTORS = { resource: 1 / 8, error: 1 / 16 } as const;
+
+/** A hit without a class, or with one that only later versions know, counts as a page. */
+export const classFactor = (name: string | undefined): number =>
+  name === "resource" || name === "error" ? CLASS_FACTORS[name] : 1;
+
+/** The score of a hit before position features are considered. */
+export function hitScore(
+  hit: { readonly impacts: ArrayLike<number>; readonly class?: string } | undefined,
+  weights: Float64Array,
+): number {
+  return hit === undefined ? 0 : roughScore(hit.impacts, weights) * classFactor(hit.class);
+}
 
 /**
  * Sums up the weighted impacts.
@@ -136,8 +156,14 @@ export function rankHits<H>(
 ): readonly RankedHit<H>[] {
   const weights = weightsOf(statistics);
   const better = (a: RankedHit<H>, b: RankedHit<H>): number =>
-    b.score - a.score || source.tie(a.hit) - source.tie(b.hit) || compareKeys(source.key(a.hit), source.key(b.hit));
-  const byRoughScore = hits.map((hit) => ({ hit, score: roughScore(source.impacts(hit), weights) })).toSorted(better);
+    b.score - a.score ||
+    // Without words, all scores are 0.
+    (weights.length === 0 ? source.factor(b.hit) - source.factor(a.hit) : 0) ||
+    source.tie(a.hit) - source.tie(b.hit) ||
+    compareKeys(source.key(a.hit), source.key(b.hit));
+  const byRoughScore = hits
+    .map((hit) => ({ hit, score: roughScore(source.impacts(hit), weights) * source.factor(hit) }))
+    .toSorted(better);
   // Rescoring can lower a score. Without a fixed window, such hits would sink to the end of however many were asked for,
   // and so appear again on each further page of results.
   const reordered = byRoughScore

@@ -170,3 +170,12 @@ test("frames in frames end at a limit", () => {
   const framed = (inner: string) => `<iframe srcdoc="${inner.replaceAll("&", "&amp;").replaceAll('"', "&quot;")}">`;
   expect(extract([1, 2, 3, 4, 5].reduce(framed, "otters")).omission).toBe("too-deep");
 });
+
+test.each([
+  ['<meta property="og:title" content=" Quay &amp; pier "><h1>Menu</h1>', "Quay & pier"],
+  ['<title> </title><meta name="twitter:title" content=""><META NAME="DC.Title" CONTENT="Quay">', "Quay"],
+  ['<meta property="og:title" content="Quay"><title>Own</title>', "Own"],
+  ['<template><meta name="title" content="Quay"></template><meta property="og:image:title" content="Pier">', ""],
+])("the title of %s is %j", (html, title) => {
+  expect(extractHtml(html, DEFAULT_CAPS, () => 0).title).toBe(title);
+});

@@ -13,6 +13,8 @@ import { isWordCharacter, LEVEL, LOWERED, levelText, RAISED } from "./raised-tex
 
 export interface HtmlText {
   readonly title: string;
+  /** Set if the page has no title of its own, and this one is from a `meta` element. */
+  readonly isMetaTitle?: true;
   readonly headings: string;
   /** The main text, and then the menus. */
   readonly body: string;
@@ -69,6 +71,8 @@ const KINDS: ReadonlyMap<string, number> = new Map([
 ]);
 /** Limit for attribute text that is shown in place of an image or in page listings. The rest counts as hidden. */
 const ATTRIBUTE_CHARS = 300;
+/** Names of `meta` elements that have the title: Open Graph, Twitter cards, Dublin Core, Highwire Press. */
+const META_TITLE = /^(?:og:|twitter:|dc\.|dcterms\.|citation_)?title$/i;
 /** The text of a frame is parsed again for each one around it. */
 const MAX_FRAME_DEPTH = 4;
 const PARSE_CHUNK_CHARS = 32 * 1024;
@@ -107,6 +111,7 @@ class TextCollector {
   #concealedChars = 0;
   #description = "";
   #title = "";
+  #metaTitle = "";
   #language: string | undefined;
   #headingChars = 0;
   /** Whether the page has marked its main text. All other text is then boilerplate. */
@@ -199,8 +204,10 @@ class TextCollector {
     const body = main === "" || menus === "" ? main + menus : `${main}\n${menus}`;
     const isLong = body.length > bodyChars || this.#concealedChars > bodyChars || this.#body.isCut;
     const omission = this.#omission(isStopped, isLong);
+    const title = tidy(this.#title.slice(0, titleChars));
     return {
-      title: tidy(this.#title.slice(0, titleChars)).replace(/\n/g, " "),
+      title: (title || this.#metaTitle).replace(/\n/g, " "),
+      ...(title === "" && this.#metaTitle !== "" && { isMetaTitle: true }),
       headings: tidy(level(this.#headings.join("")).text),
       body: body.slice(0, bodyChars),
       mainChars: Math.min(main.length, bodyChars),
@@ -261,10 +268,17 @@ class TextCollector {
     if (name === "html" && this.#names[0] !== "") this.#language = attributes["lang"]?.split(/[-_]/)[0]?.toLowerCase();
     else if (name === "iframe") this.#noteFrame(attributes["srcdoc"]);
     else if (name === "img") this.#add(this.#shortened(attributes["alt"]));
-    else if (name === "meta" && attributes["name"]?.toLowerCase() === "description") {
-      const description = this.#shortened(attributes["content"]);
-      if (this.#description === "" && (this.#current & (SKIPPED | CONCEALED)) === 0) this.#description = description;
+    else if (name === "meta") this.#readMeta(attributes);
+  }
+
+  #readMeta({ name = "", property = "", content }: Readonly<Record<string, string>>): void {
+    const isOfPage = (this.#current & (SKIPPED | CONCEALED)) === 0;
+    if (name.toLowerCase() === "description") {
+      const description = this.#shortened(content);
+      if (this.#description === "" && isOfPage) this.#description = description;
       else this.#add(description);
+    } else if (this.#metaTitle === "" && isOfPage && (META_TITLE.test(name) || META_TITLE.test(property))) {
+      this.#metaTitle = tidy(content?.slice(0, this.#caps.titleChars) ?? "");
     }
   }
 

@@ -32,7 +32,7 @@ const DECODED = new Set(["textarea", "title"]);
 /** Attributes are distinguished by length and first letter. */
 const shapeOf = (length: number, first: number): number => length * 128 + (first | 0x20);
 /** Attributes that are relevant to the text. A few others have the same shape, which is harmless. */
-const RELEVANT = "alt content hidden lang name open shadowrootmode srcdoc style";
+const RELEVANT = "alt content hidden lang name open property shadowrootmode srcdoc style";
 /** A table with 1 for each shape. */
 function shapesOf(names: string): Uint8Array {
   const shapes = new Uint8Array(shapeOf(15, 0));

@@ -109,10 +109,13 @@ export function extractText(input: ExtractionInput, caps: ExtractionCaps, nowMs:
   const { text } = decodeText(input.body, input.contentType, markup !== undefined);
   if (markup === undefined) return { ...EMPTY, title, ...plainBody(text, input, caps.bodyChars) };
   const page = extractHtml(text, caps, nowMs, markup);
+  const fallback = page.headings.split("\n", 1)[0] || title;
+  // Peers check each other's scores, and the indexes of some have the fallback as the title.
+  const variants = page.isMetaTitle ? `${page.variants} ${fallback}`.trim() : page.variants;
   return {
-    title: normal(page.title === "" ? (page.headings.split("\n")[0] ?? "") || title : page.title),
+    title: normal(page.title || fallback),
     headings: normal(page.headings),
-    ...normalBody(page.body, page.mainChars, normal(page.variants)),
+    ...normalBody(page.body, page.mainChars, normal(variants)),
     concealed: normal(page.concealed),
     declaredLanguage: page.declaredLanguage,
     omission: page.omission ?? input.omission,

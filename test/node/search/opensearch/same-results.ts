@@ -26,7 +26,13 @@ export function sameResultsCases({ newIndex }: OpenSearchUnderTest): void {
     await using embedded = await temporaryFullTextArchive({ scopeOf });
     await using remote = await temporaryFullTextArchive({ scopeOf, openSearch: { ...newIndex(), shards: 2 } });
     const pages = Array.from({ length: PAGES }, (_none, n) => makePage(n));
-    const captures = pages.map((page, n) => ({ ...page, digest: `digest${n}`, text: htmlOf(page) }));
+    // Among them are errors and resources, which rank lower.
+    const captures = pages.map((page, n) => ({
+      ...page,
+      status: [404, 202][n % 5] ?? 200,
+      digest: `digest${n}`,
+      text: htmlOf(page),
+    }));
     const both = <T>(ask: (archive: FullTextArchive) => Promise<T>) => Promise.all([ask(embedded), ask(remote)]);
     await both(async (archive) => {
       await archive.add(captures.slice(200));
