@@ -37,8 +37,10 @@ export interface AllTimesInput {
   readonly limit: number;
 }
 
+const NOTES_OF_KEY = `SELECT id ${NOTES} AND ${IN_COLLECTION} AND urlkey = :urlkey`;
+/** Most keys have no notes. SQLite finds that out once, and then skips the test of each capture. */
 const OF_KEY = `FROM captures INDEXED BY captures_by_key WHERE ${IN_COLLECTION} AND urlkey = :urlkey
-  AND id NOT IN (SELECT id ${NOTES} AND ${IN_COLLECTION} AND urlkey = :urlkey)`;
+  AND (NOT EXISTS (${NOTES_OF_KEY}) OR id NOT IN (${NOTES_OF_KEY}))`;
 /** One row, because creating a row for each capture takes five times as long as finding it. */
 const ALL_TIMES = `SELECT json_group_array(timestamp) AS times
   FROM (SELECT timestamp ${OF_KEY} AND timestamp > :after ORDER BY timestamp LIMIT :limit + 0)`;

@@ -169,10 +169,6 @@ class ImpactFloor {
   }
 }
 
-function applyClasses(docs: Uint32Array, scores: Float64Array, columns: DocColumns): void {
-  for (let at = 0; at < docs.length; at += 1) scores[at] = (scores[at] ?? 0) * columns.factorOf(docs[at] ?? 0);
-}
-
 /** Scores matches and keeps the best. */
 class MatchScorer {
   readonly #unitsImpacts: readonly UnitImpacts[];
@@ -203,15 +199,14 @@ class MatchScorer {
     const scores = this.#scores.of(docs);
     // Without words, the class alone decides.
     if (this.#unitsImpacts.length === 0) scores.fill(1);
-    applyClasses(docs, scores, this.#columns);
-    if (this.#columns.isOneEach) this.#best.offerAll(docs, scores);
+    if (this.#columns.isOneEach) this.#best.offerAll(docs, scores, this.#columns);
     else this.#offerTexts(docs, scores);
   }
 
   #offerTexts(docs: Uint32Array, scores: Float64Array): void {
     for (let at = 0; at < docs.length; at += 1) {
       const doc = docs[at] ?? 0;
-      if (!this.#texts.isDominated(doc)) this.#best.offer(doc, scores[at] ?? 0);
+      if (!this.#texts.isDominated(doc)) this.#best.offer(doc, (scores[at] ?? 0) * this.#columns.factorOf(doc));
     }
   }
 
@@ -318,13 +313,14 @@ class TopDocuments {
     return this.#offered > this.#count ? (this.#scores[0] ?? 0) : 0;
   }
 
-  /** Offers many documents. Most are worse than all that are kept, and a plain loop skips them. */
-  offerAll(docs: Uint32Array, scores: Float64Array): void {
+  /** Offers many documents. Most are worse than all that are kept whatever their class, and a plain loop skips them. */
+  offerAll(docs: Uint32Array, scores: Float64Array, columns: DocColumns): void {
     let minScore = this.minScore;
     for (let at = 0; at < docs.length; at += 1) {
       const score = scores[at] ?? 0;
       if (score < minScore) continue;
-      this.#take(docs[at] ?? 0, score);
+      const doc = docs[at] ?? 0;
+      this.#take(doc, score * columns.factorOf(doc));
       minScore = this.minScore;
     }
     this.#offered += docs.length;
