@@ -3,7 +3,7 @@
 import type { ChangeAmount } from "../../archive/services/capture-text-service.ts";
 import type { ShownArchive } from "../../archive/services/view.ts";
 import { isRedirect } from "../../contract/is-redirect.ts";
-import type { ListedCapture } from "../../web/responses/listed-captures.ts";
+import type { ListedCapture } from "../../contract/listed-captures.ts";
 import { joined, table, urlText } from "../../web/ui/elements.ts";
 import { clockOf, FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";

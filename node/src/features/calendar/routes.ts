@@ -3,10 +3,10 @@
 import type { FastifyReply } from "fastify";
 import type { ViewReader } from "../../archive/reader.ts";
 import type { CaptureSearch } from "../../archive/services/raw-capture-service.ts";
+import type { ListedCapture } from "../../contract/listed-captures.ts";
+import { allCaptures } from "../../contract/listed-captures.ts";
 import { reportHolders } from "../../web/responses/holder-coverage.ts";
 import { listAddresses } from "../../web/responses/listed-addresses.ts";
-import type { ListedCapture } from "../../web/responses/listed-captures.ts";
-import { allCaptures } from "../../web/responses/listed-captures.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import type { ConsoleRoutesOptions } from "../options.ts";
 import { sendNotArchived } from "../replay/not-archived.ts";

@@ -9,8 +9,8 @@ import { PEER_ARCHIVES } from "../../contract/replay-path.ts";
 import { policySource } from "../../contract/site-host.ts";
 import { isTruncated } from "../../contract/truncation.ts";
 import { DOCUMENT_SUFFIXES } from "../../protocol/file-suffixes.ts";
-import { substituteNotes } from "../../replay/notice/notices.ts";
-import { findInView } from "../../web/responses/find-requested-capture.ts";
+import { findInView } from "../../replay/lookup/find-requested-capture.ts";
+import { isOtherUrl, substituteNotes } from "../../replay/notice/notices.ts";
 import { reportHolders } from "../../web/responses/holder-coverage.ts";
 import { neighboursOf } from "../../web/responses/neighbour-captures.ts";
 import { needsPeerView } from "../../web/responses/restricted-page.ts";
@@ -49,6 +49,7 @@ export async function sendFramed(
     collection,
     url: capture.url,
     address,
+    isOtherUrl: isOtherUrl(address, capture.url),
     timestamp,
     askedAt,
     notes: substituteNotes(capture),

@@ -2,9 +2,9 @@
 
 import type { FastifyReply } from "fastify";
 import type { ViewReader } from "../../archive/reader.ts";
+import { allCaptures } from "../../contract/listed-captures.ts";
 import { DAY_SECONDS } from "../../contract/time-units.ts";
 import { reportHolders } from "../../web/responses/holder-coverage.ts";
-import { allCaptures } from "../../web/responses/listed-captures.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
 import { widerView } from "../../web/responses/restricted-page.ts";
 import { sendPage, wantsPage } from "../../web/responses/send-page.ts";

@@ -2,7 +2,6 @@
 
 import { archivedPath, replayPath } from "../../contract/replay-path.ts";
 import { type SiteSpace, siteAddress } from "../../contract/site-host.ts";
-import { isOtherUrl } from "../../replay/notice/notices.ts";
 import type { Neighbours } from "../../web/responses/neighbour-captures.ts";
 import { pageScript } from "../../web/ui/assets.ts";
 import { clockOf, FORMATS } from "../../web/ui/formats.ts";
@@ -49,6 +48,8 @@ export interface ReplayPage {
   readonly isIncomplete?: boolean;
   /** Only the start of the body was captured. */
   readonly isTruncated?: boolean;
+  /** It was captured with another query than that of `address`. */
+  readonly isOtherUrl?: boolean;
   /** Absent: the page is shown here only. */
   readonly site: SiteHost | undefined;
   /** Shows the page in the frame. Only for public pages. */
@@ -126,7 +127,7 @@ ${steps(page, language)}
 <button name="tool" value="clock" class="to-present">${t.presentClock}</button>
 <button name="tool" value="clock" class="to-capture">${t.captureClock}</button></p></details></div>
 ${holder === undefined ? undefined : html`<span class="facts">${t.heldBy} <bdi>${holder}</bdi></span>`}
-${isOtherUrl(page.address, url) ? html`<span role="status">${url.includes("?") ? t.otherQuery : t.withoutQuery}</span>` : undefined}
+${page.isOtherUrl ? html`<span role="status">${url.includes("?") ? t.otherQuery : t.withoutQuery}</span>` : undefined}
 ${page.isTruncated ? html`<span role="status">${t.truncated}</span>` : undefined}
 ${page.notes?.[language].map((note) => html`<span role="status">${note}</span>`)}
 ${isIncomplete ? html`<span role="status">${t.incomplete}</span>` : undefined}</header>`;

@@ -15,7 +15,7 @@ import { AccessPolicy } from "../../archive/access.ts";
 import { ANONYMOUS } from "../../archive/caller.ts";
 import type { CdxService } from "../../archive/services/cdx-service.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
-import { findRequestedCapture } from "../../web/responses/find-requested-capture.ts";
+import { findRequestedCapture } from "../../replay/lookup/find-requested-capture.ts";
 
 const STOP_MS = 60_000;
 

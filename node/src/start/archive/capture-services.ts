@@ -29,11 +29,11 @@ import { joinCaptures, openScope } from "../../replay/cdx/joined-captures.ts";
 import { createCdxService } from "../../replay/cdx/pywb/dialect.ts";
 import { keyRange } from "../../replay/cdx/pywb/range.ts";
 import { waybackResponse } from "../../replay/cdx/wayback/dialect.ts";
+import { urlsToTry } from "../../replay/lookup/url-lookup.ts";
 import { bestCapture } from "../../replay/nearest.ts";
 import { preferringCopies } from "../../replay/prefer-copies.ts";
 import { RecentRecords } from "../../replay/recent-records.ts";
 import { nearestCapture } from "../../replay/shown-capture.ts";
-import { urlsToTry } from "../../web/responses/url-lookup.ts";
 
 interface Parts {
   readonly index: CaptureIndex;

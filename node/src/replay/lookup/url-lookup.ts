@@ -3,6 +3,7 @@ import type { CaptureUse } from "../../archive/captures/capture-choice.ts";
 import { surt } from "../../archive/captures/surt.ts";
 import { withoutTracking } from "../../archive/captures/tracking-parameters.ts";
 import type { ViewReader } from "../../archive/reader.ts";
+import { allCaptures, type CaptureQuery, type CdxView, capturesOf } from "../../contract/listed-captures.ts";
 import {
   bareUrl,
   bestEquivalent,
@@ -13,7 +14,6 @@ import {
   type UrlRange,
   withRules,
 } from "./equivalent-urls.ts";
-import { allCaptures, type CaptureQuery, type CdxView, capturesOf } from "./listed-captures.ts";
 import { isStaticPage, type ListedResponse, timesOfSameFile, variesWithQuery } from "./static-pages.ts";
 
 export interface WantedUrl {

@@ -10,7 +10,7 @@ import {
 } from "../../../../test/testkit/components/archive-in-process.ts";
 import { gzipEach, httpResponse, warcRecord } from "../../../../test/testkit/samples/warc-builder.ts";
 import { type TempDir, tempDir } from "../../../../test/testkit/temp-dir.ts";
-import { UntrustedSlots } from "../limits/untrusted-slots.ts";
+import { UntrustedSlots } from "../../web/limits/untrusted-slots.ts";
 
 const SITE = "https://town.example/";
 const TIME = "20240506070809";

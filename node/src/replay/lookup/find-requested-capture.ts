@@ -1,6 +1,5 @@
 /** Finds the capture for a request of a browser, in every replay mode. */
 
-import type { FastifyRequest } from "fastify";
 import { surt } from "../../archive/captures/surt.ts";
 import type { ViewReader } from "../../archive/reader.ts";
 import type { PageRequest, PageService } from "../../archive/services/page-service.ts";
@@ -99,7 +98,13 @@ export function outcomeOf(found: RawCapture | undefined) {
   return { status: found?.status, insteadOf: found?.insteadOf };
 }
 
+interface ReceivedRequest {
+  readonly method: string;
+  readonly headers: { readonly "content-type"?: string | undefined };
+  readonly body: unknown;
+}
+
 /** The parts of a request that {@link findResponse} needs. Its route must take bodies as buffers. */
-export function sentIn({ method, headers, body }: FastifyRequest): PageRequest {
+export function sentIn({ method, headers, body }: ReceivedRequest): PageRequest {
   return { method, contentType: headers["content-type"], body: body instanceof Uint8Array ? body : undefined };
 }

@@ -1,7 +1,8 @@
-/** Parses the captures of a URL from the output of the CDX service, for pages that list them. */
-import type { ViewReader } from "../../archive/reader.ts";
+/** Parses the captures of a URL from the output of the CDX service. */
 
-export type CdxView = Pick<ViewReader, "cdx">;
+export interface CdxView {
+  cdx(params: URLSearchParams, signal: AbortSignal): Promise<{ readonly lines: AsyncIterable<string> }>;
+}
 
 /** A capture in a list. */
 export interface ListedCapture {

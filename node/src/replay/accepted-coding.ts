@@ -1,7 +1,7 @@
 /** Decodes a capture for a browser that would reject it. Over plain HTTP, browsers accept neither Brotli nor Zstandard. */
-import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
-import { decodeContent } from "../../archive/warc/payload.ts";
-import { fieldOf } from "../../contract/header-field.ts";
+import type { RawCapture } from "../archive/services/raw-capture-service.ts";
+import { decodeContent } from "../archive/warc/payload.ts";
+import { fieldOf } from "../contract/header-field.ts";
 
 /** A few compressed kilobytes can stand for gigabytes. */
 const MAX_DECODED_BYTES = 128 * 1024 ** 2;
