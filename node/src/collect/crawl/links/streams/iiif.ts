@@ -98,7 +98,7 @@ const typeOf = (part: Json): string => textOf(part["type"] ?? part["@type"]);
 
 /** In JSON-LD, a single value stands for a list, and a URL for an object. */
 const objectsOf = (value: unknown): readonly Json[] =>
-  listOf(value).flatMap((one): Json | [] => {
+  listOf(value).flatMap<Json>((one) => {
     if (typeof one === "string") return { id: one };
     return typeof one === "object" && one !== null && !Array.isArray(one) ? (one as Json) : [];
   });
