@@ -351,6 +351,26 @@ it("a curator edits the rules of a collection and starts a crawl, and can touch 
     seeds: ["https://a.example/"],
   });
   await must(curator.ask({ method: "POST", path: pathOf("Crawl", WATCHED), body: crawl }));
+  const crawlPath = pathOf("Crawl", WATCHED, "site");
+  const stepped = { browser: true, steps: [{ url: "https://a.example/", do: [{ click: "#more" }] }] };
+  const created = object("Crawl", "steps", {
+    nodes: [{ name: "probe" }],
+    collection: "news",
+    seeds: ["https://a.example/"],
+    ...stepped,
+  });
+  expect(await statusOf(curator.ask({ method: "POST", path: pathOf("Crawl", WATCHED), body: created }))).toBe(403);
+  for (const [user, change, status] of [
+    [curator, { spec: stepped }, 403],
+    [editor, { spec: stepped }, 200],
+    [curator, { spec: stepped, metadata: { labels: { team: "web" } } }, 200],
+    [curator, { spec: { schedule: "0 3 * * *" } }, 403],
+    [curator, { spec: { suspend: true, seeds: ["https://a.example/b"] } }, 403],
+    [curator, { spec: { suspend: true } }, 200],
+    [curator, { spec: { suspend: null } }, 403],
+    [curator, { spec: { steps: null } }, 200],
+  ] as const)
+    expect([change, await statusOf(patch(user, crawlPath, change))]).toEqual([change, status]);
   for (const quota of ["2Gi", 1, null]) {
     const refused = await patch(curator, path, { spec: { quota } });
     expect([refused.status, refused.body.message]).toEqual([403, expect.stringContaining("archivecollections/quota")]);

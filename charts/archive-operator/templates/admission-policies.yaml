@@ -181,7 +181,37 @@ spec:
         .namespace(request.namespace).name(request.name).check('update').allowed()
       reason: Forbidden
       message: "changing spec.quota needs the permission to update archivecollections/quota: restore the old value, or ask an administrator of the namespace"
-{{- range list "storage-grows" "collection-quota" "discovered-peers" "group-members" "authored-spec" }}
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: {{ $name }}-crawl-steps
+  labels: {{- $labels | nindent 4 }}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [archivestream.io]
+        apiVersions: [v1alpha1]
+        operations: [CREATE, UPDATE]
+        resources: [crawls]
+  matchConditions:
+    - name: has-steps
+      expression: "has(object.spec.steps) && size(object.spec.steps) > 0"
+  variables:
+    # Seeds, logins and schedules decide where, as whom and how often the steps run.
+    - name: onlySuspends
+      expression: >-
+        oldObject != null && has(object.spec.suspend) && object.spec.suspend &&
+        dyn(object.spec).all(field, field == 'suspend' || (field in dyn(oldObject.spec) && dyn(object.spec)[field] == dyn(oldObject.spec)[field])) &&
+        dyn(oldObject.spec).all(field, field in dyn(object.spec))
+  validations:
+    - expression: >-
+        (oldObject != null && object.spec == oldObject.spec) || variables.onlySuspends ||
+        authorizer.group('archivestream.io').resource('archivenodes').namespace(request.namespace).check('update').allowed()
+      reason: Forbidden
+      message: "steps can change a site, so a Crawl with spec.steps needs the permission to update archivenodes: remove the steps, or ask an administrator of the namespace"
+{{- range list "storage-grows" "collection-quota" "crawl-steps" "discovered-peers" "group-members" "authored-spec" }}
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

@@ -8,7 +8,7 @@ export const REQUEST_LIMITS = {
   seeds: 1_000,
   patterns: 50,
   patternChars: 512,
-  /** Seeds and patterns together, as JSON: they share one line of the journal with the report. */
+  /** Seeds, patterns and steps together, as JSON: they share one line of the journal with the report. */
   bytes: 128 * 1024,
   schedules: 1_000,
 } as const;

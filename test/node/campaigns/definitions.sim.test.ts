@@ -95,3 +95,29 @@ test("a participant mirrors another collection of the owner only after it has ap
   await partner.place.ask("campaign-approve", { name, digest: pending.digest });
   await partner.until("the mirror", mirrorsOther);
 });
+
+test("steps of a peer wait for an administrator, although changes are accepted in advance", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { owner, partner } = await MirrorArchive.startAll(cleanUp, "owner", "partner");
+  const campaign = new DeclaredCampaign(owner);
+  const { name } = campaign;
+  const url = "https://site.invalid/";
+  const pending = async () => (await partner.place.ask("campaign-show", { name })).pending;
+  await campaign.declare({ seeds: [url], campaign: { invite: [partner.id], capacity: 0 } });
+  await campaign.join(partner, { acceptChanges: true, capacity: 0 });
+  await campaign.untilMembers(partner, [partner], "coordinating");
+  for (const click of ["#more", "#delete"]) {
+    await campaign.declare({ steps: [{ url, do: [{ click }] }] });
+    const { terms, digest } = await partner.until("the steps to arrive", pending);
+    expect(terms).toEqual(["steps"]);
+    await partner.place.kill();
+    await partner.place.start();
+    expect(await pending()).toMatchObject({ digest });
+    await partner.place.ask("campaign-approve", { name, digest });
+    expect(await pending()).toBeUndefined();
+  }
+  await campaign.declare({ steps: [{ url, do: [{ click: "#other" }] }] });
+  await partner.until("the steps to arrive", pending);
+  await campaign.join(partner, { acceptChanges: true, acceptSteps: true, capacity: 0 });
+  await partner.until("the approval", async () => (await pending()) === undefined);
+});

@@ -6,6 +6,7 @@ import { isStartFailure } from "../../collect/browser/start-failure.ts";
 import type { CrawlInput, CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import { CrawlError } from "../../collect/crawl/errors.ts";
 import { reportLines } from "../../collect/crawl/report/crawl-report.ts";
+import { readSteps } from "../../collect/crawl/step-lines.ts";
 import { cutOffBy, isCutShort } from "../../contract/crawl-requests.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { archivedPath } from "../../contract/replay-path.ts";
@@ -47,6 +48,9 @@ const CRAWL = {
     "--read-only-post URL...":
       "With `--browser`: a `POST` request to this URL only reads, so controls may send it. A URL that ends in `/` " +
       "includes all below it.",
+    "--step STEP...":
+      'With `--browser`: `click SELECTOR`, `type "TEXT" into SELECTOR` or `wait SELECTOR`, on the pages that begin with ' +
+      "the URL, or with that of a preceding `on URL`. Steps can change the site. For administrators.",
     "--scope SCOPE":
       "Links to follow: `page` for none, `prefix` for those below the folder of the URL, `host`, or `domain`. " +
       "Default: `page`.",
@@ -80,6 +84,7 @@ export const COMMANDS: Commands = {
       const { urls, credentials } = await seedsOf(source);
       const [first, ...moreSeeds] = urls.map(asWritten);
       if (first === undefined) throw badUsage("the list has no http or https URL");
+      const steps = readSteps(input.step, urls);
       if (input.dryRun) return io.show([first, ...moreSeeds], [first, ...moreSeeds].join("\n"));
       const named = io.target();
       const folder = "dataDir" in named ? named.dataDir : "";
@@ -88,6 +93,7 @@ export const COMMANDS: Commands = {
         ...(moreSeeds.length === 0 ? {} : { moreSeeds }),
         ...(credentials && { credentials }),
         ...(input.privateNetworks && "url" in named && { networks: "private" as const }),
+        ...(steps.length > 0 && { steps }),
         ...settings,
       };
       await using started = await start(io, request);

@@ -36,6 +36,7 @@ export const CrawlRequestSchema = Type.Object({
     "browser",
     "interact",
     "readOnlyPosts",
+    "steps",
     "hostLimits",
   ]).properties,
   scope: Type.Optional(

@@ -112,7 +112,8 @@ export const CrawlConfigSchema = Type.Object({
       }),
       {
         maxItems: 100,
-        description: "Actions to run in pages that the browser opened. Elements that a page lacks are skipped.",
+        description:
+          "Actions to run in pages that the browser opened. Elements that a page lacks are skipped. Only for administrators.",
         "x-absent": "only the actions that run in every page",
       },
     ),
@@ -230,6 +231,7 @@ export const CrawlConfigSchema = Type.Object({
   }),
 });
 export type CrawlConfig = Static<typeof CrawlConfigSchema>;
+export type CrawlSteps = NonNullable<CrawlConfig["steps"]>;
 
 export const CRAWLS: EntryKind<CrawlConfig> = {
   schema: CrawlConfigSchema,

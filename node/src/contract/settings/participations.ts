@@ -35,8 +35,15 @@ export const ParticipationSchema = Type.Object({
   ),
   acceptChanges: Type.Optional(
     Type.Boolean({
-      description: "Approves new seeds, wider terms and further runs in advance.",
+      description: "Approves new seeds, wider terms and further runs in advance, but no new `steps`.",
       "x-absent": "the first definition is approved, and later additions wait for an administrator",
+    }),
+  ),
+  acceptSteps: Type.Optional(
+    Type.Boolean({
+      description:
+        "With `acceptChanges`: also approves new `steps`, with which the owner can make this archive change sites.",
+      "x-absent": "`false`",
     }),
   ),
   networks: Type.Optional(
@@ -89,11 +96,12 @@ function collectionProblem({ collection }: Participation): FieldProblem | undefi
 /** A suspension, fewer networks and the end of an advance approval apply even if the rest of the entry is invalid. */
 function withRestrictionsOf(valid: Participation | undefined, written: Members): Participation | undefined {
   if (valid === undefined) return undefined;
-  const { networks, suspend = false, acceptChanges } = written;
+  const { networks, suspend = false, acceptChanges, acceptSteps } = written;
   return {
     ...valid,
     networks: (valid.networks ?? []).filter((network) => Array.isArray(networks) && networks.includes(network)),
     acceptChanges: valid.acceptChanges === true && acceptChanges === true,
+    ...(valid.acceptSteps && { acceptSteps: acceptSteps === true }),
     ...(suspend !== false && { suspend: true }),
   };
 }

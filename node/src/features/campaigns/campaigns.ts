@@ -5,7 +5,7 @@ import type { PeerCalls } from "../../federation/peers/peer-calls.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { Measured } from "../../protocol/campaign-messages.ts";
 import type { Campaigns, ListedCampaign } from "./campaign-service.ts";
-import { pendingChanges } from "./definitions/approval.ts";
+import { isApprovedInAdvance, pendingChanges } from "./definitions/approval.ts";
 import { DefinitionCalls } from "./definitions/definition-calls.ts";
 import { DefinitionServer } from "./definitions/definition-server.ts";
 import { DefinitionStore } from "./definitions/definition-store.ts";
@@ -122,7 +122,7 @@ function joinedCampaigns(
     const [held, stored] = [all.get(name), all.storedOf(name)];
     if (held?.role !== "participant" || stored === undefined)
       return { ...listed, isCurrent: false, problem: conflict ?? follower.problemOf(name) };
-    const pending = participation.acceptChanges === true || held.ended ? undefined : pendingChanges(stored);
+    const pending = isApprovedInAdvance(participation, stored) || held.ended ? undefined : pendingChanges(stored);
     return { ...listed, held, isCurrent: true, ...(pending && { pending }) };
   });
 }

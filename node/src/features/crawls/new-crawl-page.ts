@@ -31,7 +31,7 @@ export interface CrawlForm {
   readonly collections: readonly string[];
   /** Names of the saved logins that the user may use. */
   readonly sessions: readonly string[];
-  /** Whether the user may crawl the private network, and choose a proxy. */
+  /** Whether the user may crawl the private network, choose a proxy, and set steps. */
   readonly isAdministrator: boolean;
   readonly formToken: string;
   readonly refusal?: string | undefined;
@@ -78,6 +78,7 @@ ${hasChoice ? checkboxField({ name: "skip", label: edited === undefined ? urlLis
 ${commonFields(form, language)}
 ${exclusionsField(values, language)}
 ${linesField({ name: "readOnlyPosts", label: labels.readOnlyPosts, hint: labels.readOnlyPostsHint }, values)}
+${form.isAdministrator ? linesField({ name: "steps", label: labels.steps, hint: labels.stepsHint }, values) : undefined}
 ${inputField({ name: "depth", ...depth }, values)}
 ${limit("pages", html`min="1"`)}${limit("gigabytes", html`min="0.001" step="any"`)}${limit("hours", html`min="0.01" step="any"`)}
 ${scheduleFields(values, language)}

@@ -9,6 +9,7 @@ import Type, { type Static, type TObject } from "typebox";
 import { hasRole } from "../../archive/caller.ts";
 import type { CrawlInput, CrawlRequest, CrawlSettings, CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import { CrawlError } from "../../collect/crawl/errors.ts";
+import { readSteps, stepLines } from "../../collect/crawl/step-lines.ts";
 import { splitCredentials } from "../../contract/seed-credentials.ts";
 import { DEFAULT_CRAWL_LIMITS } from "../../contract/settings/crawls.ts";
 import { AS_SEEDS, asWritten, readUrlList, skippedText, type UrlList } from "../../platform/url-lists/url-list.ts";
@@ -55,6 +56,7 @@ const NewCrawl = Type.Object({
   seeds: Type.String(),
   exclude: Type.String({ default: "" }),
   readOnlyPosts: Type.String({ default: "" }),
+  steps: Type.String({ default: "" }),
   /** Empty: no limit. */
   depth: Type.String({ pattern: "^\\d{0,6}$", default: "" }),
   pages: Type.Integer({ minimum: 1, maximum: HIGHEST.pages, default: DEFAULTS.pages }),
@@ -126,9 +128,9 @@ export const newCrawlRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = asyn
     // A preview fetches pages too, so it needs the same role as the crawl.
     requireRoleFor({ ...requestOf(body, []), proxy: proxyOf(body) }, callerOf(request));
     const list = readUrlList(body.seeds, AS_SEEDS);
-    const wanted = fullRequestOf(body, list);
     try {
       checkList(list, body.preview !== undefined || body.skip !== undefined);
+      const wanted = fullRequestOf(body, list);
       if (body.preview === undefined) {
         const { id } = await save(request, wanted, edited);
         return await reply.redirect(crawlPath(id), 303);
@@ -189,6 +191,7 @@ function valuesOf(settings: CrawlSettings): FormValues {
     private: networks === "public" ? undefined : "on",
     exclude: exclude.join("\n"),
     readOnlyPosts: settings.readOnlyPosts?.join("\n"),
+    steps: stepLines(settings.steps ?? []).join("\n"),
     depth,
     pages: limits.pages,
     gigabytes: limits.bytes / 1e9,
@@ -240,6 +243,7 @@ function fullRequestOf(form: Static<typeof NewCrawl>, { urls, credentials }: Url
     credentials,
     exclude: linesOf(exclude),
     readOnlyPosts: linesOf(form.readOnlyPosts),
+    steps: readSteps(form.steps.split("\n"), urls),
     depth: depth === "" ? undefined : Number(depth),
     ...scheduleOf(form),
     proxy: proxyOf(form),

@@ -84,10 +84,11 @@ function edited(needs: CrawlNeeds, before: CrawlStatus, wanted: CrawlRequest, ca
 }
 
 /** Uses the stored definition, whose URLs have no passwords. */
-function defined(action: ChangeAction, { collection, seeds, proxy }: CrawlSettings): ChangeDetails {
+function defined(action: ChangeAction, { collection, seeds, proxy, steps }: CrawlSettings): ChangeDetails {
   const [first = "", ...more] = seeds;
   const urls = more.length === 0 ? first : `${first} (+${more.length})`;
-  return { action, collection, subject: proxy === undefined ? urls : `${urls}, proxy ${proxy.url}` };
+  const parts = [urls, proxy && `proxy ${proxy.url}`, steps && "with steps"];
+  return { action, collection, subject: parts.filter(Boolean).join(", ") };
 }
 
 function started(settings: CrawlSettings): ChangeDetails {
@@ -169,7 +170,7 @@ export const CRAWL_OPERATIONS = {
     ...WITH_STATUS,
     summary: "Replace the settings of a crawl",
     description:
-      "Absent fields get their defaults, except `collection`, `credentials`, `hostLimits`, `delayMs` and `perHost`, " +
+      "Absent fields get their defaults, except `collection`, `credentials`, `steps`, `hostLimits`, `delayMs` and `perHost`, " +
       "which stay. Other seeds or another scope start a new run.",
     input: Type.Object({ id: CrawlId, ...CrawlRequestSchema.properties }),
     version,

@@ -281,3 +281,42 @@ test("the form sets and removes what controls may do", async () => {
   expect(await task()).not.toHaveProperty("interact");
   expect(await task()).not.toHaveProperty("readOnlyPosts");
 });
+
+test("only an administrator of the whole archive sets steps, or runs a crawl that has some", async () => {
+  await using pages = await setUp();
+  const { app, crawls, person, post } = pages;
+  const plain = { seeds: "https://a.example", scope: "Host", collection: "books", browser: "on" };
+  const form = { ...plain, steps: 'type "hunter2" into #q\r\nclick #go' };
+  const other = await crawls.start({ seed: "https://b.example/", networks: "public" });
+  person.grants = grantsOf("administrator", undefined);
+  expect((await post("/crawls/new", { ...form, browser: undefined })).body).toContain("steps need a browser");
+  for (const steps of ["press #go", "on a.example\nclick a", "on https://a.example/", "click a\n".repeat(51)])
+    expect((await post("/crawls/new", { ...form, steps })).statusCode).toBe(400);
+  const id = String((await post("/crawls/new", form)).headers.location).replace(/.*=/, "");
+  const stepsOf = async () => (await crawls.status(id))?.settings.steps;
+  const steps = [{ url: "https://a.example/", do: [{ type: "hunter2", into: "#q" }, { click: "#go" }] }];
+  expect(await stepsOf()).toEqual(steps);
+  expect((await app.inject(`/crawls/edit?id=${id}`)).body).toContain("into #q\nclick #go</textarea>");
+
+  const actions = ["resume", "repeat", "retry", "retry-in-browser", "continue", "schedule", "exclude"];
+  for (const grants of [grantsOf("contributor", undefined), grantsOf("administrator", "books")]) {
+    person.grants = grants;
+    expect((await app.inject("/crawls/new")).body).not.toContain('name="steps"');
+    expect((await app.inject(`/crawl?id=${id}`)).body).not.toContain("hunter2");
+    const refused = await Promise.all([
+      post("/crawls/new", form),
+      post(`/crawls/edit?id=${other}`, form),
+      post(`/crawls/edit?id=${id}`, plain),
+      app.inject(`/crawls/edit?id=${id}`),
+      ...actions.map((action) => post(`/crawl?id=${id}`, { action })),
+    ]);
+    for (const { body } of refused) expect(body).toMatch(/"message":"[^}]*administrator/);
+    expect((await post(`/crawl?id=${id}`, { action: "pause" })).statusCode).toBe(303);
+  }
+
+  await crawls.change(id, { action: "edit", request: { seed: plain.seeds, browser: true } }, "ada");
+  expect(await stepsOf()).toEqual(steps);
+  person.grants = grantsOf("administrator", undefined);
+  await post(`/crawls/edit?id=${id}`, plain);
+  expect(await stepsOf()).toBeUndefined();
+});

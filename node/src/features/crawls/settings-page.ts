@@ -2,6 +2,7 @@
  * The settings of a crawl: forms for one that a user created, and the YAML of one that the configuration defines. Pure.
  */
 import type { CrawlChange, CrawlStatus } from "../../collect/crawl/crawl-service.ts";
+import { stepName } from "../../collect/crawl/step-lines.ts";
 import type { CrawlConfig } from "../../contract/settings/crawls.ts";
 import { formTokenField, minorButtonClass } from "../../web/ui/elements.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";
@@ -51,6 +52,10 @@ function overview(settings: CrawlConfig, language: Language): Html {
     row(
       labels.readOnlyPosts,
       settings.readOnlyPosts?.map((url) => html`<div>${url}</div>`),
+    ),
+    row(
+      labels.steps,
+      settings.steps?.flatMap((group) => group.do.map((step) => html`<div>${stepName(step)}</div>`)),
     ),
     row(labels.session, session),
     row(labels.proxy, settings.proxy?.url),

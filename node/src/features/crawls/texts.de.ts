@@ -119,6 +119,8 @@ export const de: typeof en = {
     sessionHint: "Wer die Sammlung lesen darf, sieht die Inhalte hinter dieser Anmeldung.",
     browser: "Browser verwenden, für Websites mit JavaScript (langsamer)",
     readOnlyPosts: "Erlaubte POST-Adressen",
+    steps: "Schritte im Browser",
+    stepsHint: html`Einer pro Zeile, mit einem CSS-Selektor: <code>click #more</code>, <code>type "Farne" into #query</code> oder <code>wait .result</code>. Sie laufen auf allen Seiten, deren Adresse mit der Start-URL beginnt, oder mit der einer vorangehenden Zeile <code>on URL</code>. Die Sicherheitsregeln gelten nicht, Schritte können die Website also ändern.`,
     readOnlyPostsHint:
       "Eine URL pro Zeile. Im Browser dürfen die Bedienelemente der Seiten POST-Anfragen dorthin senden. Nennen Sie daher nur Adressen, die nichts ändern. Eine URL, die auf / endet, umfasst alle darunter.",
     linkedPages: "Auch direkt verlinkte Seiten und Dokumente außerhalb des Umfangs erfassen",
@@ -326,7 +328,7 @@ export const de: typeof en = {
     exclusionsHint: "Neue Muster gelten sofort, auch für die Warteschlange.",
     saveSchedule: "Zeitplan speichern",
     restricted:
-      "Mit Ihrer Rolle können Sie diesen Crawl nicht ausführen oder bearbeiten: Er darf das private Netzwerk, einen eigenen Proxy oder eine gespeicherte Anmeldung nutzen.",
+      "Mit Ihrer Rolle können Sie diesen Crawl nicht ausführen oder bearbeiten: Er darf das private Netzwerk, einen eigenen Proxy, Schritte oder eine gespeicherte Anmeldung nutzen.",
     inKubernetes: (command) =>
       html`Diese Einstellungen sind hier schreibgeschützt, weil der ArchiveNode sie festlegt. Führen Sie zum Ändern <code>${command}</code> aus und bearbeiten Sie diesen Eintrag:`,
     inFile: html`Diese Einstellungen sind hier schreibgeschützt, weil die Konfigurationsdatei (<code>--config</code>) sie festlegt. Bearbeiten Sie zum Ändern diesen Eintrag. Der Knoten übernimmt die Änderung im laufenden Betrieb:`,

@@ -128,6 +128,8 @@ export const en = {
     linkedPages: "Also capture the pages and documents one link outside the scope",
     skipControls: "In the browser, do not try the search, menus and other controls of pages",
     readOnlyPosts: "Allowed POST addresses",
+    steps: "Steps in the browser",
+    stepsHint: html`One per line, with a CSS selector: <code>click #more</code>, <code>type "ferns" into #query</code> or <code>wait .result</code>. They run on all pages whose address begins with the start URL, or with that of a preceding line <code>on URL</code>. The safety rules do not apply, so steps can change the site.`,
     readOnlyPostsHint:
       "One URL per line. In the browser, the controls of pages may send POST requests there, so name only those that change nothing. A URL that ends in / includes all below it.",
     private: "Allow the archive's private network. Readers of the collection will see this content.",
@@ -332,7 +334,7 @@ export const en = {
     exclusionsHint: "New patterns apply immediately, also to the queue.",
     saveSchedule: "Save schedule",
     restricted:
-      "Your role does not allow running or editing this crawl: it may use the private network, its own proxy or a saved login.",
+      "Your role does not allow running or editing this crawl: it may use the private network, its own proxy, steps or a saved login.",
     inKubernetes: (command: string) =>
       html`These settings are read-only here, because the ArchiveNode defines them. To change them, run <code>${command}</code> and edit this entry:`,
     inFile: html`These settings are read-only here, because the configuration file (<code>--config</code>) defines them. To change them, edit this entry. The node applies the change while it runs:`,

@@ -8,6 +8,7 @@ import {
   DEFAULT_POLITENESS,
   postsProblem,
 } from "../../../contract/settings/crawls.ts";
+import { urlProblem } from "../../../contract/settings/fields.ts";
 import type { Scheduled } from "../../../contract/time-zone.ts";
 import { patternProblem } from "../../../platform/config/url-patterns.ts";
 import { scheduleProblem } from "../../../platform/scheduling/schedule.ts";
@@ -47,6 +48,7 @@ export function settingsOf(
     ...(interact === false && { interact }),
     ...(linkedPages && { linkedPages }),
     ...postsOf(request),
+    ...stepsOf(request),
     ...(depth === undefined ? {} : { depth }),
     ...(session === undefined ? {} : { session }),
     limits: { ...DEFAULT_CRAWL_LIMITS, ...limits },
@@ -65,12 +67,21 @@ function postsOf({ readOnlyPosts = [] }: CrawlRequest): Pick<CrawlConfig, "readO
   return readOnlyPosts.length === 0 ? {} : { readOnlyPosts: [...new Set(readOnlyPosts)] };
 }
 
-/** An edit keeps the settings that were chosen on the command line, for which the form has no fields. */
+function stepsOf({ steps = [], browser }: CrawlRequest): Pick<CrawlConfig, "steps"> {
+  if (steps.length === 0) return {};
+  if (browser !== true) throw invalid("steps need a browser: switch it on, or remove them");
+  const found = steps.map(({ url }) => urlProblem("/steps", url)).find(Boolean);
+  if (found !== undefined) throw invalid(`a URL of the steps is invalid: ${found.problem}`);
+  // Without its slash, `https://example.org` would also be a prefix of other hosts.
+  return { steps: steps.map((group) => ({ url: new URL(group.url).href, do: [...group.do] })) };
+}
+
+/** An edit keeps the settings for which the form has no fields, and the steps, which the API does not return. */
 export function withKeptLimits(request: CrawlRequest, before: CrawlSettings): CrawlRequest {
   const defaults = isSinglePage(before) ? LIKE_A_BROWSER : DEFAULT_POLITENESS;
   const chosen = (name: keyof typeof defaults) => (before[name] === defaults[name] ? undefined : before[name]);
-  const { hostLimits } = before;
-  return { hostLimits, delayMs: chosen("delayMs"), perHost: chosen("perHost"), ...request };
+  const { hostLimits, steps } = before;
+  return { hostLimits, steps, delayMs: chosen("delayMs"), perHost: chosen("perHost"), ...request };
 }
 
 /** @throws {CrawlError} `SETTING_INVALID` */
@@ -80,9 +91,9 @@ export function withExclusions(settings: CrawlSettings, patterns: readonly strin
   if (exclude.length > maxPatterns || exclude.some(({ length }) => length === 0 || length > patternChars)) {
     throw invalid(`enter at most ${maxPatterns} patterns of 1 to ${patternChars} characters`);
   }
-  if (Buffer.byteLength(JSON.stringify([settings.seeds, exclude])) > bytes) {
+  if (Buffer.byteLength(JSON.stringify([settings.seeds, exclude, ...(settings.steps ?? [])])) > bytes) {
     throw invalid(
-      `URLs and patterns exceed ${bytes / 1024} KiB: split the crawl, or use seedsFile in the configuration`,
+      `URLs${settings.steps ? ", steps" : ""} and patterns exceed ${bytes / 1024} KiB: split the crawl, or use seedsFile in the configuration`,
     );
   }
   for (const pattern of exclude) {

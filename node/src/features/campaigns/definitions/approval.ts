@@ -4,6 +4,7 @@
  */
 import { hash } from "node:crypto";
 import { canonicalJson } from "../../../contract/canonical-json.ts";
+import type { Participation } from "../../../contract/settings/participations.ts";
 import { PackedSet } from "../../../platform/limits/packed-set.ts";
 import type { CampaignDefinition } from "../../../protocol/campaign.ts";
 import { lineTexts, parseLine } from "../../../protocol/campaign-seeds.ts";
@@ -19,6 +20,18 @@ export const approvalOf = ({ version, terms }: CampaignDefinition): LocalState =
   approved: version,
   approvedTerms: terms,
 });
+
+/** Steps are exempt from the safety rules, so an administrator has to see them first. */
+export function hasNewSteps({ terms }: CampaignDefinition, { approvedTerms }: LocalState = {}): boolean {
+  return widenedTerms(approvedTerms ?? { ...terms, steps: [] }, terms).includes("steps");
+}
+
+export function isApprovedInAdvance(
+  { acceptChanges, acceptSteps }: Participation,
+  { definition, local }: Pick<StoredCampaign, "definition" | "local">,
+): boolean {
+  return acceptChanges === true && (acceptSteps === true || !hasNewSteps(definition, local));
+}
 
 /** The approval that carries over to a later definition. None does if the owner has backdated an addition. */
 export async function carriedApproval(
@@ -68,7 +81,7 @@ function findPending({ definition, local, sites }: StoredCampaign): PendingChang
   const count = sites.size - sites.countUpTo(approved);
   if (definition.deleted === true || (count === 0 && definition.terms_since <= approved)) return undefined;
   const run = definition.started > approved ? (["new-run"] as const) : [];
-  const terms =
-    approvedTerms === undefined ? (["scope"] as const) : [...widenedTerms(approvedTerms, definition.terms), ...run];
+  const first = hasNewSteps(definition) ? (["scope", "steps"] as const) : (["scope"] as const);
+  const terms = approvedTerms === undefined ? first : [...widenedTerms(approvedTerms, definition.terms), ...run];
   return { sites: count, terms, ...(approvedTerms && { approvedTerms }), digest: digestOf(definition) };
 }

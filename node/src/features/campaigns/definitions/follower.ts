@@ -2,6 +2,7 @@
 import type { NewEdit } from "../../../archive/edits/edits.ts";
 import { type FollowedEntries, followEntries } from "../../../archive/settings/follow-entries.ts";
 import type { Entry, SettingsView } from "../../../archive/settings/settings.ts";
+import { isCrawlObject } from "../../../contract/crawls-report.ts";
 import type { Participation } from "../../../contract/settings/participations.ts";
 import type { Pulled } from "../../../federation/documents/document-follower.ts";
 import { DocumentWatch } from "../../../federation/documents/document-watch.ts";
@@ -16,7 +17,7 @@ import {
 import { CAMPAIGN_DEFINITIONS } from "../../../protocol/campaign-messages.ts";
 import { admissionTag } from "../../../protocol/collection-record.ts";
 import { CampaignError } from "../errors.ts";
-import { approvalOf, carriedApproval, digestOf, pendingChanges } from "./approval.ts";
+import { approvalOf, carriedApproval, digestOf, hasNewSteps, isApprovedInAdvance, pendingChanges } from "./approval.ts";
 import type { CampaignPeers } from "./campaign-peers.ts";
 import type { DefinitionCalls } from "./definition-calls.ts";
 import { type DefinitionStore, isOwn, keyOf, type LocalState } from "./definition-store.ts";
@@ -99,7 +100,9 @@ export class Follower {
   async #follow(entry: Entry<Participation>, signal: AbortSignal): Promise<void> {
     const { calls, peers, store, watches, failed } = this.#parts;
     const ref = refOf(entry.value);
-    if (entry.value.acceptChanges === true) await this.approve(ref, undefined).catch(failed);
+    const stored = store.get(ref);
+    if (stored && isApprovedInAdvance(entry.value, stored))
+      await this.approve(ref, digestOf(stored.definition)).catch(failed);
     const watch = new DocumentWatch({
       watches,
       pull: (peer, until) => this.#pull(entry, peer, until),
@@ -163,8 +166,11 @@ export class Follower {
     const { store } = this.#parts;
     const ref = refOf(value);
     const before = store.get(ref);
+    if (isApprovedInAdvance(value, { definition, local: before?.local ?? {} })) return approvalOf(definition);
+    // The author of a Crawl need not be an administrator.
+    const mayApprove = owner !== "user" && !(isCrawlObject(value.name) && hasNewSteps(definition));
     // Whoever writes the entry accepts the campaign as it is. A user has seen one definition, and approved only that.
-    if (value.acceptChanges === true || (owner !== "user" && !store.wasStored(ref))) return approvalOf(definition);
+    if (mayApprove && !store.wasStored(ref)) return approvalOf(definition);
     return before ? carriedApproval(before, definition, (hash) => store.block(ref, hash, signal)) : {};
   }
 

@@ -9,6 +9,7 @@ import { seedLines } from "../../../protocol/campaign-seeds.ts";
 import { hasUnknownTerms } from "../../../protocol/campaign-terms.ts";
 import type { ListedSeed } from "../campaign-service.ts";
 import { CampaignError } from "../errors.ts";
+import { isApprovedInAdvance } from "./approval.ts";
 import type { CampaignPeers } from "./campaign-peers.ts";
 import { type DefinitionStore, ownRef, type StoredCampaign } from "./definition-store.ts";
 import { FirstSeeds } from "./first-seeds.ts";
@@ -154,7 +155,7 @@ export class HeldCampaigns {
       const { value: participation } = entry;
       const stored = store.get(refOf(participation));
       if (stored === undefined || this.conflictOf(entry) !== undefined) return [];
-      const approved = participation.acceptChanges === true ? EVERYTHING : (stored.local.approved ?? 0);
+      const approved = isApprovedInAdvance(participation, stored) ? EVERYTHING : (stored.local.approved ?? 0);
       const ended = this.#endOf(stored);
       const { collection } = participation;
       const role = { role: "participant", participation } as const;

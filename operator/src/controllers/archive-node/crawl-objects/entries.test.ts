@@ -61,3 +61,11 @@ test.each<Allowed>([
   expect(entry).toMatchObject({ ...USES, contact: ALL.contact, networks: [], proxy: { url: PROXY.url } });
   expect([entry.suspend, restricted(entry, nodeOf("n0", { ...ALL, ...change })).suspend]).toEqual([undefined, true]);
 });
+
+test("the archives of a Crawl accept its own steps, but not those of a campaign that it joins", () => {
+  const { crawl, placement, owner } = place({}, {}, {});
+  const accepts = (fields: Partial<Crawl["spec"]>) =>
+    participationEntry({ ...crawl, spec: { ...crawl.spec, ...fields } }, placement, owner, "a".repeat(64)).acceptSteps;
+  expect(accepts({ steps: [{ url: "https://example.org/", do: [{ click: "a" }] }] })).toBe(true);
+  expect(accepts({ join: { peerRef: { name: "b" }, campaign: "c", acceptChanges: true } })).toBeUndefined();
+});

@@ -103,6 +103,7 @@ export function participationEntry(
     campaign: join?.campaign ?? entryName,
     collection,
     acceptChanges: join === undefined || join.acceptChanges === true,
+    ...(join === undefined && spec.steps !== undefined && { acceptSteps: true }),
     ...definedOf({ capacity, session, suspend }),
     ...requestsOf({ ...spec, proxy }),
     ...(join && {

@@ -1,0 +1,49 @@
+/** The steps of a crawl as lines of text, for the form and the command line. Pure. */
+import type { CrawlSteps, PageStep } from "../../contract/settings/crawls.ts";
+import { CrawlError } from "./errors.ts";
+
+const FORMS = 'write on URL, click SELECTOR, type "TEXT" into SELECTOR, or wait SELECTOR';
+
+/**
+ * @param seeds - steps before the first `on` apply to the only seed
+ * @throws {CrawlError} `SETTING_INVALID`
+ */
+export function readSteps(lines: readonly string[], seeds: readonly { readonly url: string }[]): CrawlSteps {
+  const invalid = (reason: string) => new CrawlError("SETTING_INVALID", { reason });
+  const groups: CrawlSteps = [];
+  for (const [index, line] of lines.map((one) => one.trim()).entries()) {
+    if (line === "") continue;
+    const url = /^on\s+(\S+)$/i.exec(line)?.[1];
+    const step = stepIn(line);
+    const group = groups.at(-1);
+    if (url !== undefined) groups.push({ url, do: [] });
+    else if (step === undefined) throw invalid(`line ${index + 1} of the steps is not understood: ${FORMS}`);
+    else if (group !== undefined) group.do.push(step);
+    else if (seeds.length === 1) groups.push(...seeds.map((seed) => ({ url: seed.url, do: [step] })));
+    else throw invalid('with several start URLs, begin the steps with a line "on URL"');
+  }
+  if (groups.some((group) => group.do.length === 0)) throw invalid('add a step after each line "on URL"');
+  return groups;
+}
+
+function stepIn(line: string): PageStep | undefined {
+  const [, action, selector] = /^(click|wait)\s+(\S.*)$/i.exec(line) ?? [];
+  if (selector !== undefined) return action?.toLowerCase() === "click" ? { click: selector } : { wait: selector };
+  const [, quoted = "", into] = /^type\s+("(?:[^"\\]|\\.)*")\s+into\s+(\S.*)$/i.exec(line) ?? [];
+  try {
+    return into === undefined ? undefined : { type: JSON.parse(quoted) as string, into };
+  } catch {
+    return undefined;
+  }
+}
+
+export const stepLines = (steps: CrawlSteps): readonly string[] =>
+  steps.flatMap((group) => [`on ${group.url}`, ...group.do.map((step) => lineOf(step).replace(/[\r\n]/g, " "))]);
+
+function lineOf(step: PageStep): string {
+  if ("wait" in step) return `wait ${step.wait}`;
+  return "click" in step ? `click ${step.click}` : `type ${JSON.stringify(step.type)} into ${step.into}`;
+}
+
+/** Without the typed text, which is only for administrators. */
+export const stepName = (step: PageStep): string => ("into" in step ? `type into ${step.into}` : lineOf(step));
