@@ -135,7 +135,7 @@ const createPeer = (user: ApiUser, peer: object, namespace = WATCHED) =>
 
 it("the policies are well typed for our kinds", async () => {
   const policies = (await renderedPolicies()).filter(({ kind }) => kind === "ValidatingAdmissionPolicy");
-  expect(policies).toHaveLength(6);
+  expect(policies).toHaveLength(7);
   for (const policy of policies) {
     const status = await waitUntil(
       `${policy.metadata.name} to be type-checked`,
@@ -153,7 +153,7 @@ it("the policies are well typed for our kinds", async () => {
 it("renders nothing when disabled, and binds cluster-wide when the operator watches all namespaces", async () => {
   expect(await renderedPolicies("admissionPolicies.enabled=false")).toEqual([]);
   const bindings = (await renderedPolicies()).filter(({ kind }) => kind === "ValidatingAdmissionPolicyBinding");
-  expect(bindings).toHaveLength(6);
+  expect(bindings).toHaveLength(7);
   for (const binding of bindings) expect(binding).not.toHaveProperty("spec.matchResources");
 });
 

@@ -5,6 +5,8 @@ import type { MissingResource } from "../../archive/services/missing-resources.t
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import type { FetchedResource } from "../../features/checks/missing-fetches.ts";
 import type { CheckResult } from "../../features/checks/operations.ts";
+import { stepsText } from "../../features/checks/step-verdicts.ts";
+import { en } from "../../features/checks/texts.en.ts";
 import { OperationError } from "../../operations/errors.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { archiveCommand } from "../archive-command.ts";
@@ -58,7 +60,16 @@ function messageOf({ found, comparison, fetch }: CheckResult) {
     reason: reasonOf(resource, fetch?.resources),
   }));
   const fetched = fetch?.resources.flatMap(({ url, outcome }) => (outcome.kind === "found" ? [url] : []));
-  return { url, timestamp, replay_mode: comparison?.mode, resources, missing, fetched, complete: !isCut };
+  return {
+    url,
+    timestamp,
+    replay_mode: comparison?.mode,
+    resources,
+    missing,
+    fetched,
+    complete: !isCut,
+    steps: comparison?.steps,
+  };
 }
 
 function reasonOf(
@@ -75,6 +86,7 @@ function linesOf(result: CheckResult): readonly string[] {
   const { url, timestamp, replay_mode: mode = "none", resources, missing, fetched = [], complete } = messageOf(result);
   return [
     `${url} at ${timestamp} UTC, replay mode: ${mode}`,
+    ...(result.comparison?.steps ? [stepsText(result.comparison.steps, en.steps)] : []),
     ...fetched.map((address) => `fetched  GET ${address}`),
     ...missing.map(({ url, method = "GET", reason }) => `missing  ${method} ${url}${reason ? ` (${reason})` : ""}`),
     `${missing.length} of ${resources} resources are missing${complete ? "" : "; the page has more than were checked"}`,

@@ -63,6 +63,20 @@ export async function readPage(page: Frame): Promise<PageReading> {
   return { ...main, ...references, text, used };
 }
 
+/** Adds a later state of a page. The title stays the one that a reader sees first. */
+export function mergedReading(earlier: PageReading | undefined, later: PageReading): PageReading {
+  if (earlier === undefined) return later;
+  const known = new Set(earlier.text.split("\n"));
+  const added = later.text.split("\n").filter((line) => !known.has(line));
+  return {
+    ...later,
+    ...joined(earlier, later),
+    title: earlier.title || later.title,
+    text: [earlier.text, ...added].join("\n").slice(0, MAX_TEXT_CHARS),
+    used: [...new Set([...earlier.used, ...later.used])].slice(0, MAX_REFERENCES),
+  };
+}
+
 export const isReadInPart = (page: Frame, { text }: Pick<PageReading, "text">): boolean =>
   text.length >= MAX_TEXT_CHARS || framesOf(page).length >= MAX_FRAMES;
 

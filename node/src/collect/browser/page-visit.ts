@@ -1,7 +1,7 @@
 /** One page in a tab: it is loaded and read, then its controls are tried, and then it is left without a trace. */
 import { setTimeout as delay } from "node:timers/promises";
 import type { Cookie, Page, WebSocket } from "playwright-core";
-import type { CrawlConfig, PageStep } from "../../contract/settings/crawls.ts";
+import type { CrawlSteps } from "../../contract/settings/crawls.ts";
 import { withoutTokens } from "../crawl/report/reported-urls.ts";
 import { isActionUrl } from "../safety/site-actions.ts";
 import { type ChoiceRules, causeOfTrial, type Purpose } from "./control-choice.ts";
@@ -11,8 +11,9 @@ import { PageActivity } from "./page-activity.ts";
 import { behaveLikeReader } from "./page-behaviour.ts";
 import { PageExploration } from "./page-exploration.ts";
 import { type PageGaps, withoutQuery } from "./page-gaps.ts";
-import { framesOf, isReadInPart, joined, type PageReading, readPage } from "./page-reading.ts";
+import { framesOf, isReadInPart, joined, mergedReading, type PageReading, readPage } from "./page-reading.ts";
 import type { PageRecorder } from "./page-recorder.ts";
+import { doneSteps, type PlannedStep, runSteps, type StepResult, type StepsRun, stepsFor } from "./page-steps.ts";
 import type { ReadOnlyGate } from "./read-only-gate.ts";
 import { emptyTab, evaluateIn, screenshotOf } from "./tab.ts";
 import type { TriedControls } from "./tried-controls.ts";
@@ -21,6 +22,7 @@ export interface ShownPage extends Omit<PageReading, "opened"> {
   /** PNG of the viewport. */
   readonly screenshot: Buffer;
   readonly date: Date;
+  readonly steps: readonly StepResult[];
 }
 
 export interface VisitParts {
@@ -44,8 +46,6 @@ const TIMES_MS = {
   rendering: 200,
   longestWait: 10_000,
   scrolling: 20_000,
-  /** For each configured step. */
-  step: 10_000,
 };
 
 export class PageVisit {
@@ -57,7 +57,7 @@ export class PageVisit {
   readonly #settle: PageActivity["settle"];
   readonly #clockMs: () => number;
   #url = "";
-  #steps: readonly PageStep[] = [];
+  #steps: readonly PlannedStep[] = [];
   #opened: readonly string[] = [];
   #exploration: PageExploration | undefined;
   /** As they were before the first control was tried. */
@@ -78,7 +78,7 @@ export class PageVisit {
     this.#settle = this.#activity.settle;
   }
 
-  async show(url: string, allSteps: NonNullable<CrawlConfig["steps"]>): Promise<ShownPage> {
+  async show(url: string, allSteps: CrawlSteps): Promise<ShownPage> {
     const page = this.#page;
     const { gate, gaps, budget } = this.#parts;
     const { quiet, rendering } = TIMES_MS;
@@ -88,21 +88,9 @@ export class PageVisit {
     gate.beginPage(url.split("#", 1)[0] ?? url, gaps);
     page.on("websocket", this.#noteSocket);
     this.#url = url;
-    this.#steps = allSteps.flatMap((some) => (url.startsWith(some.url) ? some.do : []));
     await page.goto(url, { waitUntil: "load", timeout: load }).catch(unlessTimeout);
     await this.#settle(quiet, longestWait);
-    for (const { url: begin, do: steps } of allSteps) {
-      if (!url.startsWith(begin)) continue;
-      this.#parts.gate.cause = "person";
-      for (const step of steps) {
-        await runStep(page, step, budget).catch((error: unknown) => {
-          unlessTimeout(error);
-          gaps.add("loading", "a configured step timed out");
-        });
-      }
-      await this.#settle(quiet, longestWait);
-      this.#parts.gate.cause = "page";
-    }
+    const { results: steps, earlier } = await this.#runSteps(stepsFor(url, allSteps));
     const idle = (maxMs: number) => this.#settle(rendering, Math.min(maxMs, longestWait));
     const scrolling = TIMES_MS.scrolling * budget;
     const behaviour = {
@@ -117,13 +105,25 @@ export class PageVisit {
     }
     await this.#waitForRest(longestWait);
     if (this.#parts.isLoggedIn) await this.#noteBanners();
-    const { opened, ...reading } = await readPage(page.mainFrame());
+    const { opened, ...reading } = mergedReading(earlier, await readPage(page.mainFrame()));
     if (isReadInPart(page.mainFrame(), reading)) gaps.add("page-unread", "too much text, or too many frames");
     // A script that has loaded another document is gone, with what it observed.
     const isElsewhere = URL.parse(page.url())?.pathname !== new URL(url).pathname;
     this.#opened = isElsewhere ? [...opened, page.url()] : opened;
     const date = new Date(this.#parts.nowMs());
-    return { ...reading, date, screenshot: await screenshotOf(page, longestWait) };
+    return { ...reading, date, steps, screenshot: await screenshotOf(page, longestWait) };
+  }
+
+  async #runSteps(steps: readonly PlannedStep[]): Promise<StepsRun> {
+    if (steps.length === 0) return { results: [], earlier: undefined };
+    const { gate, gaps, budget } = this.#parts;
+    gate.cause = "person";
+    const run = await runSteps(this.#page, steps, { settle: this.#settle, budget });
+    await this.#settle(TIMES_MS.quiet, TIMES_MS.longestWait * budget);
+    gate.cause = "page";
+    if (run.results.some(({ outcome }) => outcome === "timeout")) gaps.add("loading", "a configured step timed out");
+    this.#steps = doneSteps(steps, run.results);
+    return run;
   }
 
   async #waitForRest(maxMs: number): Promise<void> {
@@ -190,7 +190,7 @@ export class PageVisit {
     await this.#repeating(async () => {
       await page.goto(this.#url, { waitUntil: "load", timeout: load }).catch(unlessTimeout);
       await this.#settle(rendering, longestWait);
-      for (const step of this.#steps) await runStep(page, step, 1).catch(unlessTimeout);
+      await runSteps(page, this.#steps, { settle: this.#settle });
       if (this.#steps.length > 0) await this.#settle(quiet, longestWait);
     });
   }
@@ -281,16 +281,6 @@ async function takesAll(clockMs: () => number, maxMs: number, work: () => Promis
 /** After a timeout, whatever has loaded is used. */
 function unlessTimeout(error: unknown): void {
   if (!(error instanceof Error) || error.name !== "TimeoutError") throw error;
-}
-
-/** A missing element is not a failure: an age prompt, for example, appears only once. */
-async function runStep(page: Page, step: PageStep, budget: number): Promise<void> {
-  const options = { timeout: TIMES_MS.step * budget };
-  const first = (selector: string) => page.locator(selector).first();
-  const exists = async (selector: string) => (await page.locator(selector).count()) > 0;
-  if ("wait" in step) await first(step.wait).waitFor(options);
-  else if ("click" in step && (await exists(step.click))) await first(step.click).click(options);
-  else if ("into" in step && (await exists(step.into))) await first(step.into).fill(step.type, options);
 }
 
 /** Applications keep changes there that they could not send, and would send them from the next page. */

@@ -2,6 +2,7 @@
 import type { CrawlSteps, PageStep } from "../../contract/settings/crawls.ts";
 import { CrawlError } from "./errors.ts";
 
+const invalid = (reason: string) => new CrawlError("SETTING_INVALID", { reason });
 const FORMS = 'write on URL, click SELECTOR, type "TEXT" into SELECTOR, or wait SELECTOR';
 
 /**
@@ -9,7 +10,6 @@ const FORMS = 'write on URL, click SELECTOR, type "TEXT" into SELECTOR, or wait 
  * @throws {CrawlError} `SETTING_INVALID`
  */
 export function readSteps(lines: readonly string[], seeds: readonly { readonly url: string }[]): CrawlSteps {
-  const invalid = (reason: string) => new CrawlError("SETTING_INVALID", { reason });
   const groups: CrawlSteps = [];
   for (const [index, line] of lines.map((one) => one.trim()).entries()) {
     if (line === "") continue;
@@ -19,11 +19,15 @@ export function readSteps(lines: readonly string[], seeds: readonly { readonly u
     if (url !== undefined) groups.push({ url, do: [] });
     else if (step === undefined) throw invalid(`line ${index + 1} of the steps is not understood: ${FORMS}`);
     else if (group !== undefined) group.do.push(step);
-    else if (seeds.length === 1) groups.push(...seeds.map((seed) => ({ url: seed.url, do: [step] })));
-    else throw invalid('with several start URLs, begin the steps with a line "on URL"');
+    else groups.push({ url: onlySeed(seeds), do: [step] });
   }
   if (groups.some((group) => group.do.length === 0)) throw invalid('add a step after each line "on URL"');
   return groups;
+}
+
+function onlySeed([seed, ...more]: readonly { readonly url: string }[]): string {
+  if (seed !== undefined && more.length === 0) return seed.url;
+  throw invalid('with several start URLs, begin the steps with a line "on URL"');
 }
 
 function stepIn(line: string): PageStep | undefined {

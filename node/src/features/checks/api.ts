@@ -6,6 +6,7 @@ import { CollectionName, ProblemReplies } from "../../web/responses/schemas.ts";
 import type { Comparisons } from "./comparisons.ts";
 import { ReplayModeSchema } from "./missing-api.ts";
 import type { Reviews } from "./reviews.ts";
+import { StepVerdictsSchema } from "./schemas.ts";
 
 export interface CheckRoutesOptions {
   readonly comparisons: Comparisons;
@@ -34,6 +35,7 @@ const Reply = Type.Object({
       replay_mode: Type.Optional(ReplayModeSchema),
       picture_difference: Type.Optional(Share),
       text_difference: Type.Optional(Share),
+      steps: Type.Optional(StepVerdictsSchema),
       trouble: Type.Optional(Type.String({ description: "Why the page could not be compared" })),
       verdict: Type.Optional(Type.Union([Type.Literal("good"), Type.Literal("bad")])),
       note: Type.Optional(Type.String()),
@@ -76,6 +78,7 @@ export const checkRoutes: FastifyPluginAsyncTypebox<CheckRoutesOptions> = async 
           ...(check.crawl !== undefined && { crawl: check.crawl }),
           ...(difference?.picture !== undefined && { picture_difference: difference.picture }),
           ...(difference !== undefined && { text_difference: difference.text }),
+          ...(check.steps && { steps: [...check.steps] }),
           ...(trouble !== undefined && { trouble }),
           ...(review !== undefined && { verdict: review.verdict, note: review.note }),
         };

@@ -1,4 +1,6 @@
 /** Calls and results of the comparison thread. They are plain data, because they are sent between threads. */
+
+import type { PlannedStep, StepResult } from "../../collect/browser/page-steps.ts";
 import type { ReplayMode } from "../../contract/replay-mode.ts";
 import type { BrowserPod } from "../../platform/config/env.ts";
 
@@ -14,6 +16,7 @@ export interface ShownPage extends PagePlace {
   readonly origin: string;
   /** Also tries the controls that were tried on other pages of the site. */
   readonly isThorough: boolean;
+  readonly steps: readonly PlannedStep[];
 }
 
 export interface ComparedPage extends ShownPage {
@@ -28,6 +31,7 @@ export interface Compared {
   readonly difference: { readonly picture: number | undefined; readonly text: number } | undefined;
   /** JPEG of the replayed page. */
   readonly preview: Uint8Array;
+  readonly steps: readonly StepResult[];
 }
 
 // A type, not an interface: it must fit the index signature of the calls.

@@ -27,6 +27,8 @@ export const main = await threadMain(
 
     const calls: CompareCalls = {
       compare: async ({ recorded, pod, ...shown }) => {
+        // A prompt that an earlier page has answered would not appear again.
+        if (shown.steps.length > 0) await browser.close();
         // In Kubernetes, its pod may have to start first.
         await browser.start(pod).catch(async (error: unknown) => {
           await browser.close();
@@ -44,6 +46,7 @@ export const main = await threadMain(
               text: textDifference(plainText(recorded.text), replayed.text),
             },
             preview: replayed.preview,
+            steps: replayed.steps,
           };
         } catch (error) {
           // Closing the browser also clears any hang. The next page gets a new one.

@@ -6,6 +6,7 @@ import type { ReplayMode } from "../../contract/replay-mode.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import type { ObservedRequest } from "./failed-requests.ts";
 import { type PageRef, pageKey } from "./page-ref.ts";
+import type { StepVerdict } from "./schemas.ts";
 
 export interface CheckedPage extends PageRef {
   /** Name of the crawl that captured it. */
@@ -33,6 +34,8 @@ export interface Comparison extends CheckedPage {
   readonly requested?: number | undefined;
   /** 0: identical, 1: completely different; absent if no screenshot was recorded or the page could not be compared. */
   readonly difference?: { readonly picture?: number | undefined; readonly text: number } | undefined;
+  /** Absent if its crawl has no steps for it. */
+  readonly steps?: readonly StepVerdict[] | undefined;
   /** Why it could not be compared. */
   readonly trouble?: string | undefined;
   /** Checks in a row that ended with `trouble`. Earlier versions did not count them. */

@@ -16,10 +16,12 @@ import type {
 import type { MissingResourceService } from "../../archive/services/missing-resources.ts";
 import { localView } from "../../archive/services/view.ts";
 import type { BrowserLimit, BrowserPermit } from "../../collect/browser/browser-limit.ts";
+import { stepsFor } from "../../collect/browser/page-steps.ts";
 import { messageOf } from "../../contract/coded-error.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import { routeOf, withoutRoute } from "../../contract/page-route.ts";
 import type { ReplayMode } from "../../contract/replay-mode.ts";
+import type { CrawlSteps } from "../../contract/settings/crawls.ts";
 import { epochSecondsOf } from "../../contract/timestamp.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
@@ -32,6 +34,7 @@ import type { CompareCalls, ReplaySource } from "./compare-calls.ts";
 import { type CheckedPage, type Comparison, ComparisonStore, type WaitingPage } from "./comparison-store.ts";
 import { FailedRequests, type Lookup, MAX_FAILED_REQUESTS, type ObservedRequest } from "./failed-requests.ts";
 import { MAX_SCREENSHOT_DELAY_SECONDS, type PageRef, pageKey } from "./page-ref.ts";
+import { stepVerdicts } from "./step-verdicts.ts";
 
 export type { Comparison };
 
@@ -59,6 +62,8 @@ export interface ComparisonsParts {
   readonly openReplay: () => Promise<OpenReplay>;
   readonly browsers: BrowserLimit;
   readonly isCrawling: () => Promise<boolean>;
+  /** Those that the crawl or campaign of a page has now. */
+  readonly stepsOf: (page: CheckedPage) => CrawlSteps | undefined;
   readonly logger: Pick<Logger, "warn">;
 }
 
@@ -108,7 +113,7 @@ interface Opening {
   readonly permit: BrowserPermit;
 }
 
-interface Opened extends Pick<Comparison, "mode" | "difference" | "trouble"> {
+interface Opened extends Pick<Comparison, "mode" | "difference" | "steps" | "trouble"> {
   readonly preview?: Uint8Array;
   readonly requests: readonly ObservedRequest[];
 }
@@ -359,14 +364,18 @@ export class Comparisons implements Component {
     signal: AbortSignal,
   ): Promise<Opened> {
     const failed = new FailedRequests();
-    const { mode, shownAt } = replay.show({ ...page, url: page.url + (picture?.route ?? "") }, failed.observe);
+    const url = page.url + (picture?.route ?? "");
+    const steps = stepsFor(url, this.#parts.stepsOf(page));
+    const { mode, shownAt } = replay.show({ ...page, url }, failed.observe);
     const text = picture && (await this.#recorded(page, "text", signal))?.body.toString();
     const recorded = picture && { picture: picture.body, text: text ?? "" };
     const { origin } = new URL(page.url);
     const shown = { shownAt, mode, isThorough: isThorough || isRepeated, collection: page.collection, origin };
     try {
-      const compared = await thread.call("compare", { ...shown, recorded, pod: permit.pod }, signal);
-      return { ...compared, mode, requests: failed.all };
+      const compared = await thread.call("compare", { ...shown, steps, recorded, pod: permit.pod }, signal);
+      const info = async () => (await this.#recorded(page, "pageinfo", signal))?.body.toString() ?? "";
+      const verdicts = steps.length === 0 ? undefined : stepVerdicts(compared.steps, failed.steps, await info());
+      return { ...compared, steps: verdicts, mode, requests: failed.all };
     } catch (error) {
       this.#lifetime.signal.throwIfAborted();
       return { trouble: messageOf(error), mode, requests: failed.all };
@@ -376,7 +385,7 @@ export class Comparisons implements Component {
   /** What a crawl with a browser recorded of a page. */
   async #recorded(
     { collection, url, timestamp, viewedAt = timestamp }: CheckedPage,
-    what: "view" | "text",
+    what: "view" | "text" | "pageinfo",
     signal: AbortSignal,
   ): Promise<Recorded | undefined> {
     const { captures } = this.#parts.services;
@@ -407,9 +416,10 @@ async function* pagesIn(
 
 /**
  * In percent, as displayed, so that pages with equal differences are ordered by missing resources. Pages that could not
- * be rendered come first.
+ * be rendered, or whose steps do not work, come first.
  */
-function rankOf({ difference, trouble }: Comparison): number {
+function rankOf({ difference, trouble, steps }: Comparison): number {
+  if (steps?.some((verdict) => verdict === "fails" || verdict === "lacks")) return 101;
   if (difference === undefined) return trouble === undefined ? 0 : 101;
   return Math.round(100 * Math.max(difference.picture ?? 0, difference.text));
 }

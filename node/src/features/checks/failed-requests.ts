@@ -19,6 +19,8 @@ export interface ObservedRequest extends FailedRequest {
 
 /** The proxy of the browser sets it on each request, so a page cannot. */
 export const CAUSE_HEADER = "archive-cause";
+/** Likewise: the id of the step that is running, or nothing. */
+export const STEP_HEADER = "archive-step";
 /** Pages are untrusted. */
 export const MAX_FAILED_REQUESTS = 500;
 /** These have the response of `GET`, which can be fetched without changing anything on the site. */
@@ -26,6 +28,8 @@ const READS: ReadonlySet<string> = new Set(["GET", "HEAD"]);
 const MAX_METHOD_CHARS = 16;
 
 export class FailedRequests {
+  /** The ids of the steps that caused one. */
+  readonly steps = new Set<string>();
   readonly #failed = new Map<string, ObservedRequest>();
   readonly #rule = new RequestRule();
 
@@ -39,9 +43,11 @@ export class FailedRequests {
     if (url === undefined) return;
     // The rule also learns from the requests that were answered.
     const verdict = this.#verdictOn({ ...lookup, url });
-    if (!isFailure(lookup) || this.#failed.size >= MAX_FAILED_REQUESTS) return;
+    if (!isFailure(lookup)) return;
     // Browsers ask for the icon by themselves, and preflights are answered without a capture.
     if (method === "OPTIONS" || new URL(url).pathname === "/favicon.ico") return;
+    this.steps.add(String(lookup.headers[STEP_HEADER]));
+    if (this.#failed.size >= MAX_FAILED_REQUESTS) return;
     const request = READS.has(method) ? { url, verdict } : { url, method: method.slice(0, MAX_METHOD_CHARS) };
     const key = `${request.method} ${url}`;
     if ((this.#failed.get(key)?.verdict ?? "unsafe") === "unsafe") this.#failed.set(key, request);

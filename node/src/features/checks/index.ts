@@ -1,4 +1,6 @@
 /** Quality checks: compares replayed pages with their screenshots, fetches what they lack, and keeps reviews. */
+
+import type { Campaigns } from "../campaigns/campaign-service.ts";
 import type { Core, Feature } from "../feature.ts";
 import { Comparisons, type ComparisonsParts } from "./comparisons.ts";
 import { MissingFetches } from "./missing-fetches.ts";
@@ -9,11 +11,17 @@ type Needs = Pick<Core, "config" | "services" | "intake" | "search" | "browsers"
 export const CHECKS = {
   pages: async () => [(await import("./routes.ts")).checkPageRoutes],
   apis: async () => [(await import("./api.ts")).checkRoutes, (await import("./missing-api.ts")).missingResourcesRoutes],
-  create(needs: Needs, openReplay: ComparisonsParts["openReplay"]) {
+  create(needs: Needs, openReplay: ComparisonsParts["openReplay"], campaigns: Pick<Campaigns, "list">) {
     const { config, services, intake, search, browsers, allCrawls, logger } = needs;
     const isCrawling = async () =>
       (await allCrawls()).some(({ state, obstacle }) => state === "running" || obstacle?.kind === "browser");
-    const comparisons = new Comparisons({ config, services, openReplay, browsers, isCrawling, logger });
+    const stepsOf: ComparisonsParts["stepsOf"] = ({ crawl = "", collection }) => {
+      const own = services.settings.get("crawls", crawl)?.value;
+      if (own?.collection === collection) return own.steps;
+      return campaigns.list().find(({ name, role }) => name === crawl && role === "participant")?.held?.definition.terms
+        .steps;
+    };
+    const comparisons = new Comparisons({ config, services, openReplay, browsers, isCrawling, stepsOf, logger });
     const missingFetches = new MissingFetches({
       ...{ config, intake, logger },
       collections: services.collectionList.all,

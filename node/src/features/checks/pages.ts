@@ -15,6 +15,7 @@ import type { Comparison } from "./comparisons.ts";
 import type { FetchOutcome, MissingFetch } from "./missing-fetches.ts";
 import type { PageRef } from "./page-ref.ts";
 import type { Review } from "./reviews.ts";
+import { stepsText } from "./step-verdicts.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
 
@@ -90,7 +91,8 @@ function requestsSection(page: CheckPage, language: Language): Html {
   const form = html`<form method="post" action="/check/compare">${formTokenField(formToken ?? "")}${pageFields(page)}
 <p><button class="minor">${t.openInBrowser}</button></p></form>`;
   const hasForm = formToken !== undefined && pictures.recorded === undefined;
-  return html`<p>${mode === undefined ? t.notOpened : t.opened(t.modes[mode])}</p>${hasForm ? form : undefined}`;
+  const steps = comparison?.steps && html`<p><b>${stepsText(comparison.steps, t.steps)}</b></p>`;
+  return html`<p>${mode === undefined ? t.notOpened : t.opened(t.modes[mode])}</p>${steps}${hasForm ? form : undefined}`;
 }
 
 function reviewSection(page: CheckPage, language: Language): Html | undefined {
@@ -239,7 +241,8 @@ function checkedRow({ page, comparison, review }: CheckedPage, language: Languag
   const { number, date } = FORMATS[language];
   const { collection, timestamp, url } = page;
   const difference = differenceText(comparison, language) ?? t.notCompared;
-  return html`<tr><td class="url"><a href="${checkPath(collection, timestamp, url)}">${url}</a></td><td>${difference}</td><td>${comparison && number(comparison.missing)}</td><td>${comparison?.mode && t.modes[comparison.mode]}</td><td>${review && reviewText(review, language)}</td><td>${t.capturedIn(date(timestamp), collection)}</td></tr>`;
+  const steps = comparison?.steps && html`<div>${stepsText(comparison.steps, t.steps)}</div>`;
+  return html`<tr><td class="url"><a href="${checkPath(collection, timestamp, url)}">${url}</a></td><td>${difference}${steps}</td><td>${comparison && number(comparison.missing)}</td><td>${comparison?.mode && t.modes[comparison.mode]}</td><td>${review && reviewText(review, language)}</td><td>${t.capturedIn(date(timestamp), collection)}</td></tr>`;
 }
 
 function reviewText({ verdict, note }: Review, language: Language): string {

@@ -7,7 +7,8 @@ import { OBSERVER } from "../../collect/browser/in-page-calls.ts";
 import { PageActivity } from "../../collect/browser/page-activity.ts";
 import { behaveLikeReader } from "../../collect/browser/page-behaviour.ts";
 import { PageExploration } from "../../collect/browser/page-exploration.ts";
-import { readPage } from "../../collect/browser/page-reading.ts";
+import { mergedReading, readPage } from "../../collect/browser/page-reading.ts";
+import { doneSteps, type PlannedStep, runSteps, type StepsRun } from "../../collect/browser/page-steps.ts";
 import type { ProxyHandler } from "../../collect/browser/recording-proxy.ts";
 import { requestName } from "../../collect/browser/request-names.ts";
 import { emptyTab, evaluateIn, screenshotOf } from "../../collect/browser/tab.ts";
@@ -17,7 +18,7 @@ import type { BrowserPod } from "../../platform/config/env.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { PagePlace, ShownPage } from "./compare-calls.ts";
-import { CAUSE_HEADER } from "./failed-requests.ts";
+import { CAUSE_HEADER, STEP_HEADER } from "./failed-requests.ts";
 
 export interface ReplayedPage {
   /** PNG of the viewport. */
@@ -25,6 +26,7 @@ export interface ReplayedPage {
   /** The same as a smaller JPEG, for display. */
   readonly preview: Buffer;
   readonly text: string;
+  readonly steps: StepsRun["results"];
 }
 
 const TIMES_MS = {
@@ -57,6 +59,7 @@ export class ReplayBrowser {
   readonly #traffic = { begun: 0, running: 0, lastMs: 0 };
   /** Nothing in replay can change a site, but what a page lacks may be fetched from there later. */
   #cause: Cause = "page";
+  #step = "";
   readonly #restless = new Set<string>();
   /** The controls that were tried on the last site. On the replay host, their origin does not tell sites apart. */
   #tried = { site: "", controls: new TriedControls() };
@@ -68,7 +71,8 @@ export class ReplayBrowser {
       traffic.begun += 1;
       traffic.running += 1;
       try {
-        await handler({ ...request, headers: { ...request.headers, [CAUSE_HEADER]: this.#cause } }, response);
+        const headers = { ...request.headers, [CAUSE_HEADER]: this.#cause, [STEP_HEADER]: this.#step };
+        await handler({ ...request, headers }, response);
       } finally {
         traffic.running -= 1;
         traffic.lastMs = performance.now();
@@ -105,8 +109,10 @@ export class ReplayBrowser {
       (request) => urls.length < MAX_URLS && urls.push(requestName(request.url(), request.postDataBuffer())),
     );
     try {
-      const replayed = await read(page, shown, { settle, guard: this.#guard });
-      await this.#tryControls(page, shown, { settle, takeUrls: () => urls.splice(0) });
+      const act = () => this.#runSteps(page, shown.steps, settle);
+      const replayed = await read(page, shown, { settle, guard: this.#guard, act });
+      const steps = doneSteps(shown.steps, replayed.steps);
+      await this.#tryControls(page, { ...shown, steps }, { settle, takeUrls: () => urls.splice(0) });
       return replayed;
     } finally {
       await Promise.all(context.pages().map((open) => open.close()));
@@ -114,6 +120,22 @@ export class ReplayBrowser {
       const { rendering, quiet } = TIMES_MS;
       if (this.#cause !== "page") await this.#waitForIdle(rendering, quiet, this.#lifetime.signal);
     }
+  }
+
+  async #runSteps(page: Page, steps: readonly PlannedStep[], settle: Reader["settle"]): Promise<StepsRun | undefined> {
+    if (steps.length === 0) return undefined;
+    // Contributors can fetch what a page lacks, so here the requests of steps are not exempt from the safety rule.
+    this.#cause = "unknown-control";
+    const before = async ({ id }: PlannedStep) => {
+      this.#step = id;
+      // It could cover an element, or match a selector. This fails while the page navigates.
+      await removeToolbar(page).catch(() => undefined);
+    };
+    const run = await runSteps(page, steps, { settle, before });
+    await settle(TIMES_MS.quiet, TIMES_MS.longestWait);
+    this.#step = "";
+    this.#cause = "page";
+    return run;
   }
 
   readonly #guard = async (press: () => Promise<void>): Promise<void> => {
@@ -164,12 +186,16 @@ export class ReplayBrowser {
     const signal = anySignal([this.#lifetime.signal, AbortSignal.timeout(TIMES_MS.controlsLimit)]);
     const origins = [origin, URL.parse(page.url())?.origin];
     // What the page then requests keeps the cause of the last control.
-    const reader = { settle: activity.settle, guard: (press: () => Promise<void>) => press() };
+    const act = () => runSteps(page, shown.steps, activity);
+    const reader = { settle: activity.settle, act, guard: (press: () => Promise<void>) => press() };
     const idle = (maxMs: number) => activity.settle(TIMES_MS.rendering, Math.min(maxMs, TIMES_MS.longestWait));
     const exploration = new PageExploration(page.mainFrame(), {
       ...activity,
       reloading: {
-        load: () => emptyTab(page).then(() => load(page, shown, reader, 0)),
+        load: async () => {
+          await emptyTab(page);
+          await load(page, shown, reader, 0);
+        },
         read: () => behaveLikeReader(page, { maxMs: TIMES_MS.reading, idle }),
       },
       tried: this.#tried.controls,
@@ -201,6 +227,8 @@ export class ReplayBrowser {
 }
 
 interface Reader {
+  /** Runs the steps of the crawl. */
+  readonly act?: () => Promise<StepsRun | undefined>;
   readonly settle: PageActivity["settle"];
   readonly guard: (press: () => Promise<void>) => Promise<void>;
 }
@@ -208,9 +236,9 @@ interface Reader {
 async function load(
   page: Page,
   { shownAt, mode }: PagePlace,
-  { settle, guard }: Reader,
+  { settle, guard, act }: Reader,
   readingMs: number,
-): Promise<void> {
+): Promise<StepsRun | undefined> {
   // The first page of a host starts its service worker, and loads itself again.
   await page.goto(shownAt, { waitUntil: "commit", timeout: TIMES_MS.start });
   if (mode !== "Rewriting") await page.waitForSelector(TOOLBAR, { state: "attached", timeout: TIMES_MS.start });
@@ -218,20 +246,26 @@ async function load(
   await page.waitForLoadState("load", { timeout: TIMES_MS.load }).catch(() => undefined);
   await settle(quiet, longestWait);
   // As the crawl did before it took its screenshot.
+  const run = await act?.();
   await behaveLikeReader(page, {
     maxMs: readingMs,
     guard,
     idle: (maxMs) => settle(rendering, Math.min(maxMs, longestWait)),
   });
   await settle(quiet, longestWait);
-  await evaluateIn(page.mainFrame(), `document.querySelector("${TOOLBAR}")?.remove()`);
+  await removeToolbar(page);
+  return run;
 }
 
+const removeToolbar = (page: Page): Promise<unknown> =>
+  evaluateIn(page.mainFrame(), `document.querySelector("${TOOLBAR}")?.remove()`);
+
 async function read(page: Page, place: PagePlace, reader: Reader): Promise<ReplayedPage> {
-  await load(page, place, reader, TIMES_MS.reading);
+  const run = await load(page, place, reader, TIMES_MS.reading);
   const taking = { animations: "disabled", timeout: TIMES_MS.picture } as const;
   return {
-    text: (await readPage(page.mainFrame())).text,
+    steps: run?.results ?? [],
+    text: mergedReading(run?.earlier, await readPage(page.mainFrame())).text,
     picture: await page.screenshot(taking),
     preview: await page.screenshot({ ...taking, type: "jpeg", quality: PREVIEW_QUALITY }),
   };

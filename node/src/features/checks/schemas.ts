@@ -1,5 +1,5 @@
 /** The input and the results of the operations that check pages. */
-import Type from "typebox";
+import Type, { type Static } from "typebox";
 import { REPLAY_MODES } from "../../contract/replay-mode.ts";
 import { optionalText } from "../../contract/schema-fields.ts";
 
@@ -28,6 +28,13 @@ const Outcome = Type.Object({
   reason: optionalText("Why it was not found"),
 });
 
+export const StepVerdictsSchema = Type.Array(Type.Enum(["works", "lacks", "fails", "unmatched"]), {
+  description:
+    "For each step that its crawl has for the page. `lacks`: it requests something that is not archived. " +
+    "`fails`: it cannot be performed in the archive. `unmatched`: nor could it during the crawl",
+});
+export type StepVerdict = Static<typeof StepVerdictsSchema>[number];
+
 export const CheckResultSchema = Type.Object({
   found: Type.Object({
     ...Type.Omit(PageSchema, ["collection"]).properties,
@@ -47,6 +54,7 @@ export const CheckResultSchema = Type.Object({
           { description: "From what the crawl saw. 0: none, 1: completely different" },
         ),
       ),
+      steps: Type.Optional(StepVerdictsSchema),
       trouble: optionalText("Why the page could not be compared"),
       comparedAt: Type.String({ description: "RFC 3339" }),
     }),

@@ -4,6 +4,7 @@ import { html } from "../../web/ui/html.ts";
 import type { en } from "./texts.en.ts";
 
 const { count, number, percent } = FORMATS.de;
+const FROM_TWO = ["zwei", "drei", "vier", "fünf", "sechs", "sieben", "acht", "neun"];
 
 export const de: typeof en = {
   card: {
@@ -24,6 +25,16 @@ export const de: typeof en = {
   comparisonFailed: (reason) => html`Der Vergleich ist fehlgeschlagen: ${reason}`,
   textDiffers: (text) => `${percent(text)} des Textes weichen ab`,
   bothDiffer: (picture, text) => `${percent(picture)} des Screenshots und ${percent(text)} des Textes weichen ab`,
+
+  steps: {
+    allWork: (steps) =>
+      steps === 1
+        ? "Ihr Schritt funktioniert im Archiv."
+        : `Ihre ${FROM_TWO[steps - 2] ?? number(steps)} Schritte funktionieren im Archiv.`,
+    lacks: (step) => `Schritt ${step} fordert etwas an, das im Archiv fehlt.`,
+    fails: (step) => `Schritt ${step} funktioniert im Archiv nicht.`,
+    unmatched: (step) => `Schritt ${step} hat auf dieser Seite weder beim Crawl noch im Archiv funktioniert.`,
+  },
 
   review: "Bewertung",
   verdicts: { good: "Gut", bad: "Schlecht" },

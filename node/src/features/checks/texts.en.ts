@@ -3,6 +3,7 @@ import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 
 const { count, number, percent } = FORMATS.en;
+const FROM_TWO = ["two", "three", "four", "five", "six", "seven", "eight", "nine"];
 
 export const en = {
   card: {
@@ -24,6 +25,17 @@ export const en = {
   textDiffers: (text: number) => `${percent(text)} of the text differs`,
   bothDiffer: (picture: number, text: number) =>
     `${percent(picture)} of the screenshot and ${percent(text)} of the text differ`,
+
+  steps: {
+    allWork: (steps: number): string =>
+      steps === 1
+        ? "Your step works in the archive."
+        : `Your ${FROM_TWO[steps - 2] ?? number(steps)} steps work in the archive.`,
+    lacks: (step: number) => `Step ${step} requests something that the archive lacks.`,
+    fails: (step: number) => `Step ${step} does not work in the archive.`,
+    unmatched: (step: number) =>
+      `Step ${step} did not work on this page during the crawl, and does not in the archive.`,
+  },
 
   review: "Review",
   verdicts: { good: "Good", bad: "Bad" },

@@ -79,6 +79,8 @@ export const de: typeof en = {
     "held-view": "Bedienelemente, die wohl mehr zeigen, aber die Website ändern könnten",
     "consent-banner": "Offen gelassene Einwilligungsbanner, deren Annahme für das Konto gelten könnte",
     connection: "WebSockets und andere Live-Verbindungen, die sich nicht aufzeichnen lassen",
+    step: "Seiten mit einem Schritt, der auf keiner Seite funktioniert hat",
+    "step-prefix": "Adressen von Schritten, zu denen der Browser keine Seite geöffnet hat",
     "endless-response": "Antworten ohne Ende, etwa Event-Streams",
     search: "Suche nur für die ausprobierten Wörter archiviert",
   },

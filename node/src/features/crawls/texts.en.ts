@@ -85,6 +85,8 @@ export const en = {
     "held-view": "Controls that seem to show more, but could change the site",
     "consent-banner": "Consent banners left open because accepting them could act for the account",
     connection: "WebSockets and other live connections, which cannot be recorded",
+    step: "Pages with a step that has not worked on any page",
+    "step-prefix": "Addresses of steps for which the browser opened no page",
     "endless-response": "Responses without an end, such as event streams",
     search: "Search archived only for the words that were tried",
   } satisfies Record<OmissionKind, string>,

@@ -38,7 +38,8 @@ export function addFeatures(node: WithGroups, routes: () => Omit<PublicAppOption
   const core: Core = { ...node, access: admitted.access, mirrors: node.mirrors.service, intake, browsers, allCrawls };
 
   const campaigns = CAMPAIGNS.create(core, () => (delivered?.missingSeedLists.length ?? 0) === 0);
-  const checks = CHECKS.create(core, () => openReplaySource(routes(), (isPublic) => modeOfReaders(loaded, isPublic)));
+  const openReplay = () => openReplaySource(routes(), (isPublic) => modeOfReaders(loaded, isPublic));
+  const checks = CHECKS.create(core, openReplay, campaigns.views);
   const sharing = new SharedCrawls({
     crawls: () => settings.list("crawls"),
     nodeId,

@@ -5,6 +5,7 @@ import { type CrawlReport, MAX_EXAMPLES, MAX_TRAPS, type ProblemKind, type TrapK
 import { LONGEST_SERIES, longestSeries, shapeOf } from "../report/page-fingerprint.ts";
 import { withoutSessions } from "../report/reported-urls.ts";
 import { PageOmissions } from "./page-omissions.ts";
+import { StepMatches } from "./step-matches.ts";
 import { unrecordedIn } from "./unrecorded-urls.ts";
 
 export const FINDINGS_SCHEMA = `
@@ -23,16 +24,19 @@ export interface Problem {
 
 export class Findings {
   readonly omissions: PageOmissions;
+  readonly steps: StepMatches;
   readonly #database: DatabaseSync;
 
   constructor(database: DatabaseSync) {
     this.#database = database;
     this.omissions = new PageOmissions(database);
+    this.steps = new StepMatches(database, this.omissions);
   }
 
   clear(): void {
     this.#database.exec("DELETE FROM problems; DELETE FROM traps; DELETE FROM likenesses; DELETE FROM series");
     this.omissions.clear();
+    this.steps.clear();
   }
 
   countProblems(kind: ProblemKind, count: number): void {
@@ -99,7 +103,7 @@ export class Findings {
     return Number(row?.["length"] ?? 0);
   }
 
-  report(counts: Pick<CrawlReport, "captured" | "failed" | "excluded">): CrawlReport {
+  report(counts: Pick<CrawlReport, "captured" | "failed" | "excluded">, isOver: boolean): CrawlReport {
     const kinds = prepared(
       this.#database,
       "SELECT kind, count FROM problems WHERE count > 0 ORDER BY count DESC, kind",
@@ -108,9 +112,12 @@ export class Findings {
       MAX_TRAPS,
     );
     const unrecorded = unrecordedIn(this.#database);
+    const left = this.omissions.report();
+    const unused = isOver && this.steps.unusedPrefixes();
     return {
       ...counts,
-      ...this.omissions.report(),
+      ...left,
+      ...(unused && { omissions: [...(left.omissions ?? []), unused] }),
       problems: kinds.map((row) => {
         const kind = row["kind"] as ProblemKind;
         return { kind, count: Number(row["count"]), examples: this.#examples(kind, unrecorded) };

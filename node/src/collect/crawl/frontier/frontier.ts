@@ -9,6 +9,7 @@ import { inTransaction, openForWriting, prepared } from "../../../archive/storag
 import { isLimit, type RetryKind } from "../../../contract/crawl-requests.ts";
 import type { CrawlReport } from "../report/crawl-report.ts";
 import type { CrawlState } from "../run/crawl-calls.ts";
+import { hasEnded } from "../run/crawl-calls.ts";
 import type { OpenFile } from "../warc/warc-writer.ts";
 import { FetchResults, MAX_DETAIL_CHARS } from "./fetch-results.ts";
 import { Findings, type Problem } from "./findings.ts";
@@ -304,10 +305,16 @@ export class Frontier {
     return this.#findings.omissions.budgetOf(id);
   }
 
+  /** The report names those of these URL prefixes of which no page was opened. */
+  expectSteps(prefixes: readonly string[]): void {
+    this.#findings.steps.expect(prefixes);
+  }
+
   /** Page problems and crawler traps. */
   report(): CrawlReport {
-    const captured = this.run?.pages ?? 0;
-    return this.#findings.report({ captured, failed: this.count("failed"), excluded: this.count("excluded") });
+    const { pages: captured = 0, state = "waiting" } = this.run ?? {};
+    const counts = { captured, failed: this.count("failed"), excluded: this.count("excluded") };
+    return this.#findings.report(counts, hasEnded(state));
   }
 
   take(host: string, stages: readonly Stage[] = STAGES): QueuedTarget | undefined {

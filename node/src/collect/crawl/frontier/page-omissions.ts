@@ -86,6 +86,18 @@ export class PageOmissions {
     }
   }
 
+  /** Takes back a part of a recorded omission. @param rest - absent: nothing is left of it */
+  narrow(page: number, kind: OmissionKind, rest: Omission | undefined): void {
+    const where = "WHERE page = :page AND kind = :kind";
+    if (rest !== undefined) {
+      this.#sql(`UPDATE page_omissions SET detail = :detail ${where}`).run({ page, kind, detail: rest.detail ?? null });
+      return;
+    }
+    const removed = this.#sql(`DELETE FROM page_omissions ${where} RETURNING *`).all({ page, kind }).map(omissionOf);
+    for (const { example, documents, links } of removed)
+      this.#count({ kind, example, documents: -documents, links: -links });
+  }
+
   /** For the URLs that were cut short: those of a site, or all. */
   raiseBudgets(site?: string): void {
     const pages = site === undefined ? CUT_SHORT_IDS : `SELECT id FROM urls WHERE site = ? AND ${IS_URL_CUT_SHORT}`;

@@ -34,12 +34,13 @@ export class QueuedLinks {
     this.#maxUrlChars = maxUrlChars;
   }
 
-  addLinks({ target, links, omissions = [], tooDeep = [] }: Settled, chain: number): void {
+  addLinks({ target, links, omissions = [], tooDeep = [], steps }: Settled, chain: number): void {
     const row = prepared(this.#database, "SELECT url_chars FROM run").get();
     const hasRoom = Number(row?.["url_chars"] ?? 0) < this.#maxUrlChars;
     if (hasRoom) this.add(links, chain, target);
     this.#findings.omissions.record(target, [
       ...omissions,
+      ...this.#findings.steps.record(target.id, steps),
       ...omitted("depth", this.#countUnknown(tooDeep)),
       ...omitted("queue-full", hasRoom ? 0 : this.#countUnknown(links.map(({ url }) => url))),
     ]);

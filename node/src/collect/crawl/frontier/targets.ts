@@ -1,4 +1,6 @@
 /** The URLs of a crawl, before and after they are fetched. */
+
+import type { StepResult } from "../../browser/page-steps.ts";
 import type { Referrer } from "../fetch/referrer.ts";
 import type { ImportMap } from "../links/import-map.ts";
 import type { PlaylistVariables } from "../links/streams/hls.ts";
@@ -114,6 +116,8 @@ export interface Settled {
   /** Name of the file that got its response, which may have been finished since. */
   readonly recordedIn?: string | undefined;
   readonly omissions?: readonly Omission[];
+  /** Absent if no browser has opened it. */
+  readonly steps?: readonly StepResult[] | undefined;
   /** Links beyond the maximum depth. */
   readonly tooDeep?: readonly string[];
   /** What the redirect of a seed adds to the scope. */

@@ -63,6 +63,8 @@ export const OMISSION_TEXTS = {
   "held-view": "page with controls that seem to show more, but were not tried because they could change the site",
   "consent-banner": "page with a consent banner that was left open, because accepting it could act for the account",
   connection: "page with a WebSocket or another live connection, which cannot be recorded",
+  step: "page with a step that has not worked on any page",
+  "step-prefix": "URL prefix of steps for which the browser opened no page",
   "endless-response": "page with a response that has no end, such as an event stream",
   search: "page with a search that is archived only for the words that were tried",
 } as const;

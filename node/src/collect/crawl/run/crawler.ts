@@ -221,6 +221,9 @@ export class Crawler {
     const { folder, frontier } = crawl;
     frontier.resume();
     frontier.clock.wake(this.#parts.nowMs());
+    // The pages of a prefix may be the share of another archive.
+    if ((config.share ?? config.campaign) === undefined)
+      frontier.expectSteps(config.steps?.map(({ url }) => url) ?? []);
     const run = new CrawlRun(config, {
       folder,
       frontier,

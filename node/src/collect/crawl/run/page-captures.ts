@@ -1,8 +1,10 @@
 import type { BrowserSettings } from "../../../contract/browser-settings.ts";
+import { fieldOf } from "../../../contract/header-field.ts";
 import { routeOf, withoutRoute } from "../../../contract/page-route.ts";
 import { BrowserContexts } from "../../browser/browser-context.ts";
 import { crawlBrowserSettings } from "../../browser/crawl-browser-settings.ts";
 import { PageBrowser, type RenderedPage } from "../../browser/page-browser.ts";
+import { stepsFor } from "../../browser/page-steps.ts";
 import { MAX_TABS, type PoolsInUse, TabPool } from "../../browser/tab-pool.ts";
 import { type ControlCounts, TriedControls } from "../../browser/tried-controls.ts";
 import { SessionWatch } from "../../sessions/session-watch.ts";
@@ -180,6 +182,12 @@ export class PageCaptures {
     return isInBrowser === true || (this.#config.browser === true && this.#config.campaign === undefined);
   }
 
+  /** Steps also apply to a page without scripts, such as a plain form. */
+  #hasSteps(page: FetchedPage, { url, level }: Target, { redirect }: PageAnalysis): boolean {
+    const isPage = level === 0 && redirect === undefined && isHtmlType(fieldOf(page.headers, "content-type") ?? "");
+    return isPage && page.status === 200 && stepsFor(url, this.#config.steps).length > 0;
+  }
+
   #following(target: Target): FollowRules {
     if (target.origin === "linked") return NO_PAGES;
     const { scope, depth = Number.POSITIVE_INFINITY, linkedPages } = this.#config;
@@ -231,6 +239,7 @@ export class PageCaptures {
       payload: page.isCut || recordedIn === undefined ? undefined : payload,
       recordedIn,
       tooDeep: found.tooDeep,
+      steps: found.steps,
       omissions: [...found.omissions, ...this.#omissions(page, sitemaps)],
     });
     // Only now, since a page that is interrupted loses the links that its controls revealed.
@@ -289,7 +298,7 @@ export class PageCaptures {
    */
   async #render(page: FetchedPage, target: QueuedTarget, found: PageAnalysis, signal: AbortSignal): Promise<Rendered> {
     const plain: Rendered = { ...found, result: "fetched", bytes: 0, loaded: [] };
-    if (!this.#isInBrowser(target) || !found.needsBrowser) return plain;
+    if (!this.#isInBrowser(target) || !(found.needsBrowser || this.#hasSteps(page, target, found))) return plain;
     await using taken = this.#tabs.take(new URL(page.url).host);
     const { browser, references, uncounted } = taken.tab;
     using _open = references.during({ target, source: found.source });
@@ -331,6 +340,7 @@ export class PageCaptures {
           : { url, status, payload, isComplete: status === 200 && !isHtmlType(mime) && isVariant !== true },
       ),
       problem: page.status < 400 ? problemAfterRendering(page.url, rendered, problem) : problem,
+      steps: rendered.steps,
       // Scripts produce different content for each page.
       fingerprint: undefined,
       identity:
@@ -354,6 +364,7 @@ interface Rendered extends Omit<PageAnalysis, "problem"> {
   /** Bytes that the browser received. */
   readonly bytes: number;
   readonly loaded: Settled["loaded"];
+  readonly steps?: Settled["steps"];
   readonly tried?: ControlCounts;
 }
 

@@ -88,12 +88,13 @@ export function crawlInfo(
 /** The records of a page that a browser rendered, with the names that Browsertrix uses. */
 export function renderedRecords(
   url: string,
-  { title, text, screenshot, date, loaded }: RenderedPage,
+  { title, text, screenshot, date, loaded, steps }: RenderedPage,
 ): readonly NewRecord[] {
   const urls = Object.fromEntries(
     loaded.filter((one) => one.gap !== "postponed").map((one) => [one.url, { status: one.status, mime: one.mime }]),
   );
-  const list = JSON.stringify({ url, title, ts: date.toISOString(), urls });
+  const outcomes = steps.length === 0 ? undefined : steps.map(({ id, outcome }) => ({ id, outcome }));
+  const list = JSON.stringify({ url, title, ts: date.toISOString(), urls, steps: outcomes });
   const record = (name: string, contentType: string, content: string | Buffer): NewRecord => ({
     type: "resource",
     url: `urn:${name}:${url}`,
