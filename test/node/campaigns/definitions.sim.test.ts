@@ -110,7 +110,7 @@ test("steps of a peer wait for an administrator, although changes are accepted i
     await campaign.declare({ steps: [{ url, do: [{ click }] }] });
     const { terms, digest } = await partner.until("the steps to arrive", pending);
     expect(terms).toEqual(["steps"]);
-    await partner.place.kill();
+    await partner.place.end();
     await partner.place.start();
     expect(await pending()).toMatchObject({ digest });
     await partner.place.ask("campaign-approve", { name, digest });
@@ -120,4 +120,16 @@ test("steps of a peer wait for an administrator, although changes are accepted i
   await partner.until("the steps to arrive", pending);
   await campaign.join(partner, { acceptChanges: true, acceptSteps: true, capacity: 0 });
   await partner.until("the approval", async () => (await pending()) === undefined);
+});
+
+test("a Crawl that joins a campaign does not approve the steps that it has already", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { owner, partner } = await MirrorArchive.startAll(cleanUp, "owner", "partner");
+  const campaign = new DeclaredCampaign(owner);
+  const [name, url] = ["k8s_joined_1", "https://site.invalid/"];
+  const steps = [{ url, do: [{ click: "#more" }] }];
+  await campaign.declare({ seeds: [url], steps, campaign: { invite: [partner.id], capacity: 0 } });
+  await campaign.join(partner, { name, capacity: 0 });
+  const pending = async () => (await partner.place.ask("campaign-list", {}))[0]?.pending;
+  expect((await partner.until("the definition", pending)).terms).toContain("steps");
 });

@@ -99,7 +99,8 @@ test("a contributor gets a public crawl in their own collection, and changes it"
 test("a token can start no crawl that the form would refuse", async () => {
   const start = { seed: `${site.url}/`, schedule };
   const proxy = { url: site.url };
-  for (const more of [{ networks: "private" }, { collection: "default" }, { session: "club" }, { proxy }]) {
+  const steps = [{ url: start.seed, do: [{ click: "a" }] }];
+  for (const more of [{ networks: "private" }, { collection: "default" }, { session: "club" }, { proxy }, { steps }]) {
     const { body } = await asContributor("POST operations/crawl-start", { ...start, ...more });
     expect(body, JSON.stringify(more)).toMatchObject({ code: "role-too-low" });
   }

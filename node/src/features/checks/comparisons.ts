@@ -365,7 +365,8 @@ export class Comparisons implements Component {
   ): Promise<Opened> {
     const failed = new FailedRequests();
     const url = page.url + (picture?.route ?? "");
-    const steps = stepsFor(url, this.#parts.stepsOf(page));
+    // Without a screenshot, the crawl has not opened it as a page.
+    const steps = picture === undefined ? [] : stepsFor(url, this.#parts.stepsOf(page));
     const { mode, shownAt } = replay.show({ ...page, url }, failed.observe);
     const text = picture && (await this.#recorded(page, "text", signal))?.body.toString();
     const recorded = picture && { picture: picture.body, text: text ?? "" };

@@ -241,7 +241,7 @@ function checkedRow({ page, comparison, review }: CheckedPage, language: Languag
   const { number, date } = FORMATS[language];
   const { collection, timestamp, url } = page;
   const difference = differenceText(comparison, language) ?? t.notCompared;
-  const steps = comparison?.steps && html`<div>${stepsText(comparison.steps, t.steps)}</div>`;
+  const steps = comparison?.steps && html`<div><b>${stepsText(comparison.steps, t.steps)}</b></div>`;
   return html`<tr><td class="url"><a href="${checkPath(collection, timestamp, url)}">${url}</a></td><td>${difference}${steps}</td><td>${comparison && number(comparison.missing)}</td><td>${comparison?.mode && t.modes[comparison.mode]}</td><td>${review && reviewText(review, language)}</td><td>${t.capturedIn(date(timestamp), collection)}</td></tr>`;
 }
 

@@ -102,6 +102,7 @@ export class ReplayBrowser {
     const context = await this.start();
     const page = await context.newPage();
     this.#cause = "page";
+    this.#step = "";
     const { settle } = this.#activityOf(page);
     const urls: string[] = [];
     page.on(

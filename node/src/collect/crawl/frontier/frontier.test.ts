@@ -360,3 +360,29 @@ test.each([
   expect(listed).toEqual(["f6g7h8i9j0", `leave/${shown}`, `next/${shown}`].map(at));
   frontier.close();
 });
+
+test("a step is reported until it has worked on a page of the run, and an unused prefix at the end", async () => {
+  await using folder = await tempDir("frontier");
+  const file = join(folder.path, "frontier.db");
+  const frontier = new Frontier(file);
+  const prefix = "https://a.example/";
+  const seeds = [1, 2, 3].map((number) => page(`${prefix}${number}`));
+  const visit = (done?: string) => {
+    const steps = ["a", "b"].map(
+      (id) => ({ id, prefix, name: id, outcome: id === done ? "done" : "missing" }) as const,
+    );
+    frontier.settle(settled(frontier.take("a.example")!, { status: 200, steps }));
+    return frontier.report();
+  };
+  frontier.begin("{}", 0, seeds);
+  frontier.expectSteps([prefix, "https://b.example/"]);
+  expect(visit().incomplete).toBe(1);
+  expect(visit("a").omissions).toMatchObject([{ kind: "step", documents: 2, detail: "b (no such element)" }]);
+  expect(listUrls(file, { list: "incomplete", limit: 9 })?.causes).toMatchObject([{ names: ["b (no such element)"] }]);
+  expect(visit("b")).not.toHaveProperty("omissions");
+  frontier.end("finished", 1);
+  expect(frontier.report().omissions).toMatchObject([{ kind: "step-prefix", example: "https://b.example/" }]);
+  frontier.begin("{}", 2, seeds);
+  expect(visit().incomplete).toBe(1);
+  frontier.close();
+});

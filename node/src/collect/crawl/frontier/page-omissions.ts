@@ -86,9 +86,10 @@ export class PageOmissions {
     }
   }
 
-  /** Takes back a part of a recorded omission. @param rest - absent: nothing is left of it */
-  narrow(page: number, kind: OmissionKind, rest: Omission | undefined): void {
+  /** Takes back one name of a recorded omission. @param rest - absent: nothing is left of it */
+  narrow(page: number, kind: OmissionKind, name: string, rest: Omission | undefined): void {
     const where = "WHERE page = :page AND kind = :kind";
+    this.#sql(`DELETE FROM omitted_names ${where} AND name = :name`).run({ page, kind, name });
     if (rest !== undefined) {
       this.#sql(`UPDATE page_omissions SET detail = :detail ${where}`).run({ page, kind, detail: rest.detail ?? null });
       return;

@@ -67,9 +67,9 @@ export class StepMatches {
 
   #recordMatch(step: string): void {
     this.#sql("INSERT INTO matched_steps SELECT ?, begun_ms FROM run").run(step);
-    for (const row of this.#sql("DELETE FROM unmatched_steps WHERE step = ? RETURNING page").all(step)) {
+    for (const row of this.#sql("DELETE FROM unmatched_steps WHERE step = ? RETURNING page, name").all(step)) {
       const page = Number(row["page"]);
-      this.#omissions.narrow(page, "step", this.#omissionOf(page));
+      this.#omissions.narrow(page, "step", String(row["name"]), this.#omissionOf(page));
     }
   }
 
@@ -77,7 +77,7 @@ export class StepMatches {
     const rows = this.#sql("SELECT name FROM unmatched_steps WHERE page = ? ORDER BY rowid").all(page);
     const names = rows.map(({ name }) => String(name));
     if (names.length === 0) return undefined;
-    return { kind: "step", links: 0, detail: names.join(", ").slice(0, MAX_CHARS.detail) };
+    return { kind: "step", links: 0, names, detail: names.join(", ").slice(0, MAX_CHARS.detail) };
   }
 
   #sql(text: string) {
