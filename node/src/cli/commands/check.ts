@@ -3,9 +3,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { MissingResource } from "../../archive/services/missing-resources.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
+import { stepsText } from "../../contract/step-texts.ts";
 import type { FetchedResource } from "../../features/checks/missing-fetches.ts";
 import type { CheckResult } from "../../features/checks/operations.ts";
-import { stepsText } from "../../features/checks/step-verdicts.ts";
 import { en } from "../../features/checks/texts.en.ts";
 import { OperationError } from "../../operations/errors.ts";
 import { badUsage } from "../../platform/config/errors.ts";

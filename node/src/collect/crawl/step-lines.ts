@@ -1,5 +1,6 @@
 /** The steps of a crawl as lines of text, for the form and the command line. Pure. */
 import type { CrawlSteps, PageStep } from "../../contract/settings/crawls.ts";
+import { stepName } from "../../contract/step-texts.ts";
 import { CrawlError } from "./errors.ts";
 
 const invalid = (reason: string) => new CrawlError("SETTING_INVALID", { reason });
@@ -44,10 +45,5 @@ function stepIn(line: string): PageStep | undefined {
 export const stepLines = (steps: CrawlSteps): readonly string[] =>
   steps.flatMap((group) => [`on ${group.url}`, ...group.do.map((step) => lineOf(step).replace(/[\r\n]/g, " "))]);
 
-function lineOf(step: PageStep): string {
-  if ("wait" in step) return `wait ${step.wait}`;
-  return "click" in step ? `click ${step.click}` : `type ${JSON.stringify(step.type)} into ${step.into}`;
-}
-
-/** Without the typed text, which is only for administrators. */
-export const stepName = (step: PageStep): string => ("into" in step ? `type into ${step.into}` : lineOf(step));
+const lineOf = (step: PageStep): string =>
+  "into" in step ? `type ${JSON.stringify(step.type)} into ${step.into}` : stepName(step);

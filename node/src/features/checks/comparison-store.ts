@@ -3,10 +3,10 @@ import { createHash } from "node:crypto";
 import { appendFile, mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { ReplayMode } from "../../contract/replay-mode.ts";
+import type { StepVerdict } from "../../contract/step-texts.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import type { ObservedRequest } from "./failed-requests.ts";
 import { type PageRef, pageKey } from "./page-ref.ts";
-import type { StepVerdict } from "./schemas.ts";
 
 export interface CheckedPage extends PageRef {
   /** Name of the crawl that captured it. */

@@ -3,6 +3,7 @@
  * fetching them. Pure.
  */
 import type { PageResources } from "../../archive/services/missing-resources.ts";
+import { stepsText } from "../../contract/step-texts.ts";
 import { formTokenField } from "../../web/ui/elements.ts";
 import { clockOf, FORMATS } from "../../web/ui/formats.ts";
 import { Html, html } from "../../web/ui/html.ts";
@@ -15,7 +16,6 @@ import type { Comparison } from "./comparisons.ts";
 import type { FetchOutcome, MissingFetch } from "./missing-fetches.ts";
 import type { PageRef } from "./page-ref.ts";
 import type { Review } from "./reviews.ts";
-import { stepsText } from "./step-verdicts.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
 

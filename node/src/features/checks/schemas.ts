@@ -1,7 +1,8 @@
 /** The input and the results of the operations that check pages. */
-import Type, { type Static } from "typebox";
+import Type from "typebox";
 import { REPLAY_MODES } from "../../contract/replay-mode.ts";
 import { optionalText } from "../../contract/schema-fields.ts";
+import { STEP_VERDICTS } from "../../contract/step-texts.ts";
 
 const Timestamp = Type.String({ pattern: "^\\d{14}$", description: "When it was captured, 14 digits" });
 
@@ -28,12 +29,11 @@ const Outcome = Type.Object({
   reason: optionalText("Why it was not found"),
 });
 
-export const StepVerdictsSchema = Type.Array(Type.Enum(["works", "lacks", "fails", "unmatched"]), {
+export const StepVerdictsSchema = Type.Array(Type.Enum([...STEP_VERDICTS]), {
   description:
     "For each step that its crawl has for the page. `lacks`: it requests something that is not archived. " +
     "`fails`: it cannot be performed in the archive. `unmatched`: nor could it during the crawl",
 });
-export type StepVerdict = Static<typeof StepVerdictsSchema>[number];
 
 export const CheckResultSchema = Type.Object({
   found: Type.Object({

@@ -1,7 +1,6 @@
 /** Whether the steps of a crawl work in the replay of a page. Pure. */
 import type { StepResult } from "../../collect/browser/page-steps.ts";
-import type { StepVerdict } from "./schemas.ts";
-import type { en } from "./texts.en.ts";
+import type { StepVerdict } from "../../contract/step-texts.ts";
 
 /**
  * @param lacking - ids of the steps that requested something in vain
@@ -27,10 +26,4 @@ function skippedIn(pageInfo: string): readonly unknown[] {
   } catch {
     return [];
   }
-}
-
-/** It names steps by number, because the check of a public page is public. */
-export function stepsText(verdicts: readonly StepVerdict[], t: typeof en.steps): string {
-  const faults = verdicts.flatMap((verdict, index) => (verdict === "works" ? [] : t[verdict](index + 1)));
-  return faults.length === 0 ? t.allWork(verdicts.length) : faults.join(" ");
 }

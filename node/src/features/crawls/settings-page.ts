@@ -2,8 +2,8 @@
  * The settings of a crawl: forms for one that a user created, and the YAML of one that the configuration defines. Pure.
  */
 import type { CrawlChange, CrawlStatus } from "../../collect/crawl/crawl-service.ts";
-import { stepName } from "../../collect/crawl/step-lines.ts";
 import type { CrawlConfig } from "../../contract/settings/crawls.ts";
+import { stepName } from "../../contract/step-texts.ts";
 import { formTokenField, minorButtonClass } from "../../web/ui/elements.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
