@@ -33,6 +33,8 @@ const TextSchema = Type.Object({
   /** The type that the content really has. */
   mime,
   title: text(chars.title),
+  /** Shown in place of `title`, but not indexed. */
+  shown_title: Type.Optional(text(chars.title)),
   headings: text(chars.headings),
   body: text(chars.body),
   /** Text that the page's styles hide. It matches, but does not add to the score. */

@@ -153,6 +153,8 @@ export const SearchResultSchema = Type.Object({
   timestamp: Timestamp,
   digest: Digest,
   title: Type.String({ maxLength: 4096 }),
+  /** Shown in place of `title`. It has no part in the score. */
+  shown_title: Type.Optional(Type.String({ maxLength: 4096 })),
   /** HTML: escaped text with `<mark>` around matches. */
   snippet: Type.String({ maxLength: 4096 }),
   /** Based on the responding node's own statistics. */

@@ -196,17 +196,21 @@ function toOther(candidate: Candidate): OtherHitMessage {
   return Object.assign(other, yearsOf(candidate));
 }
 
+const sentTitle = (title: string): string => title.slice(0, TITLE_CHARS).toWellFormed();
+
 function toResult(candidate: Candidate, document: PresentedDocument, features: boolean): SearchResultMessage {
   const { urlkey, digest, score } = candidate;
   const { url, snippet, host, language, collection, file, captures, omission } = document;
-  const title = document.title.slice(0, TITLE_CHARS).toWellFormed();
+  const title = sentTitle(document.title);
+  // Those who rank by features also check them, together with the title.
+  const indexedTitle = features ? document.indexedTitle : undefined;
   const mime = document.mime.slice(0, SEARCH_LIMITS.valueChars);
   return {
     url,
     urlkey,
     timestamp: timestampText(document.timestamp),
     digest,
-    title,
+    ...(indexedTitle === undefined ? { title } : { title: sentTitle(indexedTitle), shown_title: title }),
     snippet,
     score,
     host,

@@ -27,10 +27,10 @@ export const main = await threadMain(() => {
 
   const calls: ContentCalls = {
     text: async (input) => {
-      const { title, body, concealed = "", declaredLanguage, omission } = await pageOf(input);
+      const { title, shownTitle, body, concealed = "", declaredLanguage, omission } = await pageOf(input);
       return {
         language: body === "" ? undefined : detectLanguage(`${title}\n${body}`, declaredLanguage),
-        title,
+        title: shownTitle ?? title,
         text: body.trim(),
         hiddenText: concealed.trim(),
         isCut: omission !== undefined,

@@ -62,9 +62,9 @@ export function hasOtherReading(searched: SearchedWords, found: ScoredPage | und
  * Whether a title closely matches that of the page, a line of its text, or the name of its file. The title given to an
  * untitled page depends on the program version, and on how much of a slow page was read.
  */
-function isTitleOfPage({ url, title }: Claim, { title: own, text }: ScoredPage): boolean {
+function isTitleOfPage({ url, title }: Claim, { title: own, shownTitle = own, text }: ScoredPage): boolean {
   const claimed = wordsIn(title);
-  return [own, fileName(url), ...text.split("\n")].some((line) => {
+  return [own, shownTitle, fileName(url), ...text.split("\n")].some((line) => {
     const words = wordsIn(titleOf(line));
     const common = [...words].filter((word) => claimed.has(word));
     return common.length >= MIN_TITLE_OVERLAP * Math.max(words.size, claimed.size);

@@ -53,6 +53,8 @@ export interface LeafHit {
   readonly host: string;
   /** Absent when the hits cannot be ranked together with those of others. */
   readonly features: FeaturesMessage | undefined;
+  /** The title that its features describe. */
+  readonly indexedTitle?: string | undefined;
   /** Hash of the archive file that holds the capture; absent when its node does not report it. */
   readonly file?: string | undefined;
   /** Its values in the facets; absent when its node does not report them. */
@@ -186,7 +188,20 @@ function resultHit(result: SearchResultMessage, rank: number, units: number | un
   const facets = { type: shown.mime, language: shown.language ?? "", year: shown.timestamp.slice(0, 4) };
   const features = units === undefined ? undefined : result.features;
   const shownKey = surt(result.url);
-  const hit = { urlkey, digest, host: url.hostname, features, facets, timestamp, years, file, rank, shown, shownKey };
+  const hit = {
+    urlkey,
+    digest,
+    host: url.hostname,
+    features,
+    facets,
+    timestamp,
+    years,
+    file,
+    rank,
+    shown,
+    shownKey,
+    indexedTitle: titleOf(result.title),
+  };
   if (units === undefined || features === undefined) return hit;
   // A peer could attach its own URL to another archive's best page: same key and digest, but a different link.
   const isOfPage = hostKey(shownKey) === hostKey(urlkey);
@@ -235,7 +250,7 @@ function presentationOf(result: SearchResultMessage): LeafPresentation {
   return {
     url,
     timestamp,
-    title: titleOf(title),
+    title: titleOf(result.shown_title ?? title),
     snippet: cleanSnippet(result.snippet),
     ...(omission && { omission }),
     mime: mime ?? "",

@@ -24,7 +24,7 @@ import { FETCH_MS } from "./spot-checks.ts";
 const PAGES = {
   "https://harbour.example/boats/":
     "<title>Boats of the harbour</title><h1>Boats</h1><p>All boats of the old harbour, and who built them.",
-  "https://garden.example/": "<title>A garden</title><p>Roses, and a pond with a small boat on it.",
+  "https://garden.example/": '<meta name="title" content="A garden"><p>Roses, and a pond with a small boat on it.',
 } as const;
 const SIGNAL = new AbortController().signal;
 const HOUR_MS = 3_600_000;
@@ -120,6 +120,10 @@ test("after an inflated score other peers are preferred for a day", async () => 
     features: { ...features, impacts: features?.impacts.map(() => 255) },
   }));
   expect(await checked(inflated)).toEqual({ result: "false", next: SECOND, aDayLater: FIRST });
+});
+
+test("a shown title that the page does not have is a false claim", async () => {
+  expect(await checked(saying(() => ({ shown_title: "Cheap loans" })))).toMatchObject({ result: "false" });
 });
 
 test("an untrusted peer that never sends the page is demoted", async () => {

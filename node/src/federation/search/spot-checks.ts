@@ -52,7 +52,7 @@ export interface ShownHit {
 /** A query, with the languages whose word forms were searched for. */
 type CheckedQuery = ParsedQuery & { readonly languages: readonly string[] };
 
-type ClaimedHit = { readonly [Field in "features" | "shown" | "urlkey"]: NonNullable<LeafHit[Field]> };
+type ClaimedHit = { readonly [Field in "features" | "shown" | "urlkey" | "indexedTitle"]: NonNullable<LeafHit[Field]> };
 
 export class SpotChecks {
   readonly #deps: SpotChecksDeps;
@@ -108,7 +108,7 @@ export class SpotChecks {
     if (features === undefined || shown === undefined) return "failed";
     const fetched = await this.#fetch(nodeId, shown, fetchPage);
     if (fetched === undefined) return "withheld";
-    const claimed = { features, shown, urlkey };
+    const claimed = { features, shown, urlkey, indexedTitle: hit.indexedTitle ?? shown.title };
     const result = await this.#compare(query, claimed, fetched);
     if (result !== "false" || fetched.isShownText) return result;
     // The hit may be in a rendered text that has the same time as its page.
@@ -118,7 +118,7 @@ export class SpotChecks {
 
   async #compare(
     query: CheckedQuery,
-    { features, shown, urlkey }: ClaimedHit,
+    { features, shown, urlkey, indexedTitle }: ClaimedHit,
     fetched: FetchedPage,
   ): Promise<CheckResult> {
     const { clock, scorePage } = this.#deps;
@@ -126,7 +126,7 @@ export class SpotChecks {
     // The peer indexed the whole document, and a truncated one cannot be read.
     if (fetched.isCut && isDocument(mime)) return "failed";
     using deadline = new Deadline(clock, SCORE_MS, this.#closed.signal);
-    const page = { url, urlkey, timestamp, mime, title, ...fetched };
+    const page = { url, urlkey, timestamp, mime, title: indexedTitle, shownTitle: title, ...fetched };
     const found = await scorePage(page, query, deadline.signal);
     const searched = { words: wordsOf(query.groups), languages: query.languages };
     if (claimHolds({ url, title, features }, searched, found)) return "true";

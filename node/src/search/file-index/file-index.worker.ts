@@ -36,6 +36,7 @@ function textMessage({ mime, text }: TypedText): IndexedText {
   return {
     mime: cut(mime, 255),
     title: cut(text.title, chars.title),
+    ...(text.shownTitle && { shown_title: cut(text.shownTitle, chars.title) }),
     headings: cut(text.headings, chars.headings),
     body: cut(text.body, chars.body),
     ...(concealed && { concealed: cut(concealed, chars.body) }),

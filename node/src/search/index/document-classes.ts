@@ -30,7 +30,8 @@ interface Unclassified extends ClassifiedText {
 const statements = (database: DatabaseSync) => ({
   any: database.prepare("SELECT 1 FROM docs INDEXED BY docs_unclassified WHERE status IS NULL LIMIT 1"),
   next: database.prepare(
-    `SELECT d.id AS doc, page, collection, urlkey, digest, url, mime, title, length - title_words AS bodyWords, class
+    `SELECT d.id AS doc, page, collection, urlkey, digest, url, mime, coalesce(shown_title, title) AS title,
+       length - title_words AS bodyWords, class
      FROM docs d INDEXED BY docs_unclassified CROSS JOIN pages p ON p.id = page WHERE status IS NULL LIMIT ${DOCUMENTS_PER_STEP}`,
   ),
   sightings: database.prepare(

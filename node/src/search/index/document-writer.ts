@@ -28,8 +28,8 @@ export interface DocumentLocation {
 const statements = (database: DatabaseSync) => ({
   addDoc: database.prepare(
     `INSERT OR FAIL INTO docs(page, digest, url, host, mime, language, title, title_words, length, depth, first, last, simhash_a,
-       simhash_b, tie, blob, rev, main_words, status, class)
-     VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
+       simhash_b, tie, blob, rev, main_words, status, class, shown_title)
+     VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
   ),
 });
 
@@ -77,7 +77,8 @@ export class DocumentWriter {
       rev,
       document.mainWords ?? null,
       status ?? null,
-      textClassOf(document, status),
+      textClassOf({ ...document, title: document.shownTitle ?? document.title }, status),
+      document.shownTitle ?? null,
     );
     const doc = Number(lastInsertRowid);
     this.#texts.add(doc, document);

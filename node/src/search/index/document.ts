@@ -18,6 +18,8 @@ export interface IndexDocument {
   readonly mime: string;
   readonly language: string | undefined;
   readonly title: string;
+  /** See `PageText`. */
+  readonly shownTitle?: string | undefined;
   /** The text, in passages with the number of their first word. */
   readonly passages: readonly { readonly text: string; readonly word: number }[];
   /** Words of the body before its menus; `undefined` if it has none. */
@@ -69,6 +71,7 @@ export function makeDocument(
     mime: capture.mime,
     language,
     title: text.title,
+    shownTitle: text.shownTitle,
     passages,
     mainWords: mainWords > 0 && mainWords < body.length ? mainWords : undefined,
     omission: text.omission,

@@ -3,7 +3,6 @@
  * keeps batches small, so that commits are frequent.
  */
 
-import { fileName } from "../text/file-name.ts";
 import { addedByScripts, type OwnText } from "../text/rendered-text.ts";
 import { isSearchable } from "./capture-body.ts";
 import { beginText, type TextDeps } from "./capture-text.ts";
@@ -80,8 +79,9 @@ async function renderedEntry(
 ): Promise<BatchEntry | undefined> {
   const { urlkey, timestamp, digest } = capture;
   const own = await deps.ownText(blob.collection, capture);
-  const isTitled = mime === "text/html" && text.title !== fileName(capture.url);
-  const added = addedByScripts(isTitled || own === undefined ? text : { ...text, title: own.title }, own);
+  const isTitled = mime === "text/html";
+  const titled = isTitled || own === undefined ? text : { ...text, title: own.title, shownTitle: own.shownTitle };
+  const added = addedByScripts(titled, own);
   return (
     added && { urlkey, timestamp, digest, bringsText: true, isShownText: true, document: makeDocument(capture, added) }
   );

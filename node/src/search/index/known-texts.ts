@@ -15,7 +15,7 @@ const statements = (database: DatabaseSync) => ({
   before: database.prepare(`${SIGHTING} AND timestamp <= ?3 ORDER BY timestamp DESC LIMIT 1`),
   after: database.prepare(`${SIGHTING} AND timestamp > ?3 ORDER BY timestamp LIMIT 1`),
   row: database.prepare(
-    "SELECT title, digest, coalesce(main_words, length - title_words) AS main FROM docs WHERE id = ?",
+    "SELECT title, shown_title, digest, coalesce(main_words, length - title_words) AS main FROM docs WHERE id = ?",
   ),
   passages: database.prepare(
     `SELECT bytes, text AS packed FROM passages WHERE id >= ?1 AND id < ?1 + ${PASSAGE_IDS} ORDER BY id`,
@@ -68,6 +68,7 @@ export class KnownTexts {
     const held = this.#options.keepsBodies ? undefined : this.#sql.holder.get(collection, urlkey, doc);
     return {
       title: String(row["title"]),
+      ...(row["shown_title"] !== null && { shownTitle: String(row["shown_title"]) }),
       body: unpackPassages(passages).join(""),
       mainWords: Number(row["main"]),
       digest: String(row["digest"]),

@@ -7,7 +7,7 @@ import { packPassage } from "./passages.ts";
 export interface PackedDocument
   extends Pick<
     IndexDocument,
-    "url" | "host" | "mime" | "language" | "title" | "depth" | "simhash" | "mainWords" | "omission"
+    "url" | "host" | "mime" | "language" | "title" | "shownTitle" | "depth" | "simhash" | "mainWords" | "omission"
   > {
   readonly titleWords: number;
   readonly bodyWords: number;
@@ -18,10 +18,24 @@ export interface PackedDocument
 export type ContentEncoder = (document: IndexDocument) => Uint8Array;
 
 export function packDocument(document: IndexDocument, encode: ContentEncoder): PackedDocument {
-  const { url, host, mime, language, title, depth, simhash, words, mainWords, omission } = document;
+  const { url, host, mime, language, title, shownTitle, depth, simhash, words, mainWords, omission } = document;
   const [titleWords, bodyWords] = [words.title.length, words.body.length];
   const content = encode(document);
-  return { url, host, mime, language, title, depth, simhash, titleWords, bodyWords, mainWords, omission, content };
+  return {
+    url,
+    host,
+    mime,
+    language,
+    title,
+    shownTitle,
+    depth,
+    simhash,
+    titleWords,
+    bodyWords,
+    mainWords,
+    omission,
+    content,
+  };
 }
 
 const content = new ByteWriter();

@@ -99,6 +99,8 @@ const CLASSES = `
 -- The lowest HTTP status with which a text was captured. NULL: it has to be looked up (document-classes.ts).
 ALTER TABLE docs ADD COLUMN status INTEGER;
 ALTER TABLE docs ADD COLUMN class TEXT DEFAULT 'page';
+-- NULL: readers see the indexed title.
+ALTER TABLE docs ADD COLUMN shown_title TEXT;
 CREATE INDEX docs_unclassified ON docs(id) WHERE status IS NULL;
 `;
 

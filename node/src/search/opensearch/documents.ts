@@ -82,6 +82,8 @@ export interface StoredDocument {
   readonly text: readonly [title: string, url: string, body: string, unplaced: string];
   readonly url: string;
   readonly title: string;
+  /** The title whose words are indexed, if readers see another. */
+  readonly indexed_title?: string | undefined;
   readonly mime: string;
   readonly language?: string | undefined;
   readonly passages: IndexDocument["passages"];
@@ -128,8 +130,9 @@ function textJson(document: IndexDocument): string {
     text: [title, url, body, unplaced],
     title_text: title,
     url: document.url.toWellFormed(),
-    title: document.title.toWellFormed(),
-    has_title: document.title !== "",
+    title: (document.shownTitle || document.title).toWellFormed(),
+    indexed_title: document.shownTitle ? document.title.toWellFormed() : undefined,
+    has_title: (document.shownTitle || document.title) !== "",
     passages: document.passages.map(({ text, word }) => ({ text: text.toWellFormed(), word })),
     main_words: document.mainWords,
     omission: document.omission,

@@ -66,8 +66,8 @@ export class HitReader {
     const unread = this.#matches.filter(({ doc }) => wanted.has(doc) && !this.#documents.has(doc));
     for await (const stored of readDocuments(this.#session, unread, this.#visible)) {
       const { doc, collection, keys, times, captured, url, title, mime, language, passages, sightings } = stored;
-      const { main_words, omission } = stored;
-      const shown = { url, title, mime, language, passages, sightings, main_words, omission };
+      const { main_words, omission, indexed_title } = stored;
+      const shown = { url, title, mime, language, passages, sightings, main_words, omission, indexed_title };
       this.#documents.set(doc, { doc, collection, keys, times, captured, ...shown, ...this.#positionsIn(stored.text) });
     }
   }
@@ -110,6 +110,7 @@ export class HitReader {
       doc,
       url,
       title,
+      ...(document.indexed_title !== undefined && { indexedTitle: document.indexed_title }),
       host,
       mime,
       language,

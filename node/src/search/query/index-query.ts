@@ -194,6 +194,8 @@ export interface PresentedDocument {
   readonly url: string;
   readonly collection: string;
   readonly title: string;
+  /** The title whose words are indexed, if readers see another. */
+  readonly indexedTitle?: string;
   readonly host: string;
   readonly mime: string;
   readonly language: string | undefined;

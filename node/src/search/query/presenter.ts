@@ -7,7 +7,7 @@ import { parseOmission } from "../../contract/text-omissions.ts";
 import { SEARCH_LIMITS } from "../../protocol/search-messages.ts";
 import { PASSAGE_IDS, unpackPassages } from "../index/passages.ts";
 import { POSITIONS } from "../index/postings.ts";
-import { hasOmissions } from "../index/schema.ts";
+import { hasClasses, hasOmissions } from "../index/schema.ts";
 import { visitWords } from "../text/tokens.ts";
 import type { DocColumns } from "./doc-columns.ts";
 import type { Occurrence, PositionFeatureReader } from "./features.ts";
@@ -34,13 +34,20 @@ const FILE = `SELECT hash FROM sightings JOIN blob_stats USING (blob)
   WHERE page = :page AND timestamp = :timestamp AND doc = :doc ORDER BY blob LIMIT 1`;
 const LAST_TIME = 99_991_231_235_959;
 
-type DocumentRow = [url: string, title: string, mainWords?: number | null, omission?: string | null];
+type DocumentRow = [
+  url: string,
+  title: string,
+  mainWords?: number | null,
+  omission?: string | null,
+  shownTitle?: string | null,
+];
 type PassageRow = [word: number, bytes: number, packed: Uint8Array, isLast: number];
 
 const statements = (database: DatabaseSync) => {
+  const shownTitle = hasClasses(database) ? "shown_title" : "NULL";
   const document = database.prepare(
     hasOmissions(database)
-      ? "SELECT url, title, main_words, reason FROM docs LEFT JOIN omissions ON doc = id WHERE id = ?"
+      ? `SELECT url, title, main_words, reason, ${shownTitle} FROM docs LEFT JOIN omissions ON doc = id WHERE id = ?`
       : "SELECT url, title FROM docs WHERE id = ?",
   );
   const passage = database.prepare(PASSAGE);
@@ -123,14 +130,15 @@ export class Presenter {
 
   #attributes(
     doc: number,
-    [url, title, , omission]: DocumentRow,
+    [url, title, , omission, shownTitle]: DocumentRow,
   ): Omit<PresentedDocument, "snippet" | "file" | "timestamp" | "captures"> {
     const { host, hosts, mime, mimes, language, languages, collection, collections } = this.#columns;
     const known = languages.value(language[doc] ?? 0);
     return {
       doc,
       url,
-      title,
+      title: shownTitle || title,
+      ...(shownTitle && { indexedTitle: title }),
       host: hosts.value(host[doc] ?? 0),
       mime: mimes.value(mime[doc] ?? 0),
       collection: collections.value(collection[doc] ?? 0),

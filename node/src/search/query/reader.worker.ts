@@ -9,13 +9,13 @@ import { tuneEngineForSearch } from "../../platform/lifecycle/engine-flags.ts";
 import { threadMain } from "../../platform/threads/this-thread.ts";
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import { FullTextError } from "../index/errors.ts";
-import { hasBorrowedTexts, inodeOf, isDamage, openReader } from "../index/schema.ts";
+import { hasBorrowedTexts, hasClasses, inodeOf, isDamage, openReader } from "../index/schema.ts";
 import { Matcher } from "./matcher.ts";
 import type { ReaderCalls } from "./reader-pool.ts";
 
-const TITLES = `SELECT p.urlkey, d.title, min(d.first) FROM json_each(:urlkeys) requested
+const TITLED = `FROM json_each(:urlkeys) requested
   CROSS JOIN pages p ON p.collection = :collection AND p.urlkey = requested.value
-  JOIN docs d ON d.page = p.id WHERE d.title <> ''`;
+  JOIN docs d ON d.page = p.id WHERE shown <> ''`;
 /** The original of a borrowed text may be hidden, which the caller does not check. */
 const IS_OWN = "AND d.id NOT IN (SELECT doc FROM borrowed)";
 
@@ -25,9 +25,11 @@ function pageTitles(
   collection: string,
   urlkeys: readonly string[],
 ): ReadonlyMap<string, string> {
-  const sql = `${TITLES} ${hasBorrowedTexts(database) ? IS_OWN : ""} GROUP BY p.id`;
+  const title = hasClasses(database) ? "coalesce(d.shown_title, d.title)" : "d.title";
+  const sql = `SELECT p.urlkey, ${title} AS shown, min(d.first) ${TITLED}
+    ${hasBorrowedTexts(database) ? IS_OWN : ""} GROUP BY p.id`;
   const rows = prepared(database, sql).all({ collection, urlkeys: JSON.stringify(urlkeys) });
-  return new Map(rows.map((row) => [String(row["urlkey"]), String(row["title"])]));
+  return new Map(rows.map((row) => [String(row["urlkey"]), String(row["shown"])]));
 }
 /** Pause between attempts to open a database that the indexer is about to create. */
 const RETRY_MS = 250;

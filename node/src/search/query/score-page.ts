@@ -11,13 +11,15 @@ import type { Candidate, IndexQuery } from "./index-query.ts";
 export interface RecordedPage extends Pick<SourceCapture, "url" | "urlkey" | "timestamp" | "mime" | "isShownText"> {
   /** The title to use for browser-rendered text, which has none. */
   readonly title: string;
+  /** See `PageText`. */
+  readonly shownTitle?: string | undefined;
   /** With parameters. */
   readonly contentType: string | undefined;
   /** Without transfer and content encoding. */
   readonly body: Uint8Array;
 }
 
-export interface ScoredPage extends Partial<Pick<IndexDocument, "mime" | "omission" | "variants">> {
+export interface ScoredPage extends Partial<Pick<IndexDocument, "mime" | "omission" | "shownTitle" | "variants">> {
   readonly title: string;
   readonly text: string;
   /** Absent when the page does not match the query. */

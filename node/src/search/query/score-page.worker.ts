@@ -24,7 +24,7 @@ export const main = await threadMain(() => {
 
   const calls: ScorePageCalls = {
     score: async ({ page, query }): Promise<ScoredPage | undefined> => {
-      const { contentType, body, title: shownTitle, ...capture } = page;
+      const { contentType, body, title: ownTitle, shownTitle: ownShownTitle, ...capture } = page;
       const entry = await toEntry(
         { ...capture, digest: "", revisit: false, payload: async () => ({ contentType, body }) },
         BLOB,
@@ -32,7 +32,7 @@ export const main = await threadMain(() => {
         // this thread if it takes too long.
         {
           holds: () => false,
-          ownText: async () => ({ title: shownTitle, body: "", mainWords: 0 }),
+          ownText: async () => ({ title: ownTitle, shownTitle: ownShownTitle, body: "", mainWords: 0 }),
           nowMs: () => 0,
           readDocument: async (document) =>
             document instanceof Uint8Array
@@ -46,8 +46,16 @@ export const main = await threadMain(() => {
       const matcher = new Matcher(database, () => 0);
       const [hit] = matcher.candidates({ ...query, scopes: SCOPES }, RANGE, Number.POSITIVE_INFINITY).candidates;
       database.close();
-      const { title, passages, mime, omission, variants } = entry.document;
-      return { title, text: passages.map((passage) => passage.text).join(""), hit, mime, omission, variants };
+      const { title, shownTitle, passages, mime, omission, variants } = entry.document;
+      return {
+        title,
+        shownTitle,
+        text: passages.map((passage) => passage.text).join(""),
+        hit,
+        mime,
+        omission,
+        variants,
+      };
     },
   };
 

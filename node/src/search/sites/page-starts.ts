@@ -10,6 +10,7 @@ import type { RecordPlace } from "../../archive/warc/record.ts";
 import { type OpenedRecord, readRecordAt } from "../../archive/warc/record-reader.ts";
 import { looksLikeZstd } from "../../archive/warc/zstd-frames.ts";
 import { fieldOf } from "../../contract/header-field.ts";
+import type { IndexedText } from "../../protocol/file-index.ts";
 import { threadCpuMs } from "../index/thread-time.ts";
 import { decodeText } from "../text/charset.ts";
 import { DEFAULT_CAPS } from "../text/extraction-caps.ts";
@@ -68,7 +69,15 @@ export class PageStarts implements AsyncDisposable {
   }
 }
 
-function titleAndText({ title = "", headings = "", body = "" } = {}): Pick<PageStart, "title" | "hasText"> {
+function titleAndText({
+  title: own = "",
+  shown_title: title = own,
+  headings = "",
+  body = "",
+}: Partial<Pick<IndexedText, "title" | "shown_title" | "headings" | "body">> = {}): Pick<
+  PageStart,
+  "title" | "hasText"
+> {
   return { title: title.slice(0, TITLE_CHARS).toWellFormed(), hasText: /[\p{L}\p{N}]{3}/u.test(`${headings} ${body}`) };
 }
 

@@ -6,6 +6,8 @@ import { visitWords } from "./tokens.ts";
 /** What an index keeps of a text. */
 export interface OwnText {
   readonly title: string;
+  /** See `PageText`. */
+  readonly shownTitle?: string | undefined;
   readonly body: string;
   /** Words of the main text, with which the body begins. */
   readonly mainWords: number;

@@ -17,6 +17,11 @@ import { withoutInvisible } from "./tokens.ts";
 
 export interface PageText {
   readonly title: string;
+  /**
+   * What readers see in place of `title`. Its words are not indexed: peers check a hit against their own reading of the
+   * page, and earlier versions do not find this title there.
+   */
+  readonly shownTitle?: string | undefined;
   readonly headings: string;
   readonly body: string;
   /** Length of the main text, with which the body begins. Menus follow. Absent: there are none. */
@@ -110,12 +115,11 @@ export function extractText(input: ExtractionInput, caps: ExtractionCaps, nowMs:
   if (markup === undefined) return { ...EMPTY, title, ...plainBody(text, input, caps.bodyChars) };
   const page = extractHtml(text, caps, nowMs, markup);
   const fallback = page.headings.split("\n", 1)[0] || title;
-  // Peers check each other's scores, and the indexes of some have the fallback as the title.
-  const variants = page.isMetaTitle ? `${page.variants} ${fallback}`.trim() : page.variants;
   return {
-    title: normal(page.title || fallback),
+    title: normal(page.isMetaTitle ? fallback : page.title || fallback),
+    ...(page.isMetaTitle && { shownTitle: normal(page.title) }),
     headings: normal(page.headings),
-    ...normalBody(page.body, page.mainChars, normal(variants)),
+    ...normalBody(page.body, page.mainChars, normal(page.variants)),
     concealed: normal(page.concealed),
     declaredLanguage: page.declaredLanguage,
     omission: page.omission ?? input.omission,
@@ -132,6 +136,7 @@ export function receivedText(received: IndexedText): PageText {
   const { titleChars, headingChars, bodyChars } = DEFAULT_CAPS;
   return {
     title: normal(title.slice(0, titleChars)),
+    ...(received.shown_title && { shownTitle: normal(received.shown_title.slice(0, titleChars)) }),
     headings: normal(headings.slice(0, headingChars)),
     // Menus begin on a line of their own.
     ...normalBody(body.slice(0, bodyChars), body[mainChars] === "\n" ? mainChars : body.length),
