@@ -95,7 +95,10 @@ export async function equivalentsAmong(
   return recorded.filter((other) => isEquivalent(other, counter));
 }
 
-/** The nearest in time. Of a scaled image: the smallest that is wide enough, or else the widest. */
+/**
+ * The nearest in time, if possible for the same size and host. Of a scaled image: the smallest that is wide enough, or
+ * else the widest.
+ */
 export function bestEquivalent(
   { url, rules }: RuledUrl,
   equivalents: readonly Recorded[],
@@ -106,17 +109,30 @@ export function bestEquivalent(
   const pixelsOf = (one: string): number => Number(width?.exec(one)?.[1] ?? Number.MAX_SAFE_INTEGER);
   const wantedPixels = pixelsOf(url);
   const wantedSeconds = epochSecondsOf(earliestTimestamp(timestamp));
+  const wantedPart = reportedPart(url, rules);
   return equivalents
     .filter(({ isError }) => width === undefined || !isError)
     .map((one) => ({
       url: one.url,
       excess: pixelsOf(one.url) - wantedPixels,
+      isOther: reportedPart(one.url, rules) !== wantedPart,
       seconds: Math.abs(epochSecondsOf(one.timestamp) - wantedSeconds),
     }))
     .sort(
       (a, b) =>
-        Number(a.excess < 0) - Number(b.excess < 0) || Math.abs(a.excess) - Math.abs(b.excess) || a.seconds - b.seconds,
+        Number(a.excess < 0) - Number(b.excess < 0) ||
+        Math.abs(a.excess) - Math.abs(b.excess) ||
+        Number(a.isOther) - Number(b.isOther) ||
+        a.seconds - b.seconds,
     )[0]?.url;
+}
+
+/** The parameters that may differ although the content can depend on them. */
+function reportedPart(url: string, rules: readonly UrlRule[]): string {
+  return parametersOf(url)
+    .filter((parameter, _at, all) => rules.some((rule) => rule.isReported && ignores(rule, parameter, all)))
+    .sort()
+    .join("&");
 }
 
 /** A counter starts at 0 or 1, and changes together with the other parameters. An id changes while they stay the same. */
@@ -149,7 +165,8 @@ export function differencesFrom(
   const used = [...differing.map(({ rule }) => rule), ...rules.filter((rule) => isOtherSize(rule, url, recordedUrl))];
   return {
     echoes: differing.flatMap(({ rule, ...values }) => (rule.echo === undefined ? [] : { kind: rule.echo, ...values })),
-    isReported: used.some(({ isReported }) => isReported),
+    isReported:
+      used.some(({ isReported }) => isReported) || reportedPart(url, rules) !== reportedPart(recordedUrl, rules),
   };
 }
 

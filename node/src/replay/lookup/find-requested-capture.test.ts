@@ -45,6 +45,10 @@ const RECORDS = [
   record("blocked?utm_source=letter", "blocked"),
   record("embed/map?id=1&width=600&origin=https%3A%2F%2Fa.example&title=a%26b", "map"),
   record("embed/route?origin=Ulm", "route"),
+  record("plugins/chart?width=100&_=1", "narrow chart", 200, LATER),
+  record("plugins/chart?width=800&_=2", "wide chart"),
+  record("widget/visits", "all visits", 200, LATER),
+  record("widget/visits?origin=a.example", "some visits"),
   record("tyres?width=205", "tyres"),
   record(`${WIX}/v1/fill/w_49,h_20,blur_2/a.jpg`, "49"),
   record(`${WIX}/v1/fill/w_600,h_300/A%20b.jpg`, "600"),
@@ -173,6 +177,8 @@ describe.each(Object.entries(MODES))("%s", (_mode, get) => {
     ["page", "embed/map?id=1&width=375&origin=http%3A%2F%2Flocalhost&title=a%26b", "map"],
     ["page", "embed/map?id=2&width=375&origin=http%3A%2F%2Flocalhost&title=a%26b", undefined],
     ["page", "embed/route?origin=Bonn", undefined],
+    ["part", "plugins/chart?width=100&_=3", "narrow chart"],
+    ["part", "widget/visits?_=3", "all visits"],
     ["page", "tyres?width=195", undefined],
     ["part", `${WIX}/v1/fill/w_100,h_50/a.jpg`, "600"],
     ["part", `${WIX}/v1/fit/w_1000,h_500/a.webp`, "900"],
@@ -240,6 +246,7 @@ test("readers are told of a page with another query, and of an image in another 
   expect((await get(`/${SITE}topic?t=12&fbclid=1`)).text).toContain("Captured with another query");
   expect((await get(`/${SITE}topic?t=12`)).text).not.toContain("Captured with");
   expect((await get(`im_/${WIX}/v1/fill/w_1,h_1/a.jpg`)).headers["archive-substitute"]).toBe("other-request");
+  expect((await get(`im_/${SITE}plugins/chart?_=3`)).headers["archive-substitute"]).toBe("other-request");
   expect((await get(`id_/${SITE}topic?t=12&fbclid=1`)).status).toBe(404);
 });
 

@@ -7,6 +7,7 @@ import { allCaptures, type CaptureQuery, type CdxView, capturesOf } from "../../
 import {
   bareUrl,
   bestEquivalent,
+  differencesFrom,
   equivalentsAmong,
   plainUrl,
   type Recorded,
@@ -65,7 +66,15 @@ async function* substitutes(
   yield withoutTracking(wanted.url);
   const range = rangeOfEquivalents(ruled);
   if (range !== undefined) {
-    yield bestEquivalent(ruled, await equivalentsAmong(ruled, capturesIn(view, range, signal)), wanted.timestamp);
+    const best = bestEquivalent(
+      ruled,
+      await equivalentsAmong(ruled, capturesIn(view, range, signal)),
+      wanted.timestamp,
+    );
+    // The range lacks the capture without a query, which is better than one for another size or host.
+    if (best !== undefined && differencesFrom(ruled, best).isReported)
+      yield plainUrl({ ...ruled, rules: ruled.rules.filter(({ isReported }) => !isReported) });
+    yield best;
   }
   const plain = plainUrl(ruled);
   yield plain;
