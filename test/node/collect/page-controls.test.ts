@@ -191,6 +191,17 @@ const finding = (
 
 const SORTED = `<form><select name="by" onchange="this.form.submit()"><option>name<option>price</select></form>`;
 
+const IN_HEADER = `<nav>${SORTED.replace("by", "sort")}</nav>
+  <header><select onchange="location.search = 'lang=' + this.value"><option>en<option>fi</select></header>`;
+
+/** A static page of results, which loads an index, and a file for its only result. */
+const staticResults = (file: string) => `<body><script type="module">
+  await (await fetch("/got/words.json")).text();
+  if (location.search === "?q=oak") {
+    await (await fetch("/got/${file}")).text();
+    document.body.innerHTML = '<a href="/got/tree.html?highlight=1">Oak</a>';
+  }</script>`;
+
 const SHELL = `<script>fetch("/got/hits" + location.search)</script>`;
 
 const SLOW_WORKER = `<p>Starting<script>
@@ -238,6 +249,16 @@ const PAGES: Readonly<Record<string, string | SiteHandler>> = {
     ),
   ),
   ...Object.fromEntries(["/maps", "/maps?by=price", "/maps?page=2", "/posters"].map((path) => [path, SORTED])),
+  "/got/words.json": "{}",
+  "/globes": IN_HEADER,
+  "/atlases": IN_HEADER,
+  ...Object.fromEntries(
+    ["1.txt", "tree.html"].flatMap((file) => [
+      [`/got/${file}`, "Oak"],
+      [`/${file}/`, `<h1>Oak</h1><form action="/${file}/search.html"><input name="q"></form>`],
+      ...["", "?q=oak"].map((query) => [`/${file}/search.html${query}`, staticResults(file)]),
+    ]),
+  ),
   "/to-file": `<h1>Oak</h1><form action="/file.html"><input name="q"></form>`,
   "/to-program": `<h1>Oak</h1><form action="/program.html"><input name="q"></form>`,
   "/program.html?q=oak": "Found",
@@ -394,6 +415,29 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
     await open("/maps?page=2");
     expect(paths((await open("/posters")).links)).toContain("/posters?by=price");
   });
+
+  test("in a header, a sort menu is used on each list, and another menu is reported", {
+    timeout: TEST_MS,
+  }, async () => {
+    const own = browserWith({});
+    const [first, second] = [await open("/globes", own), await openOnce("/atlases", own)];
+    expect(first.gaps.omissions()).toMatchObject([{ detail: expect.stringContaining('"fi" on other pages') }]);
+    expect(paths(second.links)).toContain("/atlases?sort=price");
+    expect(paths(second.links)).not.toContain("/atlases?lang=fi");
+  });
+
+  test.for([
+    ["1.txt", [{ kind: "search", detail: expect.stringContaining("/got/1.txt") }]],
+    ["tree.html", []],
+  ] as const)(
+    "static results are reported if a result has a file other than its page: %s",
+    { timeout: TEST_MS, tags: ["full"] },
+    async ([file, expected]) => {
+      const own = browserWith({});
+      await open(`/${file}/`, own);
+      expect((await openOnce(`/${file}/search.html?q=oak`, own)).gaps.omissions()).toMatchObject(expected);
+    },
+  );
 
   test("a server that answers while a reader types is asked on the first page only", {
     timeout: TEST_MS,

@@ -6,9 +6,8 @@ import { type FieldForm, onlySearches } from "../safety/reading-forms.ts";
 import { isActionLabel } from "../safety/site-actions.ts";
 import { type Control, identityOf, type Purpose } from "./control-choice.ts";
 import type { Queued } from "./control-queue.ts";
-import type { LoadedResource } from "./page-recorder.ts";
 import { isData, isPicture } from "./request-names.ts";
-import type { Trial, TriedControls } from "./tried-controls.ts";
+import type { Trial } from "./tried-controls.ts";
 
 /** The frame that has the control. */
 export interface TrialPlace {
@@ -60,7 +59,7 @@ const MAX_SEARCHED_PAGES = 12;
 /** `words`: for a divided index, of which each word loads a part. */
 const MAX_HEADING = { chars: 200, words: 6 };
 /** No page has this word. So it loads an index but no result, and only a request to a server's search contains it. */
-const ABSENT_WORD = "zqxjvkw";
+export const ABSENT_WORD = "zqxjvkw";
 const LETTERS = "abcdefghijklmnopqrstuvwxyz".split("");
 
 /** Stands for the key that turns slides. */
@@ -284,22 +283,7 @@ async function isStaticResults(
   return (await call("wereEqual")) === true;
 }
 
-const staticMark = (word: string): string => `static ${word}`;
-
-/** The request with which a page that was taken for static results has asked a server for them. */
-export function queryOfStaticResults(
-  page: string,
-  loaded: readonly LoadedResource[],
-  tried: Pick<TriedControls, "hasSeen">,
-): LoadedResource | undefined {
-  const { origin, searchParams } = new URL(page);
-  const word = [...searchParams.values()].find((value) => tried.hasSeen(`${origin} ${staticMark(value)}`));
-  if (word === undefined) return undefined;
-  return loaded.find(
-    ({ url, method, mime }) =>
-      url !== page && /json|html|xml|script/.test(mime) && (method === "POST" || isQuery(url, word)),
-  );
-}
+export const staticMark = (word: string): string => `static ${word}`;
 
 /** Many indexes have one file for each initial. */
 async function typeLetters(place: TrialPlace, { marks }: SearchSigns): Promise<void> {
@@ -344,7 +328,7 @@ async function type(word: string, { call, page, loadedAfter }: TrialPlace): Prom
 }
 
 /** A request that contains the word, or has a body, goes to a search on the server, of which there is no end. */
-function isQuery(name: string, word: string): boolean {
+export function isQuery(name: string, word: string): boolean {
   const { pathname, searchParams, hash } = new URL(name);
   const start = word.slice(0, -1) || word;
   const isInPath = pathname.includes(`/${encodeURIComponent(start)}`) && !/\.\w+$|\/$/.test(pathname);

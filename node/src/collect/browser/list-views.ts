@@ -32,7 +32,7 @@ export class ListViews {
   }
 
   /** Whether an address adds a query to the path of the page, or to a path above it, as from `/maps/page/2`. */
-  #isView(url: string): boolean {
+  isView(url: string): boolean {
     const { origin, pathname, search } = new URL(url);
     if (origin !== this.#page?.origin || search === "") return false;
     const isAbove = pathname !== "/" && this.#page.pathname.startsWith(pathname.replace(/\/?$/, "/"));
@@ -41,7 +41,7 @@ export class ListViews {
 
   /** @param opened - by the control. @returns whether it may open other addresses on another page */
   note(control: Control, opened: readonly string[]): boolean {
-    const views = opened.filter((url) => this.#isView(url));
+    const views = opened.filter((url) => this.isView(url));
     const mark = this.#markOf(control);
     this.#used.add(mark);
     this.#tried.takeNew(views.flatMap((url) => [mark, `view ${url}`, `${mark} ${url}`]));

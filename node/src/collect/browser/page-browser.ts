@@ -14,7 +14,6 @@ import type { FetchedPage } from "../crawl/fetch/fetched-page.ts";
 import type { SessionState } from "../sessions/session-state.ts";
 import { BrowserContexts, type OpenContext } from "./browser-context.ts";
 import type { BudgetClock } from "./budget-clock.ts";
-import { queryOfStaticResults } from "./control-trials.ts";
 import { OBSERVER } from "./in-page-calls.ts";
 import { MAX_EXTENSION_MS } from "./page-activity.ts";
 import { MAX_EXPLORATION_MS } from "./page-exploration.ts";
@@ -22,6 +21,7 @@ import { PageGaps } from "./page-gaps.ts";
 import { type LoadedResource, PageRecorder, type RecorderParts } from "./page-recorder.ts";
 import { PageVisit, type ShownPage, type VisitParts } from "./page-visit.ts";
 import { ReadOnlyGate } from "./read-only-gate.ts";
+import { requestForWord } from "./static-results.ts";
 import { clearCache, emptyTab, evaluateIn, openTab } from "./tab.ts";
 import { TriedControls } from "./tried-controls.ts";
 
@@ -43,6 +43,8 @@ export interface OpenOptions {
 interface Attempt extends OpenOptions {
   readonly memory: Pick<VisitParts, "tried" | "restless">;
   readonly isRepeated: boolean;
+  /** Without steps and controls. */
+  readonly isOnlyRead?: boolean;
 }
 
 const TIMES_MS = {
@@ -144,7 +146,7 @@ export class PageBrowser {
     try {
       const last = await repeatAfterPause(async (isRepeated) => {
         memory = { tried: this.#tried.fork(), restless: new Set(this.#restlessWorkers) };
-        const visit = await this.#open(fetched, { ...options, memory, isRepeated }, signal);
+        const visit = await this.#openAndCheckSearch(fetched, { ...options, memory, isRepeated }, signal);
         visits.push(visit);
         return visit;
       });
@@ -162,7 +164,23 @@ export class PageBrowser {
     }
   }
 
-  async #open(fetched: FetchedPage, attempt: Attempt, signal: AbortSignal): Promise<RenderedPage> {
+  async #openAndCheckSearch(fetched: FetchedPage, attempt: Attempt, signal: AbortSignal): Promise<RenderedPage> {
+    const { used, ...page } = await this.#open(fetched, attempt, signal);
+    const usedAt = async (url: string) => {
+      try {
+        return (await this.#open({ ...fetched, url }, { ...attempt, isOnlyRead: true }, signal)).used;
+      } catch (error) {
+        // The page itself was shown, and its search is then reported.
+        if (error instanceof CrawlError) return [];
+        throw error;
+      }
+    };
+    const request = await requestForWord({ ...page, used, url: fetched.url }, attempt.memory.tried, usedAt);
+    if (request !== undefined) page.gaps.addRequest("search", { ...request, headers: {}, body: undefined });
+    return page;
+  }
+
+  async #open(fetched: FetchedPage, attempt: Attempt, signal: AbortSignal): Promise<RenderedPage & ShownPage> {
     signal.throwIfAborted();
     clearTimeout(this.#lingering);
     const running = await this.#ready(signal);
@@ -171,13 +189,10 @@ export class PageBrowser {
     recorder.offer(fetched, gaps, attempt.budget ?? 1);
     recorder.takeLoaded();
     try {
-      const { used, ...shown } = await this.#visit(running, fetched, { ...attempt, gaps }, signal);
+      const shown = await this.#visit(running, fetched, { ...attempt, gaps }, signal);
       recorder.check();
       this.#lingering = setTimeout(() => this.#endPage(running), TIMES_MS.lingering).unref();
-      const loaded = recorder.takeLoaded(used);
-      const query = queryOfStaticResults(fetched.url, loaded, attempt.memory.tried);
-      if (query !== undefined) gaps.addRequest("search", { ...query, headers: {}, body: undefined });
-      return { ...shown, gaps, loaded };
+      return { ...shown, gaps, loaded: recorder.takeLoaded(shown.used) };
     } catch (error) {
       // Closing the context also clears any hang or crash. The next page gets a new one.
       await this.close();
@@ -218,7 +233,8 @@ export class PageBrowser {
   ): Promise<ShownPage> {
     const { route = "", mayFollow = () => false, memory, isRepeated, gaps, budget = 1 } = attempt;
     const { context, recorder, gate } = running;
-    const { steps = [], interact = true, nowMs } = this.#parts;
+    const { nowMs } = this.#parts;
+    const { steps = [], interact = true } = attempt.isOnlyRead === true ? { steps: [], interact: false } : this.#parts;
     const isLoggedIn = this.#isLoggedIn(url);
     const ended = new AbortController();
     const during = anySignal([signal, ended.signal]);

@@ -258,17 +258,23 @@ export class PageExploration {
     // Routers replace their links all the time. Other controls that keep disappearing are given up.
     if (trial === undefined && purpose === "link") return;
     this.#report(candidate, trial);
-    const isOfList = this.#changesList(candidate, observed);
+    const isOfList = this.#changesList(candidate, trial, observed);
     const isUseful = trial?.isUseful === true || observed.hasNewLinks || isOfList;
     this.#parts.tried.record(origin, control, { isUseful, isRepeated: isOfList || (trial?.isRepeated ?? true) });
   }
 
   /** Such a control is tried on further pages even if its result here was known, as on the second page of a list. */
-  #changesList(candidate: Candidate, { opened, hasLoadedData }: Observed): boolean {
-    const { control } = candidate;
-    if (control.isOfSite || control.url !== undefined || groupOf(candidate) !== "control") return false;
+  #changesList(candidate: Candidate, trial: Trial | undefined, { opened, hasLoadedData }: Observed): boolean {
+    const { control, purpose } = candidate;
+    if (control.url !== undefined || groupOf(candidate) !== "control") return false;
     const followed = opened.filter((url) => this.#parts.mayFollow(url));
-    return this.#views.note(control, followed) || (control.role === "option" && hasLoadedData);
+    const loadsList = control.role === "option" && hasLoadedData;
+    if (!control.isOfSite) return this.#views.note(control, followed) || loadsList;
+    // A menu of languages in the header would multiply all pages of its site.
+    const isForLists = purpose === "filter" || purpose === "show";
+    if (!followed.some((url) => this.#views.isView(url))) return loadsList && (isForLists || trial?.isUseful === true);
+    if (!isForLists) this.#parts.gaps?.add("combinations", `${nameOf(control)} on other pages`);
+    return isForLists && this.#views.note(control, followed);
   }
 
   #takeListRequests(): readonly string[] {

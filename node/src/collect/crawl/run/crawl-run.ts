@@ -11,7 +11,7 @@ import type { PoolsInUse } from "../../browser/tab-pool.ts";
 import { mayRequest, UNSAFE_REQUEST } from "../../safety/request-rule.ts";
 import { CrawlError } from "../errors.ts";
 import { ownProxyOf } from "../fetch/crawl-proxy.ts";
-import type { HostThrottle } from "../fetch/host-throttle.ts";
+import type { HostThrottle, Politeness } from "../fetch/host-throttle.ts";
 import { PageFetcher } from "../fetch/page-fetcher.ts";
 import { crawlHeadersWithLogin, hasSecrets, robotNameOf } from "../fetch/request-headers.ts";
 import { MAX_ROBOTS_BYTES, type RobotsText, SiteRules } from "../fetch/robots.ts";
@@ -269,11 +269,18 @@ export class CrawlRun {
       else if (this.#isTakenAway(target)) this.#hold(target);
       else if (this.#isUnwanted(target)) this.#records.settle(target, "absent");
       else {
-        turns.start(host, this.#config);
+        turns.start(host, this.#politenessFor(target));
         return target;
       }
     }
     return undefined;
+  }
+
+  /** A saved page has several connections, which must not multiply the site's `Crawl-delay` rate for a whole book. */
+  #politenessFor({ url, origin }: QueuedTarget): Politeness {
+    const { delayMs, perHost } = this.#config;
+    const rules = origin === "iiif" ? this.#rules.known(url) : undefined;
+    return { perHost, delayMs: Math.max(delayMs, rules?.delayMs ?? 0) };
   }
 
   /** The run of a campaign continues when its terms are narrowed. */

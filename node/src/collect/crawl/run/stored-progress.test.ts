@@ -221,6 +221,36 @@ test("lasting errors of a gateway are archived, and their host is not given up",
   expect(site.asked.filter((path) => path.endsWith(".png"))).toHaveLength(36);
 });
 
+/** An image of 100 tiles. */
+function tiledSite(robots: string, tile: SiteHandler) {
+  const image = { width: 1_000, height: 1_000, tiles: [{ width: 100, scaleFactors: [1] }] };
+  const body = JSON.stringify({ "@context": "http://iiif.io/api/image/2/context.json", "@id": "/leaf", ...image });
+  const pages: Record<string, string | SiteHandler> = {
+    "/robots.txt": `User-agent: *\n${robots}`,
+    "/leaf/info.json": (_request, response) =>
+      void response.writeHead(200, { "content-type": "application/json" }).end(body),
+  };
+  return startWebsite((path) => pages[path] ?? tile);
+}
+
+test.each([
+  ["Disallow", { robots: "Disallow: /leaf/*00,100,100/", state: "finished", most: 10 }],
+  ["Crawl-delay", { robots: "Crawl-delay: 60", state: "time-limit", most: 8 }],
+  ["Retry-After", { robots: "", status: 429, state: "time-limit", most: 6 }],
+  ["the size limit", { robots: "", bytes: 10_000, state: "byte-limit", most: 16 }],
+])("the tiles of a saved page keep to %s", async (_name, given) => {
+  const { robots, status, bytes, state, most } = { status: 200, bytes: 1e9, ...given };
+  await using site = await tiledSite(robots, (_request, response) => {
+    response.writeHead(status, { "content-type": "image/jpeg", "retry-after": "600" }).end("x".repeat(1_000));
+  });
+  await using place = await setUp(state === "time-limit" ? 8_000 : 0);
+  const task = taskOf([`${site.url}/leaf/info.json`], { perHost: 6, limits: { ...SHORT.limits, bytes } });
+  expect(await place.until(task)).toMatchObject({ state });
+  const tiles = site.asked.filter((path) => path.endsWith(".jpg")).length;
+  expect(tiles).toBeGreaterThan(0);
+  expect(tiles).toBeLessThanOrEqual(most);
+});
+
 const linksTo = (...urls: readonly string[]) => `${PAGE}${urls.map((url) => `<a href="${url}">${url}</a>`).join("")}`;
 
 test("linked pages come after the scope, lead no further, and keep to the crawl's restrictions", async () => {

@@ -147,7 +147,8 @@ test.skipIf(!hasBrowser())(
     await using place = await setUp({ limits: { ...DEFAULT_CRAWL_LIMITS, seconds: 1e6 } });
     const crawl = (continued?: number) =>
       place.until([orderOf(site, { browser: true, continued })], haveEnded, 120_000);
-    expect(await crawl()).toMatchObject([{ pages: 1, problems: { incomplete: 1, "cut-short": 1 } }]);
+    const [first] = await crawl();
+    expect([first?.pages, first?.problems]).toEqual([1, { "cut-short": 1 }]);
     await place.restart();
     const [last] = await crawl(Date.now());
     expect([last?.pages, last?.problems]).toEqual([1, {}]);
