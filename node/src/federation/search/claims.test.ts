@@ -20,6 +20,7 @@ const PAGE: ScoredPage = {
     level: 0,
     impacts: [100],
     depth: 0,
+    class: "page",
     positionFeatures: { proximity: 0, title: { units: [], length: 2 } },
   },
 };
@@ -34,6 +35,7 @@ test.each([
     level: 0 as const,
     impacts: [100],
     depth: 0,
+    class: "page",
     simhash: "0".repeat(16),
     title: { units, length: 10 },
   };

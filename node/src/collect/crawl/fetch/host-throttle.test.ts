@@ -62,3 +62,10 @@ test("the backoff limit does not shorten a delay that the host or the crawl requ
   turns.unused("a");
   expect(turns.mayStart("a", POLITE)).toBe(true);
 });
+
+test("a request within a page's turn waits for the Retry-After that another request received", () => {
+  const throttle = new HostThrottle(() => 0);
+  throttle.start("a.example", { delayMs: 0, perHost: 2 });
+  throttle.failed("a.example", 30_000);
+  expect([throttle.claim("a.example", 0), throttle.claim("b.example", 0)]).toEqual([30_000, 0]);
+});

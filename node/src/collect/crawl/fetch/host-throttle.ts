@@ -70,7 +70,7 @@ export class HostThrottle {
    */
   claim(host: string, delayMs: number): number {
     const state = this.#of(host);
-    const leftMs = Math.max(0, state.usedMs + delayMs - this.#nowMs());
+    const leftMs = Math.max(0, Math.max(state.usedMs + delayMs, state.pausedUntilMs ?? 0) - this.#nowMs());
     if (leftMs === 0) this.#delay(state, delayMs);
     return leftMs;
   }
@@ -88,6 +88,7 @@ export class HostThrottle {
     this.postponed(host, delayMs);
     const state = this.#of(host);
     state.failures += 1;
+    if (retryAfterMs > 0) this.pause(host, retryAfterMs);
     const pause = backoffMs(BACKOFF, state.failures);
     state.nextMs = Math.max(state.nextMs, this.#nowMs() + Math.max(retryAfterMs, pause));
     return state.failures >= MAX_FAILURES;
