@@ -22,6 +22,7 @@ import { Semaphore } from "../platform/limits/semaphore.ts";
 import { ThreadError } from "../platform/threads/errors.ts";
 import { ThreadPool } from "../platform/threads/thread-pool.ts";
 import { beginsAsHtml } from "../search/text/sniff-html.ts";
+import { withoutPadding } from "./padded-body.ts";
 import type { BodyKind, BodyToRewrite, RewrittenBody } from "./rewriting/rewrite.ts";
 
 const WORKER = new URL("./rewrite.worker.ts", import.meta.url);
@@ -108,7 +109,7 @@ export class PageRewriter {
     const mediaType = mediaTypeOf(capture);
     const kind = answerKind(capture, purpose, mediaType) ?? kindToRewrite(mediaType, purpose, site);
     const isUntyped = mediaType === "" && (purpose === "mp" || purpose === "if");
-    if (kind === undefined && !isUntyped) return withScriptType(capture, purpose, mediaType);
+    if (kind === undefined && !isUntyped) return withScriptType(withoutPadding(capture), purpose, mediaType);
     const task = taskOf(capture, request, kind);
     // Other archives choose the ids of their captures, and nothing has checked them.
     const isIdentified = capture.contentId !== undefined && capture.heldBy === undefined;

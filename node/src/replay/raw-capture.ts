@@ -1,6 +1,6 @@
 /**
  * Opens a capture as it was recorded: without its HTTP head and transfer coding, but with its content coding. A revisit
- * gets the payload of the capture that it refers to, or fails.
+ * gets the payload of the capture that it refers to. Without that capture it fails, unless it is a redirect.
  */
 
 import { isIndexRecord } from "../archive/captures/index-records.ts";
@@ -18,10 +18,12 @@ import type { ArchiveRecord, HttpHead } from "../archive/warc/record.ts";
 import { readRecordAt } from "../archive/warc/record-reader.ts";
 import { browserHeaders } from "../contract/browser-settings.ts";
 import { fieldOf } from "../contract/header-field.ts";
+import { isRedirect } from "../contract/is-redirect.ts";
 import { TRUNCATED_FIELD } from "../contract/truncation.ts";
 import { ReplayError } from "./errors.ts";
 import { nearest, type Wanted } from "./nearest.ts";
 import type { RecentRecords } from "./recent-records.ts";
+import { withOneType } from "./repeated-types.ts";
 
 export interface RawCaptureDeps {
   readonly captures: CaptureReader;
@@ -83,8 +85,8 @@ async function readCapture(
   const held = original === undefined ? payload : await openPayload(source);
   const http = headOf(payload.http, held.http);
   // Some tools mark a revisit as truncated, because it has no body of its own.
-  const cause = fieldOf(source.headers, "warc-truncated");
-  const headers = [...browserHeaders(record.headers), ...(http?.headers ?? contentTypeOf(source))];
+  const cause = source.type === "revisit" ? undefined : fieldOf(source.headers, "warc-truncated");
+  const headers = [...browserHeaders(record.headers), ...withOneType(http?.headers ?? contentTypeOf(source))];
   const open = files.move();
   return {
     url,
@@ -142,13 +144,15 @@ async function openRecord(
  * Finds the capture that a revisit refers to. It tries the record's own reference first (WARC 1.1, 5.10 to 5.12), then
  * the same page with the same digest, then the capture that is named by URL and time if its digest uses another
  * algorithm. A server-not-modified revisit refers to the latest earlier capture.
+ *
+ * @returns `undefined` for a redirect without an original: its own head is all that a client needs
  */
 async function originalOf(
   deps: RecordDeps,
   scope: AccessScope,
   revisit: Revisit,
   signal: AbortSignal,
-): Promise<HeldRecord> {
+): Promise<HeldRecord | undefined> {
   const failed: { readonly capture: StoredCapture; readonly error: unknown }[] = [];
   // Only the same bytes can stand in for an original that cannot be read.
   const isLost = (other: StoredCapture) =>
@@ -164,6 +168,7 @@ async function originalOf(
     }
   }
   if (failed[0] !== undefined) throw failed[0].error;
+  if (isRedirect(revisit.capture) && revisit.capture.redirect !== undefined) return undefined;
   // The URL that the record refers to may be hidden.
   const { url, timestamp } = revisit.capture;
   throw new ReplayError("ORIGINAL_MISSING", { url, timestamp });

@@ -272,3 +272,38 @@ test("a cycle of three redirects ends at an existing page capture", async () => 
   expect(await archive.get(path, { range: "bytes=0-2" })).toMatchObject({ status: 206, text: "arr" });
   expect(await archive.head(path)).toMatchObject({ status: 200, headers: { "content-length": "7" } });
 });
+
+test.each([301, 302, 303, 308])("a revisit of a redirect with status %i needs no original", async (status) => {
+  const uri = `http://moved-${status}.example.org/`;
+  const head = `HTTP/1.1 ${status} Moved\r\nLocation: /new\r\nContent-Length: 5\r\n\r\n`;
+  const fields = { "WARC-Payload-Digest": base32("moved"), "WARC-Truncated": "length" };
+  const { answer } = await replayed(uri, [revisit(uri, fields, head)]);
+  expect(answer).toMatchObject({ status, text: "", headers: { location: `/default/20260101000000id_/${uri}new` } });
+  expect(answer.headers).not.toHaveProperty("x-archive-orig-warc-truncated");
+  expect((await archive.get(`/default/2026mp_/${uri}`)).status).toBe(status);
+});
+
+test.each([
+  ["text/html; charset=gbk", "text/html", "text/html; charset=gbk"],
+  ["text/html", "text/html; charset=gbk", "text/html; charset=gbk"],
+  ["text/html; charset=gbk", "image/png", "image/png"],
+  ["text/css", "*/*", "text/css"],
+])("a response with the types %s and %s is replayed as %s", async (first, second, used) => {
+  const uri = `http://types.example.org/${hex(first + second)}`;
+  const block = `HTTP/1.1 200 OK\r\nContent-Type: ${first}\r\ncontent-type: ${second}\r\n\r\nbody`;
+  const { answer } = await replayed(uri, [warcRecord({ uri, date: NOW, block })]);
+  expect(answer.headers["content-type"]).toBe(used);
+});
+
+test.each([
+  ["font\r\n", "font"],
+  ["font\r\n\r\n", "font"],
+  ["fonts!", "fonts!"],
+  ["fo\r\n", "fo\r\n"],
+])("of the body %j with a stated length of 4, a page gets %j and a program all", async (body, shown) => {
+  const uri = `http://padded.example.org/${hex(body)}`;
+  const block = `HTTP/1.1 200 OK\r\nContent-Type: font/woff\r\nContent-Length: 4\r\n\r\n${body}`;
+  expect((await replayed(uri, [warcRecord({ uri, date: NOW, block })])).answer.text).toBe(body);
+  expect((await archive.get(`/default/2026oe_/${uri}`)).text).toBe(shown);
+  expect((await archive.get(`/default/2026oe_/${uri}`, { range: "bytes=-2" })).text).toBe(shown.slice(-2));
+});
