@@ -12,6 +12,7 @@ import { report } from "./fidelity/report.ts";
 import { type Outcome, SiteResults } from "./fidelity/results.ts";
 import { SITES } from "./fidelity/sites/all-sites.ts";
 import type { Site } from "./fidelity/sites/site.ts";
+import { selected } from "./selected.ts";
 
 const CHECKOUT = basename(resolve(import.meta.dirname, "../.."));
 const FOLDER = resolve(process.env["BENCH_FIDELITY_DIR"] ?? join(CACHE, "fidelity-results", CHECKOUT));
@@ -30,14 +31,6 @@ export async function run(): Promise<void> {
   if (steps.length > 0) await measure(sites, steps);
   const outcomes = await Promise.all(sites.map((site) => new SiteResults(FOLDER, site.name).outcome()));
   console.log(`\n${report(outcomes)}\n\nScreenshots, observations and WARC files: ${FOLDER}`);
-}
-
-/** The items that a variable lists, separated by commas. Unset: all. `none`: none. */
-function selected<Item extends string>(variable: string, all: readonly Item[]): readonly Item[] {
-  const wanted = process.env[variable]?.split(",").filter((name) => name !== "none") ?? all;
-  const unknown = wanted.filter((name) => !all.some((item) => item === name));
-  if (unknown.length > 0) throw new Error(`${variable}: unknown ${unknown.join(", ")}. Choose from ${all.join(", ")}.`);
-  return all.filter((item) => wanted.includes(item));
 }
 
 async function measure(sites: readonly Site[], steps: readonly Step[]): Promise<void> {

@@ -26,6 +26,7 @@ const BENCHES: Readonly<Record<string, () => Promise<{ readonly run: () => Promi
   crawl: () => import("./crawl.ts"),
   "crawl-tabs": () => import("./crawl-tabs.ts"),
   fidelity: () => import("./fidelity.ts"),
+  captures: () => import("./captures.ts"),
   cdx: () => import("./cdx.ts"),
   replay: () => import("./replay.ts"),
   federation: () => import("./federation.ts"),

@@ -13,6 +13,8 @@ export interface PywbServer extends AsyncDisposable {
   /** Without a final slash. A collection is at `${url}/${name}/`, its CDX server at `${url}/${name}/cdx`. */
   readonly url: string;
   readonly pid: number;
+  /** Its working folder. It serves collections that are added there later. */
+  readonly folder: string;
   /** It has a line for each request. */
   readonly log: () => string;
 }
@@ -57,5 +59,5 @@ export async function startPywb(
   const url = `http://127.0.0.1:${port}`;
   await waitUntil("pywb to start", () => fetch(url), { deadlineMs: START_MS });
   const started = open.move();
-  return { url, pid: child.pid ?? 0, log: () => log, [Symbol.asyncDispose]: () => started.disposeAsync() };
+  return { url, folder: cwd, pid: child.pid ?? 0, log: () => log, [Symbol.asyncDispose]: () => started.disposeAsync() };
 }

@@ -183,7 +183,7 @@ class Visit implements AsyncDisposable {
 }
 
 /** Gives a framed page the size that the live one had, so that their screenshots can be compared. */
-async function fillWindow(frame: Frame): Promise<void> {
+export async function fillWindow(frame: Frame): Promise<void> {
   const rules = "position:fixed;inset:0;width:100vw;height:100vh;margin:0;padding:0;border:0;z-index:2147483647;";
   const element = await frame.frameElement();
   await element.evaluate(
