@@ -6,6 +6,8 @@ interface RewrittenPage {
   readonly url: string;
   readonly pathPrefix: string;
   readonly isOutermost: boolean;
+  /** As recorded in `Set-Cookie`. */
+  readonly cookies?: readonly string[];
   /** The members that `archivedOwner` replaces. */
   readonly members: readonly string[];
   readonly browser?: CapturingBrowser;

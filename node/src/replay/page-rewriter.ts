@@ -174,7 +174,7 @@ function taskOf(
     contentType: fieldOf(headers, "content-type"),
     purpose,
     site,
-    cookies: site === undefined ? [] : scriptCookies(headers),
+    cookies: scriptCookies(headers),
     place: { collection, timestamp, url, pathPrefix },
     // Only scripts depend on the requested time.
     requested: kind === "script" ? requested : requested && { url: requested.url, timestamp },

@@ -31,6 +31,7 @@ interface Answer {
 
 const site = (origin: string): Readonly<Record<string, Answer>> => ({
   "/": {
+    headers: { "Set-Cookie": "region=US; Path=/; Secure", "set-cookie": "session=1; HttpOnly" },
     body: page(
       `<img id="root" src="/root.png"><img id="absolute" src="${origin}/absolute.png" srcset="${origin}/wide.png 1x, /wider.png 2x">
        <div style="background: url(/inline.png)">styled</div><p id="fetched"></p><p id="added"></p>
@@ -150,7 +151,7 @@ test.skipIf(!hasBrowser())(
   async () => {
     const tab = await opened("/");
     await tab.waitForFunction("document.querySelector('#fetched').textContent !== '' && document.body.dataset.asked");
-    expect(await tab.textContent("#fetched")).toBe("out of the archive a=b1");
+    expect(await tab.textContent("#fetched")).toBe("out of the archive region=US; a=b1");
     const style = "(({ color, fontSize }) => [color, fontSize])(getComputedStyle(document.querySelector('#fetched')))";
     expect(await tab.evaluate(style)).toEqual(["rgb(1, 2, 3)", "31px"]);
     const widths = "Array.from(document.images, ({ naturalWidth }) => naturalWidth).join()";

@@ -129,6 +129,13 @@ export const URL_RULES: Readonly<Record<string, UrlRule>> = {
     width: /\/(?:fill|fit)\/(?:[^/]{0,200},)?w_(\d+)/,
     isReported: true,
   },
+  vimeoImage: {
+    use: "resource",
+    at: /^i\.vimeocdn\.com\//,
+    ignores: named(/^(?:mw|mh|q)$/, PIXELS),
+    width: /[?&]mw=(\d+)/,
+    isReported: true,
+  },
   squarespaceImage: {
     use: "resource",
     at: /^(?:images\.squarespace-cdn|static\d?\.squarespace)\.com\//,

@@ -101,7 +101,7 @@ shiftClock(clockShiftMs);
  * @param {string} url
  */
 const innerSettings = (url) =>
-  JSON.stringify({ ...page, url, archiveOrigin, clockShiftMs, isOutermost: false, notice: undefined });
+  JSON.stringify({ ...page, url, archiveOrigin, clockShiftMs, isOutermost: false, notice: undefined, cookies: [] });
 /** @param {string} code */
 const dataUrl = (code) => `data:text/javascript;charset=utf-8,${encodeURIComponent(code)}`;
 

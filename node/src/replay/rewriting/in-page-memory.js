@@ -55,6 +55,8 @@ Object.defineProperty(Document.prototype, "cookie", {
     else cookies.set(name, value);
   },
 });
+// biome-ignore lint/suspicious/noDocumentCookie: the setter above reads what a server writes
+for (const cookie of page.cookies ?? []) document.cookie = cookie;
 
 /** Refuses registrations, as browsers do where storage is blocked. */
 const serviceWorker = Object.assign(new EventTarget(), {

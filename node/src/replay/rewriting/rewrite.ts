@@ -47,7 +47,7 @@ export interface BodyToRewrite {
   readonly toolbar?: SiteToolbar | undefined;
   /** Set for a page that is shown on its own host. */
   readonly site?: SiteView | undefined;
-  /** As recorded in `Set-Cookie`: they are set again on that host. */
+  /** As recorded in `Set-Cookie`: they are set again for the page's scripts. */
   readonly cookies?: readonly string[];
 }
 
@@ -118,7 +118,10 @@ function archivedRules(body: BodyToRewrite, addresses: PageAddresses, decode: De
   return {
     addresses,
     decode,
-    script: body.kind === "page" ? firstMarkup(page, body.purpose, { flash, ...noticesOf(body) }) : undefined,
+    script:
+      body.kind === "page"
+        ? firstMarkup(page, body.purpose, { flash, cookies: body.cookies, ...noticesOf(body) })
+        : undefined,
     firstWithin: (html) => (HAS_SCRIPT.test(html) ? markupOf(firstMarkup(page, "if", { flash })) : ""),
     changeScript: (script) => rewriteScript(script, addresses),
     changeImportMap: (json) => rewriteImportMap(decode(json), addresses),

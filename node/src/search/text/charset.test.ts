@@ -1,12 +1,30 @@
 import fc from "fast-check";
 import iconv from "iconv-lite";
 import { expect, test } from "vitest";
-import { declaredCharset, decodeText } from "./charset.ts";
+import { declaredCharset, decodeText, shownCharset } from "./charset.ts";
 
 const CZECH = "Příliš žluťoučký kůň úpěl ďábelské ódy";
 const JAPANESE = "吾輩は猫である。名前はまだ無い。どこで生れたかとんと見当がつかぬ。";
 const withMeta = (charset: string, text: string): Buffer =>
   iconv.encode(`<html><head><meta charset="${charset}"></head><body>${text}</body></html>`, charset);
+
+const LONG = "word ".repeat(400);
+const OTHER_META = '<meta charset="koi8-r">';
+
+test.each([
+  ["keywords", `<meta name="keywords" content="${LONG}">`],
+  ["a script", `<script>/* ${LONG} */ popup.write('${OTHER_META}<body>')</script>`],
+  ["a comment", `<!-- ${LONG} ${OTHER_META} </head> -->`],
+])("a meta element counts after 2 kB of %s", (_name, before) => {
+  const meta = '<meta http-equiv="Content-Type" content="text/html; charset=iso-8859-2">';
+  const page = iconv.encode(`<html><head>${before}${meta}</head><body>Műszaki Főiskola`, "iso-8859-2");
+  expect(shownCharset(page, "text/html")).toBe("iso-8859-2");
+  expect(decodeText(page, "text/html", true).text).toContain("Műszaki Főiskola");
+});
+
+test("a meta element far down in the body does not count", () => {
+  expect(shownCharset(Buffer.from(`<body>${LONG}${OTHER_META}${CZECH}`), "text/html")).toBe("utf-8");
+});
 
 test("the HTTP header takes precedence over the meta element", () => {
   const bytes = withMeta("windows-1250", CZECH);

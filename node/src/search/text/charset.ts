@@ -87,11 +87,25 @@ function detectCharset(bytes: Uint8Array): string {
  * The charset that a `meta` element declares. Without one, the sniffer returns its default, which two calls with
  * different defaults reveal.
  */
-function metaCharset(bytes: Uint8Array): string | undefined {
-  const name = sniffHtmlEncoding(bytes, { defaultEncoding: "UTF-8" });
-  if (name !== sniffHtmlEncoding(bytes, { defaultEncoding: "windows-1252" })) return undefined;
+function metaCharset(bytes: Uint8Array, maxPrescanBytes: number): string | undefined {
+  const name = sniffHtmlEncoding(bytes, { defaultEncoding: "UTF-8", maxPrescanBytes });
+  if (name !== sniffHtmlEncoding(bytes, { defaultEncoding: "windows-1252", maxPrescanBytes })) return undefined;
   const lower = name.toLowerCase();
   return isKnown(lower) ? lower : undefined;
+}
+
+/** The HTML standard requires the declaration within this many bytes. */
+const PRESCAN_BYTES = 1024;
+const MAX_HEAD_BYTES = 64 * 1024;
+/** Markup in these is only text. An unclosed one matches to the end, so that nothing is searched twice. */
+const NOT_MARKUP = /<!--.*?(?:-->|$)|<(script|style|title)\b.*?(?:<\/\1>|$)/gis;
+
+/** Browsers also follow a declaration that comes later in the head, as after long keywords or scripts. */
+function lateMetaCharset(bytes: Uint8Array): string | undefined {
+  const start = Buffer.from(bytes.buffer, bytes.byteOffset, Math.min(bytes.length, MAX_HEAD_BYTES)).toString("latin1");
+  if (!/charset/i.test(start)) return undefined;
+  const [head = ""] = start.replace(NOT_MARKUP, "").split(/<\/head>|<body\b/i, 1);
+  return metaCharset(Buffer.from(head, "latin1"), MAX_HEAD_BYTES);
 }
 
 /** The charset that an XML declaration names. */
@@ -172,7 +186,7 @@ export const encodeAs = (text: string, charset: string): Buffer => iconv.encode(
 
 /** The charset that the text itself declares. */
 function innerCharset(markup: Uint8Array): string | undefined {
-  return xmlCharset(markup) ?? metaCharset(markup);
+  return xmlCharset(markup) ?? metaCharset(markup, PRESCAN_BYTES) ?? lateMetaCharset(markup);
 }
 
 /** The charset in which a browser reads a page, even when the bytes prove it wrong; detected when nothing declares it. */
