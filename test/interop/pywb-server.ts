@@ -28,8 +28,9 @@ const START_MS = 120_000;
 export async function startPywb(
   collections: Readonly<Record<string, Uint8Array>>,
   files: Readonly<Record<string, string | Uint8Array>> = {},
+  pins: readonly string[] = PYTHON_PINS.pywb,
 ): Promise<PywbServer> {
-  const { bin } = await pythonEnv(PYTHON_PINS.pywb);
+  const { bin } = await pythonEnv(pins);
   await using open = new AsyncDisposableStack();
   const { path: cwd } = open.use(await tempDir("pywb"));
   const write = async (path: string, content: string | Uint8Array) => {

@@ -22,6 +22,9 @@ export interface Archives extends AsyncDisposable {
   readonly index: (collection: string) => Promise<readonly IndexEntry[]>;
 }
 
+/** Without the optional package, pywb cannot rewrite pages that were sent with Brotli. */
+const PINS = [...PYTHON_PINS.pywb, "brotlicffi==1.2.1.0"];
+
 /** Runs many commands of `wb-manager` in one process, since its start takes longer than their work. */
 const MANAGER = `
 import json, sys
@@ -32,14 +35,14 @@ for args in json.load(sys.stdin): main(args)
 /** @param files - by collection */
 export async function startArchives(files: ReadonlyMap<string, readonly string[]>): Promise<Archives> {
   await using open = new AsyncDisposableStack();
-  const pywb = open.use(await startPywb({}));
+  const pywb = open.use(await startPywb({}, {}, PINS));
   const commands = [...files].flatMap(([name, paths]) => [
     ["init", name],
     ["add", "--unpack-wacz", name, ...paths],
     // The index in a package may have sort keys that pywb does not find.
     ...(paths.some(isWacz) ? [["reindex", name]] : []),
   ]);
-  const { python } = await pythonEnv(PYTHON_PINS.pywb);
+  const { python } = await pythonEnv(PINS);
   await output(python, ["-c", MANAGER], { cwd: pywb.folder, input: JSON.stringify(commands) });
 
   const { path: dataDir } = open.use(await tempDir("captures"));

@@ -8,8 +8,8 @@ interface Reason {
 
 export const REASONS: readonly Reason[] = [
   {
-    difference: /^(?:bnf|frogs|stringjs|iana) \d+ \S+: body ends \d+ bytes later$/,
-    why: "pywb cuts a body at its Content-Length, even if that is the compressed size. The node sends all that was recorded.",
+    difference: /^(?:bnf|frogs|stringjs|iana|iana-2025) \d+ \S+: body ends \d+ bytes later$/,
+    why: "pywb cuts a body at its Content-Length, even if that is 0 or the compressed size. The node sends all that was recorded.",
   },
   {
     difference: /^books \d+ \S+: body ends 2 bytes earlier$/,
@@ -34,5 +34,17 @@ export const REASONS: readonly Reason[] = [
   {
     difference: /^acid-201[48] \S+: does not load \/WhichBrowser\/detect\.js$/,
     why: "The query describes the reader's browser. pywb sends the answer for another browser; the node ignores only known parameters.",
+  },
+  {
+    difference: /^\S+ \S+: does not load \/r\/__utm\.gif$/,
+    why: "An invisible tracking pixel, whose query describes the visit. pywb sends that of another visit.",
+  },
+  {
+    difference: /^(?:canope|wikipedia) site-hosts: does not load (?:\/ga\.js|\S+\/checkLoggedIn)$/,
+    why: "The URL depends on location.protocol. Site hosts keep the real one, since scripts join it with the archive's host.",
+  },
+  {
+    difference: /^facebook \S+: lacks \d+ words: X D C G /,
+    why: "pywb shows the bytes of a page that was sent with Zstandard as text. The node decodes them.",
   },
 ];
