@@ -49,7 +49,10 @@ function bodyDifference(ours: Buffer, pywb: Buffer): string {
 
 export function pageLosses(ours: Shown, pywb: Shown): readonly string[] {
   if (ours.failure !== undefined) return [`failed: ${ours.failure}`];
-  const lacking = (field: "words" | "resources") => [...new Set(pywb[field]).difference(new Set(ours[field]))];
+  const lacking = (field: "words" | "resources") => {
+    const found = new Set(ours[field]);
+    return pywb[field].filter((item) => !found.has(item));
+  };
   const words = lacking("words");
   return [
     ...(words.length > 0 ? [`lacks ${words.length} words: ${words.slice(0, MAX_QUOTED_WORDS).join(" ")}`] : []),

@@ -18,7 +18,8 @@ export interface Visit {
 }
 
 const VIEWPORT = { width: 1280, height: 800 };
-const WAIT = { openMs: 20_000, settleMs: 6_000, everyMs: 500 };
+/** An incomplete page is taken as it is when it has not changed for `unchangedMs`. */
+const WAIT = { longestMs: 30_000, unchangedMs: 6_000, everyMs: 500 };
 const RESOURCE_TYPES = new Set(["stylesheet", "script", "image", "font", "media", "xhr", "fetch"]);
 /** Words are letters only, since numbers include clocks and counters. */
 const WORD = /\p{L}+/gu;
@@ -49,7 +50,7 @@ export async function shownBy(browser: Browser, { replay, url, output, isComplet
   page.on("requestfailed", (request) => log.push(`${request.failure()?.errorText} ${request.url()}`));
   page.on("pageerror", (error) => log.push(`uncaught: ${error.stack}`));
   page.on("console", (message) => log.push(`console: ${message.text()}`));
-  const deadlineMs = Math.round(WAIT.openMs * slowdown());
+  const deadlineMs = Math.round(WAIT.longestMs * slowdown());
   page.setDefaultTimeout(deadlineMs);
   let shown: Shown = { words: [], images: 0, resources: [], failure: "the page does not respond" };
   try {
@@ -57,12 +58,15 @@ export async function shownBy(browser: Browser, { replay, url, output, isComplet
     const frame = await waitUntil("the page", () => page.frames().find((one) => isPage(one, replay)), { deadlineMs });
     if (frame.parentFrame() !== null) await fillWindow(frame);
     await frame.waitForLoadState();
+    let changedMs = performance.now();
     const isSettled = async () => {
       const before = JSON.stringify(shown);
       shown = { ...(await contentOf(frame, errorFrames)), resources: [...resources] };
-      return JSON.stringify(shown) === before && !activity.isLoading && isComplete(shown);
+      if (JSON.stringify(shown) !== before) changedMs = performance.now();
+      else if (!activity.isLoading && isComplete(shown)) return true;
+      return performance.now() - changedMs > WAIT.unchangedMs * slowdown();
     };
-    const options = { deadlineMs: Math.round(WAIT.settleMs * slowdown()), everyMs: WAIT.everyMs };
+    const options = { deadlineMs, everyMs: WAIT.everyMs };
     await waitUntil("the page to settle", isSettled, options).catch((error: unknown) => {
       if (!(error instanceof WaitTimeoutError)) throw error;
     });
