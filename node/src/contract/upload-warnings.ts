@@ -26,6 +26,9 @@ const MAX_WARNINGS = 20;
 /** They quote names from the package. */
 const MAX_WARNING_CHARS = 600;
 
+/** False for a warning about the package's list alone. */
+export const isAboutDamage = (warning: string): boolean => !warning.endsWith(MISLISTED);
+
 export function warningsOf(receipt: FileReceipt | PackageReceipt): UploadWarnings {
   const isPackage = "files" in receipt;
   const all = isPackage ? packageWarnings(receipt) : fileWarnings(receipt);

@@ -98,6 +98,8 @@ test("a repetition adds new collections, changes no others, and fills no public 
   expect(await states()).toEqual(["exists", "exists", "exists", "added", "failed"]);
   expect((await addAccount("--only", "11")).exitCode).toBe(1);
   expect((await collection("list")).stdout).toMatch(/^ait-7 .*Public/m);
+  await collection("remove", "ait-10", "--trash");
+  await expect.poll(() => states("--only", "10")).toEqual(["failed"]);
 });
 
 test("an empty list is a failure unless the login shows other files", async () => {

@@ -57,8 +57,13 @@ function stateOf(id: string, source: SourceConfig, sources: readonly SourceView[
   if (id === "") return { state: "failed", problem: "these files are in no collection: fetch them with source add" };
   const existing = sources.find(({ name }) => name === source.name);
   if (existing === undefined) return { state: "new" };
-  if (existing.location === locationText(source)) return { state: "exists" };
-  return { state: "failed", problem: "a source with another location has this name: choose another --prefix" };
+  if (existing.location !== locationText(source))
+    return { state: "failed", problem: "a source with another location has this name: choose another --prefix" };
+  if (existing.state !== "waiting") return { state: "exists" };
+  return {
+    state: "failed",
+    problem: "its collection was deleted: restore it from the trash, or choose another --prefix",
+  };
 }
 
 /** `collection-add` accepts an existing collection only if it is private too, so no file is published by accident. */
@@ -69,6 +74,6 @@ async function add({ call, signal }: ArchiveIo, source: SourceConfig): Promise<O
     await call("source-add", source);
     return { state: "added" };
   } catch (error) {
-    return { state: "failed", problem: messageOf(error) };
+    return { state: "failed", problem: `${messageOf(error)} (--only and --prefix give it another name)` };
   }
 }

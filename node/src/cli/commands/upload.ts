@@ -9,6 +9,7 @@ import { ArchiveError } from "../../client/errors.ts";
 import type { UploadResult, UploadSource } from "../../client/upload.ts";
 import { messageOf } from "../../contract/coded-error.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
+import { isAboutDamage } from "../../contract/upload-warnings.ts";
 import type { Operations } from "../../features/operations.ts";
 import { OperationError } from "../../operations/errors.ts";
 import { commandVariables } from "../../platform/config/env.ts";
@@ -69,14 +70,19 @@ async function uploadAndReport(file: string, destination: Destination, io: Archi
     const result = await uploadFile(file, destination, io);
     const { hash, records, captures, warnings = [] } = result;
     await io.show({ file, ...result }, `${hash}  ${file}: ${records} records, ${captures} captures`);
-    for (const warning of io.json ? [] : warnings) warn(`archive-node: ${file} is damaged: ${warning}`);
-    return warnings.length === 0;
+    if (!io.json) printWarnings(file, warnings);
+    return result.complete !== false && !warnings.some(isAboutDamage);
   } catch (error) {
     if (io.signal.aborted || (error instanceof ArchiveError && FATAL_STATUSES.has(error.status))) throw error;
     if (io.json) await io.show({ file, ...(await errorDocument(error)) });
     else warn(`archive-node: ${file} was not stored: ${messageOf(error).replace("?again=true", "--again")}`);
     return false;
   }
+}
+
+function printWarnings(file: string, warnings: readonly string[]): void {
+  for (const warning of warnings)
+    warn(`archive-node: ${file}${isAboutDamage(warning) ? " is damaged" : ""}: ${warning}`);
 }
 
 async function uploadFile(file: string, { client, collection, again }: Destination, io: ArchiveIo) {

@@ -54,7 +54,9 @@ export async function runSteps(page: Page, steps: readonly PlannedStep[], parts:
     // A page that is navigating cannot be read.
     const reading = mayReplace ? await readPage(page.mainFrame()).catch(() => undefined) : undefined;
     if (reading !== undefined) earlier = mergedReading(earlier, reading);
-    const outcome = await runStep(page, action, budget);
+    const found = await runStep(page, action, budget);
+    // The page is not slow: it lacks the control that would have brought the element.
+    const outcome = !mayReplace && found === "timeout" && results.at(-1)?.outcome === "missing" ? "missing" : found;
     results.push({ ...identity, name: stepName(action), outcome });
     if (outcome === "done") await settle(TIMES_MS.quiet, TIMES_MS.between * budget);
   }

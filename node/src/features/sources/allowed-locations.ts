@@ -2,8 +2,10 @@
 
 import { SourceError } from "../../archive/locations/errors.ts";
 import { callFolder } from "../../archive/locations/folders/folder-access.ts";
+import { messageOf } from "../../contract/coded-error.ts";
 import { type Allowance, allowsSite } from "../../contract/settings/allowances.ts";
 import type { SourceConfig } from "../../contract/settings/sources.ts";
+import { PeerError } from "../../platform/outgoing/errors.ts";
 import { siteOf } from "../../platform/outgoing/web-client.ts";
 import { checkCredentialsHost } from "./credentials.ts";
 import { isInside } from "./folder-source.ts";
@@ -68,4 +70,11 @@ function loginOf(from: Location): { readonly folder: string; readonly service: U
   if ("folder" in from || "urls" in from || from.credentials === undefined) return undefined;
   if ("wasapi" in from) return { folder: from.credentials, service: new URL(from.wasapi) };
   return { folder: from.credentials, service: new URL("s3" in from ? from.s3 : from.azure) };
+}
+
+/** For a restricted source, it names the setting that would allow an address. */
+export function failureText(error: unknown, isRestricted: boolean): string {
+  if (isRestricted && error instanceof PeerError && error.code === "ADDRESS_FORBIDDEN")
+    return `${error.details.endpoint} is not in allowInBrowser.hosts, and ${error.details.reason}`;
+  return messageOf(error);
 }

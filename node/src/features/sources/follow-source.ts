@@ -3,13 +3,12 @@
 import { folderGate } from "../../archive/locations/folders/folder-access.ts";
 import type { Entry, SettingsView } from "../../archive/settings/settings.ts";
 import type { SavedSecrets } from "../../collect/sessions/saved-secrets.ts";
-import { messageOf } from "../../contract/coded-error.ts";
 import { type Allowance, allowanceOf } from "../../contract/settings/allowances.ts";
 import { confinementOf, type SourceConfig } from "../../contract/settings/sources.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
-import { PeerError } from "../../platform/outgoing/errors.ts";
 import { cronOf, scheduleProblem } from "../../platform/scheduling/schedule.ts";
 import { Scheduler } from "../../platform/scheduling/scheduler.ts";
+import { failureText } from "./allowed-locations.ts";
 import { type CheckParts, checkSource, type Findings } from "./check-source.ts";
 import { credentialsVersion } from "./credentials.ts";
 import { type CopyParts, SourceCopy } from "./in-place/copy-files.ts";
@@ -221,12 +220,6 @@ export class FollowedSource {
     });
     this.#credentialsWatch.start();
   }
-}
-
-function failureText(error: unknown, isRestricted: boolean): string {
-  if (isRestricted && error instanceof PeerError && error.code === "ADDRESS_FORBIDDEN")
-    return `${error.details.endpoint} is not in allowInBrowser.hosts, and ${error.details.reason}`;
-  return messageOf(error);
 }
 
 /** The operator makes the allowance of a confined source from another field of the ArchiveNode. */

@@ -1,8 +1,7 @@
 /** The collections of an account at a WASAPI service. The service has no list of them, so they are taken from its files. */
-import { messageOf } from "../../contract/coded-error.ts";
 import type { Allowance } from "../../contract/settings/allowances.ts";
 import { OperationError } from "../../operations/errors.ts";
-import { checkAllowed, checkAllowedHost } from "./allowed-locations.ts";
+import { checkAllowed, checkAllowedHost, failureText } from "./allowed-locations.ts";
 import { listedFiles, type WasapiConfig } from "./wasapi-list.ts";
 import { wasapiDownloads } from "./wasapi-source.ts";
 
@@ -29,7 +28,11 @@ export async function accountCollections(
     await checkAllowedHost(from);
     return await count(from, allowance, signal);
   } catch (cause) {
-    throw new OperationError("REFUSED", { message: `the account cannot be read: ${messageOf(cause)}` }, { cause });
+    throw new OperationError(
+      "REFUSED",
+      { message: `the account cannot be read: ${failureText(cause, true)}` },
+      { cause },
+    );
   }
 }
 
