@@ -207,7 +207,9 @@ test("the operator yields a replica count that another program keeps changing, a
   const edit = { spec: { replicas: 0 } };
   const isLeft = async () => {
     await world.edit("StatefulSet", name, edit);
-    return (await world.condition(name, "Reconciling"))?.reason === "FieldContested";
+    // Directly after the operator's last revert, no other program owns the field, so none can be named.
+    const { reason, message = "" } = (await world.condition(name, "Reconciling")) ?? {};
+    return reason === "FieldContested" && !message.startsWith("another program");
   };
   await waitUntil("the operator to give way", isLeft, WAIT);
   const message = (await world.condition(name, "Reconciling"))?.message;

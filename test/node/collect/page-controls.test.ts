@@ -253,10 +253,13 @@ const PAGES: Readonly<Record<string, string | SiteHandler>> = {
   "/globes": IN_HEADER,
   "/atlases": IN_HEADER,
   ...Object.fromEntries(
-    ["1.txt", "tree.html"].flatMap((file) => [
+    ["1.txt", "tree.html"].flatMap((file): [string, string | SiteHandler][] => [
       [`/got/${file}`, "Oak"],
       [`/${file}/`, `<h1>Oak</h1><form action="/${file}/search.html"><input name="q"></form>`],
-      ...["", "?q=oak"].map((query) => [`/${file}/search.html${query}`, staticResults(file)]),
+      ...["", "?q=oak"].map((query): [string, string | SiteHandler] => [
+        `/${file}/search.html${query}`,
+        staticResults(file),
+      ]),
     ]),
   ),
   "/to-file": `<h1>Oak</h1><form action="/file.html"><input name="q"></form>`,
@@ -421,13 +424,15 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
   }, async () => {
     const own = browserWith({});
     const [first, second] = [await open("/globes", own), await openOnce("/atlases", own)];
-    expect(first.gaps.omissions()).toMatchObject([{ detail: expect.stringContaining('"fi" on other pages') }]);
+    expect(first.gaps.omissions()).toMatchObject([
+      { detail: expect.stringContaining('"fi" on other pages') as string },
+    ]);
     expect(paths(second.links)).toContain("/atlases?sort=price");
     expect(paths(second.links)).not.toContain("/atlases?lang=fi");
   });
 
   test.for([
-    ["1.txt", [{ kind: "search", detail: expect.stringContaining("/got/1.txt") }]],
+    ["1.txt", [{ kind: "search", detail: expect.stringContaining("/got/1.txt") as string }]],
     ["tree.html", []],
   ] as const)(
     "static results are reported if a result has a file other than its page: %s",

@@ -2,7 +2,7 @@
 import { resolve } from "node:path";
 import { messageOf } from "../../contract/coded-error.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
-import { locationText, type SourceConfig } from "../../contract/settings/sources.ts";
+import type { SourceConfig } from "../../contract/settings/sources.ts";
 import type { SourceView } from "../../contract/source-view.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { type ArchiveIo, archiveCommand } from "../archive-command.ts";
@@ -40,7 +40,11 @@ export const ADD_ACCOUNT: Command = archiveCommand({
     for (const found of all.filter(({ id }) => only.length === 0 || only.includes(id))) {
       const name = prefix + found.id;
       const source = { name, collection: name, schedule: DAILY, from: { ...from, sourceCollection: found.id } };
-      const before = stateOf(found.id, source, sources);
+      const before = stateOf(
+        found.id,
+        wasapi,
+        sources.find((one) => one.name === name),
+      );
       rows.push({ ...found, name, ...(before.state === "new" && !dryRun ? await add(io, source) : before) });
     }
     const table = tableOf(rows, {
@@ -53,11 +57,10 @@ export const ADD_ACCOUNT: Command = archiveCommand({
   },
 });
 
-function stateOf(id: string, source: SourceConfig, sources: readonly SourceView[]): Outcome {
+function stateOf(id: string, wasapi: string, existing: SourceView | undefined): Outcome {
   if (id === "") return { state: "failed", problem: "these files are in no collection: fetch them with source add" };
-  const existing = sources.find(({ name }) => name === source.name);
   if (existing === undefined) return { state: "new" };
-  if (existing.location !== locationText(source))
+  if (existing.location !== wasapi.split(/[?#]/, 1)[0])
     return { state: "failed", problem: "a source with another location has this name: choose another --prefix" };
   if (existing.state !== "waiting") return { state: "exists" };
   return {
