@@ -42,7 +42,7 @@ test("a peer that is slow at one address responds at the other", { timeout: 3 * 
     return json as FederatedResponse;
   };
   // After some responses the peer's usual latency is known, and a session is opened at its other address.
-  const isReady = async () => (await ask()).peers[0]?.status === "ok" && other.carrying(0) > 0;
+  const isReady = async () => (await ask()).peers[0]?.status === "ok" && other.carried() > 0;
   await waitUntil("a session at the other address", isReady, { deadlineMs: MEET_MS });
   // Data in flight still arrives, so only the query after the next one sees the slow route.
   usual.pace(SLOW);
