@@ -131,6 +131,7 @@ export function bestEquivalent(
 function reportedPart(url: string, rules: readonly UrlRule[]): string {
   return parametersOf(url)
     .filter((parameter, _at, all) => rules.some((rule) => rule.isReported && ignores(rule, parameter, all)))
+    .map(String)
     .sort()
     .join("&");
 }
