@@ -3,7 +3,7 @@
  * peer's id, or the peer has a certificate and `spec.discovery.mode` is `AutoAdmit`. Pure.
  *
  * The object of such a peer has a label, and counts only for ArchiveNodes whose own rule covers it. No person has
- * reviewed its addresses, so they pass the address filter.
+ * reviewed its addresses, so the address filter applies to them.
  */
 import { type ArchiveNode, type FederationPeer, LABEL_VALUES, LABELS } from "@archivestream/crds";
 import { matchesLabels } from "@archivestream/kube-runtime/client/label-selector.ts";

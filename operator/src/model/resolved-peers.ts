@@ -81,7 +81,7 @@ export function isOnlyReported({ origin, admission, object }: ResolvedPeer): boo
 }
 
 /** A listed member of a group has two objects. @param peers - in order of precedence */
-export function onePerArchive<P extends { readonly nodeID: string }>(peers: readonly P[]): readonly P[] {
+export function uniqueByNodeID<P extends { readonly nodeID: string }>(peers: readonly P[]): readonly P[] {
   const seen = new Set<string>();
   return peers.filter(({ nodeID }) => !seen.has(nodeID) && seen.add(nodeID));
 }

@@ -12,7 +12,7 @@ import { type ResolvedMirror, resolveMirror } from "./mirror-entry.ts";
 import { labelsWithName, nodeSelectorOf } from "./node-selection.ts";
 import { limitsOf } from "./policy-limits.ts";
 import { type PolicyTiming, timingOf } from "./policy-timing.ts";
-import { isApproved, onePerArchive, peersWith, type ResolvedPeer } from "./resolved-peers.ts";
+import { isApproved, peersWith, type ResolvedPeer, uniqueByNodeID } from "./resolved-peers.ts";
 import { indexBySelector } from "./selector-index.ts";
 
 export interface ResolvedPolicy {
@@ -62,7 +62,7 @@ export function pairsOf(
   const owner = ownerOf(policy, peers);
   const isSelected = (peer: ResolvedPeer) =>
     policy.mirror === undefined ? selectsPeer(policy, peer) && givesFiles(peer) : peer.nodeID === owner;
-  return onePerArchive(peers.filter(isApproved).filter((peer) => peersWith(node, peer) && isSelected(peer)));
+  return uniqueByNodeID(peers.filter(isApproved).filter((peer) => peersWith(node, peer) && isSelected(peer)));
 }
 
 /** Node id of a mirror's owner. A mirror outlives its owner, so the last known id applies if the peer has none. */

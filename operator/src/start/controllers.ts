@@ -27,6 +27,7 @@ import { CollectionIndex } from "../model/collection-index.ts";
 import { CrawlIndex } from "../model/crawl-index.ts";
 import { FactBoard, federationReports } from "../model/facts.ts";
 import { GroupIndex } from "../model/group-index.ts";
+import { hasAllowLists } from "../model/listed-ids.ts";
 import { Neighbourhoods } from "../model/neighbourhoods.ts";
 import type { ControllerContext, WiredController } from "../wiring/wiring.ts";
 import { logMissingKinds } from "./missing-kinds.ts";
@@ -115,8 +116,9 @@ export function addControllers(deps: ControllersDeps): void {
 }
 
 function hasPeering({ caches, facts, neighbourhoods }: ControllerContext, node: ObjectKey): boolean {
-  const { discovery: { mode = "Disabled" } = {}, crawl = [], trust } = caches.archiveNodes.get(node)?.spec ?? {};
-  if ((trust?.allowListRefs ?? []).length > 0) return true;
+  const stored = caches.archiveNodes.get(node);
+  if (stored !== undefined && hasAllowLists(stored)) return true;
+  const { discovery: { mode = "Disabled" } = {}, crawl = [] } = stored?.spec ?? {};
   if (crawl.length > 0 || facts.of("crawls", keyText(node)).size > 0) return true;
   if (facts.of("collections", keyText(node)).size > 0) return true;
   if (mode !== "Disabled" || neighbourhoods.of(node.namespace).peers.length > 0) return true;

@@ -37,22 +37,22 @@ export function ruleAdmission(view: DiscoveryView): RuleAdmission | undefined {
   // An explicit `Pending` is a decision too: to wait.
   const isDecided = stored.spec.admission !== undefined && !isAdmittedByRule(stored);
   if (isDecided) return isMarked(stored) ? applied(stored, undefined) : undefined;
-  const ground = groundOf(view, stored);
-  const isSame = ground === storedGround(stored) && isMarked(stored) === (ground !== undefined);
-  return isSame ? undefined : applied(stored, ground);
+  const rule = admittingRule(view, stored);
+  const isSame = rule === storedRule(stored) && isMarked(stored) === (rule !== undefined);
+  return isSame ? undefined : applied(stored, rule);
 }
 
 /** An approval for a certificate also counts for the nodes that list the peer. */
-type Ground = "certificate" | "list";
+type Rule = "certificate" | "list";
 
-function storedGround(stored: StoredPeer): Ground | undefined {
+function storedRule(stored: StoredPeer): Rule | undefined {
   if (!isAdmittedByRule(stored)) return undefined;
   return isAdmittedByListOnly(stored) ? "list" : "certificate";
 }
 
-function groundOf(view: DiscoveryView, stored: StoredPeer): Ground | undefined {
+function admittingRule(view: DiscoveryView, stored: StoredPeer): Rule | undefined {
   const { reporters, nodeID } = view;
-  const before = storedGround(stored);
+  const before = storedRule(stored);
   const sawCertificate = (reporter: Reporter) =>
     reportStateOf(reporter, view) === "vouches" &&
     reporter.reports.some(({ discoveries }) => discoveries && discoveriesById(discoveries).get(nodeID)?.certified);
@@ -63,11 +63,11 @@ function groundOf(view: DiscoveryView, stored: StoredPeer): Ground | undefined {
   return reporters.some(lists) ? "list" : undefined;
 }
 
-function applied({ metadata }: StoredPeer, ground: Ground | undefined): RuleAdmission {
+function applied({ metadata }: StoredPeer, rule: Rule | undefined): RuleAdmission {
   const { namespace, name, uid, resourceVersion } = metadata;
   const labels = {
     [LABELS.admittedBy]: LABEL_VALUES.admittedByRule,
-    ...(ground === "list" && { [LABELS.admittedFor]: LABEL_VALUES.admittedForList }),
+    ...(rule === "list" && { [LABELS.admittedFor]: LABEL_VALUES.admittedForList }),
   };
   return {
     apiVersion: API_VERSION,
@@ -78,8 +78,8 @@ function applied({ metadata }: StoredPeer, ground: Ground | undefined): RuleAdmi
       name,
       uid,
       ...(resourceVersion === undefined ? {} : { resourceVersion }),
-      ...(ground === undefined ? {} : { labels }),
+      ...(rule === undefined ? {} : { labels }),
     },
-    spec: ground === undefined ? {} : { admission: "Approved" },
+    spec: rule === undefined ? {} : { admission: "Approved" },
   };
 }

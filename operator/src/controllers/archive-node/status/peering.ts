@@ -7,7 +7,7 @@ import type { Verdict } from "../../../model/kstatus.ts";
 import type { Neighbourhood } from "../../../model/neighbourhoods.ts";
 import { findingOf } from "../../../model/peer-finding.ts";
 import { peersById } from "../../../model/report-index.ts";
-import { isApproved, onePerArchive, peersOf } from "../../../model/resolved-peers.ts";
+import { isApproved, peersOf, uniqueByNodeID } from "../../../model/resolved-peers.ts";
 import { reachableCondition } from "./reachable-condition.ts";
 import { restoreCondition } from "./restore-condition.ts";
 import { type Decision, verdict } from "./verdict.ts";
@@ -41,7 +41,7 @@ export function peeringOf(input: PeeringInput): Peering {
   const { node, neighbourhood, federation, reports } = input;
   const mine = peersOf(node, neighbourhood.peers).filter((peer) => peer.shadowedBy === undefined);
   const trusted = new Set(federation.trust.trusted.map(({ nodeID }) => nodeID));
-  const approved = onePerArchive(mine.filter(isApproved));
+  const approved = uniqueByNodeID(mine.filter(isApproved));
   const dialled = approved.filter(
     ({ object, origin, nodeID }) => object.spec.suspend !== true && (origin === "Group" || trusted.has(nodeID)),
   );
