@@ -8,7 +8,6 @@ import { DOMAINS } from "../contract/domains.ts";
 import { NAME } from "../contract/settings/fields.ts";
 import { signValue } from "../contract/signature.ts";
 import { MemberStatusSchema, REPORT_LIMITS, Time } from "./campaign-reports.ts";
-import { ASFP_LIMITS } from "./limits.ts";
 import { ownerStatementFlaw } from "./owner-statement.ts";
 
 /** `id` is that of the definition. An owner chooses it, so it does not identify a campaign without the other two. */
@@ -60,9 +59,6 @@ export function keyed<Signed extends SignedStatus | SignedBatch>(signed: Signed)
 
 export const compareReports = (one: ReportKey, other: ReportKey): number =>
   one.version - other.version || Number(one.hash > other.hash) - Number(one.hash < other.hash);
-
-/** Whether readers reject this version. It was signed, or accepted, while a clock was wrong. */
-export const isAhead = (version: number, nowMs: number): boolean => version > nowMs + ASFP_LIMITS.clockSlackMs;
 
 export const signStatus = (report: SignedStatus["report"], serviceKey: KeyObject): SignedStatus => ({
   report,

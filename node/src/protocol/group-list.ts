@@ -16,6 +16,7 @@ import { admissionTag } from "./collection-record.ts";
 import { GroupIdSchema } from "./group-status.ts";
 import { ASFP_LIMITS } from "./limits.ts";
 import { ownerStatementFlaw } from "./owner-statement.ts";
+import { isAhead, nextVersion } from "./signed-versions.ts";
 
 export const LIST_LIMITS = { bytes: 512 * 1024, terms: 64, addresses: 8 } as const;
 
@@ -103,6 +104,8 @@ export interface ListSigner {
   readonly delegation: Delegation;
   readonly serviceKey: KeyObject;
   readonly nowMs: number;
+  /** The time by the members' clocks. Absent if it is unknown: the version then never goes back. */
+  readonly readersMs?: number | undefined;
 }
 
 /**
@@ -114,21 +117,21 @@ export interface ListSigner {
 export function signGroupList(
   previous: GroupList | Pick<Origin, "name" | "nonce">,
   { grace_seconds, members, handOverTo }: ListContent,
-  { delegation, serviceKey, nowMs }: ListSigner,
+  { delegation, serviceKey, nowMs, readersMs = Number.POSITIVE_INFINITY }: ListSigner,
 ): SignedGroupList {
   const signer = signerOf({ delegation });
   const last = "id" in previous ? previous : undefined;
   const origin = { founder: last?.founder ?? signer, nonce: previous.nonce, name: previous.name };
   const id = groupIdOf(origin);
-  const terms = [...(last?.terms ?? [])];
-  let version = Math.max(nowMs, (last?.version ?? 0) + 1);
+  const terms = (last?.terms ?? []).filter(({ term }) => !isAhead(term.version, readersMs));
+  let version = nextVersion([last?.version ?? 0, terms.at(-1)?.term.version ?? 0], nowMs, readersMs);
   const beginTerm = (from: string, to: string): void => {
     if (from === to) return;
     version += 1;
     const term = { id, version, delegation, from, to };
     terms.push({ term, sig: signValue(DOMAINS.groupTerm, term, serviceKey) });
   };
-  beginTerm(last ? coordinatorOf(last) : signer, signer);
+  beginTerm(last ? coordinatorOf({ ...last, terms }) : signer, signer);
   beginTerm(signer, handOverTo ?? signer);
   const head = { id, version, delegation, ...origin, terms: terms.slice(-LIST_LIMITS.terms) };
   const list = { ...head, grace_seconds, members };

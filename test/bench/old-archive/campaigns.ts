@@ -23,7 +23,13 @@ export function campaignWriter(services: ArchiveServices, keys: NodeKeys, change
     ...{ links: { json: unused }, watches: undefined as never, admitGuests: unused },
     peers: {
       ...{ nodeId: () => nodeId, current: (id) => id, nameOf: unused, addressesOf: unused, approvedIn: unused },
-      ...{ isTrusted: () => false, mayBeTrusted: () => false, isBlocked: () => false, possibleOwners: () => [] },
+      ...{
+        isTrusted: () => false,
+        mayBeTrusted: () => false,
+        isBlocked: () => false,
+        latestTimeMs: () => undefined,
+        possibleOwners: () => [],
+      },
     },
   });
 

@@ -95,7 +95,12 @@ class Archive {
         ...{ nodeId: () => this.id, isTrusted, mayBeTrusted: isTrusted, isBlocked: () => false },
         current: (id) => this.moves.get(id) ?? id,
         approvedIn: () => [],
-        ...{ addressesOf: () => [], nameOf: (id) => id.slice(0, 8), possibleOwners: () => [] },
+        ...{
+          addressesOf: () => [],
+          nameOf: (id) => id.slice(0, 8),
+          latestTimeMs: () => undefined,
+          possibleOwners: () => [],
+        },
       },
       links: { json: this.#call },
       watches: new PeerWatches({ json: this.#call }, () => true),

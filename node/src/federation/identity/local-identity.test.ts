@@ -35,6 +35,12 @@ test("is renewed after that: new service key and certificate, same node", async 
   expect(second.delegation.delegation.not_after - start.getTime()).toBe(151 * DAY_MS);
 });
 
+test("is renewed if it was made while the clock was ahead", async () => {
+  await ensure(new Date(Date.now() + 10 * DAY_MS));
+  expect(await ensure(new Date())).toBe(true);
+  expect((await readNodeKeys(folder)).delegation.delegation.not_before).toBeLessThan(Date.now());
+});
+
 test("an externally issued certificate is kept, however short its lifetime, while the service key is renewed", async () => {
   const start = new Date();
   await ensure(start);

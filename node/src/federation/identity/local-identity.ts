@@ -108,8 +108,8 @@ interface IdentityKeys {
 }
 
 /**
- * Whether the keys must be regenerated: they are missing, unreadable, of another identity or recovery key, or past two
- * thirds of their lifetime.
+ * Whether the keys must be regenerated: they are missing, unreadable, of another identity or recovery key, not valid yet,
+ * or past two thirds of their lifetime.
  */
 async function isDue(keysFolder: string, { identityKey, recoveryKey }: IdentityKeys, now: Date): Promise<boolean> {
   try {
@@ -117,17 +117,17 @@ async function isDue(keysFolder: string, { identityKey, recoveryKey }: IdentityK
     if (keys.nodeId !== nodeIdOf(createPublicKey(identityKey))) return true;
     const named = keys.delegation.delegation.recovery_key_hash;
     if (recoveryKey !== undefined && named !== recoveryKeyHash(recoveryKey)) return true;
-    return isOld(keys, now);
+    return isOutOfDate(keys, now);
   } catch (error) {
     if (error instanceof IdentityError) return true;
     throw error;
   }
 }
 
-function isOld({ delegation, tls }: NodeKeys, now: Date): boolean {
+function isOutOfDate({ delegation, tls }: NodeKeys, now: Date): boolean {
   const renewAtMs = (notAfterMs: number) => notAfterMs - DELEGATION_LIFETIME_MS * (1 - RENEW_AFTER);
   const ends = [delegation.delegation.not_after, ...(isExternal(tls) ? [] : [tls.notAfter.getTime()])];
-  return now.getTime() >= renewAtMs(Math.min(...ends));
+  return now.getTime() < delegation.delegation.not_before || now.getTime() >= renewAtMs(Math.min(...ends));
 }
 
 /** Whether the certificate was issued externally, in which case its owner renews it. */
@@ -144,7 +144,7 @@ async function keysBeforeSuccession(keysFolder: string, now: Date): Promise<Node
   const [keys, moves] = await Promise.all([readNodeKeys(keysFolder), readOwnMoves(keysFolder)]).catch(() => []);
   const last = moves?.at(-1);
   const hasSucceeded = last !== undefined && !isRecovery(last) && endsOf(last).old === keys?.nodeId;
-  return keys !== undefined && hasSucceeded && !isOld(keys, now) ? keys : undefined;
+  return keys !== undefined && hasSucceeded && !isOutOfDate(keys, now) ? keys : undefined;
 }
 
 /** Also true for a certificate whose key is not there yet, because a user writes the two files one after the other. */

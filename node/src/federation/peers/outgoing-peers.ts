@@ -162,6 +162,12 @@ export class OutgoingPeers implements PeerLinks {
     return [...this.#links].flatMap(([nodeId, link]) => (nodeId === except ? [] : (link.clockAheadMs ?? [])));
   }
 
+  /** The latest time by the clocks of this node and these peers; `undefined` if none of them is connected. */
+  latestTimeMs(nodeIds: readonly string[]): number | undefined {
+    const times = nodeIds.flatMap((nodeId) => this.#links.get(nodeId)?.peerTimeMs ?? []);
+    return times.length === 0 ? undefined : Math.max(Date.now(), ...times);
+  }
+
   /** The connection of the result is closed. */
   async #identifyAt(target: DialTarget, signal: AbortSignal, onSecured?: () => void): Promise<HandshakeResult> {
     signal.throwIfAborted();

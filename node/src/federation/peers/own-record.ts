@@ -17,6 +17,7 @@ import {
   SignedPeerRecordSchema,
   signPeerRecord,
 } from "../../protocol/peer-record.ts";
+import { isAhead } from "../../protocol/signed-versions.ts";
 import type { NodeKeys } from "../identity/key-files.ts";
 
 /** With longer endpoints, a record has space for only one move. */
@@ -149,8 +150,8 @@ function endpointsOf({ tunnelEndpoint, ...source }: OwnRecordSource) {
 function isCurrent(held: PeerRecord, content: object, nowMs: number): boolean {
   const age = nowMs - held.issued_at;
   const { seq: _seq, issued_at: _issued, expires_at: _expires, ...heldContent } = held;
-  // A record dated in the future was issued before the clock was set back. It is kept until a third of its lifetime has
-  // passed.
+  // Peers check only the date against their clocks, so the sequence number never has to go back.
+  if (isAhead(held.issued_at, nowMs)) return false;
   return age < REFRESH_AFTER_MS && canonicalJson(heldContent) === canonicalJson(content);
 }
 

@@ -124,6 +124,10 @@ export class PeerLink {
     return this.isConnected ? this.#open?.clockAheadMs : undefined;
   }
 
+  get peerTimeMs(): number | undefined {
+    return this.isConnected ? this.#open?.peerTimeMs : undefined;
+  }
+
   /**
    * A handshake that ignores the backoff, and whose session is not used.
    *

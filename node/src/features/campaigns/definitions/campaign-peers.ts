@@ -11,6 +11,8 @@ export interface CampaignPeers extends GroupMembers {
   readonly isBlocked: (nodeId: string) => boolean;
   readonly addressesOf: (nodeId: string) => readonly string[];
   readonly nameOf: (nodeId: string) => string;
+  /** See `OutgoingPeers`. */
+  readonly latestTimeMs: (nodeIds: readonly string[]) => number | undefined;
   /** The trusted peers, except those that are known not to support campaigns. */
   readonly possibleOwners: () => readonly string[];
 }

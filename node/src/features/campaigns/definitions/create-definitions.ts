@@ -48,6 +48,7 @@ function campaignPeers(parts: DefinitionNeeds): CampaignPeers {
     isBlocked: (id) => id !== nodeId() && !isTrusted(id) && peers.trust.admits(id).kind === "refused",
     addressesOf: ofOwner.addressesOf,
     nameOf: peers.names.forReaders,
+    latestTimeMs: (ids) => peers.links.latestTimeMs(ids),
     possibleOwners: () => {
       const known = gossip.directory.known();
       const features = new Map(known.map((peer) => [peer.nodeId, peer.features ?? []]));

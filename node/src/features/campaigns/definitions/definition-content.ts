@@ -96,6 +96,22 @@ function runOf({
   };
 }
 
+/** Moves the events of replaced, higher versions to this one. */
+export function redated(content: Content, version: number): Content {
+  const limited = <T extends { readonly since: number }>(one: T): T => ({
+    ...one,
+    since: Math.min(one.since, version),
+  });
+  const result = {
+    ...content,
+    assigned: content.assigned.map(limited),
+    browser_sites: content.browser_sites.map(limited),
+  };
+  for (const key of ["terms_since", "created", "started", "stopped", "retried", "continued"] as const)
+    if ((result[key] ?? 0) > version) result[key] = version;
+  return result;
+}
+
 export function contentIn({
   version: _version,
   delegation: _key,

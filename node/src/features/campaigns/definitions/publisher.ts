@@ -28,6 +28,7 @@ import {
   signDefinition,
 } from "../../../protocol/campaign.ts";
 import { ASFP_LIMITS } from "../../../protocol/limits.ts";
+import { needsNewVersion, nextVersion } from "../../../protocol/signed-versions.ts";
 import type { SeedChange } from "../campaign-service.ts";
 import { CampaignError } from "../errors.ts";
 import type { CampaignPeers } from "./campaign-peers.ts";
@@ -39,6 +40,7 @@ import {
   contentIn,
   contentOf,
   NO_SEEDS,
+  redated,
   restoredEntry,
 } from "./definition-content.ts";
 import { type DefinitionStore, isOwn, type LocalState, ownRef, type StoredCampaign } from "./definition-store.ts";
@@ -140,7 +142,8 @@ export class Publisher {
   async #publishAll(): Promise<number | undefined> {
     const { settings, store, report } = this.#parts;
     const crawls = settings.list("crawls").filter(({ campaign }) => campaign !== undefined);
-    const stored = store.all().filter(({ ref, definition }) => isOwn(ref) && definition.deleted !== true);
+    const own = store.all().filter(({ ref }) => isOwn(ref));
+    const stored = own.filter(({ definition }) => definition.deleted !== true || this.#isMisdated(definition));
     const names = new Set([...crawls.map(({ name }) => name), ...stored.map(({ ref }) => ref.campaign)]);
     for (const name of this.#problems.keys()) if (!names.has(name)) this.#problems.delete(name);
     const publish = (name: string) =>
@@ -148,7 +151,10 @@ export class Publisher {
     await Promise.all([...names].map(publish));
     report([...this.#problems].map(([name, problem]) => `campaign ${name}: ${problem}`).join("; ") || undefined);
     if (crawls.some(({ seedsFile }) => seedsFile !== undefined)) return FILE_SETTLE_MS;
-    return this.#problems.size > 0 ? RETRY_MS : undefined;
+    const awaitsPeer = own.some(({ definition }) =>
+      needsNewVersion(definition.version, definition.ancestors, Date.now()),
+    );
+    return this.#problems.size > 0 || awaitsPeer ? RETRY_MS : undefined;
   }
 
   async #publish(name: string, revision: Revision, author: string): Promise<SeedChange> {
@@ -178,7 +184,7 @@ export class Publisher {
     const { store, peers } = this.#parts;
     const stored = store.get(ownRef(crawl.name))?.definition;
     const before = live?.definition;
-    const version = nextVersion(stored);
+    const version = this.#nextVersion(stored === undefined ? [] : [stored]);
     const { seeds, change, problem = listed.problem } = await this.#seeds(crawl.name, before, listed, version);
     const { command, reassigned, isPaused = live?.local.isPaused === true } = revision;
     const source = problem === undefined ? listed.source : live?.local.source;
@@ -187,7 +193,11 @@ export class Publisher {
     const invited = this.#invited(crawl, before);
     const parts = { crawl, before, version, id, invited, seeds, declared, isPaused, command, reassigned };
     const content = contentOf({ ...parts, owner: peers.nodeId() });
-    if (live === undefined || !isDeepStrictEqual(content, contentIn(live.definition)))
+    if (
+      live === undefined ||
+      this.#isMisdated(live.definition) ||
+      !isDeepStrictEqual(content, contentIn(live.definition))
+    )
       await this.#save(this.#signed(content, version, stored === undefined ? [] : [stored]), local, edits);
     else if (edits.length > 0 || !isDeepStrictEqual(local, live.local)) await this.#save(live.signed, local, edits);
     return { change, problem };
@@ -201,7 +211,8 @@ export class Publisher {
     version: number,
   ): Promise<Outcome & { readonly problem?: string }> {
     const unchanged = { seeds: before?.seeds ?? NO_SEEDS, change: NO_CHANGE };
-    if (edit === undefined) return unchanged;
+    const isLowered = isBelow(version, before);
+    if (edit === undefined && !isLowered) return unchanged;
     const { store } = this.#parts;
     const { signal } = this.#lifetime;
     const ref = ownRef(name);
@@ -211,7 +222,11 @@ export class Publisher {
       save: (built: ReadonlyMap<string, string>) => store.saveBlocks(ref, built),
     };
     try {
-      const { seeds, change } = await buildSeeds({ ...edit, version }, blocks, signal);
+      const { seeds, change } = await buildSeeds(
+        { action: "add", lists: [], ...edit, version, isLowered },
+        blocks,
+        signal,
+      );
       if (before === undefined && seeds.count === 0)
         throw new CampaignError("CAMPAIGN_INVALID", { reason: "the list has no http or https URL" });
       return { seeds, change };
@@ -257,9 +272,10 @@ export class Publisher {
     const before = store.get(ownRef(name))?.definition;
     const isAwaited =
       !hasAllEntries() || settings.problems().some(({ kind, key }) => kind === "crawls" && key === name);
-    if (before === undefined || before.deleted === true || (isAwaited && edits.length === 0)) return;
+    if (before === undefined || (before.deleted === true ? !this.#isMisdated(before) : isAwaited && edits.length === 0))
+      return;
     const content = { ...contentIn(before), owner: this.#parts.peers.nodeId(), seeds: NO_SEEDS, deleted: true };
-    await this.#save(this.#signed(content, nextVersion(before), [before]), {}, edits);
+    await this.#save(this.#signed(content, this.#nextVersion([before]), [before]), {}, edits);
   }
 
   /** Once after a start, since the archive cannot tell whether it was restored. Those that are away report later. */
@@ -313,12 +329,28 @@ export class Publisher {
       ...{ owner: this.#parts.peers.nodeId(), paused: own.paused || theirs.paused },
       ...(own.deleted === true ? { deleted: true, seeds: NO_SEEDS } : { invited }),
     };
-    return this.#signed(content, Math.max(nextVersion(own), nextVersion(theirs)), [own, theirs]);
+    return this.#signed(content, this.#nextVersion([own, theirs]), [own, theirs]);
+  }
+
+  /** This archive's clock may be behind, so a version goes back only if the clock of an invited archive agrees. */
+  #readersMs(definitions: readonly CampaignDefinition[]): number | undefined {
+    const { latestTimeMs, current } = this.#parts.peers;
+    return latestTimeMs(definitions.flatMap(({ invited }) => invited.map(({ node_id }) => current(node_id))));
+  }
+
+  #isMisdated(definition: CampaignDefinition): boolean {
+    const readersMs = this.#readersMs([definition]);
+    return readersMs !== undefined && needsNewVersion(definition.version, definition.ancestors, readersMs);
+  }
+
+  #nextVersion(parents: readonly CampaignDefinition[]): number {
+    const readersMs = this.#readersMs(parents) ?? Math.max(Date.now(), ...parents.map(({ version }) => version));
+    return nextVersion(ancestorsAfter(parents), Date.now(), readersMs);
   }
 
   #signed(content: Content, version: number, parents: readonly CampaignDefinition[]): SignedDefinition {
     const { delegation, serviceKey } = this.#parts.keys();
-    const definition = { ...content, version, delegation, ancestors: ancestorsAfter(parents) };
+    const definition = { ...redated(content, version), version, delegation, ancestors: ancestorsAfter(parents) };
     if ((canonicalSize(definition) ?? Number.POSITIVE_INFINITY) > DEFINITION_LIMITS.bytes)
       throw new CampaignError("CAMPAIGN_INVALID", { reason: "its patterns and steps are too large or malformed" });
     return signDefinition(definition, serviceKey);
@@ -328,6 +360,8 @@ export class Publisher {
     return this.#parts.store.save(ownRef(signed.definition.campaign), { signed, local }, this.#lifetime.signal, edits);
   }
 }
+
+const isBelow = (version: number, before: CampaignDefinition | undefined): boolean => version < (before?.version ?? 0);
 
 interface ListedSeeds {
   /** Absent if the seeds stay. */
@@ -344,6 +378,3 @@ interface Draft {
   readonly listed: ListedSeeds;
   readonly edits: readonly NewEdit[];
 }
-
-const nextVersion = (before: CampaignDefinition | undefined): number =>
-  Math.max(Date.now(), (before?.version ?? 0) + 1);

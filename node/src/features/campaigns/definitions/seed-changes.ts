@@ -35,6 +35,8 @@ import { CampaignError } from "../errors.ts";
 export interface SeedJob {
   readonly action: "add" | "remove" | "replace";
   readonly version: number;
+  /** The version replaces higher ones, and their seeds move to it. */
+  readonly isLowered?: boolean;
 }
 
 export interface BuiltSeeds {
@@ -99,7 +101,8 @@ export class SeedChanges implements SeedCalls {
   };
 
   readonly merge = (blocks: readonly string[]): void => {
-    for (const block of blocks) {
+    for (const stored of blocks) {
+      const block = this.#job.isLowered === true ? redatedBlock(stored, this.#job.version) : stored;
       let place = this.#oldBlocks.length * SEED_BLOCK_BYTES;
       const before = this.#kept.length;
       for (const line of lineTexts(block)) {
@@ -225,6 +228,11 @@ export class SeedChanges implements SeedCalls {
       this.#lastSite = site;
     }
   }
+}
+
+function redatedBlock(block: string, version: number): string {
+  const lines = lineTexts(block).map(parseLine);
+  return lines.map((line) => `${lineText({ ...line, since: Math.min(line.since, version) })}\n`).join("");
 }
 
 function isUsable(listed: ListedUrl): boolean {

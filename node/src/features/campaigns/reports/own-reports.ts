@@ -3,14 +3,9 @@ import { isDeepStrictEqual } from "node:util";
 import type { NodeIdentity } from "../../../federation/identity/node-identity.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import { background, type Timer } from "../../../platform/scheduling/background.ts";
-import {
-  isAhead,
-  keyed,
-  type ReportHeader,
-  signBatch,
-  signStatus,
-} from "../../../protocol/campaign-report-signatures.ts";
+import { keyed, type ReportHeader, signBatch, signStatus } from "../../../protocol/campaign-report-signatures.ts";
 import type { LogEntry, MemberStatus } from "../../../protocol/campaign-reports.ts";
+import { isAhead, nextVersion } from "../../../protocol/signed-versions.ts";
 import { CampaignError } from "../errors.ts";
 import type { CampaignLogs } from "./campaign-logs.ts";
 import { type CampaignStatuses, renewalMs } from "./campaign-statuses.ts";
@@ -143,8 +138,7 @@ export class OwnReports {
   }
 
   #header(lastVersion = 0): ReportHeader {
-    const nowMs = Date.now();
-    const version = isAhead(lastVersion, nowMs) ? nowMs : Math.max(nowMs, lastVersion + 1);
+    const version = nextVersion([lastVersion], Date.now());
     const { nodeId: member, delegation } = this.#parts.keys();
     return { ...this.#parts.campaign(), member, version, delegation };
   }

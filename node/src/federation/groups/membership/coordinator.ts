@@ -14,6 +14,7 @@ import {
 } from "../../../protocol/group-list.ts";
 import type { InvitationResponse, InvitationStatus } from "../../../protocol/invitation-messages.ts";
 import type { PeerRecord } from "../../../protocol/peer-record.ts";
+import { isAhead } from "../../../protocol/signed-versions.ts";
 import type { Peering } from "../../create-peering.ts";
 import type { GroupInvitee } from "../../invitations/invitation-responder.ts";
 import { addressesOf, type Invitations } from "../../invitations/invitations.ts";
@@ -85,6 +86,17 @@ export class Coordinator {
     return list !== undefined && this.#current.has(list.id);
   }
 
+  /** Whether the members reject the list, because it was signed while the clock was far ahead. */
+  isMisdated(roster: Roster): boolean {
+    return isAhead(roster.list?.version ?? 0, this.#membersTimeMs(roster) ?? Number.POSITIVE_INFINITY);
+  }
+
+  /** This archive's clock may be behind. The members' list would then replace a lower one, and undo its changes. */
+  #membersTimeMs({ members }: Roster): number | undefined {
+    const nodeIds = members.map(({ nodeId }) => nodeId);
+    return nodeIds.length === 0 ? Date.now() : this.#parts.peers.links.latestTimeMs(nodeIds);
+  }
+
   /** What the list should say now. */
   contentOf({ setting, list, members }: Roster, { add = [], remove = [] }: ListChange = {}): ListContent {
     const { rosters, peers, invitations, nodeId: self } = this.#parts;
@@ -116,10 +128,15 @@ export class Coordinator {
     if (content.members.length > GROUP_LIMITS.members) throw new GroupError("FULL", { most: GROUP_LIMITS.members });
     const epoch = await services.invitationStore.epoch();
     const origin = roster.list ?? { name: roster.setting.name, nonce: randomBytes(16).toString("hex") };
-    const signed = signGroupList(origin, { ...content, handOverTo }, { ...keys(), nowMs: Date.now() });
+    const signer = { ...keys(), nowMs: Date.now(), readersMs: this.#membersTimeMs(roster) };
+    const signed = signGroupList(origin, { ...content, handOverTo }, signer);
+    const { version } = signed.list;
+    // A removal in a replaced version would keep the member from joining again.
+    const redated = (record: MemberRecord): MemberRecord =>
+      (record.confirmedIn ?? 0) > version ? { ...record, confirmedIn: version } : record;
     const records = (recordOf: Roster["recordOf"]) => [
-      ...add.map(({ nodeId, noted }) => [nodeId, { ...recordOf(nodeId), ...noted }] as const),
-      ...remove.map((nodeId) => [nodeId, confirmed(recordOf(nodeId), signed.list.version)] as const),
+      ...add.map(({ nodeId, noted }) => [nodeId, { ...redated(recordOf(nodeId)), ...noted }] as const),
+      ...remove.map((nodeId) => [nodeId, confirmed(recordOf(nodeId), version)] as const),
       ...(recordOf(SELF).epoch === epoch ? [] : [[SELF, { ...recordOf(SELF), epoch }] as const]),
     ];
     await rosters.store(roster, signed, { author, records, edits });

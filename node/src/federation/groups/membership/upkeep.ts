@@ -5,6 +5,7 @@ import { isAmong } from "../../../contract/present-id.ts";
 import { GROUP_LIMITS } from "../../../contract/settings/groups.ts";
 import { TokenBuckets } from "../../../platform/limits/token-buckets.ts";
 import { coordinatorOf, type ListedMember } from "../../../protocol/group-list.ts";
+import { isAhead } from "../../../protocol/signed-versions.ts";
 import type { Peering } from "../../create-peering.ts";
 import { GroupError } from "../errors.ts";
 import type { MemberStatuses } from "../interfaces.ts";
@@ -83,7 +84,9 @@ export class Upkeep {
     groups.setHasNoSuccessor(name, leave !== undefined && this.#candidates(roster).length === 0);
     const change = this.#plan(roster);
     const farewellMs = this.#departures(roster).waiting ? FAREWELL_MS : undefined;
-    if (change === undefined) return farewellMs;
+    // Only a connected member can confirm that the list is ahead.
+    const clockMs = isAhead(roster.list?.version ?? 0, Date.now()) ? CATCH_UP_MS : undefined;
+    if (change === undefined) return farewellMs ?? clockMs;
     // It has only just become necessary, and the members have not been asked.
     if (!coordinator.isCurrent(roster)) return 0;
     const waitMs = change === "refresh" ? this.#refreshes.take(name) : 0;
@@ -110,6 +113,7 @@ export class Upkeep {
     const idsOf = (all: readonly ListedMember[]) => new Set(all.map(({ node_id }) => node_id));
     const isChanged =
       coordinatorOf(list) !== self() ||
+      coordinator.isMisdated(roster) ||
       content.grace_seconds !== list.grace_seconds ||
       !isDeepStrictEqual(idsOf(content.members), idsOf(list.members));
     if (isChanged || add.length + remove.length > 0 || handOverTo !== undefined) return { add, remove, handOverTo };

@@ -2,11 +2,12 @@
  * The versions of its records that this archive knows. A mirror with another one shows that the archive was restored
  * from an older state: the number alone does not tell, because the archive may have signed a later one since.
  */
-import type { EditService, NewEdit } from "../../../archive/edits/edits.ts";
+import type { Edit, EditService, NewEdit } from "../../../archive/edits/edits.ts";
 
 const KIND = "collection-record-version";
 /** Holds the newest version that was restored. It includes all earlier ones. */
 const RESTORED = "restored";
+const PAGE = 500;
 
 export const versionEdit = (collection: string, version: number): NewEdit => edit(`${collection}/${version}`, true);
 
@@ -21,6 +22,24 @@ export async function isKnownVersion(
   const restored = (await edits.get(KIND, `${collection}/${RESTORED}`))?.value;
   if (typeof restored === "number" && version <= restored) return true;
   return (await edits.get(KIND, `${collection}/${version}`)) !== undefined;
+}
+
+/** The known versions that exceed this one, as after a clock was set back. */
+export async function versionsAbove(
+  edits: Pick<EditService, "list">,
+  collection: string,
+  version: number,
+): Promise<readonly number[]> {
+  const prefix = `${collection}/`;
+  const found: number[] = [];
+  // Keys are sorted as text, and times before September 2001 have fewer digits.
+  let after: string | undefined = version < 1e12 ? prefix : `${prefix}${version}`;
+  while (after !== undefined) {
+    const page: readonly Edit[] = await edits.list({ kind: KIND, prefix, after, limit: PAGE });
+    found.push(...page.map(({ key }) => Number(key.slice(prefix.length))).filter((one) => one > version));
+    after = page[PAGE - 1]?.key;
+  }
+  return found;
 }
 
 const edit = (key: string, value: unknown): NewEdit => ({ kind: KIND, key, value, collection: "", author: "" });

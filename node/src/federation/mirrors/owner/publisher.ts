@@ -23,13 +23,14 @@ import {
   rulesVersionOf,
   signCollectionRecord,
 } from "../../../protocol/collection-record.ts";
+import { isAhead, needsNewVersion, nextVersion } from "../../../protocol/signed-versions.ts";
 import type { NodeKeys } from "../../identity/key-files.ts";
 import type { FeedState } from "../records/feed-state.ts";
 import { ownRef, type RecordStore } from "../records/record-store.ts";
 import { PUBLISHED_KINDS } from "./change-edits.ts";
 import type { Confirmations } from "./confirmations.ts";
 import { FeedTracker, type TrackerParts } from "./feed-tracker.ts";
-import { versionEdit } from "./known-versions.ts";
+import { versionEdit, versionsAbove } from "./known-versions.ts";
 import {
   contributorsOf,
   deletedContent,
@@ -94,6 +95,8 @@ export class Publisher implements Component {
   readonly #locks = new Semaphore();
   /** Without a value until the next pass has compared everything. */
   readonly #active = new Map<string, Published | undefined>();
+  /** By collection: the versions that a lower one has replaced. Holders may have them. */
+  readonly #replaced = new Map<string, readonly number[]>();
   #changed = Promise.withResolvers<void>();
   #running: Promise<unknown> = Promise.resolve();
 
@@ -169,7 +172,8 @@ export class Publisher implements Component {
       await background.pause(PAUSE_MS, { signal }).catch(() => undefined);
       const timer = background.every(CHECK_MS, () => {
         const isDue = problems.length > 0 || performance.now() >= dueMs || this.#parts.keys().nodeId !== nodeId;
-        if (this.#watched.hasChanged() || isDue) this.wake();
+        if (this.#watched.hasChanged() || isDue || [...this.#active.keys()].some((name) => this.#isMisdated(name)))
+          this.wake();
       });
       await untilAborted(this.#changed.promise, signal);
       timer.cancel();
@@ -189,6 +193,7 @@ export class Publisher implements Component {
     if (this.#contentOf(name, options) === undefined) return this.#pause(name);
     try {
       const before = store.own(name);
+      const earlier = await this.#earlierVersions(before);
       const { feed, hasWithdrawals } = await this.#extendFeed(name, signal);
       // Read after the files, so that no file is published under rules that are older than it.
       const content = this.#contentOf(name, options);
@@ -202,17 +207,44 @@ export class Publisher implements Component {
         delegation: _delegation,
         ...signedBefore
       } = before ?? {};
-      if (isDeepStrictEqual(draft, signedBefore) && options.isForced !== true) return;
+      const nowMs = Date.now();
+      const isMisdated = this.#isMisdated(name, nowMs);
+      if (isDeepStrictEqual(draft, signedBefore) && !isMisdated && options.isForced !== true) return;
       const hasSameRules = before !== undefined && !hasWithdrawals && isDeepStrictEqual(before.rules, draft.rules);
-      const since = hasSameRules && { rules_version: rulesVersionOf(before) };
-      const version = Math.max(Date.now(), (before?.version ?? 0) + 1);
+      // A holder with a replaced version may lack the rules of a lower one, so all must confirm them again.
+      const since = hasSameRules && !isMisdated && { rules_version: rulesVersionOf(before) };
+      const version = nextVersion(earlier, nowMs);
       const signed = signCollectionRecord({ ...draft, ...since, version, delegation }, serviceKey);
       const holders = before === undefined ? [] : this.#parts.confirmations.editsToKeep(before);
-      await store.save(ownRef(name), { signed }, signal, versionEdit(name, version), ...holders);
+      const replaced = earlier.filter((one) => one > version);
+      // A restored version has no entry of its own yet.
+      const known = [...replaced.filter((one) => one === before?.version), version];
+      await store.save(ownRef(name), { signed }, signal, ...known.map((one) => versionEdit(name, one)), ...holders);
+      this.#replaced.set(name, replaced);
     } catch (error) {
       this.#active.set(name, undefined);
       throw error;
     }
+  }
+
+  /** Those that the next version may have to exceed. */
+  async #earlierVersions(last: CollectionRecord | undefined): Promise<readonly number[]> {
+    if (last === undefined) return [];
+    const { collection, version } = last;
+    const cached = isAhead(version, Date.now()) ? undefined : this.#replaced.get(collection);
+    const above =
+      cached ?? (await versionsAbove(this.#parts.services.edits, collection, Math.min(version, Date.now())));
+    this.#replaced.set(collection, above);
+    return [...new Set([version, ...above])];
+  }
+
+  #isMisdated(name: string, nowMs = Date.now()): boolean {
+    const last = this.#parts.store.own(name);
+    if (last === undefined) return false;
+    // After a jump of the clock, it may have been signed before the keys were renewed.
+    const isExpired = ({ delegation }: CollectionRecord["delegation"]) => isAhead(last.version, delegation.not_after);
+    if (isExpired(last.delegation) && !isExpired(this.#parts.keys().delegation)) return true;
+    return needsNewVersion(last.version, this.#replaced.get(name) ?? [], nowMs);
   }
 
   /** A closed collection stays active: custodians do not notice the closing, so nobody may ask when it opens again. */

@@ -122,7 +122,7 @@ export class Recovery implements Component {
     const { collection, after = 0 } = query;
     if (!caller.isTrusted && !mayHave()) return;
     await this.#catchUp(caller, query, mayHave);
-    const isAhead = this.#isAhead(caller, query);
+    const isAhead = await this.#isAhead(caller, query);
     const notReady = () => new RecordError("RECORD_NOT_READY", { collection });
     // A peer that claims a version, and is slow to show it, must not keep restrictions from the other mirrors.
     const isKnown = this.#pending.has(collection) && (await isKnownVersion(services.edits, collection, after));
@@ -272,11 +272,12 @@ export class Recovery implements Component {
     return record === undefined ? [] : trustedMirrors(record).map(({ node_id }) => current(node_id));
   }
 
-  #isAhead({ nodeId, isTrusted }: PeerCaller, { collection, after }: RecordQuery): boolean {
+  async #isAhead({ nodeId, isTrusted }: PeerCaller, { collection, after }: RecordQuery): Promise<boolean> {
     if (after === undefined || this.#parts.services.collectionList.isErased(collection)) return false;
     if (isTrusted) return Date.now() < (this.#heldBackUntilMs.get(`${collection} ${nodeId}`) ?? 0);
     // Nothing is restored from a peer that is not trusted, but neither is it sent an older state.
-    return after > (this.#parts.store.own(collection)?.version ?? 0);
+    const { store, services } = this.#parts;
+    return after > (store.own(collection)?.version ?? 0) && !(await isKnownVersion(services.edits, collection, after));
   }
 
   #optionsFor({ nodeId }: PeerCaller, { local, follows }: RecordQuery): PublishOptions {

@@ -1,0 +1,90 @@
+/**
+ * What an archive has signed with a wrong clock reaches its peers once the clock is corrected.
+ *
+ * @module-tag system
+ */
+import { expect, test } from "vitest";
+import { DeclaredCampaign } from "../../testkit/federation/campaign-archives.ts";
+import { formGroup, GROUP, untilGroup } from "../../testkit/federation/group-archives.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { world } from "../../testkit/simulation/world.ts";
+import { mirrored, sample } from "./recovery-steps.ts";
+
+const file = sample("fern");
+const [first = "", second = ""] = file.urls;
+
+const restartAt = (archive: MirrorArchive, offset: `${number}d`) =>
+  archive.restart(async () => world.setClockOffset(archive.place, offset));
+
+/** @returns the state of the holder */
+async function takeDown(owner: MirrorArchive, address: string): Promise<string | undefined> {
+  await owner.place.ask("withdraw-page", { collection: "news", address, reason: "court order" });
+  await world.pass("20s");
+  return (await owner.place.ask("collection-holders", { name: "news" })).holders[0]?.state;
+}
+
+test.each(["10d", "365d", "-10d", "-365d"] as const)("a takedown with a clock that is off by %s", async (offset) => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, holder } = await MirrorArchive.startAll(stack, "owner", "holder");
+  await mirrored(owner, holder, "news", file);
+  await restartAt(owner, offset);
+  expect(await takeDown(owner, first)).toBe("not-confirmed");
+  await restartAt(owner, "0d");
+  await holder.untilShown("news", first, false);
+  await owner.untilHolder("news", holder, { state: "confirmed" });
+  await holder.untilShown("news", second);
+});
+
+test.each(["10d", "-10d"] as const)("a clock is off by %s, and corrected without a restart", async (offset) => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, holder } = await MirrorArchive.startAll(stack, "owner", "holder");
+  await mirrored(owner, holder, "news", file);
+  world.setClockOffset(owner.place, offset);
+  expect(await takeDown(owner, first)).toBe("not-confirmed");
+  world.setClockOffset(owner.place, "0d");
+  await holder.untilShown("news", first, false);
+  await owner.untilHolder("news", holder, { state: "confirmed" });
+});
+
+test("a holder that accepted the high version confirms nothing until the owner can exceed it", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, holder } = await MirrorArchive.startAll(stack, "owner", "holder");
+  await mirrored(owner, holder, "news", file);
+  for (const archive of [owner, holder]) await restartAt(archive, "10d");
+  expect(await takeDown(owner, first)).toBe("confirmed");
+  for (const archive of [owner, holder]) await restartAt(archive, "0d");
+  expect(await takeDown(owner, second)).toBe("not-confirmed");
+  expect(await holder.shows("news", first)).toBe(false);
+  await world.skip("9d");
+  await holder.untilShown("news", second, false);
+  await owner.untilHolder("news", holder, { state: "confirmed" });
+});
+
+test.each(["10d", "-10d"] as const)("a member is removed with a clock that is off by %s", async (offset) => {
+  await using stack = new AsyncDisposableStack();
+  const { founder, member, removed } = await MirrorArchive.startApart(stack, ["founder", "member", "removed"]);
+  await formGroup([founder, member, removed], { space: 2 ** 24 });
+  await restartAt(founder, offset);
+  await founder.place.ask("group-remove-member", { name: GROUP, member: removed.id });
+  await restartAt(founder, "0d");
+  await untilGroup(removed, { state: "Removed" });
+});
+
+test.each(["10d", "-10d"] as const)("a campaign is changed with a clock that is off by %s", async (offset) => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, partner } = await MirrorArchive.startAll(stack, "owner", "partner");
+  const campaign = new DeclaredCampaign(owner);
+  const { name } = campaign;
+  const url = "https://site.invalid/";
+  const pending = async () => (await partner.place.ask("campaign-show", { name })).pending;
+  await campaign.declare({ seeds: [url], campaign: { invite: [partner.id], capacity: 0 } });
+  await campaign.join(partner, { acceptChanges: false, capacity: 0 });
+  await campaign.untilMembers(partner, [partner], "coordinating");
+  await restartAt(owner, offset);
+  await campaign.declare({ seeds: [url, "https://other.invalid/"], steps: [{ url, do: [{ click: "#more" }] }] });
+  await world.pass("20s");
+  await restartAt(owner, "0d");
+  const { digest } = await partner.until("the change to arrive", pending);
+  await partner.place.ask("campaign-approve", { name, digest });
+  expect(await pending()).toBeUndefined();
+});
