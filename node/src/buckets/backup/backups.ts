@@ -30,6 +30,7 @@ import { namesFiles } from "./journal-lines.ts";
 import type { BackupMetrics } from "./metrics.ts";
 import { type Ending, parseReport, type RequestSource, reportedMessage } from "./requests.ts";
 import type { RestoreParts } from "./restore.ts";
+import { readRestoredBackup } from "./restored-backup.ts";
 import type { RestrictionBackup } from "./restriction-backup.ts";
 
 export interface BackupsParts {
@@ -158,6 +159,8 @@ class ScheduledBackups implements Backups {
   readonly #noteUnusable: Report;
   readonly #noteUncontinued: Report;
   #restrictions: RestrictionBackup | undefined;
+  /** When the volume was filled from a backup. */
+  #restoredAt: string | undefined;
   #backups: Scheduler | undefined;
   #last: AdminBackup = {};
   #ended = 0;
@@ -203,6 +206,7 @@ class ScheduledBackups implements Backups {
       return problem && `backup: ${problem}; until then a backup is made once a day`;
     });
     this.#last = parseReport(AdminBackupSchema, await readIfExists(this.#file)) ?? {};
+    this.#restoredAt = (await readRestoredBackup(this.#parts.config.dataDir))?.time;
     this.#backups = scheduleBackups(this.#place, this.#last, {
       run: (signal) => this.#run(signal),
       onError: (error) => {
@@ -294,8 +298,19 @@ class ScheduledBackups implements Backups {
       destination: place.destination,
       ownIds: this.#parts.ownIds,
     });
-    if (await this.#restrictions.update(signal)) this.#noteRestrictions(undefined);
-    else this.#followNewestBackup();
+    const restrictions = this.#restrictions;
+    if (!(await restrictions.update(signal))) this.#followNewestBackup();
+    else if (this.#restoredAt !== undefined && (await restrictions.lacksBackupSince(this.#restoredAt)))
+      this.#needFirstBackup();
+    else this.#noteRestrictions(undefined);
+  }
+
+  /** The restored backup is not changed: its archive may still run, and would apply the deletions of a trial copy. */
+  #needFirstBackup(): void {
+    this.#noteRestrictions(
+      "restrictions made since the restore are not in the bucket until this archive's first backup is complete",
+    );
+    if (this.#running === undefined && this.#ended === 0) this.#backups?.runNow();
   }
 
   readonly #followNewestBackup = (): void => {

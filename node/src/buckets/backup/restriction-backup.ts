@@ -113,6 +113,16 @@ export class RestrictionBackup {
     return true;
   }
 
+  /** After `update`: whether restrictions were made since this time, and the archive has no backup to add them to. */
+  async lacksBackupSince(time: string): Promise<boolean> {
+    if (this.#backup !== null) return false;
+    await this.#readJournal();
+    const isNew = ({ withdrawal, edit }: JournalLine) =>
+      Date.parse(withdrawal?.withdrawnAt ?? edit?.editedAt ?? "") >= Date.parse(time);
+    this.#unsent = this.#unsent.filter(isNew).slice(0, 1);
+    return this.#unsent.length > 0;
+  }
+
   /**
    * A restore takes these lines for the continuation of the backup's journal, which knows all its files. So if the archive
    * has lost files of a collection, a closure follows its deletion and replaces it. The deletion stays for `#compare`.
