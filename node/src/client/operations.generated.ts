@@ -403,7 +403,7 @@ export type Operations = {
   /** Withdraw a file from a collection. */
   "withdraw": { input: { collection: string; hash: string; reason?: string; trash?: boolean; askPeers?: boolean }; result: { withdrawnAt: string; isTextOut: boolean; remainsAt?: string; stillIn: ReadonlyArray<string>; otherFiles?: ReadonlyArray<{ collection: string; hash: string }>; areOtherFilesCut?: boolean } };
   /** Withdraw a page. */
-  "withdraw-page": { input: { collection: string; address: string; from?: string; to?: string; reason: string; tellReaders?: boolean; askPeers?: boolean }; result: { id: string; address: string; from?: string; to?: string; reason: string; tellReaders: boolean; author: string; withdrawnAt: string; problem?: string; captures: number; isCut: boolean; stillIn: ReadonlyArray<string> } };
+  "withdraw-page": { input: { collection: string; address: string; from?: string; to?: string; reason: string; tellReaders?: boolean; askPeers?: boolean }; result: { id: string; address: string; from?: string; to?: string; reason: string; tellReaders: boolean; author: string; withdrawnAt: string; isDateUnknown?: boolean; problem?: string; captures: number; isCut: boolean; stillIn: ReadonlyArray<string> } };
   /** Accept or reject the withdrawal request of a peer. */
   "withdrawal-request-decide": { input: { peer: string; id: string; decision: "accept" | "reject"; note?: string }; result: { request: { id: string; from: string; to: string; at: number; reason: string; file?: string; address?: string; since?: string; until?: string }; isNew: boolean; otherFiles?: ReadonlyArray<{ collection: string; hash: string }>; areOtherFilesCut?: boolean; omittedFromNote?: string } };
   /** The withdrawal requests that peers have sent. */
@@ -413,9 +413,9 @@ export type Operations = {
   /** Ask the peers now whether they have decided. */
   "withdrawal-request-refresh": { input: Record<string, never>; result: null };
   /** Pages that were withdrawn from a collection, newest first. */
-  "withdrawn-page-list": { input: { collection: string }; result: ReadonlyArray<{ id: string; address: string; from?: string; to?: string; reason: string; tellReaders: boolean; author: string; withdrawnAt: string; problem?: string }> };
+  "withdrawn-page-list": { input: { collection: string }; result: ReadonlyArray<{ id: string; address: string; from?: string; to?: string; reason: string; tellReaders: boolean; author: string; withdrawnAt: string; isDateUnknown?: boolean; problem?: string }> };
   /** What a withdrawal would hide. */
   "withdrawn-page-preview": { input: { collection: string; address: string; from?: string; to?: string }; result: { captures: number; isCut: boolean; addresses: ReadonlyArray<string>; first?: string; last?: string } };
   /** Restore a withdrawn page. */
-  "withdrawn-page-restore": { input: { collection: string; id: string }; result: { id: string; address: string; from?: string; to?: string; reason: string; tellReaders: boolean; author: string; withdrawnAt: string; problem?: string } };
+  "withdrawn-page-restore": { input: { collection: string; id: string }; result: { id: string; address: string; from?: string; to?: string; reason: string; tellReaders: boolean; author: string; withdrawnAt: string; isDateUnknown?: boolean; problem?: string } };
 };

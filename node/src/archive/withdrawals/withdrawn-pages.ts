@@ -10,7 +10,12 @@ import { KeyRanges } from "../catalog/key-ranges.ts";
 import type { Edit, EditService, NewEdit } from "../edits/edits.ts";
 import { coversTime, type HiddenCaptures, type Hiding, hiddenCaptures } from "./hidden-captures.ts";
 
-export interface WithdrawnPage extends PageWithdrawal {
+interface StoredWithdrawal extends PageWithdrawal {
+  /** Set if it came back from a mirror. Its time is then that of the last record, and only orders it among other changes. */
+  readonly isDateUnknown?: boolean;
+}
+
+export interface WithdrawnPage extends StoredWithdrawal {
   /** Derived from the address and the time range. */
   readonly id: string;
   readonly collection: string;
@@ -157,9 +162,9 @@ export class WithdrawnPages {
   }
 }
 
-export function pageWithdrawalEdit(collection: string, withdrawal: PageWithdrawal, author: string): NewEdit {
-  const { address, from, to, reason, tellReaders } = withdrawal;
-  const value = { address, from, to, reason, tellReaders };
+export function pageWithdrawalEdit(collection: string, withdrawal: StoredWithdrawal, author: string): NewEdit {
+  const { address, from, to, reason, tellReaders, isDateUnknown } = withdrawal;
+  const value = { address, from, to, reason, tellReaders, ...(isDateUnknown === true && { isDateUnknown }) };
   return { kind: WITHDRAWN_PAGE, key: keyOf(collection, idOf(withdrawal)), value, collection, author };
 }
 

@@ -21,7 +21,7 @@ export async function sendNotArchived(
   if (!wantsPage(reply.request)) throw new HttpProblem("capture-unknown", "this URL is not in the collection");
   const withdrawn = services.withdrawnPages.noticeFor(view.collections, url);
   if (withdrawn !== undefined) {
-    const { withdrawnAt } = withdrawn;
+    const withdrawnAt = withdrawn.isDateUnknown ? undefined : withdrawn.withdrawnAt;
     return sendPage(reply.code(410), (language) => withdrawnNotice(url, withdrawnAt, language));
   }
   const restriction = services.collectionList.restrictionOf(view.collections, url);

@@ -46,6 +46,7 @@ export const de: typeof en = {
     captured: "Aufgenommen",
     withdrawn: "Zurückgezogen",
     actions: "Aktionen",
+    unknownDate: "Datum unbekannt",
     silent: "(ohne Hinweis beim Aufruf)",
     restore: "Wiederherstellen",
     restoreUrl: (url) => `${url} wiederherstellen`,

@@ -44,6 +44,7 @@ export const en = {
     captured: "Captured",
     withdrawn: "Withdrawn",
     actions: "Actions",
+    unknownDate: "Date unknown",
     silent: "(no notice to readers)",
     restore: "Restore",
     restoreUrl: (url: string) => `Restore ${url}`,

@@ -31,6 +31,11 @@ const WithdrawnPageSchema = Type.Object({
   ...PageWithdrawalSchema.properties,
   author: Type.String({ description: "Who withdrew it, as given at the login" }),
   withdrawnAt: Type.String({ description: "When it was withdrawn" }),
+  isDateUnknown: Type.Optional(
+    Type.Boolean({
+      description: "Set if it was restored from a mirror: `withdrawnAt` is then the latest possible time",
+    }),
+  ),
   problem: Type.Optional(
     Type.String({ description: "Set if a date is impossible or ambiguous: what is hidden, and what to do" }),
   ),

@@ -114,10 +114,12 @@ export function holdersNotice(isIncomplete: boolean | undefined, language: Langu
   return isIncomplete ? html`<p class="notice" role="status">${PROBLEM_TEXTS[language].holdersMissing}</p>` : undefined;
 }
 
-/** @param withdrawnAt - RFC 3339 */
-export function withdrawnNotice(url: string, withdrawnAt: string, language: Language): string {
+/** @param withdrawnAt - RFC 3339; `undefined` if it is unknown */
+export function withdrawnNotice(url: string, withdrawnAt: string | undefined, language: Language): string {
   const t = PROBLEM_TEXTS[language].withdrawn;
-  const main = html`<h1>${t.heading}</h1><p>${t.text(urlText(url), FORMATS[language].date(withdrawnAt))}</p>`;
+  const text =
+    withdrawnAt === undefined ? t.undated(urlText(url)) : t.text(urlText(url), FORMATS[language].date(withdrawnAt));
+  const main = html`<h1>${t.heading}</h1><p>${text}</p>`;
   return pageOf({ language, title: t.title, main, query: url });
 }
 

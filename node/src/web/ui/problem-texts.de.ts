@@ -70,6 +70,7 @@ export const de: typeof en = {
     title: "Zurückgezogen",
     heading: "Diese Seite wurde zurückgezogen",
     text: (url, date) => html`Dieses Archiv hat ${url} am ${date} zurückgezogen.`,
+    undated: (url) => html`Dieses Archiv hat ${url} zurückgezogen. Das Datum ist unbekannt.`,
   },
   excluded: {
     title: "Nicht angezeigt",

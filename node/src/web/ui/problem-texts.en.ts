@@ -66,6 +66,7 @@ export const en = {
     title: "Withdrawn",
     heading: "This page was withdrawn",
     text: (url: Html, date: Html) => html`This archive withdrew ${url} on ${date}.`,
+    undated: (url: Html) => html`This archive withdrew ${url}. The date is unknown.`,
   },
   excluded: {
     title: "Not shown",

@@ -15,7 +15,7 @@ export function editOfChange(collection: string, change: CollectionChange): NewE
   if (change.type === "page-tags") return tagsEdit(collection, { url: change.url }, change.tags, "");
   if (change.type === "file-tags") return tagsEdit(collection, { file: change.file }, change.tags, "");
   const { address, from, to, tell_readers: tellReaders } = change;
-  const page = { address, ...(from && { from }), ...(to && { to }), reason: REASON, tellReaders };
+  const page = { address, ...(from && { from }), ...(to && { to }), reason: REASON, tellReaders, isDateUnknown: true };
   return { ...pageWithdrawalEdit(collection, page, ""), ...(!change.withdrawn && { value: null }) };
 }
 
