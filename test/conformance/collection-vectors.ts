@@ -17,7 +17,8 @@ export function sampleCollection(delegation: Delegation, serviceKey: KeyObject, 
     ],
     undefined,
   );
-  if (feed === undefined) throw new Error("the changes fit into no block");
+  const [trashed] = blocksOf([{ type: "file-withdrawal", file, withdrawn: true, cause: "trashed" }], feed?.hash);
+  if (feed === undefined || trashed === undefined) throw new Error("the changes fit into no block");
   const { node_id: owner, not_before: version } = delegation.delegation;
   const record = {
     ...{ owner, collection: "news", version, delegation, id: "00112233445566778899aabbccddeeff" },
@@ -35,6 +36,7 @@ export function sampleCollection(delegation: Delegation, serviceKey: KeyObject, 
   return {
     ...signCollectionRecord(record, serviceKey),
     feed,
+    trashed,
     excerpt,
     later: signCollectionRecord(later, serviceKey),
     proof,

@@ -274,7 +274,7 @@ function hashedVectors(): readonly HashedVector[] {
   const { a, b, first } = meeting();
   const spki = spkiOf(createPublicKey(keyOf("identity A")));
   const { block, hash } = collectionOfA().feed;
-  const { proof } = collectionOfA();
+  const { proof, trashed } = collectionOfA();
   const campaign = campaignOfA();
   const batch = keyed(signBatch(campaign.batch, keyOf("service B")));
   const packed = new PackedEntries(() => SiteIndex.of([]));
@@ -307,6 +307,13 @@ function hashedVectors(): readonly HashedVector[] {
       peersDigest([b.record, a.record]),
     ),
     hashed("block of the feed of a collection", "its RFC 8785 form", block, canonicalJson(block), hash),
+    hashed(
+      "block with the cause of a withdrawal",
+      "its RFC 8785 form",
+      trashed.block,
+      canonicalJson(trashed.block),
+      trashed.hash,
+    ),
     hashed("proof of a holder", "the record's `id`, a space and its node id", proof.input, proof.input, proof.hash),
     hashed("block of seeds", "its text", campaign.block, campaign.block, campaign.hash),
     hashed(

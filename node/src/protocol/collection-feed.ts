@@ -17,7 +17,13 @@ const TagList = Type.Array(Type.String({ maxLength: 4_096 }), { maxItems: 1_000 
 const ChangeSchema = Type.Union([
   Type.Object({ type: Type.Literal("page-tags"), url: Type.String({ maxLength: 16_384 }), tags: TagList }),
   Type.Object({ type: Type.Literal("file-tags"), file: Sha256Hex, tags: TagList }),
-  Type.Object({ type: Type.Literal("file-withdrawal"), file: Sha256Hex, withdrawn: Type.Boolean() }),
+  Type.Object({
+    type: Type.Literal("file-withdrawal"),
+    file: Sha256Hex,
+    withdrawn: Type.Boolean(),
+    /** Read it with `causeOf`. Any value is valid, because a change that fails the schema would hide nothing. */
+    cause: Type.Optional(Type.Unknown()),
+  }),
   /** `by` begins with `file`. A type of its own, so that a holder that does not know it keeps the shorter file. */
   Type.Object({ type: Type.Literal("file-replacement"), file: Sha256Hex, by: Sha256Hex }),
   Type.Object({
@@ -31,6 +37,15 @@ const ChangeSchema = Type.Union([
   }),
 ]);
 export type CollectionChange = Static<typeof ChangeSchema>;
+export type FileWithdrawal = Extract<CollectionChange, { type: "file-withdrawal" }>;
+
+/** Why an owner has withdrawn a file. Only a takedown also concerns the holder's other collections. */
+export type FeedCause = "takedown" | "trashed" | "deleted";
+
+/** A missing or unknown cause is a takedown. */
+export function causeOf({ cause }: Pick<FileWithdrawal, "cause">): FeedCause {
+  return cause === "trashed" || cause === "deleted" ? cause : "takedown";
+}
 
 /** Files of the collection. No other file is copied. They stay listed; a `file-withdrawal` applies on top. */
 const FilesSchema = Type.Object({
@@ -75,7 +90,8 @@ export function isReversal(change: CollectionChange): boolean {
 }
 
 export function reversalOf(change: CollectionChange): CollectionChange {
-  if (change.type === "file-replacement") return { type: "file-withdrawal", file: change.file, withdrawn: false };
+  if (change.type === "file-replacement" || change.type === "file-withdrawal")
+    return { type: "file-withdrawal", file: change.file, withdrawn: false };
   return "tags" in change ? { ...change, tags: [] } : { ...change, withdrawn: false };
 }
 

@@ -3,8 +3,10 @@ import { sumWith } from "../../../archive/collections/file-sum.ts";
 import type { Replacements } from "../../../archive/withdrawals/replacements.ts";
 import {
   type CollectionChange,
+  causeOf,
   changesIn,
   type FeedBlock,
+  type FeedCause,
   filesIn,
   subjectOf,
 } from "../../../protocol/collection-feed.ts";
@@ -95,8 +97,13 @@ export class FeedState {
   }
 
   isWithdrawn(file: string): boolean {
+    return this.causeOf(file) !== undefined;
+  }
+
+  /** @returns `undefined` unless the file is withdrawn */
+  causeOf(file: string): FeedCause | undefined {
     const found = this.#latest.get(subjectOf({ type: "file-withdrawal", file, withdrawn: true }));
-    return found?.change.type === "file-withdrawal" && found.change.withdrawn;
+    return found?.change.type === "file-withdrawal" && found.change.withdrawn ? causeOf(found.change) : undefined;
   }
 
   /** Whether it is withdrawn or replaced. */
