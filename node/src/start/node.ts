@@ -114,6 +114,7 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
     ...gossip.components,
     node.invitations,
     ...features.campaigns.components.exchange,
+    node.loop,
     // Before sync, which discards the partial downloads that its first plan does not want.
     ...node.mirrors.components,
     sync,

@@ -7,6 +7,7 @@ import { createCopyReporting } from "../../features/copies/create-copy-reporting
 import { copySites } from "../../federation/copy-sites.ts";
 import { createSearch } from "../../federation/create-search.ts";
 import { createMirrors } from "../../federation/mirrors/follow/create-mirrors.ts";
+import { CollectionLoop } from "../../federation/mirrors/loop/collection-loop.ts";
 import { RecordClient } from "../../federation/mirrors/records/record-client.ts";
 import { RecordStore } from "../../federation/mirrors/records/record-store.ts";
 import { serviceKeyOf } from "../../federation/peers/signed-calls.ts";
@@ -78,6 +79,7 @@ export function addCopies(node: WithPeers) {
   });
 
   const records = new RecordStore(services.edits);
+  const loop = new CollectionLoop(logger);
   const mirrors = createMirrors({
     ...{ services, records, directory, withdraw, presentId, nodeId, changes, logger },
     client: new RecordClient({ calls: peers.links, store: records, current: presentId, ownIds }),
@@ -122,7 +124,7 @@ export function addCopies(node: WithPeers) {
 
   return {
     ...node,
-    ...{ buckets, sync, syncMetrics, copyMap, copies, withdrawalRequests, records, mirrors, publishing },
+    ...{ buckets, sync, syncMetrics, copyMap, copies, withdrawalRequests, records, loop, mirrors, publishing },
     ...{ dividedOf, withheld, search },
     /** For files from crawls and sources. The archive owns them like uploads, even if a policy had copied them before. */
     owned: exceptIntoMirrors(sync.keeping.owning(services), services.collectionList),

@@ -1,0 +1,78 @@
+/**
+ * The one loop of each collection on the primary, keyed by its local name. A run lets each role observe, plan, apply and
+ * report. A collection can have both roles: a former owner mirrors it, and passes the new owner's rules on.
+ */
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
+import type { Component } from "../../../platform/lifecycle/component.ts";
+import type { Logger } from "../../../platform/observability/logging.ts";
+import { ReconcileQueue, type Requeue } from "../../../platform/scheduling/reconcile-queue.ts";
+
+/** In the order in which they run. */
+const ROLES = ["holder", "owner"] as const;
+type RoleName = (typeof ROLES)[number];
+
+export interface CollectionRole {
+  /** The collections in which this archive has the role. */
+  readonly keys: () => Iterable<string>;
+  /**
+   * Is also called for other collections. It never waits for a peer or a transfer: see `setTask`.
+   *
+   * @returns `retry` after a failure that it has reported itself
+   */
+  readonly reconcile: (name: string, signal: AbortSignal) => Promise<Requeue>;
+}
+
+export class CollectionLoop implements Component {
+  readonly name = "collection loop";
+  readonly queue: ReconcileQueue;
+  readonly #roles = new Map<RoleName, { readonly role: CollectionRole; readonly signal: AbortSignal }>();
+  readonly #onError: (error: unknown, collection: string) => void;
+
+  constructor(logger: Pick<Logger, "warn">) {
+    this.#onError = (err, collection) => logger.warn({ err, collection }, "cannot update a collection; will retry");
+    this.queue = new ReconcileQueue({
+      keys: () => ROLES.flatMap((role) => this.keysOf(role)),
+      reconcile: (name) => this.#reconcile(name),
+      onError: this.#onError,
+    });
+  }
+
+  async start(): Promise<void> {
+    this.queue.start();
+  }
+
+  stop(): Promise<void> {
+    return this.queue.stop();
+  }
+
+  keysOf(name: RoleName): readonly string[] {
+    return [...(this.#roles.get(name)?.role.keys() ?? [])];
+  }
+
+  /** Call it when the parts that the role uses have started. @returns a function that ends the role, and waits for its runs */
+  register(name: RoleName, role: CollectionRole): () => Promise<void> {
+    const ended = new AbortController();
+    this.#roles.set(name, { role, signal: anySignal([ended.signal, this.queue.lifetime]) });
+    for (const key of role.keys()) this.queue.schedule(key);
+    return () => {
+      this.#roles.delete(name);
+      ended.abort();
+      return this.queue.settled();
+    };
+  }
+
+  /** The failure of one role does not stop the other. */
+  async #reconcile(name: string): Promise<Requeue> {
+    let hasFailed = false;
+    for (const { role, signal } of ROLES.flatMap((one) => this.#roles.get(one) ?? [])) {
+      if (signal.aborted) continue;
+      const requeue = await role.reconcile(name, signal).catch((error: unknown): Requeue => {
+        if (!signal.aborted) this.#onError(error, name);
+        return "retry";
+      });
+      if (typeof requeue === "number") this.queue.schedule(name, requeue);
+      hasFailed ||= requeue === "retry";
+    }
+    return hasFailed ? "retry" : undefined;
+  }
+}
