@@ -9,6 +9,7 @@
 import { closeSync, fstatSync, fsyncSync, ftruncateSync, openSync, readSync, writeSync } from "node:fs";
 import { type FileOrigin, readOrigin } from "../../contract/file-origin.ts";
 import { isSha256Hex } from "../../contract/sha256-hex.ts";
+import { type Cause, type Decider, readCause } from "../../contract/withdrawal-cause.ts";
 
 /** The metadata of a file that cannot be derived from its content. */
 export interface JournalEntry {
@@ -26,8 +27,12 @@ export interface JournalEntry {
 export interface Withdrawal {
   readonly collection: string;
   readonly hash: string;
-  /** Hash of a longer file that begins with this one and took its place. Absent for a takedown. */
+  /** Hash of a longer file that begins with this one and took its place. */
   readonly replacedBy?: string | undefined;
+  /** Earlier releases wrote neither. Only `../history/decode.ts` can tell what a line means. */
+  readonly cause?: Cause | undefined;
+  readonly by?: Decider | undefined;
+  readonly isDateUnknown?: boolean | undefined;
   /** RFC 3339. The last member of a line, like `receivedAt`. */
   readonly withdrawnAt: string;
 }
@@ -137,7 +142,7 @@ export function parseLine(line: string): Omit<JournalLine, "end"> {
     const { collection, hash, filename, size, receivedAt, withdrawnAt } = parsed;
     if (typeof collection !== "string" || typeof hash !== "string" || !isSha256Hex(hash)) return UNREADABLE;
     if (typeof withdrawnAt === "string")
-      return { entry: undefined, withdrawal: { collection, hash, ...replacementIn(parsed), withdrawnAt } };
+      return { entry: undefined, withdrawal: { collection, hash, ...decisionIn(parsed), withdrawnAt } };
     if (typeof size !== "number" || typeof receivedAt !== "string") return UNREADABLE;
     const name = typeof filename === "string" ? filename : undefined;
     const origin = readOrigin(parsed.origin);
@@ -150,8 +155,12 @@ export function parseLine(line: string): Omit<JournalLine, "end"> {
   }
 }
 
-function replacementIn({ replacedBy }: Partial<Withdrawal>): Pick<Withdrawal, "replacedBy"> {
-  return typeof replacedBy === "string" && isSha256Hex(replacedBy) ? { replacedBy } : {};
+function decisionIn({ replacedBy, cause, by, isDateUnknown }: Partial<Withdrawal>): Partial<Withdrawal> {
+  return {
+    ...(typeof replacedBy === "string" && isSha256Hex(replacedBy) && { replacedBy }),
+    ...(cause !== undefined && { cause: readCause(cause), by: by === "owner" ? by : "archive" }),
+    ...(isDateUnknown === true && { isDateUnknown }),
+  };
 }
 
 function editIn({ kind, key, value, collection, author, editedAt }: Partial<Edit>): Edit | undefined {

@@ -2,7 +2,7 @@
  * How the journal records a file in the trash: it is withdrawn from its collection, which hides it on every path and in
  * every release, and held under a second name, which keeps its bytes. The time of that entry is the time of the deletion. Pure.
  */
-import type { Edit, Withdrawal } from "../catalog/journal.ts";
+import type { Withdrawal } from "../catalog/journal.ts";
 import { keyOf } from "../catalog/superseded-lines.ts";
 
 export const TRASH_PREFIX = "trash.";
@@ -25,9 +25,4 @@ export function isRestoration(withdrawal: Withdrawal, held: Pick<ReadonlySet<str
   return isTrash(collection) && held.has(keyOf({ ...withdrawal, collection: withoutTrash(collection) }));
 }
 
-export const TRASH_REVIEW = "trash-review";
-
-/** Marks a file in the trash that may have captures which nobody has asked to remove. The status page reports it. */
-export function reviewEdit({ collection, hash }: Pick<Withdrawal, "collection" | "hash">): Omit<Edit, "editedAt"> {
-  return { kind: TRASH_REVIEW, key: `${collection}/${hash}`, value: true, collection, author: "" };
-}
+export { reviewEdit, TRASH_REVIEW } from "../history/review-mark.ts";

@@ -8,14 +8,19 @@ import { lazyValidator } from "../../platform/lazy-validator.ts";
 import { surt } from "../captures/surt.ts";
 import { KeyRanges } from "../catalog/key-ranges.ts";
 import type { Edit, EditService, NewEdit } from "../edits/edits.ts";
+import type { Decider } from "../history/file-state.ts";
+import { decodeDecider, encodeDecider } from "../history/page-decider.ts";
 import { coversTime, type HiddenCaptures, type Hiding, hiddenCaptures } from "./hidden-captures.ts";
 
 interface StoredWithdrawal extends PageWithdrawal {
   /** Set if it came back from a mirror. Its time is then that of the last record, and only orders it among other changes. */
   readonly isDateUnknown?: boolean;
+  /** Default: this archive. The reason of an owner is not stored. */
+  readonly by?: Decider | undefined;
 }
 
 export interface WithdrawnPage extends StoredWithdrawal {
+  readonly by: Decider;
   /** Derived from the address and the time range. */
   readonly id: string;
   readonly collection: string;
@@ -133,7 +138,7 @@ export class WithdrawnPages {
    * @param withdrawal - without an `addressProblem`
    * @throws {StorageError}
    */
-  async withdraw(collection: string, withdrawal: PageWithdrawal, author: string): Promise<WithdrawnPage> {
+  async withdraw(collection: string, withdrawal: StoredWithdrawal, author: string): Promise<WithdrawnPage> {
     const id = idOf(withdrawal);
     await this.#edits.write(pageWithdrawalEdit(collection, withdrawal, author));
     const page = this.#collections.get(collection)?.get(id);
@@ -151,7 +156,9 @@ export class WithdrawnPages {
 
   #apply({ key, value, author, editedAt }: Edit): void {
     const [collection = "", id = ""] = key.split("/");
-    const page = isStored(value) ? { ...value, id, collection, author, withdrawnAt: editedAt } : undefined;
+    const page = isStored(value)
+      ? { ...value, by: decodeDecider(value), id, collection, author, withdrawnAt: editedAt }
+      : undefined;
     const pages = this.#collections.get(collection) ?? new CollectionPages();
     if ((pages.get(id) === undefined) !== (page === undefined)) {
       this.#sum ^= BigInt(`0x${createHash("sha256").update(key).digest("hex")}`);
@@ -163,13 +170,20 @@ export class WithdrawnPages {
 }
 
 export function pageWithdrawalEdit(collection: string, withdrawal: StoredWithdrawal, author: string): NewEdit {
-  const { address, from, to, reason, tellReaders, isDateUnknown } = withdrawal;
-  const value = { address, from, to, reason, tellReaders, ...(isDateUnknown === true && { isDateUnknown }) };
+  const { address, from, to, tellReaders, isDateUnknown } = withdrawal;
+  const value = {
+    address,
+    from,
+    to,
+    ...encodeDecider(withdrawal),
+    tellReaders,
+    ...(isDateUnknown === true && { isDateUnknown }),
+  };
   return { kind: WITHDRAWN_PAGE, key: keyOf(collection, idOf(withdrawal)), value, collection, author };
 }
 
-export function pageWithdrawalIn({ value }: Edit): PageWithdrawal | undefined {
-  return isStored(value) ? value : undefined;
+export function pageWithdrawalIn({ value }: Edit): (StoredWithdrawal & Pick<WithdrawnPage, "by">) | undefined {
+  return isStored(value) ? { ...value, by: decodeDecider(value) } : undefined;
 }
 
 /** The id makes the order the same on all members, for paging. */

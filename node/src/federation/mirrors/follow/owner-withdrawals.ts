@@ -33,8 +33,6 @@ type Reopening = { readonly label: string } & ({ readonly file: string } | { rea
 /** The key is the mirror and the hash of a file whose withdrawal the owner has ended. */
 const RETURNED = "mirror-returned-file";
 
-/** Tells the owner's withdrawals from those that the collection had before a take-over, which the owner cannot end. */
-const REASON = "Withdrawn by the owner of the collection";
 const PAGE = 1_000;
 const EXAMPLES = 10;
 
@@ -52,19 +50,19 @@ export class OwnerWithdrawals {
     const apply = async (change: PageChange): Promise<void> => {
       const { address, from, to, withdrawn, tell_readers: tellReaders } = change;
       const page = known.get(subjectOf(change));
-      if (page !== undefined && page.reason !== REASON) return;
+      if (page !== undefined && page.by !== "owner") return;
       const key = hash("sha256", subjectOf(change));
       await this.#note(name, key, withdrawn || page === undefined ? null : { page: page.id, label: address });
       if (!withdrawn || page?.tellReaders === tellReaders) return;
       const period = { ...(from !== undefined && { from }), ...(to !== undefined && { to }) };
-      await withdrawnPages.withdraw(name, { address, ...period, reason: REASON, tellReaders }, "");
+      await withdrawnPages.withdraw(name, { address, ...period, by: "owner", reason: "", tellReaders }, "");
     };
     await Promise.all(changes.map(apply));
   }
 
   /** Whether pages are withdrawn that the owner's feed would not withdraw again. */
   hasLocalPages(name: string): boolean {
-    return this.#parts.services.withdrawnPages.of(name).some(({ reason }) => reason !== REASON);
+    return this.#parts.services.withdrawnPages.of(name).some(({ by }) => by !== "owner");
   }
 
   async applyFile(name: string, { file, withdrawn }: FileChange, signal: AbortSignal): Promise<void> {
@@ -112,7 +110,7 @@ export class OwnerWithdrawals {
     const { services } = this.#parts;
     for (const page of services.withdrawnPages.of(name)) {
       const subject = subjectOfPage(page);
-      if (page.reason !== REASON || pages.has(subject)) continue;
+      if (page.by !== "owner" || pages.has(subject)) continue;
       await this.#note(name, hash("sha256", subject), { page: page.id, label: page.address });
     }
     const end = async (hashes: readonly string[]): Promise<void> => {
