@@ -6,7 +6,12 @@ import { NAME } from "../contract/settings/fields.ts";
 import { Sha256Hex } from "../contract/sha256.ts";
 import { FeedBlockSchema } from "./collection-feed.ts";
 import { SignedHandoverSchema } from "./collection-handover.ts";
-import { RecordDescriptionSchema, SignedCollectionRecordSchema, SignedNoticeSchema } from "./collection-record.ts";
+import {
+  type CollectionRecord,
+  RecordDescriptionSchema,
+  SignedCollectionRecordSchema,
+  SignedNoticeSchema,
+} from "./collection-record.ts";
 import { CursorSchema } from "./document-messages.ts";
 
 export const COLLECTION_RECORDS = {
@@ -84,6 +89,15 @@ export type RecordQuery = Pick<Static<typeof RecordQuerySchema>, "owner" | "coll
     readonly local?: string | undefined;
   };
 
+/** The beginning of a collection's history: the records up to a version, and the first blocks of the feed. */
+export const HistoryPartSchema = Type.Object({ version: Count, blocks: Count });
+export type HistoryPart = Static<typeof HistoryPartSchema>;
+
+export const historyUpTo = ({ version, feed }: CollectionRecord): HistoryPart => ({
+  version,
+  blocks: feed?.blocks ?? 0,
+});
+
 /** With neither `signed` nor `notice`, the responding archive has nothing newer than the caller. */
 export const RecordResponseSchema = Type.Object({
   ...CursorSchema.properties,
@@ -95,6 +109,8 @@ export const RecordResponseSchema = Type.Object({
   notice: Type.Optional(SignedNoticeSchema),
   /** Only for the owner that is asked about: it has signed the collection over. */
   handover: Type.Optional(SignedHandoverSchema),
+  /** Only from the owner: what it has from a backup or a holder. It may have undone those removals in a lost state. */
+  unconfirmed: Type.Optional(HistoryPartSchema),
 });
 export type RecordResponse = Static<typeof RecordResponseSchema>;
 

@@ -10,6 +10,7 @@ import { closureFor, noticeWithoutSession } from "../federation/mirrors/owner/cl
 import { Confirmations } from "../federation/mirrors/owner/confirmations.ts";
 import { signedExcerpt } from "../federation/mirrors/owner/excerpts.ts";
 import { Holders } from "../federation/mirrors/owner/holders.ts";
+import { unconfirmedPart } from "../federation/mirrors/owner/known-versions.ts";
 import { ownerPeers } from "../federation/mirrors/owner/owner-peers.ts";
 import { Publisher } from "../federation/mirrors/owner/publisher.ts";
 import { contributorsOf } from "../federation/mirrors/owner/record-content.ts";
@@ -98,6 +99,7 @@ export function createPublishing(parts: PublishingParts) {
       const unnoted = (err: unknown) => logger.warn({ err, peer: caller.nodeId }, "cannot store what a holder reports");
       if (record !== undefined) await confirmations.note(caller, query, record).catch(unnoted);
     },
+    unconfirmedOf: (collection) => unconfirmedPart(services.edits, collection),
     closureFor: (record, holder) => closureFor(identity.keys, record, holder),
     isInvited: (id, collection) => contributorsOf(services.settings, collection, ofOwner).map(current).includes(id),
     excerptOf: (held) => signedExcerpt({ store, keys: identity.keys }, held, state.draining),

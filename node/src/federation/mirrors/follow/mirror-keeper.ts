@@ -265,11 +265,13 @@ export class MirrorKeeper {
 
   /**
    * An owner that has lost a recovery signs the old deletion again when it changes its key. The rules of that record keep
-   * their version, which is older than the recovery.
+   * their version, which is older than the recovery. A holder that has missed the recovery sees only that it is unconfirmed.
    */
   isUndoneDeletion(name: string, stored = this.appliedTo(name)): boolean {
     const { liveVersion = 0 } = this.#parts.services.mirrorStates.all.get(name) ?? {};
-    return stored?.record.deleted === true && rulesVersionOf(stored.record) < liveVersion;
+    if (stored?.record.deleted !== true) return false;
+    const deletedIn = rulesVersionOf(stored.record);
+    return deletedIn < liveVersion || deletedIn <= (stored.unconfirmed?.version ?? 0);
   }
 
   /** Notes what waits for consent after a record was applied. */

@@ -11,6 +11,7 @@ import { isFreed, recordFreed } from "../../../archive/withdrawals/freed-copies.
 import type { WithdrawnPage } from "../../../archive/withdrawals/withdrawn-pages.ts";
 import { type CollectionChange, subjectOf } from "../../../protocol/collection-feed.ts";
 import type { IndexFiles } from "../index-only/index-files.ts";
+import type { CollectionRecords } from "../records/interfaces.ts";
 import type { Backlog, Backlogs } from "./consent.ts";
 import { type FileParts, filesOf, moveFile, WITHOUT_WAITING } from "./stored-files.ts";
 
@@ -19,6 +20,7 @@ export interface OwnerWithdrawalsParts extends FileParts {
     ArchiveServices,
     "blobs" | "intake" | "edits" | "withdrawals" | "withdrawnPages" | "mirrorStates"
   >;
+  readonly records: Pick<CollectionRecords, "isUnconfirmed">;
   readonly indexFiles: Pick<IndexFiles, "withdraw">;
   /** Makes a mirror compare its files with those of its sources again. */
   readonly compare: (name: string) => void;
@@ -143,7 +145,7 @@ export class OwnerWithdrawals {
    */
   async delete(name: string, isDeleted: boolean, isReviewed: boolean, signal: AbortSignal): Promise<void> {
     for await (const { collection, hash: file } of this.#filesToDelete(name, isDeleted, signal)) {
-      const isSpared = !isReviewed && !isDeleted && (await this.#hasReturned(name, file, signal));
+      const isSpared = !isReviewed && !isDeleted && (await this.#mayHaveReturned(name, file, signal));
       if (!isSpared) await this.#parts.withdraw(collection, file, WITHOUT_WAITING);
     }
   }
@@ -151,12 +153,15 @@ export class OwnerWithdrawals {
   /** Whether a file waits for deletion that a consent in advance spares. */
   async hasDoubtful(name: string, signal: AbortSignal): Promise<boolean> {
     for await (const { hash } of this.#filesToDelete(name, false, signal))
-      if (await this.#hasReturned(name, hash, signal)) return true;
+      if (await this.#mayHaveReturned(name, hash, signal)) return true;
     return false;
   }
 
-  async #hasReturned(name: string, file: string, signal: AbortSignal): Promise<boolean> {
-    return (await this.#parts.services.edits.get(RETURNED, `${name}/${file}`, signal)) !== undefined;
+  async #mayHaveReturned(name: string, file: string, signal: AbortSignal): Promise<boolean> {
+    const { services, records } = this.#parts;
+    const state = services.mirrorStates.all.get(name);
+    if (state !== undefined && (await records.isUnconfirmed(state, file, signal))) return true;
+    return (await services.edits.get(RETURNED, `${name}/${file}`, signal)) !== undefined;
   }
 
   /** Ends the withdrawals that the owner has ended. */

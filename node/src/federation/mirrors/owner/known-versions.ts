@@ -3,16 +3,33 @@
  * from an older state: the number alone does not tell, because the archive may have signed a later one since.
  */
 import type { Edit, EditService, NewEdit } from "../../../archive/edits/edits.ts";
+import { lazyValidator } from "../../../platform/lazy-validator.ts";
+import { type HistoryPart, HistoryPartSchema, historyUpTo } from "../../../protocol/collection-messages.ts";
+import type { CollectionRecord } from "../../../protocol/collection-record.ts";
 
 const KIND = "collection-record-version";
 /** Holds the newest version that was restored. It includes all earlier ones. */
 const RESTORED = "restored";
+const UNCONFIRMED = "unconfirmed";
+const isHistoryPart = lazyValidator(HistoryPartSchema);
 const PAGE = 500;
 
 export const versionEdit = (collection: string, version: number): NewEdit => edit(`${collection}/${version}`, true);
 
 export const restoredEdit = (collection: string, version: number): NewEdit =>
   edit(`${collection}/${RESTORED}`, version);
+
+/** For a record from a backup or a holder. This archive cannot know what it decided afterwards. */
+export const unconfirmedEdit = (record: CollectionRecord): NewEdit =>
+  edit(`${record.collection}/${UNCONFIRMED}`, historyUpTo(record));
+
+export async function unconfirmedPart(
+  edits: Pick<EditService, "get">,
+  collection: string,
+): Promise<HistoryPart | undefined> {
+  const value = (await edits.get(KIND, `${collection}/${UNCONFIRMED}`))?.value;
+  return value !== undefined && isHistoryPart(value) ? value : undefined;
+}
 
 export async function isKnownVersion(
   edits: Pick<EditService, "get">,

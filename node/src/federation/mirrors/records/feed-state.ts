@@ -106,6 +106,12 @@ export class FeedState {
     return found?.change.type === "file-withdrawal" && found.change.withdrawn ? causeOf(found.change) : undefined;
   }
 
+  /** Whether the latest change of the file is in one of the first blocks. */
+  isChangedWithin(file: string, blocks: number): boolean {
+    const found = this.#latest.get(subjectOf({ type: "file-withdrawal", file, withdrawn: true }));
+    return found !== undefined && found.position < blocks;
+  }
+
   /** Whether it is withdrawn or replaced. */
   isGone(file: string): boolean {
     return this.#replacements.has(file) || this.isWithdrawn(file);

@@ -2,7 +2,7 @@
 
 import type { CollectionImage } from "../../../archive/collections/collection-images.ts";
 import type { CollectionChange } from "../../../protocol/collection-feed.ts";
-import type { CollectionOffer, HolderReport } from "../../../protocol/collection-messages.ts";
+import type { CollectionOffer, HistoryPart, HolderReport } from "../../../protocol/collection-messages.ts";
 import type { CollectionRecord, CollectionRef, SignedNotice } from "../../../protocol/collection-record.ts";
 import type { Pulled } from "../../documents/document-follower.ts";
 import type { FeedState } from "./feed-state.ts";
@@ -13,6 +13,11 @@ export interface StoredRecord {
   /** A later version no longer admits this archive. The mirror must show nothing, and pass files only to the owner. */
   readonly isRevoked: boolean;
   readonly revokedBy?: SignedNotice | undefined;
+  /**
+   * The owner may have undone the removals in this part, so a consent in advance does not erase for them. It is the whole
+   * of a record from another holder, until the owner responds.
+   */
+  readonly unconfirmed?: HistoryPart | undefined;
 }
 
 type FileLookup = (ref: CollectionRef, hashes: readonly string[], signal: AbortSignal) => Promise<ReadonlySet<string>>;
@@ -48,6 +53,8 @@ export interface CollectionRecords {
   readonly signedFiles: FileLookup;
   /** Those that it has withdrawn or replaced. */
   readonly withdrawnFiles: FileLookup;
+  /** Whether the withdrawal of a file is in the `unconfirmed` part of the stored record. */
+  readonly isUnconfirmed: (ref: CollectionRef, file: string, signal: AbortSignal) => Promise<boolean>;
   /** Of the stored record. The object may advance to later ones. */
   readonly feed: (ref: CollectionRef, signal: AbortSignal) => Promise<Pick<FeedState, "replacements" | "fileSum">>;
   /** The image of the stored record, accepted by `checkImage`. */

@@ -2,12 +2,16 @@
 import { isDeepStrictEqual } from "node:util";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import { isPeerError } from "../../../platform/outgoing/errors.ts";
-import { COLLECTION_RECORDS, type RecordResponse } from "../../../protocol/collection-messages.ts";
+import {
+  COLLECTION_RECORDS,
+  type HistoryPart,
+  historyUpTo,
+  type RecordResponse,
+} from "../../../protocol/collection-messages.ts";
 import {
   type CollectionRecord,
   type CollectionRef,
   closesCopyOf,
-  type SignedCollectionRecord,
   type SignedNotice,
 } from "../../../protocol/collection-record.ts";
 import type { Pulled } from "../../documents/document-follower.ts";
@@ -91,18 +95,16 @@ export class RecordClient implements CollectionClient {
       if (response.version === closure.version) await this.#readmit(ref, signal);
     }
     const found = { local, cursor: cursorOf(response, COLLECTION_RECORDS.waitPath) };
-    if (signed !== undefined && (await this.#store(peer, ref, signed, signal))) return { state: "stored", ...found };
+    if (await this.#store(peer, ref, response, signal)) return { state: "stored", ...found };
+    if (peer === owner) await this.#confirm(ref, response, signal);
     return compared(this.#parts.store.get(ref), response.version, found);
   }
 
   /** @returns whether the record was newer */
-  async #store(
-    peer: string,
-    ref: CollectionRef,
-    signed: SignedCollectionRecord,
-    signal: AbortSignal,
-  ): Promise<boolean> {
+  async #store(peer: string, ref: CollectionRef, response: RecordResponse, signal: AbortSignal): Promise<boolean> {
     const { store, current } = this.#parts;
+    const { signed } = response;
+    if (signed === undefined) return false;
     const { record } = signed;
     const owner = current(ref.owner);
     if (current(record.owner) !== owner) throw invalid("it is of another owner");
@@ -114,8 +116,18 @@ export class RecordClient implements CollectionClient {
     if (!isNewer(record, store.get(ref))) return false;
     // Another record that was stored meanwhile may have deleted some.
     await this.#calls.fetchParts(peer, ref, record, signal);
-    await store.save(ref, { signed }, signal);
+    const unconfirmed = peer === owner ? unconfirmedIn(response) : historyUpTo(record);
+    await store.save(ref, { signed, unconfirmed }, signal);
     return true;
+  }
+
+  /** @param response - of the owner */
+  async #confirm(ref: CollectionRef, response: RecordResponse, signal: AbortSignal): Promise<void> {
+    const { store } = this.#parts;
+    using _held = await this.#locks.acquire(`${ref.owner}/${ref.collection}`, signal);
+    const [held, unconfirmed] = [store.get(ref), unconfirmedIn(response)];
+    if (held?.record.version === response.version && !isDeepStrictEqual(held.unconfirmed, unconfirmed))
+      await store.save(ref, { ...held, unconfirmed }, signal);
   }
 
   async #revoke(ref: CollectionRef, revokedBy: SignedNotice, signal: AbortSignal): Promise<Pulled> {
@@ -125,7 +137,7 @@ export class RecordClient implements CollectionClient {
     const { only, version } = revokedBy.notice;
     const isOfHeldVersion = only !== undefined && held?.isRevoked === false && version === held.record.version;
     if (held !== undefined && (isOfHeldVersion || isNewer(revokedBy.notice, held)))
-      await store.save(ref, { signed: held.signed, revokedBy }, signal);
+      await store.save(ref, { ...held, revokedBy }, signal);
     return { state: store.get(ref)?.isRevoked === true ? "revoked" : "not-offered" };
   }
 
@@ -134,9 +146,13 @@ export class RecordClient implements CollectionClient {
     using _held = await this.#locks.acquire(`${ref.owner}/${ref.collection}`, signal);
     const held = store.get(ref);
     const isLatest = held !== undefined && held.record.version === held.revokedBy?.notice.version;
-    if (isLatest) await store.save(ref, { signed: held.signed }, signal);
+    if (isLatest) await store.save(ref, { ...held, revokedBy: undefined }, signal);
   }
 }
+
+/** Without other members, which would be stored. */
+const unconfirmedIn = ({ unconfirmed }: RecordResponse): HistoryPart | undefined =>
+  unconfirmed && { version: unconfirmed.version, blocks: unconfirmed.blocks };
 
 /** @param statement - of the owner's present identity, which supersedes all that a former one has signed */
 function isNewer(statement: Pick<CollectionRecord, "owner" | "version" | "excerpt">, held?: HeldRecord): boolean {

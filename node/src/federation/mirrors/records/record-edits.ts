@@ -1,6 +1,9 @@
 /** The form of a record in the journal. The rules have chunks of their own, which are written only when they change. */
+
+import { isDeepStrictEqual } from "node:util";
 import Type from "typebox";
 import { lazyValidator } from "../../../platform/lazy-validator.ts";
+import { HistoryPartSchema } from "../../../protocol/collection-messages.ts";
 import {
   type CollectionRef,
   type SignedCollectionRecord,
@@ -11,7 +14,7 @@ import {
 import type { DocumentFormat } from "../../documents/document-store.ts";
 import type { StoredRecord } from "./interfaces.ts";
 
-export interface KeptRecord {
+export interface KeptRecord extends Pick<StoredRecord, "unconfirmed"> {
   readonly signed: SignedCollectionRecord;
   /** Of a later version that no longer admits this archive. */
   readonly revokedBy?: SignedNotice | undefined;
@@ -23,15 +26,25 @@ export interface HeldRecord extends StoredRecord, KeptRecord {
 
 const Chunks = Type.Array(Type.String());
 const isIndex = lazyValidator(
-  Type.Object({ rest: Chunks, rules: Chunks, revokedBy: Type.Optional(SignedNoticeSchema) }),
+  Type.Object({
+    rest: Chunks,
+    rules: Chunks,
+    revokedBy: Type.Optional(SignedNoticeSchema),
+    unconfirmed: Type.Optional(HistoryPartSchema),
+  }),
 );
 const isSigned = lazyValidator(SignedCollectionRecordSchema);
 
 export const RECORD_FORMAT: DocumentFormat<KeptRecord, HeldRecord> = {
   kind: "collection-record",
-  write: ({ signed, revokedBy }, split) => {
+  write: ({ signed, revokedBy, unconfirmed }, split) => {
     const { rules, ...record } = signed.record;
-    return { rest: split({ ...signed, record }), rules: split(rules), ...(revokedBy && { revokedBy }) };
+    return {
+      rest: split({ ...signed, record }),
+      rules: split(rules),
+      ...(revokedBy && { revokedBy }),
+      ...(unconfirmed && { unconfirmed }),
+    };
   },
   chunksIn: (index) => (isIndex(index) ? [...index.rest, ...index.rules] : []),
   read: ({ key, index, join }, before) => {
@@ -39,9 +52,17 @@ export const RECORD_FORMAT: DocumentFormat<KeptRecord, HeldRecord> = {
     const rest = join(index.rest) as { readonly record: object };
     const signed = { ...rest, record: { ...rest.record, rules: join(index.rules) } };
     if (!isSigned(signed)) return undefined;
-    const { revokedBy } = index;
-    if (before?.signed.sig === signed.sig && before.revokedBy?.sig === revokedBy?.sig) return before;
+    const { revokedBy, unconfirmed } = index;
+    const isSame = before?.signed.sig === signed.sig && before.revokedBy?.sig === revokedBy?.sig;
+    if (isSame && isDeepStrictEqual(before.unconfirmed, unconfirmed)) return before;
     const [owner = "", collection = ""] = key.split("/");
-    return { signed, revokedBy, ref: { owner, collection }, record: signed.record, isRevoked: revokedBy !== undefined };
+    return {
+      signed,
+      revokedBy,
+      unconfirmed,
+      ref: { owner, collection },
+      record: signed.record,
+      isRevoked: revokedBy !== undefined,
+    };
   },
 };

@@ -9,6 +9,7 @@ import { isValidHandover, type SignedHandover } from "../../../protocol/collecti
 import {
   COLLECTION_RECORDS,
   type CollectionOffer,
+  type HistoryPart,
   type RecordQuery,
   type RecordResponse,
 } from "../../../protocol/collection-messages.ts";
@@ -39,6 +40,8 @@ export interface RecordServerParts {
    * @throws {RecordError} `RECORD_NOT_READY`
    */
   readonly prepare: (caller: PeerCaller, query: RecordQuery, mayHave: () => boolean) => Promise<void>;
+  /** See `RecordResponse`. */
+  readonly unconfirmedOf: (collection: string) => Promise<HistoryPart | undefined>;
   /** Whether a campaign invites the peer to write to this collection of this archive. */
   readonly isInvited: (nodeId: string, collection: string) => boolean;
   readonly excerptOf: (held: HeldRecord) => Promise<SignedCollectionRecord>;
@@ -127,8 +130,11 @@ export class RecordServer {
     const { version } = held.record;
     const signed = version > (query.after ?? -1) && { signed: held.signed };
     const cursor = () => this.tags.cursorFor(caller, versionOf(held, caller, isAdmitted));
-    if (isAdmitted)
-      return { ...cursor(), local, version, ...signed, ...(held.revokedBy && { notice: held.revokedBy }) };
+    if (isAdmitted) {
+      const response = { ...cursor(), local, version, ...signed, ...(held.revokedBy && { notice: held.revokedBy }) };
+      const unconfirmed = isOwn(held) && (await this.#parts.unconfirmedOf(local));
+      return { ...response, ...(unconfirmed && { unconfirmed }) };
+    }
     if (this.#getsExcerpt(caller, held))
       return { ...cursor(), local, version, signed: await this.#parts.excerptOf(held) };
     const notice = held.record.id === query.id ? this.#noticeFor(caller, held) : undefined;

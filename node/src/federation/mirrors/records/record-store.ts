@@ -70,6 +70,11 @@ export class RecordStore implements CollectionRecords {
     return new Set(hashes.filter((hash) => feed.isGone(hash)));
   };
 
+  readonly isUnconfirmed: CollectionRecords["isUnconfirmed"] = async (ref, file, signal) => {
+    const blocks = this.get(ref)?.unconfirmed?.blocks;
+    return blocks !== undefined && (await this.feed(ref, signal)).isChangedWithin(file, blocks);
+  };
+
   readonly image = async (ref: CollectionRef, signal: AbortSignal): Promise<CollectionImage | undefined> => {
     const bytes = await this.imageBytes(ref, this.get(ref)?.record.image, signal);
     const checked = bytes && checkImage(bytes);

@@ -90,6 +90,7 @@ class Archive {
       access: new AccessPolicy(collectionList.all),
       nodeId: () => nodeId,
       isInvited: (id, collection) => contributorsOf(settings, collection, { approvedIn: () => [] }).includes(id),
+      unconfirmedOf: async () => undefined,
       closureFor: (record, holder) => closureFor(keys, record, holder),
       excerptOf: (held) => signedExcerpt({ store, keys }, held, NEVER),
       prepare: async (caller, { collection, local = "" }, mayHave) => {

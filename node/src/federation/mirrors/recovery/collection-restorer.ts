@@ -20,7 +20,7 @@ import {
 } from "../../../protocol/collection-record.ts";
 import type { PeerEditor } from "../../settings/peer-editor.ts";
 import { WITHOUT_WAITING } from "../follow/stored-files.ts";
-import { isKnownVersion, restoredEdit } from "../owner/known-versions.ts";
+import { isKnownVersion, restoredEdit, unconfirmedEdit } from "../owner/known-versions.ts";
 import type { Publisher } from "../owner/publisher.ts";
 import { RecordError } from "../records/errors.ts";
 import type { FeedState } from "../records/feed-state.ts";
@@ -267,7 +267,11 @@ export class CollectionRestorer {
     const rules = this.#rulesOf(record);
     await calls.fetchBlocks(peer, ref, record, signal);
     if (deletedIn !== undefined && services.settings.get("collections", collection) === undefined) {
-      const edits = [editOf("collections", collection, null, ""), restoredEdit(collection, deletedIn)];
+      const edits = [
+        editOf("collections", collection, null, ""),
+        restoredEdit(collection, deletedIn),
+        unconfirmedEdit(record),
+      ];
       // An earlier record may lack the last restrictions, and a stored one of the trash would be signed as erased.
       await (record.deleted === true ? store.save(ref, { signed }, signal, ...edits) : services.edits.write(...edits));
       return deletedIn;
@@ -282,7 +286,16 @@ export class CollectionRestorer {
     await this.restoreImage(collection, image);
     const placement = placementEdit(collection, record.placement);
     const received = record.handovers === undefined ? [] : [handoverEdit(collection, { received: record.handovers })];
-    await store.save(ref, { signed }, signal, restoredEdit(collection, version), returning, placement, ...received);
+    await store.save(
+      ref,
+      { signed },
+      signal,
+      restoredEdit(collection, version),
+      unconfirmedEdit(record),
+      returning,
+      placement,
+      ...received,
+    );
     const subject = `${collection} from its mirrors, as of ${new Date(version).toISOString()}`;
     await changes.record(request.author ?? "", { action: "restore", collection, subject });
     return version;
@@ -325,12 +338,7 @@ export class CollectionRestorer {
       ...found.map(({ peer, local }) => [peer, local] as const),
     ]);
     // A recovery that is running goes on, and so does the wait for the holders of an earlier restore.
-    const {
-      isUndeleted = false,
-      files = [],
-      withdrawn = [],
-      awaited = [],
-    } = returning.all().find((one) => one.collection === record.collection) ?? {};
+    const { isUndeleted = false, files = [], withdrawn = [], awaited = [] } = returning.of(record.collection) ?? {};
     const own = store.own(record.collection);
     const holders = knownHolders(isKnown ? (own ?? record) : record).filter((id) => !isTrusted(current(id)));
     return {

@@ -26,7 +26,7 @@ import {
   trustedMirrors,
 } from "../../../protocol/collection-record.ts";
 import { hasFiles } from "../follow/stored-files.ts";
-import { isKnownVersion, restoredEdit } from "../owner/known-versions.ts";
+import { isKnownVersion, restoredEdit, unconfirmedEdit } from "../owner/known-versions.ts";
 import { RecordError } from "../records/errors.ts";
 import type { FeedState } from "../records/feed-state.ts";
 import { ownRef } from "../records/record-store.ts";
@@ -183,7 +183,7 @@ export class DeletedContent {
     using _publishing = await publisher.suspend(collection);
     using _erasing = await services.collectionList.erasing.acquire(collection, signal);
     if (this.#isDeleted(collection)) throw refusal(collection, "the collection has been deleted meanwhile");
-    const running = returning.all().find((one) => one.collection === collection);
+    const running = returning.of(collection);
     const { awaited = [], isCopying = false, isUndeleted = false, files: before = [] } = running ?? {};
     const files = [...new Set([...before, ...wanted])];
     if (files.length > MAX_NAMED) throw refusal(collection, "too many files are still awaited; try again later");
@@ -246,12 +246,13 @@ export class DeletedContent {
       ref,
       { signed },
       signal,
-      ...(isKnown ? [] : [restoredEdit(collection, record.version)]),
+      ...(isKnown ? [] : [restoredEdit(collection, record.version), unconfirmedEdit(record)]),
       editOf("collections", collection, entry, author),
       placementEdit(collection, record.placement),
       returningEdit(collection, { sources, awaited: [], isCopying: true, isUndeleted: true }),
     );
     await services.collectionList.overrides.settle(collection, record.version);
+    await services.collectionList.overrides.stopAwaitingHolders(collection);
     const subject = `the deleted collection ${collection} from its mirrors, with access ${entry.access}`;
     await changes.record(author, { action: "restore", collection, subject });
   }

@@ -3,7 +3,6 @@
  * mirrors before it signs, notices versions that it does not know, and restores them.
  */
 
-import { setTimeout as delay } from "node:timers/promises";
 import type { PeerCaller } from "../../../archive/caller.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
 import { typedAddress } from "../../../contract/federation-url.ts";
@@ -11,8 +10,7 @@ import type { Recoverable, RestoreStatus } from "../../../contract/restore-statu
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
-import { background } from "../../../platform/scheduling/background.ts";
-import { Wakeup } from "../../../platform/scheduling/wakeup.ts";
+import { ReconcileQueue, type Requeue } from "../../../platform/scheduling/reconcile-queue.ts";
 import type { CollectionOffer, RecordQuery } from "../../../protocol/collection-messages.ts";
 import { isDeletion, knownHolders, trustedMirrors } from "../../../protocol/collection-record.ts";
 import { isKnownVersion, versionEdit } from "../owner/known-versions.ts";
@@ -35,8 +33,6 @@ export interface RecoveryParts extends DeletedContentParts {
 
 interface Pending {
   readonly request: RestoreRequest;
-  /** Set during an attempt. */
-  running?: Promise<void> | undefined;
   problem?: string;
 }
 
@@ -46,7 +42,8 @@ const SURVEY_MS = 4_000;
 const PEERS_RETURN_MS = 5 * 60_000;
 /** How long a mirror that cannot be called keeps its unknown record. After that, it must get new restrictions again. */
 const FETCH_RECORD_MS = 5 * 60_000;
-const RETRY_MS = 3_000;
+/** The collection is closed meanwhile, so the delay stays short. */
+const RETRY = { firstMs: 1_000, maxMs: 3_000, jitter: 0.25 };
 /** How long a mirror's request waits for a restore. */
 const WAIT_MS = 2_000;
 
@@ -55,7 +52,8 @@ export class Recovery implements Component {
   readonly #parts: RecoveryParts;
   readonly #restorer: CollectionRestorer;
   readonly #deleted: DeletedContent;
-  readonly #lifetime = new AbortController();
+  /** Its runs wait for peers, so they are not part of the loop that applies takedowns. */
+  readonly #queue: ReconcileQueue;
   readonly #startedMs = Date.now();
   /** Nothing is signed for these collections. */
   readonly #pending = new Map<string, Pending>();
@@ -67,7 +65,6 @@ export class Recovery implements Component {
   readonly #heldBackUntilMs = new Map<string, number>();
   /** The holders in its records that were not trusted at the start, and have not called since. */
   #absent = new Set<string>();
-  readonly #attempted = new Wakeup();
   readonly #suspicious = new Set<string>();
   readonly #started = Promise.withResolvers<void>();
   #running: Promise<unknown> = Promise.resolve();
@@ -76,23 +73,32 @@ export class Recovery implements Component {
     this.#parts = parts;
     this.#restorer = new CollectionRestorer(parts);
     this.#deleted = new DeletedContent(parts, this.#restorer);
+    this.#queue = new ReconcileQueue({
+      keys: () => [...this.#pending.keys(), ...parts.rollback.waiting()],
+      reconcile: (collection) => this.#reconcile(collection),
+      onError: (err, collection) => parts.logger.debug({ err, collection }, "a collection stays closed"),
+      retry: RETRY,
+    });
   }
 
   async start(): Promise<void> {
-    const { store, returning, isTrusted, current } = this.#parts;
+    const { store, services, returning, rollback, isTrusted, current } = this.#parts;
     const holders = store.allOwn().flatMap(({ record }) => knownHolders(record).map(current));
     this.#absent = new Set(holders.filter((id) => !isTrusted(id)));
     const mirrors = store.allOwn().flatMap(({ ref }) => this.#mirrorsOf(ref.collection));
-    const { signal } = this.#lifetime;
-    const surveyed = Promise.allSettled([this.#settleRestored(), this.#survey([...new Set(mirrors)])]).finally(
+    // A former primary can hand over a closed collection.
+    services.settings.onChange("collections", () => {
+      for (const collection of rollback.waiting()) this.#queue.add(collection);
+    });
+    this.#queue.start();
+    returning.start();
+    this.#running = Promise.allSettled([this.#settleRestored(), this.#survey([...new Set(mirrors)])]).finally(
       this.#started.resolve,
     );
-    this.#running = Promise.all([surveyed, returning.run(signal), this.#retry(signal), this.#askHolders(signal)]);
   }
 
   async stop(): Promise<void> {
-    this.#lifetime.abort();
-    await Promise.all([this.#running, ...[...this.#pending.values()].flatMap(({ running }) => running ?? [])]);
+    await Promise.all([this.#queue.stop(), this.#parts.returning.stop(), this.#running]);
   }
 
   /** What needs the attention of an administrator. */
@@ -130,7 +136,7 @@ export class Recovery implements Component {
     if ((this.#pending.has(collection) && !mayGoOn) || isAhead || this.#isClosed(collection)) throw notReady();
     if (!mayHave()) return;
     await publisher.publish(collection, this.#optionsFor(caller, query)).catch((error: unknown) => {
-      throw this.#lifetime.signal.aborted ? notReady() : error;
+      throw this.#queue.lifetime.aborted ? notReady() : error;
     });
   };
 
@@ -255,7 +261,7 @@ export class Recovery implements Component {
   /** @returns the files that `end` would withdraw again, and the holders that it would give up; `undefined` if it would do nothing */
   readonly previewEnd = async (collection: string, signal: AbortSignal) => {
     const { returning, services, nameOf } = this.#parts;
-    const running = returning.all().find((one) => one.collection === collection);
+    const running = returning.of(collection);
     if (running === undefined) return undefined;
     const { withdrawn = [], awaited } = running;
     const held = await services.holdings.heldOf(collection, withdrawn, signal);
@@ -320,26 +326,22 @@ export class Recovery implements Component {
     return `it is closed, because ${cause}, or check its settings and run archive-node collection reopen ${collection}`;
   }
 
-  async #askHolders(signal: AbortSignal): Promise<void> {
-    const { services, rollback, isTrusted } = this.#parts;
-    const changed = new Wakeup();
-    // A former primary can hand over a closed collection.
-    services.settings.onChange("collections", changed.wake);
-    while (!signal.aborted) {
-      await rollback.askHolders(async (collection, peer) => {
-        const limit = anySignal([signal, AbortSignal.timeout(SURVEY_MS)]);
-        const version = await this.#restorer.checkHolder({ collection, peer }, limit);
-        if (version !== undefined && isTrusted(peer)) await this.#compare(collection, peer, version);
-      });
-      await changed.wait(signal, rollback.waiting().length > 0 ? RETRY_MS : undefined);
-    }
+  #askHolders(collection: string, signal: AbortSignal): Promise<void> {
+    return this.#parts.rollback.askHolders(collection, async (peer) => {
+      const limit = anySignal([signal, AbortSignal.timeout(SURVEY_MS)]);
+      const version = await this.#restorer.checkHolder({ collection, peer }, limit);
+      if (version !== undefined && this.#parts.isTrusted(peer)) await this.#compare(collection, peer, version);
+    });
   }
 
   /** Without those that are closed only while the first attempt to restore them runs. */
   #closed(): readonly string[] {
-    const isReading = (name: string) => this.#pending.has(name) && this.#pending.get(name)?.problem === undefined;
     const names = this.#parts.services.collectionList.own().map(({ name }) => name);
-    return names.filter((name) => this.#isClosed(name) && !isReading(name));
+    return names.filter((name) => this.#isClosed(name) && !this.#isReading(name));
+  }
+
+  #isReading(collection: string): boolean {
+    return this.#pending.has(collection) && this.#pending.get(collection)?.problem === undefined;
   }
 
   /** The node may have stopped between storing a record and opening its collection. */
@@ -354,7 +356,7 @@ export class Recovery implements Component {
   /** Once for each holder since the start. One that cannot be called must still get the record. */
   async #checkNotice(collection: string, peer: string): Promise<void> {
     if (this.#parts.store.own(collection) === undefined || this.#checked.has(`${collection} ${peer}`)) return;
-    const signal = anySignal([this.#lifetime.signal, AbortSignal.timeout(SURVEY_MS)]);
+    const signal = anySignal([this.#queue.lifetime, AbortSignal.timeout(SURVEY_MS)]);
     await this.#restorer.checkNotice({ collection, peer }, this.#startedMs, signal).then(
       () => this.#checked.add(`${collection} ${peer}`),
       () => undefined,
@@ -372,8 +374,8 @@ export class Recovery implements Component {
     if (mayHaveNotice && (after ?? Infinity) <= this.#startedMs) await this.#checkNotice(collection, caller.nodeId);
     if (after !== undefined && caller.isTrusted) await this.#compare(collection, caller.nodeId, after);
     else if (store.own(collection) === undefined && mayHave()) await this.#survey(connected());
-    const running = this.#pending.get(collection)?.running;
-    if (running !== undefined) await Promise.race([running, delay(WAIT_MS, undefined, { ref: false })]);
+    if (this.#isReading(collection))
+      await this.#queue.run(collection, AbortSignal.timeout(WAIT_MS)).catch(() => undefined);
   }
 
   /** The mirrors of one collection may keep others that the first mirror does not. */
@@ -401,11 +403,13 @@ export class Recovery implements Component {
 
   /** @param failed - gets the problem, unless the restore is tried again and so has it in its status */
   async #restoreNow(request: RestoreRequest, failed: Map<string, string>): Promise<void> {
-    while (this.#pending.get(request.collection)?.running) await this.#pending.get(request.collection)?.running;
+    const { collection } = request;
+    using _turn = await this.#queue.turn(collection);
     const pending: Pending = { request };
+    this.#pending.set(collection, pending);
     await this.#attempt(pending);
-    if (pending.problem !== undefined && this.#pending.get(request.collection) !== pending)
-      failed.set(request.collection, pending.problem);
+    if (this.#pending.get(collection) === pending) this.#queue.schedule(collection, RETRY.firstMs);
+    else if (pending.problem !== undefined) failed.set(collection, pending.problem);
   }
 
   async #ownOffers(peer: string, signal: AbortSignal): Promise<readonly CollectionOffer[]> {
@@ -414,7 +418,7 @@ export class Recovery implements Component {
   }
 
   async #survey(peers: readonly string[]): Promise<void> {
-    const signal = anySignal([this.#lifetime.signal, AbortSignal.timeout(SURVEY_MS)]);
+    const signal = anySignal([this.#queue.lifetime, AbortSignal.timeout(SURVEY_MS)]);
     const ask = async (peer: string) => {
       const offers = await this.#ownOffers(peer, signal);
       for (const { collection, version } of offers) {
@@ -441,7 +445,9 @@ export class Recovery implements Component {
       this.#parts.resetBackoff(peer);
       const exists = services.settings.get("collections", collection) !== undefined;
       if (exists && !this.#heldBackUntilMs.has(key)) this.#heldBackUntilMs.set(key, Date.now() + FETCH_RECORD_MS);
-      if (!this.#pending.has(collection)) void this.#attempt({ request: { collection, peer } });
+      if (this.#pending.has(collection)) return;
+      this.#pending.set(collection, { request: { collection, peer } });
+      this.#queue.schedule(collection);
     }
   }
 
@@ -465,7 +471,7 @@ export class Recovery implements Component {
     const { services, publisher, logger, calls, ownIds } = this.#parts;
     if (this.#suspicious.has(collection) || this.#pending.has(collection)) return;
     const [owner = ""] = ownIds();
-    const found = await calls.record(peer, { owner, collection }, this.#lifetime.signal).catch(() => undefined);
+    const found = await calls.record(peer, { owner, collection }, this.#queue.lifetime).catch(() => undefined);
     if (found?.signed?.record.owner !== owner || found.signed.record.version !== version) return;
     this.#suspicious.add(collection);
     logger.error({ peer, collection, version }, "a mirror has a record that this node did not sign");
@@ -473,44 +479,36 @@ export class Recovery implements Component {
     await publisher.publish(collection, { isForced: true });
   }
 
-  /** Never rejects. */
-  #attempt(pending: Pending): Promise<void> {
-    const { collection, peer } = pending.request;
-    this.#pending.set(collection, pending);
-    this.#attempted.wake();
-    pending.running = this.#restorer.restore(pending.request, this.#lifetime.signal).then(
-      () => {
-        this.#pending.delete(collection);
-        this.#heldBackUntilMs.delete(`${collection} ${peer}`);
-      },
-      (error: unknown) => {
-        const problem = messageOf(error);
-        if (problem !== pending.problem)
-          this.#parts.logger.warn({ peer, collection, err: error }, "cannot restore a collection");
-        Object.assign(pending, { problem, running: undefined });
-        const hasResponded = error instanceof RecordError && error.code === "RESTORE_REFUSED";
-        if (hasResponded) this.#heldBackUntilMs.delete(`${collection} ${peer}`);
-        // A mere claim of a peer must not stop the publishing.
-        if (!this.#restorer.hasFound(collection)) this.#pending.delete(collection);
-      },
-    );
-    return pending.running;
+  async #reconcile(collection: string): Promise<Requeue> {
+    const { rollback, isTrusted } = this.#parts;
+    const run = (signal: AbortSignal) => this.#askHolders(collection, signal);
+    this.#queue.setTask(collection, "holders", rollback.isWaiting(collection) ? { run } : undefined);
+    const pending = this.#pending.get(collection);
+    if (pending === undefined) return undefined;
+    await (isTrusted(pending.request.peer) ? this.#attempt(pending) : this.#giveUp(collection));
+    return this.#pending.has(collection) ? "retry" : undefined;
   }
 
-  async #retry(signal: AbortSignal): Promise<void> {
-    for (;;) {
-      await background.pause(RETRY_MS, { signal }).catch(() => undefined);
-      if (signal.aborted) return;
-      for (const pending of this.#pending.values()) if (pending.running === undefined) await this.#resume(pending);
-      if (this.#pending.size === 0) await this.#attempted.wait(signal);
+  /** Never rejects. */
+  async #attempt(pending: Pending): Promise<void> {
+    const { collection, peer } = pending.request;
+    try {
+      await this.#restorer.restore(pending.request, this.#queue.lifetime);
+      this.#heldBackUntilMs.delete(`${collection} ${peer}`);
+    } catch (error) {
+      if (messageOf(error) !== pending.problem)
+        this.#parts.logger.warn({ peer, collection, err: error }, "cannot restore a collection");
+      pending.problem = messageOf(error);
+      const hasResponded = error instanceof RecordError && error.code === "RESTORE_REFUSED";
+      if (hasResponded) this.#heldBackUntilMs.delete(`${collection} ${peer}`);
     }
+    // A mere claim of a peer must not stop the publishing.
+    if (!this.#restorer.hasFound(collection)) this.#pending.delete(collection);
   }
 
   /** An administrator who does not want the record of a mirror removes or blocks that peer. */
-  async #resume(pending: Pending): Promise<void> {
-    const { isTrusted, store, publisher } = this.#parts;
-    const { collection, peer } = pending.request;
-    if (isTrusted(peer)) return void this.#attempt(pending);
+  async #giveUp(collection: string): Promise<void> {
+    const { store, publisher } = this.#parts;
     this.#pending.delete(collection);
     this.#restorer.forget(collection);
     // The publisher tries again, and reports its own failures.

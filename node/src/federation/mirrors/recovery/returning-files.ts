@@ -8,8 +8,7 @@ import { messageOf } from "../../../contract/coded-error.ts";
 import { MISSING_REASONS } from "../../../contract/federation-reports.ts";
 import { isAmong, type PresentId } from "../../../contract/present-id.ts";
 import { lazyValidator } from "../../../platform/lazy-validator.ts";
-import { background } from "../../../platform/scheduling/background.ts";
-import { Wakeup } from "../../../platform/scheduling/wakeup.ts";
+import { ReconcileQueue } from "../../../platform/scheduling/reconcile-queue.ts";
 import type { FetchOutcome } from "../../sync/download/reported-files.ts";
 import type { MirrorSource } from "../../sync/mirrors/mirror-source.ts";
 import type { Sync } from "../../sync/sync.ts";
@@ -74,6 +73,7 @@ export const returningEdit = (collection: string, value: Returning | null): NewE
 export class ReturningFiles implements MirrorSource {
   readonly #parts: ReturningParts;
   readonly #cached: CachedEdits;
+  readonly #queue: ReconcileQueue;
   readonly #givenUp = new Set<string>();
   readonly #progress = new WeakMap<Edit, Progress>();
 
@@ -84,16 +84,28 @@ export class ReturningFiles implements MirrorSource {
     this.#cached.onChange((changed) => {
       for (const { key, value } of changed) if (value !== null) this.#givenUp.delete(key);
     });
+    this.#queue = new ReconcileQueue({
+      keys: () => this.all().map(({ collection }) => collection),
+      reconcile: async (collection, signal) => {
+        if (this.of(collection) !== undefined) await this.#check(collection, signal);
+        return this.of(collection) && CHECK_MS;
+      },
+      onError: parts.failed,
+    });
   }
 
   /** With the ids that the holders have now. Those of the record stay stored, because a move can be overruled. */
   all(): readonly (Returning & { readonly collection: string })[] {
-    const exists = (name: string) => this.#parts.services.settings.get("collections", name) !== undefined;
-    return this.#cached
-      .all()
-      .flatMap(({ key, value }) =>
-        isStored(value) && exists(key) ? { ...this.#withPresentIds(value), collection: key } : [],
-      );
+    return this.#cached.all().flatMap(({ key: collection }) => {
+      const returning = this.of(collection);
+      return returning === undefined ? [] : { ...returning, collection };
+    });
+  }
+
+  of(collection: string): Returning | undefined {
+    const value = this.#cached.get(collection)?.value;
+    const exists = this.#parts.services.settings.get("collections", collection) !== undefined;
+    return exists && isStored(value) ? this.#withPresentIds(value) : undefined;
   }
 
   #withPresentIds(stored: Returning): Returning {
@@ -174,18 +186,18 @@ export class ReturningFiles implements MirrorSource {
     return true;
   }
 
-  /** Ends each restore when its files are back, until the signal aborts. */
-  async run(signal: AbortSignal): Promise<void> {
-    const changed = new Wakeup();
-    this.#cached.onChange(changed.wake);
-    this.#parts.services.settings.onChange("collections", changed.wake);
-    while (!signal.aborted) {
-      for (const { collection } of this.all()) {
-        await this.#check(collection, signal).catch((error: unknown) => signal.aborted || this.#parts.failed(error));
-      }
-      if (this.all().length === 0) await changed.wait(signal);
-      await background.pause(CHECK_MS, { signal }).catch(() => undefined);
-    }
+  /** From now on, each restore ends when its files are back. */
+  start(): void {
+    const changed = () => {
+      for (const { collection } of this.all()) this.#queue.add(collection, CHECK_MS);
+    };
+    this.#cached.onChange(changed);
+    this.#parts.services.settings.onChange("collections", changed);
+    this.#queue.start();
+  }
+
+  stop(): Promise<void> {
+    return this.#queue.stop();
   }
 
   async #check(collection: string, signal: AbortSignal): Promise<void> {
@@ -254,7 +266,7 @@ export class ReturningFiles implements MirrorSource {
     signal: AbortSignal,
   ): Promise<{ readonly kind: FetchOutcome["kind"]; readonly reasons: readonly string[] }> {
     const { sync, nameOf } = this.#parts;
-    const mayStore = () => this.all().some((one) => one.collection === collection);
+    const mayStore = () => this.of(collection) !== undefined;
     const request = { collection, hash, size: Number.POSITIVE_INFINITY, isRecovered: true, mayStore };
     const reasons: string[] = [];
     for (const { peer } of sources) {

@@ -15,9 +15,10 @@ import { dataFiles } from "../../../platform/config/data-files.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import type { RecordQuery } from "../../../protocol/collection-messages.ts";
-import { knownHolders } from "../../../protocol/collection-record.ts";
-import { isKnownVersion } from "../owner/known-versions.ts";
+import { beforeDeletion, knownHolders } from "../../../protocol/collection-record.ts";
+import { isKnownVersion, unconfirmedEdit } from "../owner/known-versions.ts";
 import type { OwnerPeers } from "../owner/record-content.ts";
+import { RecordError } from "../records/errors.ts";
 import type { RecordStore } from "../records/record-store.ts";
 
 export interface RollbackCheckParts {
@@ -57,11 +58,12 @@ export class RollbackCheck implements Component {
     const { file, term } = membersOf((await services.edits.get(...ORIGIN))?.value);
     if (file === origin.file && term === origin.term) return;
     const cause = this.#causeAfter(term);
-    const mirrored = store.allOwn().filter(({ record }) => record.deleted !== true && knownHolders(record).length > 0);
-    const names = mirrored.map(({ ref }) => ref.collection);
+    const records = store.allOwn().map(({ record }) => beforeDeletion(record));
     if (cause !== undefined) {
       this.#lostBeforeMs = Date.now();
+      const names = records.flatMap((record) => (knownHolders(record).length > 0 ? record.collection : []));
       await services.collectionList.overrides.awaitHolders(names, cause);
+      if (records.length > 0) await services.edits.write(...records.map(unconfirmedEdit));
     }
     this.#unsaved = origin;
     store.onChange(() => void this.#saveOrigin());
@@ -74,16 +76,20 @@ export class RollbackCheck implements Component {
 
   /** The collections that are closed until their holders respond. */
   waiting(): readonly string[] {
-    const { services, store } = this.#parts;
-    const names = store.allOwn().map(({ ref }) => ref.collection);
-    return names.filter((name) => services.collectionList.overrides.rollbackOf(name) !== undefined);
+    return this.#parts.store.allOwn().flatMap(({ ref }) => (this.isWaiting(ref.collection) ? ref.collection : []));
+  }
+
+  /** An erased collection keeps its mark until it is recovered: a repeated deletion may replace what its holders know. */
+  isWaiting(collection: string): boolean {
+    const { collectionList } = this.#parts.services;
+    return collectionList.overrides.rollbackOf(collection) !== undefined && !collectionList.isErased(collection);
   }
 
   /** The holders for which the collection is closed. */
   awaited(collection: string): readonly string[] {
-    const { services, store, peers } = this.#parts;
+    const { store, peers } = this.#parts;
     const record = store.own(collection);
-    if (record === undefined || services.collectionList.overrides.rollbackOf(collection) === undefined) return [];
+    if (record === undefined || !this.isWaiting(collection)) return [];
     return knownHolders(record)
       .map(peers.current)
       .filter((id) => !peers.isBlocked(id) && this.#responded.get(collection)?.has(id) !== true);
@@ -112,21 +118,20 @@ export class RollbackCheck implements Component {
   }
 
   /**
-   * Asks each awaited holder once, and opens the collections that have enough responses. Never rejects.
+   * Asks each awaited holder once, and opens the collection if it has enough responses.
    *
    * @param ask - resolves when the holder's version is known here, or has closed the collection
+   * @throws {RecordError} `RECORD_NOT_READY` if it stays closed
    */
-  async askHolders(ask: (collection: string, holder: string) => Promise<void>): Promise<void> {
+  async askHolders(collection: string, ask: (holder: string) => Promise<void>): Promise<void> {
     const { overrides } = this.#parts.services.collectionList;
-    const check = async (collection: string): Promise<void> => {
-      await Promise.allSettled(
-        this.awaited(collection).map((id) => ask(collection, id).then(() => this.#noteResponse(collection, id))),
-      );
-      // A failover is unattended, so a single partner that is down must not keep the collection closed.
-      const isEnough = overrides.rollbackOf(collection) === "promotion" && this.#responded.has(collection);
-      if (isEnough || this.awaited(collection).length === 0) await overrides.stopAwaitingHolders(collection);
-    };
-    await Promise.allSettled(this.waiting().map(check));
+    await Promise.allSettled(
+      this.awaited(collection).map((id) => ask(id).then(() => this.#noteResponse(collection, id))),
+    );
+    // A failover is unattended, so a single partner that is down must not keep the collection closed.
+    const isEnough = overrides.rollbackOf(collection) === "promotion" && this.#responded.has(collection);
+    if (!isEnough && this.awaited(collection).length > 0) throw new RecordError("RECORD_NOT_READY", { collection });
+    if (this.isWaiting(collection)) await overrides.stopAwaitingHolders(collection);
   }
 
   /** @param term - of the stored origin, which journals of earlier releases lack */
