@@ -19,6 +19,7 @@ import type { LacksFiles } from "./collections/partial-mirrors.ts";
 import type { SiteNoteService } from "./collections/site-notes.ts";
 import type { EditService } from "./edits/edits.ts";
 import type { Tags } from "./edits/tags.ts";
+import type { FileHistory } from "./history/file-history.ts";
 import type { InPlaceReceipt, InPlaceRequest } from "./ingest/ingest-in-place.ts";
 import type { FinishedFile, IngestReceipt, IngestRequest } from "./ingest/ingest-service.ts";
 import type { SmallFile, SmallFilesRequest, SmallOutcome } from "./ingest/ingest-small-files.ts";
@@ -276,6 +277,7 @@ export interface ArchiveServices extends CaptureServices {
   readonly offloads: OffloadService;
   readonly tags: Tags;
   readonly withdrawals: WithdrawalService;
+  readonly history: FileHistory;
   readonly trash: Trash;
   readonly withdrawnPages: PageWithdrawalService;
   readonly journal: JournalService;

@@ -43,7 +43,11 @@ export function createWithdrawalRequests(parts: WithdrawalRequestParts): Withdra
         const { file, reason } = request;
         for (const collection of await collectionsReached(request, parts.collections(), services, signal)) {
           if (file !== undefined)
-            await parts.withdraw(collection, file, signal, { evenIfUnknown: true, withVersions: "requested" });
+            await parts.withdraw(collection, file, signal, {
+              cause: "takedown",
+              evenIfUnknown: true,
+              withVersions: "requested",
+            });
           else {
             const requested = `${peers.names.of(request.from)} asked for it: ${reason}`.slice(0, REASON_CHARS);
             await services.withdrawnPages.withdraw(collection, { ...pageOf(request), reason: requested }, author);

@@ -47,7 +47,7 @@ export async function buildHistory(dataDir: string, keys: string, weeks: number)
       const runOnce = await createCampaign(`event-${week}`, sitesOf(`event-${week}`, SITES.once));
       await runOnce(Date.now());
       // Does not wait for the search index.
-      await services.withdrawals.withdraw("default", files[0]?.hash ?? "", AbortSignal.abort());
+      await services.withdrawals.withdraw("default", files[0]?.hash ?? "", AbortSignal.abort(), { cause: "takedown" });
     }
     mock.timers.reset();
     await archive.searchable(AbortSignal.timeout(INDEXED_MS));

@@ -97,7 +97,7 @@ test("the owner fetches only reported files that are sound, within their size an
   const larger = await keep(page("https://larger.example/"), 10);
   const sound = await keep(page("https://sound.example/"));
   const excess = await keep(page("https://excess.example/"), 1024 ** 3);
-  await services.withdrawals.withdraw("default", withdrawn.hash, signal(), { evenIfUnknown: true });
+  await services.withdrawals.withdraw("default", withdrawn.hash, signal(), { cause: "takedown", evenIfUnknown: true });
   state.reported = [withdrawn, forged, larger, sound, excess];
   await contributions.start(signal());
 

@@ -49,7 +49,9 @@ test("a copy that is withdrawn here no longer counts as held", async () => {
   for (const { bytes } of files) await storeFile(a.archive, "default", bytes);
   const b = await puller({ address: () => a.url });
   await untilPolicyLine(b, ({ held }) => held === 2);
-  await b.archive.services.withdrawals.withdraw("default", files[1]?.sha256 ?? "", AbortSignal.timeout(DEADLINE_MS));
+  await b.archive.services.withdrawals.withdraw("default", files[1]?.sha256 ?? "", AbortSignal.timeout(DEADLINE_MS), {
+    cause: "takedown",
+  });
   expect(await untilPolicyLine(b, ({ held }) => held === 1)).toMatchObject({ wanted: 1, missing: [] });
 });
 

@@ -97,7 +97,7 @@ beforeAll(async () => {
       ["news", gzipEach([record("http://news.example/", 2020)])],
     ],
   );
-  await own.archive.services.withdrawals.withdraw("town", sha256Of(WITHDRAWN), signal);
+  await own.archive.services.withdrawals.withdraw("town", sha256Of(WITHDRAWN), signal, { cause: "takedown" });
   await own.archive.services.withdrawnPages.withdraw(
     "town",
     { address: "http://town.example/page.png", reason: "a test", tellReaders: false },
@@ -239,7 +239,7 @@ test("the cache obeys withdrawals at the peer and here, new files, and the remov
     "2010",
     signal,
   );
-  await peer.archive.services.withdrawals.withdraw("default", listed?.file ?? "", signal);
+  await peer.archive.services.withdrawals.withdraw("default", listed?.file ?? "", signal, { cause: "takedown" });
   await expect.poll(() => status(file), SOON).toBe(404);
   await cached(page);
   await peer.archive.services.withdrawnPages.withdraw(

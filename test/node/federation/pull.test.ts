@@ -201,7 +201,7 @@ test.each([
   for (const [name, { bytes, sha256, urls }] of files) {
     await storeFile(a.archive, "default", bytes);
     await storeFile(b.archive, name, bytes);
-    if (name === "file-withdrawn") await withdrawals.withdraw(name, sha256, signal);
+    if (name === "file-withdrawn") await withdrawals.withdraw(name, sha256, signal, { cause: "takedown" });
     if (name === "page-withdrawn")
       await withdrawnPages.withdraw(name, { address: urls[0] ?? "", reason: "asked", tellReaders: true }, "");
   }
@@ -241,7 +241,9 @@ test("a file withdrawn here is not copied again, and one that a peer withdrew is
   let address: string | undefined = a.url;
   const b = await puller({ address: () => address, limits: { uploadBytes: MAX_BYTES } });
   await untilPolicyLine(b, (one) => one.held === 2);
-  expect(await b.archive.services.withdrawals.withdraw("default", here.sha256, signal)).toMatchObject({
+  expect(
+    await b.archive.services.withdrawals.withdraw("default", here.sha256, signal, { cause: "takedown" }),
+  ).toMatchObject({
     isTextOut: true,
   });
   expect(await untilPolicyLine(b, (one) => one.held === 1)).toMatchObject({ wanted: 1, missing: [] });
@@ -259,7 +261,7 @@ test("a file withdrawn here is not copied again, and one that a peer withdrew is
   await storeFile(other.archive, "default", large.bytes);
   await untilPolicyLine(b, missingFor("too-large"));
   for (const { sha256 } of [large, there]) {
-    await other.archive.services.withdrawals.withdraw("default", sha256, signal);
+    await other.archive.services.withdrawals.withdraw("default", sha256, signal, { cause: "takedown" });
   }
   await untilPolicyLine(b, (one) => one.missing.length === 0);
   // A peer's withdrawal does not remove local files.
@@ -296,7 +298,7 @@ test("a withdrawal appears in the list in order, unless the file was added again
   for (const { bytes } of files) await storeFile(archive, "default", bytes);
   const { withdrawals, holdings } = archive.services;
   const [first = "", second = "", third = ""] = files.map(({ sha256 }) => sha256);
-  for (const hash of [third, first]) await withdrawals.withdraw("default", hash, signal);
+  for (const hash of [third, first]) await withdrawals.withdraw("default", hash, signal, { cause: "takedown" });
   const told = async (after: number, limit: number) => {
     const page = await holdings.changes("default", { after, limit }, signal);
     if (page.blobs === undefined) return undefined;

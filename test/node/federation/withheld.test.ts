@@ -49,7 +49,7 @@ test("a withdrawn file's capture is withheld, even from another file of a peer, 
       signedOf: async () => new Set(),
     });
     expect([...(await whenPrivate([...captures, PAGE], signal))]).toEqual([captures[2], PAGE]);
-    await withdrawals.withdraw("default", sha256Of(file), signal);
+    await withdrawals.withdraw("default", sha256Of(file), signal, { cause: "takedown" });
     expect(await withheld()).toEqual([captures[0], captures[2]]);
     left.add(sha256Of(file));
     expect(await withheld()).toEqual([]);

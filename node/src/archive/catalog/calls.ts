@@ -1,6 +1,7 @@
 /** The interfaces of the catalog's threads. They use only plain data, which can be sent between threads. */
 
 import { dataFiles } from "../../platform/config/data-files.ts";
+import type { HistoryReads } from "../history/history-table.ts";
 import type { CaptureRow, Compression, DamagedRange } from "../warc/record.ts";
 import type { CatalogBlob, DigestCounts } from "./blob-row.ts";
 import type { AllTimesInput, CaptureTimesInput } from "./capture-times.ts";
@@ -9,7 +10,7 @@ import type { FilesOnVolume, FilesOnVolumeInput } from "./files-on-volume.ts";
 import type { FilesWithCapturesInput } from "./files-with-captures.ts";
 import type { CatalogInventory, InventoryInput } from "./inventory.ts";
 import type { Edit, JournalEntry, JournalLine, Withdrawal } from "./journal.ts";
-import type { FileLines, JournalPage, JournalPosition } from "./journal-page.ts";
+import type { JournalPage, JournalPosition } from "./journal-page.ts";
 import type { OriginalFilesInput } from "./original-files.ts";
 import type { SameCaptureReads } from "./same-captures.ts";
 import type { CaptureRange, StoredCapture } from "./stored-capture.ts";
@@ -218,10 +219,6 @@ export interface CatalogTotals extends FileCount {
   readonly lastTime: string | undefined;
 }
 
-export interface JournalEntries extends FileLines {
-  readonly entries: readonly (JournalEntry & { readonly isWithdrawn: boolean })[];
-}
-
 export type JournalReads = {
   /** The end of the durably committed lines. */
   readonly journalPlace: () => JournalPosition;
@@ -230,127 +227,126 @@ export type JournalReads = {
     readonly after: JournalPosition;
     readonly maxBytes: number;
   }) => JournalPage | undefined;
-  /** The files and withdrawals in the part of the journal that begins at this offset, and where the next part begins. */
-  readonly journalEntries: (from: number) => JournalEntries;
 };
 
-export type CatalogReads = JournalReads & {
-  readonly edit: (input: Pick<Edit, "kind" | "key">) => Edit | undefined;
-  readonly edits: (input: EditsInput) => readonly Edit[];
-  readonly scan: (input: ScanInput) => ScanBatch;
-  readonly filesOnVolume: (input: FilesOnVolumeInput) => FilesOnVolume;
-  readonly allTimes: (input: AllTimesInput) => Float64Array;
-  readonly captureTimes: (input: CaptureTimesInput) => readonly (readonly number[])[];
-  readonly blob: (input: { readonly collection: string; readonly hash: string }) => CatalogBlob | undefined;
-  /** Newest first, before a sequence. */
-  readonly blobs: (input: {
-    readonly collection: string;
-    readonly before: number | undefined;
-    readonly limit: number;
-  }) => readonly CatalogBlob[];
-  /** The newest 100 files of that name. */
-  readonly blobsNamed: (input: { readonly collection: string; readonly filename: string }) => readonly CatalogBlob[];
-  /** The sequence that a file of the collection has, or had before it was withdrawn; `undefined` when that is not known. */
-  readonly sequenceOf: (input: { readonly collection: string; readonly hash: string }) => number | undefined;
-  /** Oldest first, after a sequence, of all collections. */
-  readonly blobsAfter: (input: { readonly sequence: number; readonly limit: number }) => readonly CatalogBlob[];
-  /** The same with only the hashes and sizes, which is several times faster. */
-  readonly sizesAfter: (input: {
-    readonly sequence: number;
-    readonly limit: number;
-  }) => readonly Pick<CatalogBlob, "sequence" | "hash" | "size">[];
-  /** The same for the files that were not read to their end, unless they are beyond the limits. */
-  readonly unfinishedAfter: (input: { readonly sequence: number; readonly limit: number }) => readonly CatalogBlob[];
-  /** Captures of one file in stored order, from a capture on. */
-  readonly blobCaptures: (input: {
-    readonly sequence: number;
-    readonly skip: number;
-    readonly limit: number;
-  }) => readonly StoredCapture[];
-  /** The last withdrawal of a file that the collection does not hold. */
-  readonly withdrawn: (input: { readonly collection: string; readonly hash: string }) => WithdrawnFile | undefined;
-  /** Those of these hashes that were withdrawn from the collection and not ingested again. */
-  readonly withdrawnOf: (input: {
-    readonly collection: string;
-    readonly hashes: readonly string[];
-  }) => readonly string[];
-  /**
-   * The captures that were withdrawn from any collection, with their files. Files that were ingested again do not
-   * count.
-   */
-  readonly heldAmong: (captures: readonly CaptureOfPeer[]) => readonly LocalCapture[];
-  readonly withdrawnAmong: (captures: readonly CaptureOfPeer[]) => readonly LocalCapture[];
-  /** When a file with a capture of this key was last withdrawn from one of these collections, RFC 3339. */
-  readonly keyWithdrawnAt: (query: {
-    readonly collections: readonly string[];
-    readonly urlkey: string;
-  }) => string | undefined;
-  /** Whether a file that was withdrawn from the collection had a capture in this range. Times have 14 digits. */
-  readonly hadCapture: (
-    range: Readonly<Record<"collection" | "keyFrom" | "keyTo" | "timeFrom" | "timeTo", string>>,
-  ) => boolean;
-  /** The last file that was withdrawn from the collection, even if it is held again. */
-  readonly lastWithdrawn: (collection: string) => WithdrawnFile | undefined;
-  /** Whether it was withdrawn from any collection, and is not held there again. */
-  readonly wasWithdrawn: (hash: string) => boolean;
-  /** Withdrawals after a sequence, ascending, of all collections; `blob`: the sequence that the file had. */
-  readonly withdrawnAfter: (input: {
-    readonly sequence: number;
-    readonly limit: number;
-  }) => readonly { readonly sequence: number; readonly blob: number; readonly hash: string }[];
-  readonly holds: (hash: string) => boolean;
-  /** One entry for each collection that holds the file. */
-  readonly holders: (hash: string) => readonly CatalogBlob[];
-  readonly filesOf: (hashes: readonly string[]) => readonly HeldFile[];
-  readonly filesOfTime: (input: FilesInput) => FilesByTime;
-  /** Those of these files that have captures in any of these ranges. */
-  readonly filesWithCaptures: (input: FilesWithCapturesInput) => readonly string[];
-  readonly formerCaptures: SameCaptureReads["formerCaptures"];
-  readonly sameCaptures: SameCaptureReads["sameCaptures"];
-  /** The revisits of a collection in the order of their ids. A page may be empty although more follow. */
-  readonly revisits: (input: { readonly collection: string; readonly after: number; readonly limit: number }) => {
-    readonly captures: readonly StoredCapture[];
-    readonly next: number | undefined;
+export type CatalogReads = JournalReads &
+  HistoryReads & {
+    readonly edit: (input: Pick<Edit, "kind" | "key">) => Edit | undefined;
+    readonly edits: (input: EditsInput) => readonly Edit[];
+    readonly scan: (input: ScanInput) => ScanBatch;
+    readonly filesOnVolume: (input: FilesOnVolumeInput) => FilesOnVolume;
+    readonly allTimes: (input: AllTimesInput) => Float64Array;
+    readonly captureTimes: (input: CaptureTimesInput) => readonly (readonly number[])[];
+    readonly blob: (input: { readonly collection: string; readonly hash: string }) => CatalogBlob | undefined;
+    /** Newest first, before a sequence. */
+    readonly blobs: (input: {
+      readonly collection: string;
+      readonly before: number | undefined;
+      readonly limit: number;
+    }) => readonly CatalogBlob[];
+    /** The newest 100 files of that name. */
+    readonly blobsNamed: (input: { readonly collection: string; readonly filename: string }) => readonly CatalogBlob[];
+    /** The sequence that a file of the collection has, or had before it was withdrawn; `undefined` when that is not known. */
+    readonly sequenceOf: (input: { readonly collection: string; readonly hash: string }) => number | undefined;
+    /** Oldest first, after a sequence, of all collections. */
+    readonly blobsAfter: (input: { readonly sequence: number; readonly limit: number }) => readonly CatalogBlob[];
+    /** The same with only the hashes and sizes, which is several times faster. */
+    readonly sizesAfter: (input: {
+      readonly sequence: number;
+      readonly limit: number;
+    }) => readonly Pick<CatalogBlob, "sequence" | "hash" | "size">[];
+    /** The same for the files that were not read to their end, unless they are beyond the limits. */
+    readonly unfinishedAfter: (input: { readonly sequence: number; readonly limit: number }) => readonly CatalogBlob[];
+    /** Captures of one file in stored order, from a capture on. */
+    readonly blobCaptures: (input: {
+      readonly sequence: number;
+      readonly skip: number;
+      readonly limit: number;
+    }) => readonly StoredCapture[];
+    /** The last withdrawal of a file that the collection does not hold. */
+    readonly withdrawn: (input: { readonly collection: string; readonly hash: string }) => WithdrawnFile | undefined;
+    /** Those of these hashes that were withdrawn from the collection and not ingested again. */
+    readonly withdrawnOf: (input: {
+      readonly collection: string;
+      readonly hashes: readonly string[];
+    }) => readonly string[];
+    /**
+     * The captures that were withdrawn from any collection, with their files. Files that were ingested again do not
+     * count.
+     */
+    readonly heldAmong: (captures: readonly CaptureOfPeer[]) => readonly LocalCapture[];
+    readonly withdrawnAmong: (captures: readonly CaptureOfPeer[]) => readonly LocalCapture[];
+    /** When a file with a capture of this key was last withdrawn from one of these collections, RFC 3339. */
+    readonly keyWithdrawnAt: (query: {
+      readonly collections: readonly string[];
+      readonly urlkey: string;
+    }) => string | undefined;
+    /** Whether a file that was withdrawn from the collection had a capture in this range. Times have 14 digits. */
+    readonly hadCapture: (
+      range: Readonly<Record<"collection" | "keyFrom" | "keyTo" | "timeFrom" | "timeTo", string>>,
+    ) => boolean;
+    /** The last file that was withdrawn from the collection, even if it is held again. */
+    readonly lastWithdrawn: (collection: string) => WithdrawnFile | undefined;
+    /** Whether it was withdrawn from any collection, and is not held there again. */
+    readonly wasWithdrawn: (hash: string) => boolean;
+    /** Withdrawals after a sequence, ascending, of all collections; `blob`: the sequence that the file had. */
+    readonly withdrawnAfter: (input: {
+      readonly sequence: number;
+      readonly limit: number;
+    }) => readonly { readonly sequence: number; readonly blob: number; readonly hash: string }[];
+    readonly holds: (hash: string) => boolean;
+    /** One entry for each collection that holds the file. */
+    readonly holders: (hash: string) => readonly CatalogBlob[];
+    readonly filesOf: (hashes: readonly string[]) => readonly HeldFile[];
+    readonly filesOfTime: (input: FilesInput) => FilesByTime;
+    /** Those of these files that have captures in any of these ranges. */
+    readonly filesWithCaptures: (input: FilesWithCapturesInput) => readonly string[];
+    readonly formerCaptures: SameCaptureReads["formerCaptures"];
+    readonly sameCaptures: SameCaptureReads["sameCaptures"];
+    /** The revisits of a collection in the order of their ids. A page may be empty although more follow. */
+    readonly revisits: (input: { readonly collection: string; readonly after: number; readonly limit: number }) => {
+      readonly captures: readonly StoredCapture[];
+      readonly next: number | undefined;
+    };
+    readonly originalFiles: (input: OriginalFilesInput) => readonly (string | undefined)[];
+    /** The first file of a collection whose hash is at least `from`. */
+    readonly sample: (input: { readonly collection: string; readonly from: string }) => CatalogBlob | undefined;
+    /** Those of these hashes that the collection holds. */
+    readonly heldOf: (input: { readonly collection: string; readonly hashes: readonly string[] }) => readonly string[];
+    /** Files added to or withdrawn from one collection after a sequence number, oldest first. */
+    readonly changes: (input: {
+      readonly collection: string;
+      readonly after: number;
+      readonly limit: number;
+    }) => CatalogChanges;
+    /** A compact list of the files added to and withdrawn from a collection after a sequence number. */
+    readonly inventory: (input: InventoryInput) => CatalogInventory;
+    /** Those of these collections that hold a file after a sequence. */
+    readonly withFilesAfter: (input: {
+      readonly collections: readonly string[];
+      readonly sequence: number;
+      /** Later files do not count. */
+      readonly last?: number;
+    }) => readonly string[];
+    /** The collections that hold the files with these sequences. */
+    readonly withFiles: (input: { readonly sequences: readonly number[] }) => readonly string[];
+    /** The highest sequence of a file that is held; 0 when there is none. */
+    readonly lastSequence: () => number;
+    readonly count: () => { readonly blobs: number; readonly captures: number };
+    /** One entry per non-empty collection. Reads only an index, so it is fast enough for every start. */
+    readonly fileCounts: () => readonly FileCount[];
+    /** The names of the same collections. Its time does not grow with the number of files. */
+    readonly namesWithFiles: () => readonly string[];
+    /** One entry per non-empty collection. Reads the rows of all files. */
+    readonly totals: () => readonly CatalogTotals[];
+    /** The size of the files of these collections. With an earlier result, it usually reads only the newer files. */
+    readonly bytes: (input: {
+      readonly collections: readonly string[];
+      readonly before: CountedBytes | undefined;
+    }) => CountedBytes;
+    /** Whether the collection has a file of this size. */
+    readonly hasSize: (input: { readonly collection: string; readonly sizeBytes: number }) => boolean;
   };
-  readonly originalFiles: (input: OriginalFilesInput) => readonly (string | undefined)[];
-  /** The first file of a collection whose hash is at least `from`. */
-  readonly sample: (input: { readonly collection: string; readonly from: string }) => CatalogBlob | undefined;
-  /** Those of these hashes that the collection holds. */
-  readonly heldOf: (input: { readonly collection: string; readonly hashes: readonly string[] }) => readonly string[];
-  /** Files added to or withdrawn from one collection after a sequence number, oldest first. */
-  readonly changes: (input: {
-    readonly collection: string;
-    readonly after: number;
-    readonly limit: number;
-  }) => CatalogChanges;
-  /** A compact list of the files added to and withdrawn from a collection after a sequence number. */
-  readonly inventory: (input: InventoryInput) => CatalogInventory;
-  /** Those of these collections that hold a file after a sequence. */
-  readonly withFilesAfter: (input: {
-    readonly collections: readonly string[];
-    readonly sequence: number;
-    /** Later files do not count. */
-    readonly last?: number;
-  }) => readonly string[];
-  /** The collections that hold the files with these sequences. */
-  readonly withFiles: (input: { readonly sequences: readonly number[] }) => readonly string[];
-  /** The highest sequence of a file that is held; 0 when there is none. */
-  readonly lastSequence: () => number;
-  readonly count: () => { readonly blobs: number; readonly captures: number };
-  /** One entry per non-empty collection. Reads only an index, so it is fast enough for every start. */
-  readonly fileCounts: () => readonly FileCount[];
-  /** The names of the same collections. Its time does not grow with the number of files. */
-  readonly namesWithFiles: () => readonly string[];
-  /** One entry per non-empty collection. Reads the rows of all files. */
-  readonly totals: () => readonly CatalogTotals[];
-  /** The size of the files of these collections. With an earlier result, it usually reads only the newer files. */
-  readonly bytes: (input: {
-    readonly collections: readonly string[];
-    readonly before: CountedBytes | undefined;
-  }) => CountedBytes;
-  /** Whether the collection has a file of this size. */
-  readonly hasSize: (input: { readonly collection: string; readonly sizeBytes: number }) => boolean;
-};
 
 export interface CountedBytes {
   readonly bytes: number;

@@ -4,8 +4,6 @@
  */
 import { hash } from "node:crypto";
 import { closeSync, openSync, readSync } from "node:fs";
-import type { JournalEntry, Withdrawal } from "./journal.ts";
-import { lineSelector, ONLY_FILES } from "./selected-lines.ts";
 
 /** A position in a journal. */
 export interface JournalPosition {
@@ -23,8 +21,6 @@ export interface JournalPage {
 
 /** Covers several lines. */
 const MARKED_BYTES = 4_096;
-/** Few enough lines that other lookups do not wait long. */
-const ENTRIES_BYTES = 256 * 1_024;
 
 export const JOURNAL_START: JournalPosition = { bytes: 0, mark: hash("sha256", "") };
 
@@ -72,28 +68,6 @@ export function journalPage(
       if (whole > 0 || after.bytes + read.length >= end) return { lines: read.subarray(0, whole), end };
     }
   });
-}
-
-export interface FileLines {
-  readonly entries: readonly JournalEntry[];
-  readonly withdrawals: readonly Withdrawal[];
-  /** Offset after these lines. */
-  readonly next: number;
-  readonly isLast: boolean;
-}
-
-/** The files and withdrawals in some lines from an offset on. */
-export function journalEntries(path: string, from: number, end: number): FileLines {
-  const { lines = new Uint8Array() } =
-    journalPage(path, journalPosition(path, from), { end, maxBytes: ENTRIES_BYTES }) ?? {};
-  const parsed = lineSelector(ONLY_FILES)(Buffer.from(lines.buffer, lines.byteOffset, lines.length), from);
-  const next = from + lines.length;
-  return {
-    entries: parsed.flatMap(({ entry }) => entry ?? []),
-    withdrawals: parsed.flatMap(({ withdrawal }) => withdrawal ?? []),
-    next,
-    isLast: next === from || next >= end,
-  };
 }
 
 function markAt(file: number, end: number): string {

@@ -99,19 +99,24 @@ export class Journal {
 
   /** Lines from a position on. */
   *linesFrom(position: number): Generator<JournalLine, void> {
-    const buffer = Buffer.alloc(READ_BYTES);
-    let pending = Buffer.alloc(0);
-    let at = position;
-    for (let next = position; ; ) {
-      const read = readSync(this.#file, buffer, 0, buffer.length, next);
-      if (read === 0) return;
-      next += read;
-      pending = Buffer.concat([pending, buffer.subarray(0, read)]);
-      for (let end = pending.indexOf(10); end !== -1; end = pending.indexOf(10)) {
-        at += end + 1;
-        yield { ...parseLine(pending.toString("utf8", 0, end)), end: at };
-        pending = pending.subarray(end + 1);
+    for (const { lines, offset } of this.chunks(position, this.bytes)) {
+      for (let from = 0, to = 0; from < lines.length; from = to) {
+        to = lines.indexOf(10, from) + 1;
+        yield { ...parseLine(lines.toString("utf8", from, to)), end: offset + to };
       }
+    }
+  }
+
+  /** The whole lines between two offsets, some at a time. */
+  *chunks(start: number, end: number): Generator<{ readonly lines: Buffer; readonly offset: number }, void> {
+    for (let offset = start, wanted = READ_BYTES; offset < end; ) {
+      const buffer = Buffer.allocUnsafe(Math.min(wanted, end - offset));
+      const read = readSync(this.#file, buffer, 0, buffer.length, offset);
+      const whole = buffer.subarray(0, read).lastIndexOf(10) + 1;
+      if (whole === 0 && read < wanted) return;
+      if (whole === 0) wanted *= 2;
+      else yield { lines: buffer.subarray(0, whole), offset };
+      offset += whole;
     }
   }
 

@@ -3,6 +3,7 @@
 import type { DatabaseSync, SQLInputValue, SQLOutputValue } from "node:sqlite";
 import { fileName, type StoredForm } from "../../contract/file-name.ts";
 import { timestampText } from "../../contract/timestamp.ts";
+import { historyQueries } from "../history/history-table.ts";
 import { prepared } from "../storage/database.ts";
 import { TRASH_PREFIX } from "../trash/trashed-files.ts";
 import { BLOB_COLUMNS, IS_UNFINISHED, LISTED_COLUMNS, textOf, toBlob } from "./blob-row.ts";
@@ -351,6 +352,7 @@ export function catalogQueries(
   const { withdrawnSince, ...withdrawn } = withdrawals(database);
   return {
     ...withdrawn,
+    ...historyQueries(database),
     scan: (input) => scan(database, input, passedPerCall),
     revisits: revisits(database, passedPerCall),
     allTimes: (input) => allTimes(database, input),

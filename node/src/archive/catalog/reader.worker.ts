@@ -9,7 +9,7 @@ import { openForReading } from "../storage/database.ts";
 import { storageErrorOf } from "../storage/errors.ts";
 import type { CatalogFiles, CatalogReads } from "./calls.ts";
 import { journalBytes } from "./journal-bytes.ts";
-import { journalEntries, journalPage, journalPosition } from "./journal-page.ts";
+import { journalPage, journalPosition } from "./journal-page.ts";
 import { catalogQueries } from "./queries.ts";
 
 export const main = await threadMain((files: CatalogFiles) => {
@@ -23,13 +23,6 @@ export const main = await threadMain((files: CatalogFiles) => {
       ...catalogQueries(opened),
       journalPlace: () => journalPosition(files.journal, journalBytes(opened)),
       journalPage: ({ after, maxBytes }) => journalPage(files.journal, after, { end: journalBytes(opened), maxBytes }),
-      journalEntries: (from) => {
-        const { entries, ...rest } = journalEntries(files.journal, from, journalBytes(opened));
-        return {
-          entries: entries.map((entry) => ({ ...entry, isWithdrawn: open().withdrawn(entry) !== undefined })),
-          ...rest,
-        };
-      },
     };
     return queries;
   }

@@ -7,6 +7,7 @@
 import type { DatabaseSync } from "node:sqlite";
 import { threadMain } from "../../platform/threads/this-thread.ts";
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
+import { followJournal } from "../history/history-table.ts";
 import { checkDatabase, inTransaction, openForWriting, prepared } from "../storage/database.ts";
 import { StorageError, storageErrorOf } from "../storage/errors.ts";
 import { limitPageCache } from "../storage/page-caches.ts";
@@ -145,6 +146,7 @@ export const main = await threadMain((files: CatalogFiles) => {
     inTransaction(database, () => {
       indexNotes(database);
       applySkippedEdits(database, journal);
+      followJournal(database, journal, journalBytes(database));
     });
     opening.move();
     opened = { database, journal };
@@ -168,7 +170,9 @@ export const main = await threadMain((files: CatalogFiles) => {
       const end = journalEnd ?? journal.bytes;
       return inTransaction(database, () => {
         advance(database, end);
-        return work(database);
+        const result = work(database);
+        followJournal(database, journal, end);
+        return result;
       });
     } catch (error) {
       if (journalEnd === undefined) journal.truncate(start);
@@ -179,7 +183,10 @@ export const main = await threadMain((files: CatalogFiles) => {
   function withdraw({ withdrawal, journalEnd, isUnknown = false }: Withdraw): number | undefined {
     const held = known(open().database, withdrawal);
     if (held === undefined && journalEnd === undefined && !isUnknown) return undefined;
-    return write([withdrawal], journalEnd, (database) => removeFile(database, withdrawal, held));
+    return write([withdrawal], journalEnd, (database) => {
+      followJournal(database, open().journal, journalBytes(database));
+      return removeFile(database, withdrawal, held);
+    });
   }
 
   function commitAll(inputs: readonly Commit[]): readonly Committed[] {
@@ -258,7 +265,7 @@ export const main = await threadMain((files: CatalogFiles) => {
       return lines;
     },
     skip: (journalEnd) => {
-      advance(open().database, journalEnd);
+      write([], journalEnd, () => undefined);
     },
     follow: ({ start, lines }) => {
       const { journal } = open();

@@ -11,13 +11,14 @@ import type { Component } from "../../platform/lifecycle/component.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { background } from "../../platform/scheduling/background.ts";
 import type { ArchiveServices, WithdrawalService } from "../archive.ts";
-import { trashOf } from "../trash/trashed-files.ts";
-import { FREED_COPY } from "../withdrawals/freed-copy-edit.ts";
 import { DESCRIPTION } from "./collection-list.ts";
 import { PUBLIC_NAME } from "./public-names.ts";
 
 export interface UpkeepParts {
-  readonly services: Pick<ArchiveServices, "settings" | "collectionList" | "blobs" | "holdings" | "edits" | "tags">;
+  readonly services: Pick<
+    ArchiveServices,
+    "settings" | "collectionList" | "blobs" | "holdings" | "history" | "edits" | "tags"
+  >;
   readonly withdraw: WithdrawalService["withdraw"];
   /** Gets the reason of a failed pass, and `undefined` after one that succeeded. */
   readonly report: (problem: string | undefined) => void;
@@ -90,45 +91,36 @@ export class CollectionUpkeep implements Component {
   }
 
   async #empty(name: string, signal: AbortSignal): Promise<void> {
-    for (const from of [name, trashOf(name)]) {
-      let hasFiles = true;
-      while (hasFiles) hasFiles = await this.#erasePage(name, from, signal);
-    }
+    let hasFiles = true;
+    while (hasFiles) hasFiles = await this.#erasePage(name, signal);
     using _held = await this.#parts.services.collectionList.erasing.acquire(name, signal);
     if (this.#parts.services.collectionList.isErased(name)) await this.#clear(name, signal);
   }
 
   /** @returns false if no file was left, or the deletion has been undone */
-  async #erasePage(name: string, from: string, signal: AbortSignal): Promise<boolean> {
-    const { collectionList } = this.#parts.services;
+  async #erasePage(name: string, signal: AbortSignal): Promise<boolean> {
+    const { collectionList, history } = this.#parts.services;
     using _held = await collectionList.erasing.acquire(name, signal);
-    const files = collectionList.isErased(name) ? await this.#filesOf(from, signal) : [];
-    for (const hash of files) await this.#withdraw(from, hash, signal);
-    return files.length > 0;
+    if (!collectionList.isErased(name)) return false;
+    const files = await this.#filesOf(name, signal);
+    for (const hash of files) await this.#withdraw(name, hash, signal);
+    if (files.length > 0) return true;
+    const { value: trashed = [] } = await history.keptFiles(name, "trash", signal).next();
+    for (const file of trashed.slice(0, PAGE)) await history.discard(file, "trash");
+    return trashed.length > 0;
   }
 
   async #clear(name: string, signal: AbortSignal): Promise<void> {
     if (this.#cleared.has(name)) return;
-    await this.#withdrawFreed(name, signal);
-    const { tags, collectionList, settings } = this.#parts.services;
+    const { tags, collectionList, settings, history } = this.#parts.services;
+    // Otherwise the archive would show these files from the peers that keep them, without the collection's rules.
+    for await (const hash of history.freedFiles(name, signal)) await this.#withdraw(name, hash, signal);
     for (const { key, value, owner } of settings.entries("sites")) {
       if (value.collection === name && owner === "user") await settings.remove("sites", key, "");
     }
     await tags.removeAll(name);
     await collectionList.removeDescription(name);
     this.#cleared.add(name);
-  }
-
-  /** Otherwise the archive would show these files from the peers that keep them, without the collection's rules. */
-  async #withdrawFreed(name: string, signal: AbortSignal): Promise<void> {
-    const query = { kind: FREED_COPY, prefix: `${name}/`, limit: PAGE };
-    for (let after: string | undefined; ; ) {
-      const page = await this.#parts.services.edits.list({ ...query, after }, signal);
-      const freed = page.filter(({ value }) => value === true);
-      for (const { key } of freed) await this.#withdraw(name, key.slice(query.prefix.length), signal);
-      if (page.length < PAGE) return;
-      after = page.at(-1)?.key;
-    }
   }
 
   async #filesOf(name: string, signal: AbortSignal): Promise<readonly string[]> {
@@ -139,6 +131,6 @@ export class CollectionUpkeep implements Component {
   async #withdraw(name: string, hash: string, signal: AbortSignal): Promise<void> {
     signal.throwIfAborted();
     // Does not wait for the indexer: no search includes a deleted collection.
-    await this.#parts.withdraw(name, hash, AbortSignal.abort());
+    await this.#parts.withdraw(name, hash, AbortSignal.abort(), { cause: "deleted" });
   }
 }

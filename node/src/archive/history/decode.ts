@@ -30,6 +30,7 @@ export interface FileMemory extends FileFacts {
   readonly note?: boolean | undefined;
   /** The bytes were just put there, so the next withdrawal completes a move. */
   readonly movingTo?: Shelf | undefined;
+  readonly isCauseStated?: boolean | undefined;
   readonly hasReviewMark?: boolean | undefined;
 }
 
@@ -108,7 +109,11 @@ function decodeWithdrawal(memory: DecoderMemory, line: Withdrawal): FileEvent {
   if (shelf !== undefined) return remember(memory, before, { type: "discarded", ...file, shelf });
   const decision = decisionOf(line, before, memory.collections.get(collection) ?? {});
   const date = line.isDateUnknown === true && { isDateUnknown: true };
-  return remember(memory, before, { type: "withdrawn", ...file, ...decision, ...date });
+  return remember(
+    memory,
+    { ...before, isCauseStated: line.cause !== undefined },
+    { type: "withdrawn", ...file, ...decision, ...date },
+  );
 }
 
 type Decision = Pick<Withdrawn, "cause" | "by" | "successor">;

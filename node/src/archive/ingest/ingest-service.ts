@@ -9,13 +9,13 @@ import type { FileOrigin } from "../../contract/file-origin.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { CatalogBlob } from "../catalog/blob-row.ts";
-import type { Commit, ParseResult, SameName, WithdrawnFile } from "../catalog/calls.ts";
+import type { Commit, ParseResult, SameName } from "../catalog/calls.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
 import { readSpool } from "../catalog/capture-spool.ts";
 import type { FileIntegrity } from "../integrity/file-integrity.ts";
 import type { Place } from "../locations/in-place/place.ts";
 import type { OffloadMark } from "../locations/offload-mark.ts";
-import type { FileCopy, WithdrawOptions } from "../services/withdrawal-service.ts";
+import type { FileCopy } from "../services/withdrawal-service.ts";
 import type { BlobStore, ReceivedBlob } from "../storage/blob-store.ts";
 import { isTrash } from "../trash/trashed-files.ts";
 import type { CaptureRow, DamagedRange } from "../warc/record.ts";
@@ -29,7 +29,7 @@ import type { NewFile } from "./new-file.ts";
 import { addInPlaceOf, type Content, longestStart, type OutgrownDeps, possibleStarts } from "./outgrown.ts";
 import type { JournaledFile } from "./recovery.ts";
 import type { Room } from "./room.ts";
-import { type WithdrawalDeps, withdrawFile } from "./withdrawal.ts";
+import { type WithdrawalDeps, type WithdrawFile, withdrawFile } from "./withdrawal.ts";
 import { WithdrawnFiles } from "./withdrawn-files.ts";
 
 export interface IngestRequest extends Pick<NewFile, "isExempt"> {
@@ -160,13 +160,9 @@ export interface IngestService {
    * Removes a file from a collection, and from the volume if no other collection holds it. Durable when it returns; a
    * retry completes an interrupted call.
    *
-   * @returns the withdrawal; `undefined` when the collection never held the file
    * @throws {StorageError} of the volume or the index; the file may be gone
    */
-  withdraw(
-    file: { readonly collection: string; readonly hash: string },
-    options?: WithdrawOptions,
-  ): Promise<WithdrawnFile | undefined>;
+  readonly withdraw: WithdrawFile;
   /**
    * Replaces a damaged stored file with a complete, flushed one.
    *
@@ -203,8 +199,8 @@ export interface IngestService {
 export function createIngestService(deps: IngestDeps): IngestService {
   const locks = new Semaphore();
   const withdrawnFiles = new WithdrawnFiles(deps.index);
-  const withdraw: IngestService["withdraw"] = async (file, options) => {
-    const withdrawn = await withdrawFile({ ...deps, withdrawnFiles }, locks, file, options);
+  const withdraw: IngestService["withdraw"] = async (file, line) => {
+    const withdrawn = await withdrawFile(deps, locks, file, line);
     const isListed = deps.integrity.damaged.has(file.hash);
     if (isListed && !(await deps.index.read("holds", file.hash))) await deps.integrity.replaced(file.hash);
     return withdrawn;

@@ -5,14 +5,14 @@ import { WithdrawnFiles } from "./withdrawn-files.ts";
 
 test.each(["short", "long"])("a request for the %s file waits until the replacement is complete", async (named) => {
   const origin = { kind: "source", source: "old" } as const;
-  const answers: Record<string, unknown> = { blob: { origin, captures: 1 }, withdrawnAfter: [] };
+  const answers: Record<string, unknown> = { blob: { origin, captures: 1 }, formerFiles: [] };
   const index = { read: async (call: string) => answers[call] } as unknown as OutgrownDeps["index"];
   const lock = new Semaphore();
   const steps: string[] = [];
   const deps: OutgrownDeps = {
     index,
     withdrawnFiles: new WithdrawnFiles(index),
-    withdraw: async () => steps.push("replaced"),
+    withdraw: async () => steps.push("replaced") > 0,
     noteLonger: async () => {},
     lockVersion: ({ hash }) => lock.acquire(hash),
   };

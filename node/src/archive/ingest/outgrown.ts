@@ -2,13 +2,16 @@
  * Handles a file of a source that is a known file with records appended. It replaces that file, because the captures would
  * otherwise be there twice. If that file was taken down, it stays out, whatever its name is now.
  */
+
+import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import type { CatalogBlob } from "../catalog/blob-row.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
 import type { JournalEntry } from "../catalog/journal.ts";
-import type { WithdrawOptions } from "../services/withdrawal-service.ts";
+import { withdrawalLine } from "../history/encode.ts";
 import type { FileName } from "../withdrawals/known-versions.ts";
 import { checkWithdrawn } from "./checks.ts";
 import { IngestError } from "./errors.ts";
+import type { WithdrawFile } from "./withdrawal.ts";
 import type { WithdrawnFiles } from "./withdrawn-files.ts";
 
 export type Content = Pick<JournalEntry, "hash" | "size">;
@@ -16,7 +19,7 @@ export type Content = Pick<JournalEntry, "hash" | "size">;
 export interface OutgrownDeps {
   readonly index: Pick<CaptureIndex, "read">;
   readonly withdrawnFiles: WithdrawnFiles;
-  readonly withdraw: (file: FileName, options: WithdrawOptions) => Promise<unknown>;
+  readonly withdraw: WithdrawFile;
   /** Remembers a longer file beside which this one stays. */
   readonly noteLonger: (file: FileName, longer: string) => Promise<void>;
   /** Keeps a source from replacing the file, and users from withdrawing it. Take it before other locks. */
@@ -58,9 +61,15 @@ export async function addInPlaceOf<R extends Pick<CatalogBlob, "captures">>(
   const receipt = await add();
   // A source must neither remove what others have added, nor captures that the longer file does not give.
   const isOwn = held?.origin?.kind === "source" && held.origin.source === origin?.source;
-  if (isOwn && receipt.captures >= held.captures) await deps.withdraw(shorter, { replacedBy: hash });
+  if (isOwn && receipt.captures >= held.captures) await replace(deps, shorter, hash);
   else if (held !== undefined) await deps.noteLonger(shorter, hash);
   return receipt;
+}
+
+function replace({ withdraw }: OutgrownDeps, file: FileName, successor: string): Promise<boolean> {
+  const at = wholeSeconds(new Date());
+  const line = withdrawalLine({ type: "withdrawn", ...file, at, cause: "replaced", by: "archive", successor });
+  return withdraw({ ...file, isHeld: true }, line);
 }
 
 async function refuseUnlessHeld({ index }: OutgrownDeps, file: FileName, shorter: FileName): Promise<void> {
@@ -72,13 +81,7 @@ async function refuseUnlessHeld({ index }: OutgrownDeps, file: FileName, shorter
 }
 
 /** Whether the file is withdrawn, and so are the longer ones that have replaced it. */
-export async function isWithdrawnToTheEnd(
-  {
-    index,
-    withdrawnFiles,
-  }: Pick<OutgrownDeps, "index"> & { readonly withdrawnFiles: Pick<WithdrawnFiles, "replacementsIn"> },
-  start: FileName,
-): Promise<boolean> {
+async function isWithdrawnToTheEnd({ index, withdrawnFiles }: OutgrownDeps, start: FileName): Promise<boolean> {
   const { collection } = start;
   const replacements = await withdrawnFiles.replacementsIn(collection);
   const hashes = new Set([start.hash]);

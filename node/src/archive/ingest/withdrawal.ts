@@ -4,13 +4,10 @@
  * and the marker.
  */
 
-import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import type { Semaphore } from "../../platform/limits/semaphore.ts";
-import type { WithdrawnFile } from "../catalog/calls.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
-import type { WithdrawOptions } from "../services/withdrawal-service.ts";
+import type { Withdrawal } from "../catalog/journal.ts";
 import type { BlobStore } from "../storage/blob-store.ts";
-import type { WithdrawnFiles } from "./withdrawn-files.ts";
 
 export interface WithdrawalDeps {
   readonly blobs: Pick<BlobStore, "markUnsettled">;
@@ -23,45 +20,32 @@ export interface WithdrawalDeps {
 }
 
 /**
- * A retry completes an interrupted call.
- *
- * @returns the withdrawal; `undefined` when the collection never held the file
+ * @param line - without it, the call only erases bytes that an interrupted one has left
+ * @returns false, and does nothing, if `isHeld` is out of date
  */
+export type WithdrawFile = (
+  file: { readonly collection: string; readonly hash: string; readonly isHeld: boolean },
+  line: Withdrawal | undefined,
+) => Promise<boolean>;
+
 export async function withdrawFile(
-  deps: WithdrawalDeps & { readonly withdrawnFiles: WithdrawnFiles },
+  deps: WithdrawalDeps,
   locks: Semaphore,
-  file: { readonly collection: string; readonly hash: string },
-  { evenIfUnknown = false, unlessHeld = false, isRenewed = false, replacedBy }: WithdrawOptions = {},
-): Promise<WithdrawnFile | undefined> {
-  const { collection, hash } = file;
+  ...[{ collection, hash, isHeld }, line]: Parameters<WithdrawFile>
+): Promise<boolean> {
   using _held = await locks.acquire(hash);
-  const { index, withdrawnFiles } = deps;
-  const stored = await index.read("blob", file);
-  if (stored !== undefined && unlessHeld) return undefined;
-  const isKnown = stored ?? (await index.read("withdrawn", file));
-  if (isKnown === undefined && !evenIfUnknown) return undefined;
-  if (stored !== undefined) withdrawnFiles.note(stored);
-  const isRepeated = stored === undefined && isKnown !== undefined;
-  // The takedown of a file that was only replaced needs a line of its own.
-  const needsLine =
-    isRepeated &&
-    replacedBy === undefined &&
-    (isRenewed || (await withdrawnFiles.replacementsIn(collection)).has(hash));
+  const { index } = deps;
+  if (((await index.read("blob", { collection, hash })) !== undefined) !== isHeld) return false;
   const note = await deps.blobs.markUnsettled(hash);
   const leave = async (): Promise<void> =>
     (await index.read("holds", hash)) ? note.settle() : note.discard({ named: true });
   try {
-    const withdrawnAt = wholeSeconds(deps.now());
-    await index.withdraw({
-      withdrawal: { collection, hash, ...(replacedBy && { replacedBy }), withdrawnAt },
-      journalEnd: undefined,
-      isUnknown: isKnown === undefined || needsLine,
-    });
+    if (line !== undefined) await index.withdraw({ withdrawal: line, journalEnd: undefined, isUnknown: true });
   } catch (error) {
     await leave().catch((failure: unknown) => deps.onCleanupFailed(hash, failure));
     throw error;
   }
-  deps.withdrawn(file.collection);
+  deps.withdrawn(collection);
   await leave();
-  return await index.read("withdrawn", file);
+  return true;
 }

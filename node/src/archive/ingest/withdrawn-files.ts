@@ -1,20 +1,24 @@
 /**
- * The sizes and names of withdrawn files, and the longer files that replaced some. Only the journal keeps them, so its new
- * lines are read when they are needed. A replica and a restored archive have the same journal.
+ * The sizes and names of withdrawn files, and the longer files that replaced some. They are cached, because each new file
+ * of a source is compared with them.
  */
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
-import type { JournalEntry, Withdrawal } from "../catalog/journal.ts";
+import type { JournalEntry } from "../catalog/journal.ts";
+import type { FormerFile } from "../history/history-table.ts";
 import type { Replacements } from "../withdrawals/replacements.ts";
 
-type FormerFile = Pick<JournalEntry, "hash" | "size" | "filename">;
+type Content = Pick<JournalEntry, "hash" | "size" | "filename">;
 
 interface OfCollection {
   /** By hash. */
-  readonly files: Map<string, FormerFile>;
+  readonly files: Map<string, Content>;
+  readonly withdrawn: Set<string>;
   readonly replacements: Map<string, string>;
   readonly everReplaced: Map<string, string>;
 }
+
+const PAGE = 2_000;
 
 export class WithdrawnFiles {
   readonly #index: Pick<CaptureIndex, "read">;
@@ -26,15 +30,11 @@ export class WithdrawnFiles {
     this.#index = index;
   }
 
-  /** Call before a file is withdrawn. */
-  note({ collection, hash, size, filename }: FormerFile & Pick<JournalEntry, "collection">): void {
-    this.#of(collection).files.set(hash, { hash, size, filename });
-  }
-
   /** Includes those that the collection has again. */
-  async in(collection: string): Promise<readonly FormerFile[]> {
+  async in(collection: string): Promise<readonly Content[]> {
     await this.#read();
-    return [...this.#of(collection).files.values()];
+    const { files, withdrawn } = this.#of(collection);
+    return [...files.values()].filter(({ hash }) => withdrawn.has(hash));
   }
 
   /** In bytes, of a file that was withdrawn from any collection. */
@@ -58,6 +58,7 @@ export class WithdrawnFiles {
   #of(collection: string): OfCollection {
     const found = this.#collections.get(collection) ?? {
       files: new Map(),
+      withdrawn: new Set(),
       replacements: new Map(),
       everReplaced: new Map(),
     };
@@ -65,21 +66,22 @@ export class WithdrawnFiles {
     return found;
   }
 
-  #noteKind({ collection, hash, replacedBy }: Withdrawal): void {
-    const { replacements, everReplaced } = this.#of(collection);
-    if (replacedBy === undefined) replacements.delete(hash);
-    else for (const known of [replacements, everReplaced]) known.set(hash, replacedBy);
+  #note({ collection, hash, size, filename, isWithdrawal, successor }: FormerFile): void {
+    const { files, withdrawn, replacements, everReplaced } = this.#of(collection);
+    if (size !== undefined) files.set(hash, { hash, size, filename });
+    if (!isWithdrawal) return;
+    withdrawn.add(hash);
+    if (successor === undefined) replacements.delete(hash);
+    else for (const known of [replacements, everReplaced]) known.set(hash, successor);
   }
 
   async #read(): Promise<void> {
     using _turn = await this.#lock.acquire();
-    if ((await this.#index.read("withdrawnAfter", { sequence: 0, limit: 1 })).length === 0) return;
     for (;;) {
-      const { entries, withdrawals, next, isLast } = await this.#index.read("journalEntries", this.#readBytes);
-      for (const entry of entries) if (entry.isWithdrawn) this.note(entry);
-      for (const withdrawal of withdrawals) this.#noteKind(withdrawal);
-      this.#readBytes = next;
-      if (isLast) return;
+      const page = await this.#index.read("formerFiles", { after: this.#readBytes, limit: PAGE });
+      for (const file of page) this.#note(file);
+      this.#readBytes = page.at(-1)?.position ?? this.#readBytes;
+      if (page.length < PAGE) return;
     }
   }
 }

@@ -3,6 +3,7 @@
 import type { AddressInTime } from "../../contract/address-in-time.ts";
 import type { CollectionRules } from "../../contract/collection-rules.ts";
 import type { HiddenPreview } from "../../contract/page-withdrawal.ts";
+import type { Decision } from "../history/file-history.ts";
 import type { Loss } from "../withdrawals/hidden-preview.ts";
 import type { FileName } from "../withdrawals/known-versions.ts";
 import type { Candidate, OtherCollections } from "../withdrawals/other-collections.ts";
@@ -39,19 +40,7 @@ export interface PageWithdrawalService
   ): Promise<ReadonlySet<string>>;
 }
 
-export interface WithdrawOptions {
-  /** Also records the withdrawal of a file that the collection never held, so that it does not accept the file later. */
-  readonly evenIfUnknown?: boolean;
-  /** Does nothing, and returns `undefined`, if the collection holds the file. */
-  readonly unlessHeld?: boolean;
-  /** Does nothing, and returns `undefined`, if the collection holds the file and is not in the trash itself. */
-  readonly unlessRestored?: boolean;
-  /** Records a new withdrawal even if the file is withdrawn already. */
-  readonly isRenewed?: boolean;
-  /** See `Withdrawal`. Changes nothing if the file is withdrawn already. */
-  readonly replacedBy?: string | undefined;
-  /** Keeps the bytes in the trash, as of this time (RFC 3339). Without it and `unlessHeld`, they also leave the trash. */
-  readonly trashedAt?: string | undefined;
+export interface WithdrawOptions extends Decision {
   /**
    * Who has decided on the takedown: a user, or another history of this archive, such as a former primary. See
    * `file-versions.ts`. The call can then throw the `IngestError` `REPLACED`.
@@ -86,7 +75,7 @@ export interface WithdrawalService {
     collection: string,
     hash: string,
     signal: AbortSignal,
-    options?: WithdrawOptions,
+    options: WithdrawOptions,
   ): Promise<WithdrawnBlob | undefined>;
   /** @throws {IngestError} `REPLACED`, as a `requested` withdrawal would */
   readonly checkLongest: (collection: string, hash: string, isForGood: boolean) => Promise<void>;

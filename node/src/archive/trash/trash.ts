@@ -1,17 +1,13 @@
-/** Moves files and collections into the trash, lists them, and restores or erases them. Only the primary changes it. */
+/** Lists the files and collections in the trash, and restores or erases them. Only the primary changes it. */
 import { DAY_MS } from "../../contract/time-units.ts";
-import { wholeSeconds } from "../../contract/whole-seconds.ts";
-import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { CatalogBlob } from "../catalog/blob-row.ts";
-import type { WithdrawnFile } from "../catalog/calls.ts";
 import type { CollectionList } from "../collections/collection-list.ts";
 import type { ChangeDetails } from "../edits/audit-log.ts";
-import type { IngestService } from "../ingest/ingest-service.ts";
-import type { WithdrawOptions } from "../services/withdrawal-service.ts";
-import { revokeFreed } from "../withdrawals/freed-copies.ts";
+import type { FileHistory } from "../history/file-history.ts";
+import type { FileName } from "../history/file-state.ts";
+import { reviewEdit, TRASH_REVIEW } from "../history/review-mark.ts";
 import type { WithdrawnPages } from "../withdrawals/withdrawn-pages.ts";
 import { type DeletedCollection, type MissedParts, missedFiles, missedPages } from "./missed-withdrawals.ts";
-import { isTrash, reviewEdit, TRASH_REVIEW, trashOf, withoutTrash } from "./trashed-files.ts";
 
 export const TRASH_DAYS = 30;
 
@@ -28,14 +24,9 @@ export interface TrashItem {
   readonly isUnreviewed?: boolean | undefined;
 }
 
-interface FileName {
-  readonly collection: string;
-  readonly hash: string;
-}
-
 type TrashParts = MissedParts & {
-  readonly ingest: Pick<IngestService, "addStored" | "withdraw">;
-  readonly collectionList: Pick<CollectionList, "trashed" | "isTrashed" | "restore" | "eraseFromTrash">;
+  readonly history: FileHistory;
+  readonly collectionList: Pick<CollectionList, "trashed" | "restore" | "eraseFromTrash">;
   readonly withdrawnPages: Pick<WithdrawnPages, "withdraw">;
   /** Runs a change if the volume and the index can be written. */
   readonly write: <T>(change: () => Promise<T>) => Promise<T>;
@@ -48,17 +39,16 @@ interface Restoring {
 }
 
 const PAGE = 1_000;
+const IN_DOUBT = { cause: "quarantined", keepIn: "trash" } as const;
 const MISSED = "withdrawn from another collection while this one was deleted";
 
 /** In epoch milliseconds. `NaN`, which is never reached, if it is unreviewed or its time cannot be read. */
 export const expiryOf = ({ deletedAt, isUnreviewed }: TrashItem): number =>
   isUnreviewed ? Number.NaN : Date.parse(deletedAt) + TRASH_DAYS * DAY_MS;
 
-/** Each move adds before it removes, so an interruption loses nothing. All changes can throw a `StorageError`. */
+/** All changes can throw a `StorageError`. */
 export class Trash {
   readonly #parts: TrashParts;
-  /** By the hash of a file. */
-  readonly #locks = new Semaphore();
 
   constructor(parts: TrashParts) {
     this.#parts = parts;
@@ -76,7 +66,7 @@ export class Trash {
     for await (const { collection, hash, filename, size, receivedAt, isBack } of this.#files(signal)) {
       if (isBack) continue;
       const item = { collection, hash, filename, files: 1, bytes: size, deletedAt: receivedAt };
-      items.push(hasMarks && (await this.#isUnreviewed(item)) ? { ...item, isUnreviewed: true } : item);
+      items.push(hasMarks && (await this.#parts.history.isUnreviewed(item)) ? { ...item, isUnreviewed: true } : item);
     }
     return items;
   }
@@ -86,43 +76,19 @@ export class Trash {
     const files: CatalogBlob[] = [];
     for (const { key, collection = "" } of await this.#parts.edits.list({ kind: TRASH_REVIEW, limit: PAGE }, signal)) {
       const file = await this.file({ collection, hash: key.slice(collection.length + 1) });
-      if (file !== undefined) files.push({ ...file, collection });
+      if (file !== undefined) files.push(file);
     }
     return files;
   }
 
   /** The entry of a file in the trash of a collection. */
-  file({ collection, hash }: FileName): Promise<CatalogBlob | undefined> {
-    return this.#parts.index.read("blob", { collection: trashOf(collection), hash });
+  file(file: FileName): Promise<CatalogBlob | undefined> {
+    return this.#parts.history.keptFile(file, "trash");
   }
 
   /** Whether the trash of a collection has files. Their captures are not indexed. */
-  async hasFiles(collection: string, signal: AbortSignal): Promise<boolean> {
-    const query = { collection: trashOf(collection), before: undefined, limit: 1 };
-    return (await this.#parts.index.read("blobs", query, signal)).length > 0;
-  }
-
-  /** See `WithdrawalService`. Without `trashedAt`, the file is also erased from the trash. */
-  async withdraw(file: FileName, options: WithdrawOptions = {}): Promise<WithdrawnFile | undefined> {
-    const { ingest, collectionList } = this.#parts;
-    const { collection, hash } = file;
-    const { trashedAt, unlessHeld, unlessRestored, replacedBy } = options;
-    using _turn = await this.#locks.acquire(hash);
-    if (unlessRestored === true && (await this.#isHeld(file)) && !collectionList.isTrashed(collection))
-      return undefined;
-    if (trashedAt !== undefined && (await this.#isHeld(file))) {
-      // A mark can be left from a backup, or from an upload of a file that was in the trash.
-      if (options.withVersions === "requested") await this.#endReview(file);
-      // An earlier entry would expire too soon.
-      await this.#removeEntry(file);
-      await ingest.addStored({ hash, from: collection, to: trashOf(collection), receivedAt: trashedAt });
-    }
-    const isForGood = trashedAt === undefined && unlessHeld !== true && replacedBy === undefined;
-    const isErased = isForGood && (await this.file(file)) !== undefined;
-    // Another primary may have restored it. Only a withdrawal that it has not seen overrules that.
-    const withdrawn = await ingest.withdraw(file, { ...options, isRenewed: isErased });
-    if (isErased) await this.#remove(file);
-    return withdrawn;
+  hasFiles(collection: string, signal: AbortSignal): Promise<boolean> {
+    return this.#parts.history.keepsAny(collection, "trash", signal);
   }
 
   /** @returns false if it is not in the trash */
@@ -148,10 +114,8 @@ export class Trash {
     }
     for await (const files of this.#pagesOf(collection, signal)) {
       for (const { hash, filename } of await missedFiles(this.#parts, deleted, files, signal)) {
-        // A file that was once freed or recovered would otherwise be shown from peers, and copied back.
-        await revokeFreed(edits, { collection, hash });
         await edits.write(reviewEdit({ collection, hash }));
-        await write(() => this.withdraw({ collection, hash }, { trashedAt: wholeSeconds(new Date()) }));
+        await write(() => this.#parts.history.withdraw({ collection, hash }, IN_DOUBT));
         await record({ action: "trash", collection, subject: `${filename ?? hash}: ${MISSED}` });
       }
     }
@@ -168,74 +132,37 @@ export class Trash {
     const allowed = new Set(hashes);
     for (const { hash } of await missedFiles(this.#parts, deleted, files, signal)) {
       allowed.delete(hash);
-      await revokeFreed(this.#parts.edits, { collection, hash });
+      await this.#parts.history.withdraw({ collection, hash }, IN_DOUBT);
       await record({ action: "withdraw", collection, subject: `${hash}: ${MISSED}` });
     }
     return [...allowed];
   }
 
   /** @returns false if it is not in the trash */
-  async restoreFile({ collection, hash }: FileName): Promise<boolean> {
-    const { ingest, write } = this.#parts;
-    using _turn = await this.#locks.acquire(hash);
-    return await write(async () => {
-      // It arrives anew, after its withdrawal: backups and former primaries decide by these times.
-      const receivedAt = wholeSeconds(new Date());
-      const isRestored = await ingest.addStored({ hash, from: trashOf(collection), to: collection, receivedAt });
-      if (isRestored) await this.#remove({ collection, hash });
-      return isRestored;
-    });
+  restoreFile(file: FileName): Promise<boolean> {
+    return this.#parts.history.bringBack(file, "trash");
   }
 
   /** @returns false if it was restored or erased since it was listed */
   async expire({ collection, hash, deletedAt }: TrashItem): Promise<boolean> {
-    const { collectionList, write } = this.#parts;
+    const { collectionList, history } = this.#parts;
     if (hash === undefined) return collectionList.eraseFromTrash(collection, "", deletedAt);
-    using _turn = await this.#locks.acquire(hash);
-    if ((await this.file({ collection, hash }))?.receivedAt !== deletedAt) return false;
-    await write(() => this.#remove({ collection, hash }));
-    return true;
+    return history.discard({ collection, hash }, "trash", ({ receivedAt }) => receivedAt === deletedAt);
   }
 
   /** Drops the entries of files that their collection has again: after an upload, or an interrupted move. */
   async dropReturned(signal: AbortSignal): Promise<void> {
-    for await (const { collection, hash, isBack } of this.#files(signal)) {
-      using _turn = await this.#locks.acquire(hash);
-      const file = { collection, hash };
-      if (isBack && (await this.#isHeld(file))) await this.#parts.write(() => this.#remove(file));
-    }
-  }
-
-  async #isHeld(file: FileName): Promise<boolean> {
-    return (await this.#parts.index.read("blob", file)) !== undefined;
-  }
-
-  async #isUnreviewed(file: FileName): Promise<boolean> {
-    return (await this.#parts.edits.get(TRASH_REVIEW, reviewEdit(file).key)) !== undefined;
-  }
-
-  async #endReview(file: FileName): Promise<void> {
-    if (await this.#isUnreviewed(file)) await this.#parts.edits.write({ ...reviewEdit(file), value: null });
-  }
-
-  async #remove(file: FileName): Promise<void> {
-    await this.#removeEntry(file);
-    await this.#endReview(file);
-  }
-
-  async #removeEntry(file: FileName): Promise<void> {
-    if ((await this.file(file)) === undefined) return;
-    await this.#parts.ingest.withdraw({ ...file, collection: trashOf(file.collection) });
+    const { history } = this.#parts;
+    for await (const file of this.#files(signal))
+      if (file.isBack) await history.discard(file, "trash", async () => (await history.state(file)).isHeld);
   }
 
   async *#files(signal: AbortSignal): AsyncGenerator<CatalogBlob & { readonly isBack: boolean }, void> {
-    const { index } = this.#parts;
-    const counts = await index.read("fileCounts", undefined as never, signal);
-    for (const { collection: name } of counts.filter(({ collection }) => isTrash(collection))) {
-      const collection = withoutTrash(name);
-      for await (const page of this.#pagesOf(name, signal)) {
+    const { index, history } = this.#parts;
+    for (const collection of await history.collectionsWith("trash", signal)) {
+      for await (const page of history.keptFiles(collection, "trash", signal)) {
         const held = new Set(await index.read("heldOf", { collection, hashes: page.map(({ hash }) => hash) }, signal));
-        yield* page.map((file) => ({ ...file, collection, isBack: held.has(file.hash) }));
+        yield* page.map((file) => ({ ...file, isBack: held.has(file.hash) }));
       }
     }
   }

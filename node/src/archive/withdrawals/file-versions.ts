@@ -6,20 +6,17 @@
  * Files whose bytes disprove it are no versions. Where the bytes cannot be compared, the restriction applies.
  */
 
-import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
 import { isMirror, type MirrorStates } from "../collections/mirror-states.ts";
 import { changeEdit } from "../edits/audit-log.ts";
 import type { EditService } from "../edits/edits.ts";
+import { type Decision, type FileHistory, shelfOf } from "../history/file-history.ts";
+import { reviewEdit } from "../history/review-mark.ts";
 import { IngestError } from "../ingest/errors.ts";
 import type { IngestService } from "../ingest/ingest-service.ts";
-import { isWithdrawnToTheEnd } from "../ingest/outgrown.ts";
 import type { Version, WithdrawOptions } from "../services/withdrawal-service.ts";
-import type { Trash } from "../trash/trash.ts";
-import { reviewEdit, trashOf } from "../trash/trashed-files.ts";
 import type { BeginsWith } from "./file-prefixes.ts";
-import { isFreed, revokeFreed } from "./freed-copies.ts";
 import { type FileName, knownVersions } from "./known-versions.ts";
 import { longerVersions, type Replacements, shorterVersionsIn } from "./replacements.ts";
 
@@ -28,7 +25,7 @@ export interface VersionParts {
   readonly ingest: Pick<IngestService, "withdrawnFiles" | "lockVersion">;
   readonly edits: Pick<EditService, "get" | "list" | "write">;
   readonly mirrorStates: Pick<MirrorStates, "all">;
-  readonly trash: Pick<Trash, "withdraw">;
+  readonly history: FileHistory;
   readonly beginsWith: BeginsWith;
   readonly logger: Pick<Logger, "warn">;
 }
@@ -46,17 +43,15 @@ export interface FileVersions {
 
 /** The files of a mirror have no versions here, because its owner decides about each. */
 export function versionsIn(parts: VersionParts, collection: string): FileVersions {
-  const { index, edits, mirrorStates } = parts;
-  const holds = async (name: string, hash: string): Promise<boolean> =>
-    (await index.read("blob", { collection: name, hash })) !== undefined;
+  const { history, mirrorStates } = parts;
   return {
     collection,
     beginsWith: parts.beginsWith,
     replacements: async () =>
       isMirror(mirrorStates.all.get(collection)) ? new Map() : knownVersions(parts, collection),
     stateOf: async (hash) => {
-      if ((await holds(collection, hash)) || (await isFreed(edits, { collection, hash })) === true) return "shown";
-      return (await holds(trashOf(collection), hash)) ? "trashed" : undefined;
+      const { isShown, kept } = await history.state({ collection, hash });
+      return isShown ? "shown" : kept.trash && "trashed";
     },
   };
 }
@@ -79,14 +74,6 @@ export async function versionsOf(versions: FileVersions, file: string): Promise<
     if (begins !== false) found.push({ hash, isProven: begins === true });
   }
   return found;
-}
-
-/** See `WithdrawalService`. */
-export async function isTakenDown({ index, ingest, edits }: VersionParts, file: FileName): Promise<boolean> {
-  const { withdrawnFiles } = ingest;
-  if (!(await isWithdrawnToTheEnd({ index, withdrawnFiles }, file))) return false;
-  const hash = longerVersions(await withdrawnFiles.replacementsIn(file.collection), file.hash).at(-1) ?? file.hash;
-  return (await isFreed(edits, { ...file, hash })) !== true;
 }
 
 /** @throws {IngestError} `REPLACED` if the captures would stay in a longer version */
@@ -130,68 +117,76 @@ export async function withdrawVersions(
   parts: VersionParts,
   file: FileName,
   options: WithdrawOptions,
-): ReturnType<Trash["withdraw"]> {
+): ReturnType<FileHistory["withdraw"]> {
   const { collection, hash } = file;
   const versions = versionsIn(parts, collection);
   const isReturned = options.withVersions === "returned";
-  const trashedAt = isReturned ? wholeSeconds(new Date()) : options.trashedAt;
-  if (isReturned) await trashLonger(parts, versions, file);
+  const isForGood = !isReturned && shelfOf(options) === undefined;
+  const cause = options.cause === "trashed" ? "trashed" : "quarantined";
+  const intoTrash = { cause, keepIn: "trash", keptAt: isReturned ? undefined : options.keptAt } as const;
+  if (isReturned) await trashLonger(parts, file, intoTrash);
   using _turn = await parts.ingest.lockVersion(file);
-  await checkLongest(versions, hash, trashedAt === undefined);
+  await checkLongest(versions, hash, isForGood);
   const state = await stateBefore(parts, file, options);
-  await withdrawShorter(parts, file, state, trashedAt);
+  await withdrawShorter(parts, file, state, {
+    proven: isForGood ? { cause: options.cause } : intoTrash,
+    other: intoTrash,
+  });
   if (state !== undefined) await keepOutShorter(parts, file, await versions.replacements());
-  return await parts.trash.withdraw(file, options);
+  // A mark can be left from a backup, or from an upload of a file that was in the trash.
+  if (!isReturned && (await parts.history.state(file)).isHeld) await parts.history.endReview(file);
+  return await parts.history.withdraw(file, options);
 }
 
+type Reach = Pick<Decision, "evenIfUnknown">;
+
 /** The versions that a requested withdrawal would take with the file. */
-export async function goingWith(parts: VersionParts, file: FileName, options: WithdrawOptions): Promise<string[]> {
+export async function goingWith(parts: VersionParts, file: FileName, options: Reach): Promise<string[]> {
   return shorterVersions(versionsIn(parts, file.collection), file.hash, await stateBefore(parts, file, options));
 }
 
-async function stateBefore(parts: VersionParts, file: FileName, options: WithdrawOptions): Promise<VersionState> {
-  // The caller may have ended the freeing of the file already.
-  const isShown = options.evenIfUnknown === true || (await isFreed(parts.edits, file)) !== undefined;
-  return isShown ? "shown" : versionsIn(parts, file.collection).stateOf(file.hash);
+async function stateBefore(parts: VersionParts, file: FileName, options: Reach): Promise<VersionState> {
+  return options.evenIfUnknown === true ? "shown" : versionsIn(parts, file.collection).stateOf(file.hash);
 }
 
 async function withdrawShorter(
   parts: VersionParts,
   file: FileName,
   state: VersionState,
-  trashedAt: string | undefined,
+  decisions: { readonly proven: Decision; readonly other: Decision },
 ): Promise<void> {
   const { collection, hash } = file;
   const versions = versionsIn(parts, collection);
   const replaced = new Set(shorterVersionsIn(await parts.ingest.withdrawnFiles.everReplacedIn(collection))(hash));
   for (const shorter of await shorterVersions(versions, hash, state)) {
     const isErasable = replaced.has(shorter) && (await parts.beginsWith(hash, shorter));
-    const keptAt = trashedAt ?? (isErasable ? undefined : wholeSeconds(new Date()));
-    const isInTrash = keptAt !== undefined && (await versions.stateOf(shorter)) === "trashed";
-    if (!isInTrash) await withdrawWith(parts, file, shorter, keptAt);
+    await withdrawWith(parts, file, shorter, isErasable ? decisions.proven : decisions.other);
   }
 }
 
-async function trashLonger(parts: VersionParts, versions: FileVersions, file: FileName): Promise<void> {
+async function trashLonger(parts: VersionParts, file: FileName, decision: Decision): Promise<void> {
+  const versions = versionsIn(parts, file.collection);
   for (const hash of longerVersions(await versions.replacements(), file.hash)) {
     using _turn = await parts.ingest.lockVersion({ ...file, hash });
-    if ((await versions.stateOf(hash)) === "shown" && (await parts.beginsWith(hash, file.hash)) !== false)
-      await withdrawWith(parts, file, hash, wholeSeconds(new Date()));
+    if ((await versions.stateOf(hash)) !== undefined && (await parts.beginsWith(hash, file.hash)) !== false)
+      await withdrawWith(parts, file, hash, decision);
   }
 }
 
 /** Nobody has named this version, so the audit log says why it is gone. */
 async function withdrawWith(
-  { index, edits, trash, logger, beginsWith }: VersionParts,
+  { index, edits, history, logger, beginsWith }: VersionParts,
   { collection, hash: withdrawn }: FileName,
   hash: string,
-  trashedAt: string | undefined,
+  decision: Decision,
 ): Promise<void> {
   const { filename = hash } = (await index.read("blob", { collection, hash })) ?? {};
-  await revokeFreed(edits, { collection, hash });
-  if ((await beginsWith(withdrawn, hash)) !== true) await edits.write(reviewEdit({ collection, hash }));
-  await trash.withdraw({ collection, hash }, { trashedAt });
-  const action = trashedAt === undefined ? "withdraw" : "trash";
+  const staysInTrash = decision.keepIn !== undefined && !(await history.state({ collection, hash })).isShown;
+  if (!staysInTrash && (await beginsWith(withdrawn, hash)) !== true)
+    await edits.write(reviewEdit({ collection, hash }));
+  await history.withdraw({ collection, hash }, decision);
+  if (staysInTrash) return;
+  const action = decision.keepIn === undefined ? "withdraw" : "trash";
   logger.warn({ collection, hash, withdrawn, action }, "removed a file that has captures of a withdrawn one");
   const subject = `${filename}: it has captures of the withdrawn file ${withdrawn}`;
   await edits.write(changeEdit({ at: new Date().toISOString(), author: "", action, collection, subject }));
@@ -199,31 +194,36 @@ async function withdrawWith(
 
 /** See `WithdrawalService`. The withdrawal comes last, so that a retry completes an interrupted call. */
 export async function keepInTrash(
-  { index, edits, trash, mirrorStates }: VersionParts,
+  { index, edits, history, mirrorStates }: VersionParts,
   file: FileName,
   store: (collection: string) => Promise<unknown>,
 ): Promise<void> {
   const { collection, hash } = file;
   const known = (await index.read("blob", file)) ?? (await index.read("withdrawn", file));
   if (known !== undefined || isMirror(mirrorStates.all.get(collection))) return;
-  await store(trashOf(collection));
+  await history.keepNew(file, "trash", store);
   const subject = `${hash}: it has captures of a withdrawn file`;
   await edits.write(
     reviewEdit(file),
     changeEdit({ at: new Date().toISOString(), author: "", action: "trash", collection, subject }),
   );
-  await trash.withdraw(file, { evenIfUnknown: true, unlessHeld: true });
+  await history.withdraw(file, { cause: "quarantined", evenIfUnknown: true, unlessHeld: true });
 }
 
 /** A mirror or a backup could still bring a shorter version that a rebuilt collection has never had. */
 async function keepOutShorter(
-  { index, trash }: VersionParts,
+  { index, history }: VersionParts,
   { collection, hash: longest }: FileName,
   replacements: Replacements,
 ): Promise<void> {
   for (const hash of shorterVersionsIn(replacements)(longest)) {
-    const options = { evenIfUnknown: true, unlessHeld: true, replacedBy: replacements.get(hash) };
+    const options = {
+      cause: "replaced",
+      successor: replacements.get(hash),
+      evenIfUnknown: true,
+      unlessHeld: true,
+    } as const;
     if ((await index.read("withdrawn", { collection, hash })) === undefined)
-      await trash.withdraw({ collection, hash }, options);
+      await history.withdraw({ collection, hash }, options);
   }
 }

@@ -48,9 +48,9 @@ export async function stayingFiles(
 export async function takeDown(
   parts: Parts,
   file: FileName,
-  options: WithdrawOptions = {},
+  options: WithdrawOptions,
 ): ReturnType<typeof withdrawVersions> {
-  if (options.withVersions === undefined) return parts.trash.withdraw(file, options);
+  if (options.withVersions === undefined) return parts.history.withdraw(file, options);
   const isReported = options.withVersions === "returned" && (await parts.index.read("blob", file)) !== undefined;
   const found = isReported && (await otherFiles(parts.index, { hash: file.hash, scopes: scopesOf(parts) }));
   const withdrawn = await withdrawVersions(parts, file, options);

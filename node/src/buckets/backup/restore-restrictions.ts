@@ -120,7 +120,12 @@ export async function restoreWithdrawals(
     // The journal also lists lost files, which may still be repaired. `unlessHeld` is for those that arrive meanwhile.
     const recorded = isHere
       ? undefined
-      : await withdrawals.withdraw(collection, hash, signal, { evenIfUnknown: true, unlessHeld: true, replacedBy });
+      : await withdrawals.withdraw(collection, hash, signal, {
+          evenIfUnknown: true,
+          unlessHeld: true,
+          cause: replacedBy ? "replaced" : "takedown",
+          successor: replacedBy,
+        });
     if (recorded === undefined) kept.push(withdrawal);
   });
   return kept;
@@ -159,8 +164,10 @@ export async function applyRestrictions(target: RestoreTarget, lines: string): P
     // Does not wait for the search index, which may be rebuilding.
     await services.withdrawals.withdraw(withdrawal.collection, withdrawal.hash, AbortSignal.abort(), {
       evenIfUnknown: true,
-      replacedBy: withdrawal.replacedBy,
-      trashedAt: takedowns.get(withdrawal),
+      cause: withdrawal.replacedBy ? "replaced" : "takedown",
+      successor: withdrawal.replacedBy,
+      keepIn: takedowns.get(withdrawal) ? "trash" : undefined,
+      keptAt: takedowns.get(withdrawal),
       withVersions: takedowns.has(withdrawal) ? "returned" : undefined,
     });
     repeated.push(withdrawal);

@@ -1,7 +1,6 @@
 /** Opens what the withdrawals of files and pages need of a stopped node. */
 
 import { withoutTrash } from "../../archive/trash/trashed-files.ts";
-import { revokeFreed } from "../../archive/withdrawals/freed-copies.ts";
 import type { FileWithdrawalNeeds } from "../../features/files/operations.ts";
 import type { PageWithdrawalNeeds } from "../../features/withdrawn-pages/operations.ts";
 import { WantedStore } from "../../federation/sync/wanted/store.ts";
@@ -14,7 +13,7 @@ export async function openStoppedWithdrawals(
   opened: AsyncDisposableStack,
 ): Promise<Omit<FileWithdrawalNeeds & PageWithdrawalNeeds, "changes">> {
   const archive = opened.use(await openStoppedArchive(dataDir));
-  const { blobs, collections, collectionList, edits, withdrawals, withdrawnPages } = archive.services;
+  const { blobs, collections, collectionList, withdrawals, withdrawnPages } = archive.services;
   const known = new Map(collectionList.all().map((collection) => [collection.name, collection]));
   // The exclusions of the collections in a configuration file are unknown here.
   const withFiles = [...new Set([...(await collections.totals()).keys()].map(withoutTrash))].map(
@@ -36,7 +35,6 @@ export async function openStoppedWithdrawals(
         opened.defer(() => wanted.close());
         // Otherwise a freed copy could be fetched again.
         if (wanted.exists) await wanted.call("forgetFreed", { collection, hash });
-        await revokeFreed(edits, { collection, hash });
         return withdrawals.withdraw(collection, hash, signal, options);
       },
     },

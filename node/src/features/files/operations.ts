@@ -5,6 +5,7 @@ import { type AccessPolicy, placeFor } from "../../archive/access.ts";
 import type { BlobInfo, BlobQueries } from "../../archive/archive.ts";
 import { type Caller, hasRole } from "../../archive/caller.ts";
 import type { CollectionList } from "../../archive/collections/collection-list.ts";
+import type { Decision } from "../../archive/history/file-history.ts";
 import type { WithdrawalService } from "../../archive/services/withdrawal-service.ts";
 import type { Trash } from "../../archive/trash/trash.ts";
 import { hidesCaptures } from "../../contract/collection-rules.ts";
@@ -110,11 +111,14 @@ export const FILE_OPERATIONS = {
       const peers = checked(needs, { collection, reason, askPeers }, call);
       const file = await needs.blobs.blob(collection, hash, signal);
       await withdrawals.checkLongest(collection, hash, !trash);
-      const trashedAt = trash ? await trashTime(needs, { collection, hash }, file) : undefined;
+      const keptAt = trash ? await trashTime(needs, { collection, hash }, file) : undefined;
       const stillIn = await stillHeldIn(needs, collection, hash, call);
       // The catalog forgets the digests with the file.
       const others = await withdrawals.otherFiles({ collection, hash }, collectionsFor(needs, call), signal);
-      const withdrawn = await withdrawals.withdraw(collection, hash, signal, { trashedAt, withVersions: "requested" });
+      const withdrawn = await withdrawals.withdraw(collection, hash, signal, {
+        ...decisionOf(keptAt, peers !== undefined),
+        withVersions: "requested",
+      });
       if (withdrawn === undefined) throw new OperationError("FILE_UNKNOWN", { collection, hash });
       const what = reason === undefined ? hash : `${file?.filename ?? hash}: ${reason}`;
       const remains = withdrawn.remainsAt === undefined ? "" : ` (its bytes remain at source ${withdrawn.remainsAt})`;
@@ -171,4 +175,10 @@ function checked(
   if (peers !== undefined && reason === undefined)
     throw new OperationError("BAD_PARAMETERS", { field: "/reason", problem: "is needed to ask peers" });
   return peers;
+}
+
+/** A user who asks peers to withdraw a file objects to its content, even if the trash keeps it here. */
+function decisionOf(keptAt: string | undefined, asksPeers: boolean): Decision {
+  if (keptAt === undefined) return { cause: "takedown" };
+  return { cause: asksPeers ? "quarantined" : "trashed", keepIn: "trash", keptAt };
 }

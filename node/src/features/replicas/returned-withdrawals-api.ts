@@ -38,8 +38,10 @@ export const returnedWithdrawalRoutes: FastifyPluginAsyncTypebox<ReturnedWithdra
     const { name, hash } = request.params;
     await withdrawals.withdraw(name, hash, requestSignal(request), {
       evenIfUnknown: true,
-      trashedAt: request.query.trashedAt,
-      replacedBy: request.query.replacedBy,
+      cause: request.query.replacedBy ? "replaced" : "takedown",
+      keepIn: request.query.trashedAt ? "trash" : undefined,
+      keptAt: request.query.trashedAt,
+      successor: request.query.replacedBy,
       withVersions: request.query.replacedBy === undefined ? "returned" : undefined,
     });
     return reply.code(204).send();

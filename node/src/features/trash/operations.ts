@@ -122,8 +122,11 @@ export const TRASH_OPERATIONS = {
       const file = await erasableFile(needs, collection, typed.toLowerCase(), call);
       if (file === undefined) return false;
       const { hash } = file;
+      // This is the only way to take down a single file of a collection that is in the trash.
+      const isTakedown = needs.collectionList.isTrashed(collection);
       const withdrawn = await withdrawals.withdraw(collection, hash, signal, {
-        unlessRestored: true,
+        cause: isTakedown ? "takedown" : "deleted",
+        unlessRestored: !isTakedown,
         evenIfUnknown: true,
       });
       if (withdrawn === undefined) throw notInTrash("file", hash);

@@ -7,6 +7,7 @@ test("the list shows a hundred withdrawals at a time, and its last page beyond t
     collection: "web",
     address: `example.org/${at}`,
     reason: "asked",
+    by: "archive" as const,
     tellReaders: true,
     author: "",
     withdrawnAt: "2026-01-01T00:00:00Z",

@@ -13,6 +13,7 @@ import type {
   WithdrawalService,
 } from "../../archive/archive.ts";
 import type { EditService } from "../../archive/edits/edits.ts";
+import type { FileHistory } from "../../archive/history/file-history.ts";
 import { repairFiles } from "../../archive/integrity/repair-files.ts";
 import type { FileSelectionService } from "../../archive/services/file-selection.ts";
 import type { PageWithdrawalService } from "../../archive/services/withdrawal-service.ts";
@@ -68,6 +69,7 @@ export interface SyncParts extends FederationSource {
   readonly archive: ExposureSources & {
     readonly withdrawnPages: Pick<PageWithdrawalService, "of">;
     readonly holdings: HoldingQueries;
+    readonly history: FileHistory;
     readonly intake: IntakeService;
     readonly settings: Pick<SettingsView, "onChange">;
     readonly stored: StoredFiles;
@@ -217,6 +219,7 @@ export function createSync(parts: SyncParts): Sync {
   return {
     name: "sync",
     start: async () => {
+      await copies.keeping.journalEarlyFreed();
       if (!config.capabilities.includes("store")) return;
       await stopped.load();
       isStarted = true;
@@ -404,7 +407,7 @@ function createPuller(parts: PullerParts): { readonly puller: Puller; readonly i
     monotonicMs,
   };
   const slots = new Semaphore();
-  const restorable = createRestorable(store, parts.keeping.leftToPeers);
+  const restorable = createRestorable(store, parts.archive.history);
   const pieces = {
     calls,
     serviceKeyOf: parts.serviceKeyOf,

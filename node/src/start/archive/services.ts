@@ -16,6 +16,7 @@ import { createLacksFiles } from "../../archive/collections/partial-mirrors.ts";
 import { siteNoteService } from "../../archive/collections/site-notes.ts";
 import type { Edits } from "../../archive/edits/edits.ts";
 import type { Tags } from "../../archive/edits/tags.ts";
+import { FileHistory } from "../../archive/history/file-history.ts";
 import type { Room } from "../../archive/ingest/room.ts";
 import { createUploads, guardWrite } from "../../archive/ingest/uploads.ts";
 import { forgetReleased, releasedHashes } from "../../archive/locations/in-place/shared-places.ts";
@@ -35,7 +36,6 @@ import { createPrefixCheck } from "../../archive/withdrawals/file-prefixes.ts";
 import {
   checkLongest,
   heldVersions,
-  isTakenDown,
   keepInTrash,
   type VersionParts,
   versionsIn,
@@ -106,18 +106,21 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
   const ofCaptures = captureServices(engines, scopeOf);
   const lacksFiles = createLacksFiles(engines);
   const beginsWith = createPrefixCheck(engines);
-  const trash = new Trash({ ...engines, beginsWith, write: (change) => guardWrite(engines, change) });
-  const withTrash = { ...engines, trash, beginsWith };
+  const write = <T>(change: () => Promise<T>): Promise<T> => guardWrite(engines, change);
+  const history = new FileHistory({ ...engines, write });
+  const withHistory = { ...engines, history, beginsWith };
+  const trash = new Trash({ ...withHistory, write });
   const others = otherCollections({
     captures: index,
     withdrawnIn: (collection) => withdrawnIn(engines.withdrawnPages, collection),
     holds: async (collection, hash, signal) =>
       ((await index.read("blob", { collection, hash }, signal)) ?? (await trash.file({ collection, hash }))) !==
-        undefined || (await versionsOf(versionsIn(withTrash, collection), hash)).length > 0,
+        undefined || (await versionsOf(versionsIn(withHistory, collection), hash)).length > 0,
   });
   return {
     ...createUploads(engines),
-    withdrawals: withdrawalService(withTrash, others),
+    withdrawals: withdrawalService(withHistory, others),
+    history,
     trash,
     withdrawnPages: pageWithdrawalService(engines, others),
     blobs,
@@ -201,7 +204,7 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
 const TEXT_REMOVAL_MS = 20_000;
 
 function withdrawalService(
-  engines: Engines & Pick<VersionParts, "trash" | "beginsWith">,
+  engines: Engines & Pick<VersionParts, "history" | "beginsWith">,
   others: OtherCollections,
 ): WithdrawalService {
   const { index, fullText } = engines;
@@ -230,7 +233,7 @@ function withdrawalService(
     otherFiles: (...search) => stayingFiles(engines, ...search),
     reportRestored: (...file) => reportRestored(engines, ...file),
     reportOtherFiles: (hash, found) => reportOtherFiles(engines, hash, found),
-    isTakenDown: (file) => isTakenDown(engines, file),
+    isTakenDown: async (file) => (await engines.history.state(file)).hiddenBy !== undefined,
     namesIn: async (collection) => {
       const files = await engines.ingest.withdrawnFiles.in(collection);
       return new Map(

@@ -72,7 +72,12 @@ export class OwnerWithdrawals {
     if (withdrawn) {
       await this.#note(name, file, null);
       // Also rejects the file if it is being copied right now.
-      const absent = await withdraw(name, file, WITHOUT_WAITING, { evenIfUnknown: true, unlessHeld: true });
+      const absent = await withdraw(name, file, WITHOUT_WAITING, {
+        cause: "takedown",
+        by: "owner",
+        evenIfUnknown: true,
+        unlessHeld: true,
+      });
       if (absent === undefined) await moveFile(this.#parts, file, name, quarantineOf(name));
       if (services.mirrorStates.all.get(name)?.isIndexOnly) await this.#parts.indexFiles.withdraw(name, file, signal);
       return;
@@ -146,7 +151,7 @@ export class OwnerWithdrawals {
   async delete(name: string, isDeleted: boolean, isReviewed: boolean, signal: AbortSignal): Promise<void> {
     for await (const { collection, hash: file } of this.#filesToDelete(name, isDeleted, signal)) {
       const isSpared = !isReviewed && !isDeleted && (await this.#mayHaveReturned(name, file, signal));
-      if (!isSpared) await this.#parts.withdraw(collection, file, WITHOUT_WAITING);
+      if (!isSpared) await this.#parts.withdraw(collection, file, WITHOUT_WAITING, { cause: "deleted", by: "owner" });
     }
   }
 

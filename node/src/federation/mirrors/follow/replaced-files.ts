@@ -49,7 +49,13 @@ export class ReplacedFiles {
       signal.throwIfAborted();
       const replacedBy = replacements.get(file);
       if (services.mirrorStates.all.get(name)?.isIndexOnly) await indexFiles.withdraw(name, file, signal);
-      const absent = await withdraw(name, file, WITHOUT_WAITING, { evenIfUnknown: true, unlessHeld: true, replacedBy });
+      const absent = await withdraw(name, file, WITHOUT_WAITING, {
+        evenIfUnknown: true,
+        unlessHeld: true,
+        cause: "replaced",
+        by: "owner",
+        successor: replacedBy,
+      });
       if (absent !== undefined) continue;
       if (held.has(longest)) await moveFile(this.#parts, file, name, quarantineOf(name), replacedBy);
       else awaited.push(longest);

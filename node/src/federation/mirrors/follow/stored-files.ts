@@ -42,7 +42,12 @@ export async function moveFile(
   to: string,
   replacedBy?: string,
 ): Promise<void> {
-  if (await services.intake.addStored({ hash, from, to })) await withdraw(from, hash, WITHOUT_WAITING, { replacedBy });
+  if (await services.intake.addStored({ hash, from, to }))
+    await withdraw(from, hash, WITHOUT_WAITING, {
+      cause: replacedBy ? "replaced" : "takedown",
+      by: "owner",
+      successor: replacedBy,
+    });
 }
 
 /** @throws {StorageError} */
@@ -50,7 +55,7 @@ export async function deleteFiles(parts: FileParts, collection: string, signal: 
   for await (const page of filesOf(parts.services, collection, signal)) {
     for (const { hash } of page) {
       signal.throwIfAborted();
-      await parts.withdraw(collection, hash, WITHOUT_WAITING);
+      await parts.withdraw(collection, hash, WITHOUT_WAITING, { cause: "deleted" });
     }
   }
 }

@@ -2,7 +2,6 @@
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { type IndexFileName, indexFileName, parseIndexFileName } from "../../../archive/captures/index-records.ts";
 import type { FinishedFile } from "../../../archive/ingest/ingest-service.ts";
-import { recordFreed } from "../../../archive/withdrawals/freed-copies.ts";
 import { type FileParts, filesOf, WITHOUT_WAITING } from "../follow/stored-files.ts";
 
 export interface IndexFilesParts extends FileParts {
@@ -55,7 +54,8 @@ export class IndexFiles {
   async withdraw(name: string, original: string, signal: AbortSignal): Promise<void> {
     const stored = await this.#load(name, signal);
     const file = stored.get(original);
-    if (file !== undefined) await this.#parts.withdraw(name, file.hash, WITHOUT_WAITING);
+    if (file !== undefined)
+      await this.#parts.withdraw(name, file.hash, WITHOUT_WAITING, { cause: "deleted", by: "owner" });
     stored.delete(original);
   }
 
@@ -78,8 +78,6 @@ export class IndexFiles {
 
   /** Unlike a withdrawal, this does not hide the same captures of peers. */
   async #free(collection: string, hash: string): Promise<void> {
-    const { edits, withdrawals } = this.#parts.services;
-    await recordFreed(edits, { collection, hash });
-    await withdrawals.withdraw(collection, hash, WITHOUT_WAITING);
+    await this.#parts.services.withdrawals.withdraw(collection, hash, WITHOUT_WAITING, { cause: "freed" });
   }
 }

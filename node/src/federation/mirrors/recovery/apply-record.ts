@@ -128,6 +128,11 @@ async function withdrawFiles(
       await intake.addStored({ hash, from: collection, to: keptIn });
     }
     const trashedAt = isHeld ? undefined : wholeSeconds(new Date());
-    await parts.withdraw(collection, hash, WITHOUT_WAITING, { evenIfUnknown: true, trashedAt });
+    await parts.withdraw(collection, hash, WITHOUT_WAITING, {
+      evenIfUnknown: true,
+      cause: "takedown",
+      isDateUnknown: true,
+      keepIn: trashedAt ? "trash" : undefined,
+    });
   }
 }

@@ -307,7 +307,12 @@ export class CollectionRestorer {
     for await (const files of absentFiles(this.#parts, collection, feed, signal)) {
       const gone = await services.holdings.withdrawnOf(collection, files, signal);
       for (const file of files.filter((one) => !gone.has(one)))
-        await withdraw(collection, file, WITHOUT_WAITING, { evenIfUnknown: true, unlessHeld: true });
+        await withdraw(collection, file, WITHOUT_WAITING, {
+          cause: "deleted",
+          isDateUnknown: true,
+          evenIfUnknown: true,
+          unlessHeld: true,
+        });
     }
   }
 

@@ -181,7 +181,7 @@ export class ReturningFiles implements MirrorSource {
     if (stored === undefined) return false;
     this.#givenUp.add(collection);
     for (const file of (isStored(stored) && stored.withdrawn) || [])
-      await sync.keeping.withdraw(collection, file, WITHOUT_WAITING, { unlessHeld: true });
+      await sync.keeping.withdraw(collection, file, WITHOUT_WAITING, { cause: "takedown", unlessHeld: true });
     await services.edits.write(returningEdit(collection, null));
     return true;
   }

@@ -9,9 +9,9 @@ import type {
   WaczReceipt,
   WithdrawalService,
 } from "../../../archive/archive.ts";
+import type { FileHistory } from "../../../archive/history/file-history.ts";
 import type { IngestReceipt } from "../../../archive/ingest/ingest-service.ts";
 import { isTrash } from "../../../archive/trash/trashed-files.ts";
-import { isFreed, recordFreed, revokeFreed } from "../../../archive/withdrawals/freed-copies.ts";
 import type { LeftToPeers } from "../../../archive/withdrawals/withheld.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { unlessAborted } from "../../../platform/lifecycle/unless-aborted.ts";
@@ -37,6 +37,7 @@ export interface CopyKeepingParts {
     readonly contents: BlobContents;
     readonly stored: Pick<StoredFiles, "check" | "sourceOf">;
     readonly withdrawals: Pick<WithdrawalService, "withdraw">;
+    readonly history: Pick<FileHistory, "freedOf" | "states" | "readmit">;
     readonly edits: Pick<ArchiveServices["edits"], "get" | "write">;
   };
   readonly store: Pick<WantedStore, "call" | "exists">;
@@ -163,8 +164,7 @@ export class CopyKeeping {
         // Recorded first, so that a crash between the two steps does not lose track of who keeps the file.
         const copy = { collection, hash, size, atMs: nowMs(), holders, onlyCopy: maxCopies !== undefined };
         if (!(await store.call("freed", copy))) throw new CopyError("SENT_HERE", { hash });
-        await recordFreed(archive.edits, copy);
-        await archive.withdrawals.withdraw(collection, hash, signal);
+        await archive.withdrawals.withdraw(collection, hash, signal, { cause: "freed" });
       },
     };
     return freeCopy(parts, { hash, minCopies }, signal);
@@ -217,27 +217,40 @@ export class CopyKeeping {
     return receipt;
   }
 
-  /** Withdraws a file permanently, even if its copy was freed earlier. See `WithdrawalService`. */
+  /** Also forgets that a policy has copied or freed the file. See `WithdrawalService`. */
   readonly withdraw: WithdrawalService["withdraw"] = async (collection, hash, signal, options) => {
     const { archive, store } = this.#parts;
     // Deleted first: otherwise a crash between the two steps would allow the file to be copied back.
     if (store.exists) await store.call("forgetFreed", { collection, hash });
-    await revokeFreed(archive.edits, { collection, hash });
     return archive.withdrawals.withdraw(collection, hash, signal, options);
   };
 
   /** Filters the hashes to freed copies. @throws {StorageError} */
-  readonly freedAmong: LeftToPeers = async (collection, hashes) => {
-    const { archive, store } = this.#parts;
-    const listed = store.exists ? await store.call("freedOf", { collection, hashes }) : [];
-    const left = new Set(listed.map(({ hash }) => hash));
-    for (const hash of hashes) {
-      const recorded = await isFreed(archive.edits, { collection, hash });
-      if (recorded === true) left.add(hash);
-      if (recorded === false) left.delete(hash);
+  readonly freedAmong: LeftToPeers = (collection, hashes) => this.#parts.archive.history.freedOf(collection, hashes);
+
+  /** Early releases listed freed copies only on the volume. Call it before anything reports withdrawals to peers. */
+  async journalEarlyFreed(): Promise<void> {
+    const { archive, store, logger } = this.#parts;
+    if (!store.exists) return;
+    try {
+      for (
+        let page = await store.call("earlyFreed", undefined);
+        page.length > 0;
+        page = await store.call("earlyFreed", page.at(-1))
+      ) {
+        for (const [collection, files] of Map.groupBy(page, (file) => file.collection)) {
+          const hashes = files.map(({ hash }) => hash);
+          const states = await archive.history.states(collection, hashes);
+          await archive.history.readmit(
+            collection,
+            hashes.filter((hash) => states.get(hash)?.isCauseUnknown),
+          );
+        }
+      }
+    } catch (error) {
+      logger.warn({ err: error }, "cannot record the copies that an early release freed, so they count as withdrawn");
     }
-    return left;
-  };
+  }
 
   /** Like `freedAmong`, but returns none if the store cannot be read, since a user may have withdrawn them. */
   readonly leftToPeers: LeftToPeers = async (collection, hashes) => {

@@ -39,11 +39,8 @@ const json: PeerCalls["json"] = async (peer, { path, body }) => {
 };
 
 /** A node that has not begun to copy anything. */
-async function node({
-  minCopies = 2,
-  withdraw = async (): Promise<unknown> => undefined,
-  journal = new Map<string, NewEdit>(),
-} = {}) {
+async function node({ minCopies = 2, withdraw = async (): Promise<unknown> => undefined } = {}) {
+  const journal = new Map<string, NewEdit>();
   const dir = await tempDir("copies");
   const sampled: string[] = [];
   const replication = { minCopies, targetCopies: 9, maxCopies: 9 };
@@ -104,27 +101,6 @@ test("the holders of a file are recorded even if the node crashes while freeing 
   await expect(keeping.free("default", HASH, signal)).rejects.toThrow("the node ended");
   const [freed] = await keeping.freed(signal);
   expect([...(freed?.holders ?? [])].sort()).toEqual([B, C]);
-});
-
-test("a copy counts as freed until the file is withdrawn", async () => {
-  const { keeping } = await node();
-  const left = async () => [...(await keeping.leftToPeers("default", [HASH]))];
-  expect(await left()).toEqual([]);
-  await keeping.free("default", HASH, signal);
-  expect(await left()).toEqual([HASH]);
-  await keeping.withdraw("default", HASH, signal);
-  expect(await left()).toEqual([]);
-});
-
-test("members that share only the journal agree on whether a copy was freed or withdrawn", async () => {
-  const journal = new Map<string, NewEdit>();
-  const former = await node({ journal });
-  const promoted = await node({ journal });
-  const left = async ({ keeping }: typeof former) => [...(await keeping.leftToPeers("default", [HASH]))];
-  await former.keeping.free("default", HASH, signal);
-  expect(await left(promoted)).toEqual([HASH]);
-  await promoted.keeping.withdraw("default", HASH, signal);
-  expect([await left(promoted), await left(former)]).toEqual([[], []]);
 });
 
 test("peers are never asked about files of a collection that they may not copy", async () => {

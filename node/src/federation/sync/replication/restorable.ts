@@ -1,5 +1,6 @@
 /** Decides which of the files that were removed from a collection a target may copy again. */
-import type { LeftToPeers } from "../../../archive/withdrawals/withheld.ts";
+
+import type { FileHistory } from "../../../archive/history/file-history.ts";
 import type { PlannedTarget } from "../policies/plan.ts";
 import type { WantedStore } from "../wanted/store.ts";
 
@@ -10,11 +11,15 @@ export type Restorable = (
 ) => Promise<ReadonlySet<string>>;
 
 /** A withdrawn file is never copied again. A freed copy is restored by a mirror or a replication policy that needs it. */
-export function createRestorable(store: Pick<WantedStore, "call">, leftToPeers: LeftToPeers): Restorable {
+export function createRestorable(store: Pick<WantedStore, "call">, history: Pick<FileHistory, "freedOf">): Restorable {
   return async ({ policy, mirror, collection, isRecovered }, hashes) => {
     if (hashes.length === 0) return new Set();
-    if (mirror !== undefined || isRecovered === true) return leftToPeers(collection, hashes);
+    if (mirror !== undefined || isRecovered === true) return history.freedOf(collection, hashes);
     if (policy.replication === undefined) return new Set();
-    return new Set((await store.call("freedOf", { collection, hashes })).map(({ hash }) => hash));
+    const listed = await store.call("freedOf", { collection, hashes });
+    return history.freedOf(
+      collection,
+      listed.map(({ hash }) => hash),
+    );
   };
 }

@@ -221,6 +221,8 @@ export type WantedCalls = {
   }) => readonly Pick<FreedCopy, "hash" | "holders">[];
   /** Deletes the record of a freed copy, so that it is never restored automatically. */
   readonly forgetFreed: (file: CopyName) => void;
+  /** Pages through the freed copies. Once it has reached the end, it returns none, also after a restart. */
+  readonly earlyFreed: (after: CopyName | undefined) => readonly CopyName[];
   /** Marks files as owned by this archive, even if a policy copied them. Owned files are never freed automatically. */
   readonly own: (input: { readonly collection: string; readonly hashes: readonly string[] }) => void;
   /** The `maxCopies` of the collection at the last count; `undefined` if unlimited or never counted. */

@@ -106,7 +106,22 @@ export const PROMISES_MIGRATION: Migration = `
 export const SPARE_MIGRATION: Migration =
   "CREATE TABLE spare (collection TEXT NOT NULL, hash TEXT NOT NULL, PRIMARY KEY (collection, hash)) WITHOUT ROWID";
 
-type PromiseCalls = Pick<WantedCalls, "promisedUntil" | "freed" | "freedOf" | "forgetFreed" | "listFreed">;
+type PromiseCalls = Pick<
+  WantedCalls,
+  "promisedUntil" | "freed" | "freedOf" | "forgetFreed" | "listFreed" | "earlyFreed"
+>;
+
+/** The empty table marks the end without a migration, which would prevent a rollback. */
+function earlyFreed(database: DatabaseSync, after: CopyName = { collection: "", hash: "" }): readonly CopyName[] {
+  if (database.prepare("SELECT 1 FROM sqlite_master WHERE name = 'freed_journaled'").get() !== undefined) return [];
+  const page = database
+    .prepare(
+      "SELECT collection, hash FROM freed WHERE (collection, hash) > (:collection, :hash) ORDER BY 1, 2 LIMIT 1000",
+    )
+    .all({ ...after });
+  if (page.length === 0) database.exec("CREATE TABLE freed_journaled (unused INTEGER)");
+  return page.map(({ collection, hash }) => ({ collection: String(collection), hash: String(hash) }));
+}
 
 export function promiseQueries(database: DatabaseSync): PromiseCalls & Pick<WantedCalls, "listSpare" | "forgetSpare"> {
   return {
@@ -135,6 +150,7 @@ export function promiseQueries(database: DatabaseSync): PromiseCalls & Pick<Want
           hash: String(hash),
           holders: JSON.parse(String(holders)) as readonly string[],
         })),
+    earlyFreed: (after) => earlyFreed(database, after),
     forgetFreed: ({ collection, hash }) => {
       database.prepare("DELETE FROM freed WHERE collection = :collection AND hash = :hash").run({ collection, hash });
       forgetCopied(database, { collection, hash });
