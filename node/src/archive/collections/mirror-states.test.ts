@@ -13,18 +13,33 @@ async function archiveWith(state: MirrorState) {
   const [store, get, list] = [async () => undefined, async () => undefined, async () => []];
   const edits = new Edits({ store, get, list, isReplica: false, now: () => new Date() });
   const settings = new Settings({ edits, failed: (error) => expect.unreachable(String(error)) });
-  await new MirrorStates(settings, edits).save("news", state);
-  return { settings, collection: () => settings.get("collections", "news") };
+  const states = new MirrorStates(settings, edits);
+  await states.save("news", state);
+  return { edits, states, settings, collection: () => settings.get("collections", "news") };
 }
 
 test.each<[string, MirrorState]>([
   ["without a record", REF],
   ["while many files are withdrawn", { ...REF, rules: OPEN, isHiding: true }],
-  ["during a take-over", { ...REF, rules: OPEN, takingOver: OPEN }],
+  ["during a take-over", { ...REF, rules: OPEN, transition: { type: "taking-over", rules: OPEN } }],
+  ["until the successor of a parted owner is checked", { ...REF, rules: OPEN, ownerTie: "unchecked" }],
   ["if a newer version wrote its state", { ...REF, rules: { ...OPEN, access: "Members" as "Public" } }],
 ])("a mirror is closed %s", async (_name, state) => {
   const { collection } = await archiveWith(state);
   expect(collection()).toMatchObject({ owner: "peer", value: { ...CLOSED_RULES, mirror: { custodians: [] } } });
+});
+
+test.each<[Partial<MirrorState>, object]>([
+  [{ transition: { type: "taking-over", rules: OPEN } }, { takingOver: OPEN }],
+  [{ transition: { type: "handing-over" } }, { isHandingOver: true }],
+  [{ transition: { type: "adopted" } }, { isAdopted: true }],
+  [{ ownerTie: "partner" }, { isOfMember: true }],
+  [{ ownerTie: "parted" }, { isOfMember: true, isParted: true }],
+  [{ ownerTie: "unchecked" }, { isParted: true }],
+])("%j is stored as released versions read it", async (state, stored) => {
+  const { edits, states } = await archiveWith({ ...REF, ...state });
+  expect(edits.cached("mirror-state").get("news")?.value).toEqual({ ...REF, ...stored });
+  expect(states.all.get("news")).toEqual({ ...REF, ...state });
 });
 
 test("the entry and a declared collection add restrictions, and lift none", async () => {

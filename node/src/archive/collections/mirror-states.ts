@@ -4,6 +4,7 @@
  * files to the next collection of that name.
  */
 
+import { isDeepStrictEqual } from "node:util";
 import Type, { type Static } from "typebox";
 import { CLOSED_RULES, type CollectionRules, CollectionRulesSchema } from "../../contract/collection-rules.ts";
 import { MirrorStatusSchema } from "../../contract/mirror-status.ts";
@@ -57,21 +58,81 @@ const MirrorStateSchema = Type.Object({
   isDeleted: Type.Optional(Type.Boolean()),
   /** The version of the last applied record in which the collection was neither deleted nor in the trash. */
   liveVersion: Type.Optional(Type.Integer()),
-  /** The rules of the local collection, until the files that the owner lacks have left it. */
-  takingOver: Type.Optional(CollectionRulesSchema),
-  /** This archive has handed the collection over, and no record of the new owner is applied yet. */
-  isHandingOver: Type.Optional(Type.Boolean()),
   /** Closes the collection: a new owner hides more, and the holder has not consented to following it. */
   isOvertaken: Type.Optional(Type.Boolean()),
-  /** Its owner is in a group with this archive, or has been. */
-  isOfMember: Type.Optional(Type.Boolean()),
-  /** Closes the collection: that owner is no longer a member or a peer, so its restrictions would not arrive. */
-  isParted: Type.Optional(Type.Boolean()),
   ownFilesIn: Type.Optional(Type.String()),
-  /** It is a collection of this archive now. */
+  // The stored form of `Transition` and `OwnerTie`, which read replicas of all releases understand.
+  takingOver: Type.Optional(CollectionRulesSchema),
+  isHandingOver: Type.Optional(Type.Boolean()),
   isAdopted: Type.Optional(Type.Boolean()),
+  isOfMember: Type.Optional(Type.Boolean()),
+  isParted: Type.Optional(Type.Boolean()),
 });
-export type MirrorState = Readonly<Static<typeof MirrorStateSchema>>;
+type StoredState = Readonly<Static<typeof MirrorStateSchema>>;
+
+/** A change between a collection of this archive and a mirror. */
+type Transition =
+  /** Until the files that the owner lacks have left the local collection, which had these rules. */
+  | { readonly type: "taking-over"; readonly rules: CollectionRules }
+  /** This archive has handed the collection over, and no record of the new owner is applied yet. */
+  | { readonly type: "handing-over" }
+  /** It is a collection of this archive now. */
+  | { readonly type: "adopted" };
+
+/**
+ * For an owner that is or was in a group with this archive. `parted`: it is no longer a member or a peer, so its
+ * restrictions would not arrive. `unchecked`: it has succeeded such an owner.
+ */
+export type OwnerTie = "partner" | "parted" | "unchecked";
+
+export type MirrorState = Omit<
+  StoredState,
+  "takingOver" | "isHandingOver" | "isAdopted" | "isOfMember" | "isParted"
+> & {
+  readonly transition?: Transition;
+  readonly ownerTie?: OwnerTie;
+};
+
+export type Closure = "overtaken" | "parted" | "taking-over" | "hiding";
+
+/** Why a mirror shows nothing, whatever its rules. The reasons that need a person come first. */
+export function closureOf(state: MirrorState | undefined): Closure | undefined {
+  if (state?.isOvertaken === true) return "overtaken";
+  if (hasPartedOwner(state)) return "parted";
+  if (state?.transition?.type === "taking-over") return "taking-over";
+  return state?.isHiding === true ? "hiding" : undefined;
+}
+
+export const hasPartedOwner = (state: MirrorState | undefined): boolean => (state?.ownerTie ?? "partner") !== "partner";
+
+function fromStored({
+  takingOver,
+  isHandingOver,
+  isAdopted,
+  isOfMember,
+  isParted,
+  ...state
+}: StoredState): MirrorState {
+  return {
+    ...state,
+    ...(isHandingOver && { transition: { type: "handing-over" } }),
+    ...(takingOver && { transition: { type: "taking-over", rules: takingOver } }),
+    ...(isAdopted && { transition: { type: "adopted" } }),
+    ...(isOfMember && { ownerTie: "partner" }),
+    ...(isParted && { ownerTie: isOfMember ? "parted" : "unchecked" }),
+  };
+}
+
+function toStored({ transition, ownerTie, ...state }: MirrorState): StoredState {
+  return {
+    ...state,
+    ...(transition?.type === "handing-over" && { isHandingOver: true }),
+    ...(transition?.type === "taking-over" && { takingOver: transition.rules }),
+    ...(transition?.type === "adopted" && { isAdopted: true }),
+    ...(ownerTie && ownerTie !== "unchecked" && { isOfMember: true }),
+    ...(ownerTie && ownerTie !== "partner" && { isParted: true }),
+  };
+}
 
 export const MIRROR_STATE = "mirror-state";
 const isState = lazyValidator(MirrorStateSchema);
@@ -87,22 +148,24 @@ export const quarantineOf = (mirror: string): string => `withdrawn.${mirror}`;
 export const withoutQuarantine = (name: string): string => name.replace(/^withdrawn\./, "");
 
 /** The state of an adopted mirror stays, but its collection belongs to this archive. */
-export function isMirror<S extends Pick<MirrorState, "isAdopted">>(
-  state: S | null | undefined,
-): state is S & { readonly isAdopted?: false } {
-  return state !== undefined && state !== null && state.isAdopted !== true;
+export function isMirror(
+  state: MirrorState | undefined,
+): state is MirrorState & { readonly transition?: Exclude<Transition, { type: "adopted" }> } {
+  return state !== undefined && state.transition?.type !== "adopted";
 }
 
 /** @param edits - the values of a journal that are in effect */
 export function mirrorsAmong(edits: readonly Edit[]): readonly string[] {
-  return edits.flatMap(({ kind, key, value }) => (kind === MIRROR_STATE && isMirror(value as MirrorState) ? key : []));
+  return edits.flatMap(({ kind, key, value }) =>
+    kind === MIRROR_STATE && value && isMirror(fromStored(value as StoredState)) ? key : [],
+  );
 }
 
 export class MirrorStates {
   readonly #edits: Pick<EditService, "write">;
   readonly #stored: CachedEdits;
   readonly #chunks: CachedEdits;
-  readonly #listeners: (() => void)[] = [];
+  readonly #listeners: ((names: readonly string[]) => void)[] = [];
   #states: ReadonlyMap<string, MirrorState> = new Map();
 
   /** @param edits - of an archive that has not started */
@@ -116,15 +179,21 @@ export class MirrorStates {
         .map(([name, state]) => mirroredCollection(name, state, settings.get("mirrors", name)?.value));
       settings.declare("peer", { collections });
     };
-    const read = (): void => {
-      const sorted = this.#stored.all().toSorted((one, other) => (one.key < other.key ? -1 : 1));
-      const states = sorted.map(({ key, value }) => [key, joinRules(key, value, this.#chunks)] as const);
-      this.#states = new Map(states.map(([name, state]) => [name, isState(state) ? state : UNREADABLE]));
+    const read = (edited: readonly string[]): void => {
+      const states = new Map(this.#states);
+      for (const name of edited) {
+        const stored = this.#stored.get(name);
+        const state = stored && joinRules(name, stored.value, this.#chunks);
+        if (stored === undefined) states.delete(name);
+        else states.set(name, isState(state) ? fromStored(state) : UNREADABLE);
+      }
+      const changed = edited.filter((name) => !isDeepStrictEqual(states.get(name), this.#states.get(name)));
+      this.#states = new Map([...states].sort(([one], [other]) => (one < other ? -1 : 1)));
       derive();
-      for (const listener of this.#listeners) listener();
+      for (const listener of this.#listeners) listener(changed);
     };
-    this.#chunks.onChange(read);
-    this.#stored.onChange(read);
+    for (const kind of [this.#chunks, this.#stored])
+      kind.onChange((changed) => read([...new Set(changed.map(({ key }) => key.replace(/\/\d+$/, "")))]));
     settings.onChange("mirrors", derive);
   }
 
@@ -133,7 +202,7 @@ export class MirrorStates {
     return this.#states;
   }
 
-  onChange(listener: () => void): void {
+  onChange(listener: (names: readonly string[]) => void): void {
     this.#listeners.push(listener);
   }
 
@@ -144,7 +213,7 @@ export class MirrorStates {
    * @throws {EditError}
    */
   async save(name: string, state: MirrorState | null, ...others: readonly NewEdit[]): Promise<void> {
-    const { value, edits } = splitRules(name, state, this.#chunks);
+    const { value, edits } = splitRules(name, state && toStored(state), this.#chunks);
     await this.#edits.write(...others, ...edits, {
       kind: MIRROR_STATE,
       key: name,
@@ -168,8 +237,7 @@ function layersInForce(state: MirrorState, entry: MirrorSetting | undefined): La
 
 function mirroredCollection(name: string, state: MirrorState, entry: MirrorSetting | undefined): CollectionConfig {
   const { owner, movedTo = owner, collection, custodians = [], holders, enforcers, contributors, copies } = state;
-  const isClosed = [state.isHiding, state.isOvertaken, state.isParted].includes(true) || state.takingOver !== undefined;
-  const { rules, layers }: LayeredRules = isClosed ? { rules: CLOSED_RULES } : layersInForce(state, entry);
+  const { rules, layers }: LayeredRules = closureOf(state) ? { rules: CLOSED_RULES } : layersInForce(state, entry);
   return {
     name,
     ...rules,
@@ -178,7 +246,7 @@ function mirroredCollection(name: string, state: MirrorState, entry: MirrorSetti
       collection,
       ...(state.isIndexOnly === true && { isIndexOnly: true }),
       ...(state.show && { show: state.show }),
-      custodians: state.takingOver === undefined ? custodians : [],
+      custodians: state.transition?.type === "taking-over" ? [] : custodians,
       ...(holders && { holders }),
       ...(enforcers && { enforcers }),
       ...(layers && { layers }),

@@ -179,7 +179,14 @@ export class Giving {
     const custody = { custodians, ...(holders && { holders }), ...(enforcers && { enforcers: [...enforcers] }) };
     await mirrorStates.save(
       name,
-      { ...to, ...custody, ...(copies && { copies: copyCountsOf(copies) }), rules, version: 0, isHandingOver: true },
+      {
+        ...to,
+        ...custody,
+        ...(copies && { copies: copyCountsOf(copies) }),
+        rules,
+        version: 0,
+        transition: { type: "handing-over" },
+      },
       handoverEdit(name, { offer: { ...offer, signed }, ...(received && { received }) }),
       placementEdit(name, undefined),
       versionEdit(name, version),

@@ -67,7 +67,7 @@ export async function holdingsOf(
       isClosed: request.isClosed || isKeptForOther(parts, local ?? "", group),
       withdrawn: await sizeOf(quarantineOf(local ?? "")),
       otherEntry: fitnessOf(existing?.state, entry, services.settings.reserved("collections").has(local ?? "")),
-      isHandingOver: existing?.state.isHandingOver,
+      isHandingOver: existing?.state.transition?.type === "handing-over",
       ...roomOf(parts, local),
       isDamaged: damaged.has(local ?? ""),
     };
@@ -109,7 +109,7 @@ function fitnessOf(
   entry: MirrorSetting | undefined,
   isDeleted: boolean,
 ): Holding["otherEntry"] {
-  if (isDeleted || state?.isAdopted === true || state?.isIndexOnly === true) return "unfit";
+  if (isDeleted || state?.transition?.type === "adopted" || state?.isIndexOnly === true) return "unfit";
   return entry && (isLimited(entry) ? "unfit" : "fit");
 }
 

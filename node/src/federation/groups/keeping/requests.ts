@@ -1,5 +1,6 @@
 /** Gathers what the members of a group ask this archive to keep, from their statuses and from the signed records. */
 import type { ArchiveServices } from "../../../archive/archive.ts";
+import { hasPartedOwner } from "../../../archive/collections/mirror-states.ts";
 import { placedMembers } from "../../../contract/placement.ts";
 import { isStanding, type SignedHandover } from "../../../protocol/collection-handover.ts";
 import { beforeDeletion, isDeletion, needsCustody, recordRules } from "../../../protocol/collection-record.ts";
@@ -188,7 +189,7 @@ class Reports {
 
   /** The copies of a former member are closed, like those of a restricted collection. */
   #needsCustodians({ restricted }: OwnCollection, local = ""): boolean {
-    return restricted || this.#parts.services.mirrorStates.all.get(local)?.isParted === true;
+    return restricted || hasPartedOwner(this.#parts.services.mirrorStates.all.get(local));
   }
 
   /** The new owner of a collection of this archive reports it only once it has taken it over. */

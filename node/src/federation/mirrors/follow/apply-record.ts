@@ -99,8 +99,7 @@ export async function applyRecord(
     isDeleted: record.deleted || undefined,
     liveVersion: isDeletion(record) ? before.liveVersion : record.version,
     isHiding: undefined,
-    takingOver: undefined,
-    isHandingOver: undefined,
+    transition: undefined,
   });
   return hasWithdrawals || hasDropped || hasReplaced;
 }

@@ -25,7 +25,7 @@ export function bindingOf(setting: MirrorSetting, surroundings: Surroundings): B
   const { name, takeOver = false } = setting;
   const state = states.get(name);
   if (isReserved) return new MirrorError("MIRROR_NAME_RESERVED", { name });
-  if (state?.isAdopted === true) return new MirrorError("MIRROR_ADOPTED", { name });
+  if (state?.transition?.type === "adopted") return new MirrorError("MIRROR_ADOPTED", { name });
   if (state !== undefined && follows(setting, state, presentId)) return "bound";
   const twin = twinOf(setting, surroundings);
   if (twin !== undefined) return new MirrorError("ALREADY_MIRRORED", { name: twin });

@@ -75,7 +75,7 @@ export class Follower implements Component, FollowedMirrors {
 
   async start(): Promise<void> {
     const { settings, mirrorStates } = this.#parts.services;
-    mirrorStates.onChange(this.refresh);
+    mirrorStates.onChange(() => this.refresh());
     settings.onChange("mirrors", () => this.#entriesChanged());
     settings.onChange("groups", () => this.#entriesChanged());
     settings.onChange("participations", () => this.#updateSoon(() => true));
@@ -334,7 +334,7 @@ export class Follower implements Component, FollowedMirrors {
       const takesOver = isConfirmed && binding === "take-over" ? setting : undefined;
       const hasFailed = await this.#update(name, progress, takesOver, signal);
       if (!isAllowed() || (binding === "bound" && keeper.stateOf(setting) === undefined)) ended.abort();
-      if (this.#parts.services.mirrorStates.all.get(name)?.isAdopted === true) ended.abort();
+      if (this.#parts.services.mirrorStates.all.get(name)?.transition?.type === "adopted") ended.abort();
       return hasFailed;
     };
     progress.watch = this.#watchOf(name, ref, true, update);

@@ -1,4 +1,5 @@
 /** Derives the state of a mirror, and what to tell its administrator. Pure. */
+import type { Closure } from "../../../archive/collections/mirror-states.ts";
 import type { MirrorStatus } from "../../../contract/mirror-status.ts";
 import { isDeletion, recordRules } from "../../../protocol/collection-record.ts";
 import type { Contact } from "../../documents/document-follower.ts";
@@ -13,8 +14,7 @@ export interface MirrorFacts {
   readonly failure: string | undefined;
   readonly stored: StoredRecord | undefined;
   readonly isApplied: boolean;
-  readonly isOvertaken?: boolean | undefined;
-  readonly isParted?: boolean | undefined;
+  readonly closure?: Closure | undefined;
   /** See `FollowedMirror`. */
   readonly getsFiles: boolean;
   readonly contact: Contact | undefined;
@@ -33,11 +33,11 @@ export function isDeletedByOwner(stored: StoredRecord | undefined): boolean {
 export function conditionOf(facts: MirrorFacts): Condition {
   const { hasEntry, conflict, failure, stored, peer } = facts;
   const parted = `its files are kept and hidden, because ${peer} is no longer a member or a peer, so its takedowns would not arrive; add each other as peers, adopt it, or delete them`;
-  const removed = facts.isParted === true ? parted : "its files are kept; mirror it again, adopt it, or delete them";
+  const removed = facts.closure === "parted" ? parted : "its files are kept; mirror it again, adopt it, or delete them";
   if (!hasEntry) return { state: "Removed", message: removed };
   if (conflict !== undefined) return { state: "Conflict", message: conflict };
   if (failure !== undefined) return { state: "Waiting", message: `cannot apply the owner's record: ${failure}` };
-  if (facts.isOvertaken === true) {
+  if (facts.closure === "overtaken") {
     return { state: "Closed", message: "its new owner hides more than the former one; consent to following it" };
   }
   if (isDeletedByOwner(stored)) {
@@ -53,7 +53,7 @@ export function conditionOf(facts: MirrorFacts): Condition {
   if (stored !== undefined && recordRules(stored.record) === undefined) {
     return { state: "Closed", message: `${peer} uses a rule that this version does not know; upgrade this archive` };
   }
-  return facts.isParted === true ? { state: "Closed", message: parted } : connectionOf(facts);
+  return facts.closure === "parted" ? { state: "Closed", message: parted } : connectionOf(facts);
 }
 
 function connectionOf({ contact, isApplied, getsFiles, stored, peer, collection }: MirrorFacts): Condition {

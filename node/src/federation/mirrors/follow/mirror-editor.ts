@@ -59,7 +59,7 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
       using _lock = await keeper.lock(name, signal);
       this.#checkNew(setting);
       // Unlike an entry that was left in a file, this is a new decision about an adopted collection.
-      const isAdopted = mirrorStates.all.get(name)?.isAdopted === true;
+      const isAdopted = mirrorStates.all.get(name)?.transition?.type === "adopted";
       const states = new Map([...mirrorStates.all].filter(([key]) => key !== name || !isAdopted));
       const binding = await keeper.bindingOf(setting, signal, states);
       if (typeof binding !== "string") throw binding;
@@ -119,7 +119,7 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
     const { services, keeper, follower } = this.#parts;
     using _lock = await keeper.lock(name, follower.lifetime);
     const state = services.mirrorStates.all.get(name);
-    if (state?.rules === undefined || state.isAdopted || services.settings.get("mirrors", name) !== undefined) return;
+    if (state?.rules === undefined || !isMirror(state) || services.settings.get("mirrors", name) !== undefined) return;
     for (const one of [name, quarantineOf(name)]) if (await hasFiles(services, one, follower.lifetime)) return;
     await this.#delete(name, state, author);
   };
@@ -209,7 +209,7 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
     const deletion = as === name ? [] : await this.#deletionOf(name, state, author);
     await services.mirrorStates.save(
       name,
-      as === name ? { ...refOf(state), isAdopted: true } : null,
+      as === name ? { ...refOf(state), transition: { type: "adopted" } } : null,
       ...edits,
       editOf("collections", as, { name: as, ...rules, ...custody }, author),
       ...deletion,
@@ -247,7 +247,7 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
       throw new MirrorError("MIRROR_UNKNOWN", { name });
     }
     if (entry?.owner !== "group") checkUserEntry({ allowsUserEntries: true }, "mirrors", entry);
-    if (state?.takingOver !== undefined) throw new MirrorError("TAKE_OVER_RUNNING", { name });
+    if (state?.transition?.type === "taking-over") throw new MirrorError("TAKE_OVER_RUNNING", { name });
     return { entry, state };
   }
 
@@ -307,7 +307,7 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
   #adoptable(name: string): MirrorState {
     const { settings, mirrorStates } = this.#parts.services;
     const state = mirrorStates.all.get(name);
-    if (state?.isAdopted === true) throw new MirrorError("MIRROR_ADOPTED", { name });
+    if (state?.transition?.type === "adopted") throw new MirrorError("MIRROR_ADOPTED", { name });
     if (state?.isIndexOnly === true) throw new MirrorError("NOT_ADOPTABLE", { name, reason: "it has only an index" });
     if (state?.version !== undefined) return state;
     if (state === undefined && settings.get("mirrors", name) === undefined)

@@ -67,8 +67,7 @@ export class MirrorKeeper {
   hasNewTies(name: string): boolean {
     const state = this.#parts.services.mirrorStates.all.get(name);
     if (!isMirror(state)) return false;
-    const { isOfMember, isParted } = this.#tiesOf(name, state);
-    return isOfMember !== state.isOfMember || isParted !== state.isParted;
+    return this.#tiesOf(name, state).ownerTie !== state.ownerTie;
   }
 
   /** Only its group may have told this archive how to reach the owner, and made the owner respond. */
@@ -77,8 +76,9 @@ export class MirrorKeeper {
     const owner = presentId(state.owner);
     const copy = placed.all.get(name);
     const isPlaced = copy !== undefined && presentId(copy.owner) === owner;
-    const isOfMember = state.isOfMember === true || trust.memberOf(owner) !== undefined || isPlaced;
-    return { isOfMember: isOfMember || undefined, isParted: (isOfMember && !trust.isPartner(owner)) || undefined };
+    const isOfMember =
+      (state.ownerTie ?? "unchecked") !== "unchecked" || trust.memberOf(owner) !== undefined || isPlaced;
+    return { ownerTie: isOfMember ? (trust.isPartner(owner) ? "partner" : "parted") : undefined } as const;
   }
 
   /** The changes that wait for a decision. */
@@ -198,7 +198,7 @@ export class MirrorKeeper {
     if (!isMirror(state)) return void this.#applied.delete(name);
     const setting = entries().find((one) => one.name === name && this.stateOf(one) !== undefined);
     const stored = records.get(refOf(state));
-    if (setting === undefined && state.rules === undefined && state.takingOver === undefined) {
+    if (setting === undefined && state.rules === undefined && state.transition?.type !== "taking-over") {
       // It never had a record, so it has no files, and the name becomes free again.
       this.#applied.delete(name);
       await records.remove(refOf(state));
@@ -213,7 +213,7 @@ export class MirrorKeeper {
       ...(setting ? storedOf(setting) : { show: this.#parts.placed.showOf(name) ?? state.show }),
     });
     // It has no files before its first record.
-    if (state.rules === undefined && state.takingOver === undefined)
+    if (state.rules === undefined && state.transition?.type !== "taking-over")
       await updateState(services, name, { isIndexOnly: setting?.indexOnly || undefined });
     if (stored !== undefined) await this.#apply(name, stored, this.#acceptedInAdvance(name, setting, stored), signal);
   }

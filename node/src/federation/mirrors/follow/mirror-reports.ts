@@ -1,5 +1,5 @@
 /** Lists the mirrors of this archive with their status, and the collections that a peer offers. */
-import { isMirror, type MirrorState, rulesInForce } from "../../../archive/collections/mirror-states.ts";
+import { closureOf, isMirror, type MirrorState, rulesInForce } from "../../../archive/collections/mirror-states.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
 import type { MirrorOffer, MirrorStatus } from "../../../contract/mirror-status.ts";
 import type { MirrorSetting } from "../../../contract/settings/mirrors.ts";
@@ -73,8 +73,7 @@ function statusOf(
       stored: state && records.get(refOf(state)),
       getsFiles: follower.get(name)?.getsFiles !== false,
       isApplied: version !== undefined,
-      isOvertaken: state?.isOvertaken,
-      isParted: state?.isParted,
+      closure: closureOf(state),
       contact: watch?.owner,
       peer: peerName(peer),
       collection,

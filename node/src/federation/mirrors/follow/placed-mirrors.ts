@@ -99,7 +99,8 @@ export class PlacedMirrors {
       const { group, owner: peer, collection, role, quota, isDivided } = copy;
       const setting = settings.get("groups", group)?.value;
       const state = mirrorStates.all.get(name);
-      if (setting === undefined || (role !== "holder" && role !== "standby") || state?.isAdopted === true) return [];
+      if (setting === undefined || (role !== "holder" && role !== "standby") || state?.transition?.type === "adopted")
+        return [];
       const { opening = false } = setting.consent ?? {};
       return [
         {

@@ -3,7 +3,7 @@
  * signed must not appear as the owner's, so they move to a new local collection with the previous rules.
  */
 import type { ArchiveServices } from "../../../archive/archive.ts";
-import type { MirrorState } from "../../../archive/collections/mirror-states.ts";
+import { hasPartedOwner, isMirror, type MirrorState } from "../../../archive/collections/mirror-states.ts";
 import type { NewEdit } from "../../../archive/edits/edits.ts";
 import { recordFreed } from "../../../archive/withdrawals/freed-copies.ts";
 import { CLOSED_RULES, rulesOf } from "../../../contract/collection-rules.ts";
@@ -39,7 +39,11 @@ export async function beginTakeOver(
   // The restrictions of the file and the operator apply for as long as they declare the collection.
   const isDeclared = local !== undefined && local.owner !== "user";
   const { networks: _networks, ...rules } = takingOver;
-  await mirrorStates.save(name, { ...ref, takingOver, ...(!isDeclared && { rules }) });
+  await mirrorStates.save(name, {
+    ...ref,
+    transition: { type: "taking-over", rules: takingOver },
+    ...(!isDeclared && { rules }),
+  });
 }
 
 /**
@@ -59,11 +63,12 @@ export async function changeOwner(
   // In a local collection, the files of another owner would be open to this archive's users.
   const first = await unsignedFiles(parts, name, ref, signal).next();
   const former = mirrorStates.all.get(name);
-  if (first.done !== true || former === undefined || former.takingOver !== undefined)
+  if (first.done !== true || former === undefined || former.transition?.type === "taking-over")
     throw new MirrorError("FILES_NOT_OWNERS", { name });
-  // A mirror that `isParted` stays closed until the ties to the new owner are known.
-  const { movedTo: _movedTo, feedHead: _feedHead, isOfMember: _isOfMember, ...kept } = former;
-  await mirrorStates.save(name, { ...kept, ...ref, version: 0 }, ...others());
+  // A mirror whose owner has parted stays closed until the ties to the new owner are known.
+  const { movedTo: _movedTo, feedHead: _feedHead, ownerTie: _ownerTie, ...kept } = former;
+  const tie = hasPartedOwner(former) && ({ ownerTie: "unchecked" } as const);
+  await mirrorStates.save(name, { ...kept, ...ref, ...tie, version: 0 }, ...others());
   await parts.records.remove({ owner: former.owner, collection: former.collection });
 }
 
@@ -71,7 +76,7 @@ export async function changeOwner(
 export async function moveOwnFiles(parts: TakeOverParts, name: string, signal: AbortSignal): Promise<void> {
   const { mirrorStates, edits, tags } = parts.services;
   const state = mirrorStates.all.get(name);
-  if (state === undefined || (state.takingOver ?? state.isHandingOver) === undefined) return;
+  if (!isMirror(state) || state.transition === undefined) return;
   let target: string | undefined;
   for await (const file of unsignedFiles(parts, name, state, signal)) {
     target ??= await createOwnCollection(parts, name, state);
@@ -90,7 +95,8 @@ async function createOwnCollection({ services }: TakeOverParts, name: string, st
   await Promise.all(withdrawnPages.of(name).map((page) => withdrawnPages.withdraw(target, page, page.author)));
   if (settings.get("collections", target) === undefined) {
     await collectionList.describe(target, collectionList.descriptionOf(name), "");
-    await collectionList.save(target, state.takingOver ?? state.rules ?? CLOSED_RULES, "");
+    const { rules = CLOSED_RULES } = state.transition?.type === "taking-over" ? state.transition : state;
+    await collectionList.save(target, rules, "");
   }
   return target;
 }

@@ -258,7 +258,7 @@ export class Publisher implements Component {
   #awaitsNewOwner(name: string): boolean {
     const { collectionList, mirrorStates } = this.#parts.services;
     const isSignedOver = collectionList.handovers.of(name).offer?.signed !== undefined;
-    return isSignedOver && mirrorStates.all.get(name)?.takingOver !== undefined;
+    return isSignedOver && mirrorStates.all.get(name)?.transition?.type === "taking-over";
   }
 
   /** @returns `undefined` if it is no collection of this archive, or a later record of it may be lost */

@@ -61,7 +61,13 @@ export class LostHandovers implements Component {
     const { received } = collectionList.handovers.of(name);
     await mirrorStates.save(
       name,
-      { owner, collection, ...(rules && { rules }), version: 0, takingOver: CLOSED_RULES },
+      {
+        owner,
+        collection,
+        ...(rules && { rules }),
+        version: 0,
+        transition: { type: "taking-over", rules: CLOSED_RULES },
+      },
       handoverEdit(name, { offer: { to: owner, since, signed }, ...(received && { received }) }),
       versionEdit(name, version),
       placementEdit(name, undefined),
