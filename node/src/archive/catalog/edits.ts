@@ -54,7 +54,7 @@ export function editsOf(
   return prepared(
     database,
     `SELECT ${COLUMNS} FROM edits WHERE kind = :kind AND key >= :prefix AND key < :prefixEnd AND key ${beyond} :start
-     ORDER BY key ${order} LIMIT :limit`,
+     ORDER BY key ${order} LIMIT :limit + 0`,
   )
     .all({ kind, prefix, prefixEnd: `${prefix}${LAST}`, start, limit })
     .map(toEdit);

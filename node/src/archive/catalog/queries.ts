@@ -175,7 +175,7 @@ function lastSequence(database: DatabaseSync): number {
 }
 
 function lastAssigned(database: DatabaseSync): number {
-  return Number(database.prepare("SELECT seq FROM sqlite_sequence WHERE name = 'blobs'").get()?.["seq"] ?? 0);
+  return Number(prepared(database, "SELECT seq FROM sqlite_sequence WHERE name = 'blobs'").get()?.["seq"] ?? 0);
 }
 
 /** Withdrawn files, without those that were uploaded again afterwards. */
@@ -297,7 +297,7 @@ function withdrawals(database: DatabaseSync): Pick<
         .all({ sequence, limit })
         .map((row) => ({ sequence: Number(row["sequence"]), blob: Number(row["blob"]), hash: String(row["hash"]) })),
     withdrawnSince: (collection, after, limit) =>
-      found("c.name = :collection AND w.sequence > :after ORDER BY w.sequence LIMIT :limit", {
+      found("c.name = :collection AND w.sequence > :after ORDER BY w.sequence LIMIT :limit + 0", {
         collection,
         after,
         limit,
@@ -313,7 +313,7 @@ const SEQUENCE_OF = `SELECT coalesce(
 
 const NAMED = "c.name = :collection AND b.filename = :filename ORDER BY b.sequence DESC LIMIT 100";
 
-const UNFINISHED_AFTER = `b.sequence > :sequence AND ${IS_UNFINISHED} ORDER BY b.sequence LIMIT :limit`;
+const UNFINISHED_AFTER = `b.sequence > :sequence AND ${IS_UNFINISHED} ORDER BY b.sequence LIMIT :limit + 0`;
 
 const WITH_FILES_AFTER = `SELECT name FROM collections c WHERE name IN (SELECT value FROM json_each(:names))
   AND EXISTS (SELECT 1 FROM blobs WHERE collection = c.id AND sequence > :sequence AND sequence <= :last) ORDER BY name`;
@@ -360,7 +360,7 @@ export function catalogQueries(
     blob: ({ collection, hash }) =>
       blobs(BLOB_COLUMNS, "c.name = :collection AND b.hash = :hash", { collection, hash })[0],
     blobs: ({ collection, before, limit }) =>
-      blobs(LISTED_COLUMNS, "c.name = :collection AND b.sequence < :before ORDER BY b.sequence DESC LIMIT :limit", {
+      blobs(LISTED_COLUMNS, "c.name = :collection AND b.sequence < :before ORDER BY b.sequence DESC LIMIT :limit + 0", {
         collection,
         before: before ?? Number.MAX_SAFE_INTEGER,
         limit,
@@ -370,11 +370,11 @@ export function catalogQueries(
       return row?.["sequence"] == null ? undefined : Number(row["sequence"]);
     },
     blobsAfter: ({ sequence, limit }) =>
-      blobs(LISTED_COLUMNS, "b.sequence > :sequence ORDER BY b.sequence LIMIT :limit", { sequence, limit }),
+      blobs(LISTED_COLUMNS, "b.sequence > :sequence ORDER BY b.sequence LIMIT :limit + 0", { sequence, limit }),
     sizesAfter: (page) =>
       prepared(
         database,
-        "SELECT sequence, hash, size FROM blobs WHERE sequence > :sequence ORDER BY sequence LIMIT :limit",
+        "SELECT sequence, hash, size FROM blobs WHERE sequence > :sequence ORDER BY sequence LIMIT :limit + 0",
       )
         .all(page)
         .map((row) => ({ sequence: Number(row["sequence"]), hash: String(row["hash"]), size: Number(row["size"]) })),
@@ -384,7 +384,7 @@ export function catalogQueries(
       prepared(
         database,
         `SELECT ${CAPTURE_COLUMNS} FROM blobs b JOIN captures t ON t.id BETWEEN b.first_id + :skip AND b.last_id
-         WHERE b.sequence = :sequence ORDER BY t.id LIMIT :limit`,
+         WHERE b.sequence = :sequence ORDER BY t.id LIMIT :limit + 0`,
       )
         .all({ skip, sequence, limit })
         .map(toCapture),
@@ -400,10 +400,10 @@ export function catalogQueries(
       blobs(LISTED_COLUMNS, `${IN_COLLECTION} AND b.hash >= :from ORDER BY b.hash LIMIT 1`, { collection, from })[0],
     heldOf: among(database, "held"),
     changes: ({ collection, after, limit }) => ({
-      epoch: String(database.prepare("SELECT value FROM meta WHERE name = 'epoch'").get()?.["value"]),
+      epoch: String(prepared(database, "SELECT value FROM meta WHERE name = 'epoch'").get()?.["value"]),
       lastSequence: lastAssigned(database),
       withdrawn: withdrawnSince(collection, after, limit),
-      items: blobs(LISTED_COLUMNS, `${IN_COLLECTION} AND b.sequence > :after ORDER BY b.sequence LIMIT :limit`, {
+      items: blobs(LISTED_COLUMNS, `${IN_COLLECTION} AND b.sequence > :after ORDER BY b.sequence LIMIT :limit + 0`, {
         collection,
         after,
         limit,

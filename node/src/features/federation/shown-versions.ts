@@ -19,8 +19,8 @@ const QUERY_MS = 10_000;
 export class ShownVersions {
   readonly #services: VersionServices;
   readonly #ruleDigests = new WeakMap<CollectionConfig, string>();
-  /** The newest file of each collection, until the next change. */
-  readonly #newest = new Map<string, string>();
+  /** The newest file of each collection, until the next change. A change wakes all listening peers, which share the query. */
+  readonly #newest = new Map<string, Promise<string>>();
   readonly #listeners = new Set<() => void>();
   #nextChange: Promise<void> | undefined;
 
@@ -53,7 +53,7 @@ export class ShownVersions {
     return digest;
   }
 
-  async #newestOf(collection: string): Promise<string> {
+  #newestOf(collection: string): Promise<string> {
     const { holdings, blobs } = this.#services;
     const nextChange = holdings.nextChange();
     if (nextChange !== this.#nextChange) {
@@ -65,9 +65,11 @@ export class ShownVersions {
     }
     const known = this.#newest.get(collection);
     if (known !== undefined) return known;
-    const page = await blobs.blobs(collection, { limit: 1, after: undefined }, AbortSignal.timeout(QUERY_MS));
-    const newest = page?.blobs[0]?.hash ?? "";
-    if (nextChange === this.#nextChange) this.#newest.set(collection, newest);
+    const newest = blobs
+      .blobs(collection, { limit: 1, after: undefined }, AbortSignal.timeout(QUERY_MS))
+      .then((page) => page?.blobs[0]?.hash ?? "");
+    this.#newest.set(collection, newest);
+    newest.catch(() => this.#newest.delete(collection));
     return newest;
   }
 }

@@ -1,6 +1,6 @@
 /** SQL queries for wanted files and for the cursors into peers' lists. */
 import type { DatabaseSync, SQLInputValue, SQLOutputValue } from "node:sqlite";
-import { inTransaction, type Migration } from "../../../archive/storage/database.ts";
+import { inTransaction, type Migration, prepared } from "../../../archive/storage/database.ts";
 import type { MissingReason } from "../../../contract/federation-reports.ts";
 import {
   type DueItem,
@@ -27,15 +27,16 @@ const QUOTA_MIGRATION: Migration =
 function quotaQueries(database: DatabaseSync): Pick<WantedCalls, "fetched" | "noteFetched"> {
   return {
     fetched: ({ policy, day }) => {
-      const row = database
-        .prepare("SELECT bytes FROM fetched WHERE policy = :policy AND day = :day")
-        .get({ policy, day });
+      const row = prepared(database, "SELECT bytes FROM fetched WHERE policy = :policy AND day = :day").get({
+        policy,
+        day,
+      });
       return Number(row?.["bytes"] ?? 0);
     },
     noteFetched: ({ policy, day, bytes }) =>
-      void database
-        .prepare("INSERT OR REPLACE INTO fetched (policy, day, bytes) VALUES (:policy, :day, :bytes)")
-        .run({ policy, day, bytes }),
+      void prepared(database, "INSERT OR REPLACE INTO fetched (policy, day, bytes) VALUES (:policy, :day, :bytes)").run(
+        { policy, day, bytes },
+      ),
   };
 }
 
@@ -59,8 +60,8 @@ export const MIGRATIONS: readonly Migration[] = [
 type Row = Record<string, SQLOutputValue>;
 
 export function wantedQueries(database: DatabaseSync): WantedCalls {
-  const run = (sql: string, ...values: SQLInputValue[]): void => void database.prepare(sql).run(...values);
-  const all = (sql: string, ...values: SQLInputValue[]): Row[] => database.prepare(sql).all(...values);
+  const run = (sql: string, ...values: SQLInputValue[]): void => void prepared(database, sql).run(...values);
+  const all = (sql: string, ...values: SQLInputValue[]): Row[] => prepared(database, sql).all(...values);
   const counts = (pair: number): ReasonCounts =>
     Object.fromEntries(
       all("SELECT reason, count(*) AS count FROM wanted WHERE pair = ? GROUP BY reason", pair).map((row) => [
@@ -92,11 +93,13 @@ export function wantedQueries(database: DatabaseSync): WantedCalls {
       missing: counts(input.pair),
     }),
     due: ({ pair, nowMs, limit, after = { dueMs: -1, hash: "" } }) =>
-      database
-        .prepare(`SELECT hash, size, filename, reason, failures, due,
+      prepared(
+        database,
+        `SELECT hash, size, filename, reason, failures, due,
            (SELECT count(*) FROM wanted other INDEXED BY wanted_by_hash WHERE other.hash = wanted.hash) AS listed
          FROM wanted INDEXED BY wanted_by_due
-         WHERE pair = :pair AND due <= :nowMs AND (due, hash) > (:afterDueMs, :afterHash) ORDER BY due, hash LIMIT :limit`)
+         WHERE pair = :pair AND due <= :nowMs AND (due, hash) > (:afterDueMs, :afterHash) ORDER BY due, hash LIMIT :limit + 0`,
+      )
         .all({ pair, nowMs, afterDueMs: after.dueMs, afterHash: after.hash, limit })
         .map(toDue),
     nextDue: (pair) => {
@@ -105,11 +108,10 @@ export function wantedQueries(database: DatabaseSync): WantedCalls {
       return due === null || due === undefined || Number(due) === NEVER_MS ? undefined : Number(due);
     },
     failed: ({ pair, hash, reason, failures, dueMs }) => {
-      database
-        .prepare(
-          "UPDATE wanted SET reason = :reason, failures = :failures, due = :dueMs WHERE pair = :pair AND hash = :hash",
-        )
-        .run({ reason, failures, dueMs, pair, hash });
+      prepared(
+        database,
+        "UPDATE wanted SET reason = :reason, failures = :failures, due = :dueMs WHERE pair = :pair AND hash = :hash",
+      ).run({ reason, failures, dueMs, pair, hash });
       if (GONE.has(reason)) scheduleRecount(database, pair, [hash]);
     },
     done: (input) => inTransaction(database, () => done(database, input)),
@@ -135,39 +137,39 @@ function placements(
   return {
     arrived: (hashes) => {
       const update = "UPDATE wanted SET due = 0 WHERE due > 0 AND hash IN (SELECT value FROM json_each(?))";
-      return Number(database.prepare(update).run(JSON.stringify(hashes)).changes);
+      return Number(prepared(database, update).run(JSON.stringify(hashes)).changes);
     },
     standingBy: (input) =>
-      database
-        .prepare(
-          `SELECT hash, size, filename, reason, failures, due, 0 AS listed FROM wanted
+      prepared(
+        database,
+        `SELECT hash, size, filename, reason, failures, due, 0 AS listed FROM wanted
            WHERE pair = :pair AND hash > :after AND reason = 'standing-by' ORDER BY hash LIMIT :limit`,
-        )
+      )
         .all(input)
         .map(toDue),
     copies: ({ collection, hashes }) =>
-      database
-        .prepare(
-          `SELECT w.hash, p.peer FROM json_each(:hashes) asked CROSS JOIN wanted w INDEXED BY wanted_by_hash ON w.hash = asked.value
+      prepared(
+        database,
+        `SELECT w.hash, p.peer FROM json_each(:hashes) asked CROSS JOIN wanted w INDEXED BY wanted_by_hash ON w.hash = asked.value
            JOIN pairs p ON p.id = w.pair WHERE p.collection = :collection AND ${IS_THERE}`,
-        )
+      )
         .all({ hashes: JSON.stringify(hashes), collection })
         .map(({ hash, peer }) => ({ hash: String(hash), peer: String(peer) })),
     place: ({ pair, items }) =>
       inTransaction(database, () => {
-        const update = database.prepare(
+        const update = prepared(
+          database,
           "UPDATE wanted SET reason = :reason, due = :dueMs WHERE pair = :pair AND hash = :hash",
         );
         for (const { hash, reason, dueMs } of items) update.run({ reason, dueMs, pair, hash });
       }),
     standingByUntil: (beforeMs) => {
       // Files with a due time of 0 are about to be recounted.
-      const row = database
-        .prepare(
-          `SELECT count(*) AS count FROM pairs p CROSS JOIN wanted w INDEXED BY wanted_by_due
+      const row = prepared(
+        database,
+        `SELECT count(*) AS count FROM pairs p CROSS JOIN wanted w INDEXED BY wanted_by_due
            ON w.pair = p.id AND w.due > 0 AND w.due < ? WHERE w.reason = 'standing-by'`,
-        )
-        .get(beforeMs);
+      ).get(beforeMs);
       return Number(row?.["count"] ?? 0);
     },
     reconsider: () => database.exec("UPDATE wanted SET due = 0 WHERE reason = 'placed-elsewhere'"),
@@ -181,16 +183,17 @@ const IS_THERE = `w.reason NOT IN (${[...GONE].map((reason) => `'${reason}'`).jo
 /** Makes `placed-elsewhere` files due again, because the pair's peer no longer has them. */
 function scheduleRecount(database: DatabaseSync, pair: number, hashes: readonly string[]): void {
   removeHolder(database, pair, hashes);
-  database
-    .prepare("UPDATE wanted SET due = 0 WHERE reason = 'placed-elsewhere' AND hash IN (SELECT value FROM json_each(?))")
-    .run(JSON.stringify(hashes));
+  prepared(
+    database,
+    "UPDATE wanted SET due = 0 WHERE reason = 'placed-elsewhere' AND hash IN (SELECT value FROM json_each(?))",
+  ).run(JSON.stringify(hashes));
 }
 
 /** Read-only queries. */
 function listings(
   database: DatabaseSync,
 ): Pick<WantedCalls, "missing" | "missingBytes" | "wanted" | "holders" | "sizes"> {
-  const all = (sql: string, values: Record<string, SQLInputValue>): Row[] => database.prepare(sql).all(values);
+  const all = (sql: string, values: Record<string, SQLInputValue>): Row[] => prepared(database, sql).all(values);
   return {
     missing: ({ pair, limit }) =>
       all("SELECT hash, reason FROM wanted WHERE pair = :pair ORDER BY reason = 'queued', hash LIMIT :limit", {
@@ -228,17 +231,20 @@ function listings(
 
 function done(database: DatabaseSync, { pair, hashes, copied, spare }: Parameters<WantedCalls["done"]>[0]): void {
   const named = "hash IN (SELECT value FROM json_each(:hashes))";
-  const { changes } = database
-    .prepare(`DELETE FROM wanted WHERE pair = :pair AND ${named}`)
-    .run({ pair, hashes: JSON.stringify(hashes) });
-  const row = database
-    .prepare("UPDATE pairs SET held = held + :changes WHERE id = :pair RETURNING collection")
-    .get({ changes, pair });
+  const { changes } = prepared(database, `DELETE FROM wanted WHERE pair = :pair AND ${named}`).run({
+    pair,
+    hashes: JSON.stringify(hashes),
+  });
+  const row = prepared(database, "UPDATE pairs SET held = held + :changes WHERE id = :pair RETURNING collection").get({
+    changes,
+    pair,
+  });
   if (row === undefined) return;
   const collection = String(row["collection"]);
-  database
-    .prepare(`DELETE FROM freed WHERE collection = :collection AND ${named}`)
-    .run({ collection, hashes: JSON.stringify(hashes) });
+  prepared(database, `DELETE FROM freed WHERE collection = :collection AND ${named}`).run({
+    collection,
+    hashes: JSON.stringify(hashes),
+  });
   recordCopied(database, { collection, copied, spare });
 }
 
@@ -246,22 +252,23 @@ function done(database: DatabaseSync, { pair, hashes, copied, spare }: Parameter
 function recount(database: DatabaseSync, { pair, lost, regained }: Parameters<WantedCalls["recount"]>[0]): number {
   const items = lost.map((item) => ({ ...item, reason: "queued" as const }));
   const { queued = 0 } = takePage(database, { pair, cursor: undefined, held: 0, items });
-  const { changes } = database
-    .prepare("DELETE FROM wanted WHERE pair = :pair AND hash IN (SELECT value FROM json_each(:hashes))")
-    .run({ pair, hashes: JSON.stringify(regained) });
-  const row = database
-    .prepare("UPDATE pairs SET held = max(0, held + :change) WHERE id = :pair RETURNING held")
-    .get({ change: Number(changes) - queued, pair });
+  const { changes } = prepared(
+    database,
+    "DELETE FROM wanted WHERE pair = :pair AND hash IN (SELECT value FROM json_each(:hashes))",
+  ).run({ pair, hashes: JSON.stringify(regained) });
+  const row = prepared(database, "UPDATE pairs SET held = max(0, held + :change) WHERE id = :pair RETURNING held").get({
+    change: Number(changes) - queued,
+    pair,
+  });
   return Number(row?.["held"] ?? 0);
 }
 
 function drop(database: DatabaseSync, { pair, hashes, areGone }: Parameters<WantedCalls["drop"]>[0]): ReasonCounts {
   const gone = new Map<MissingReason, number>();
-  const rows = database
-    .prepare(
-      "DELETE FROM wanted WHERE pair = :pair AND hash IN (SELECT value FROM json_each(:hashes)) RETURNING reason",
-    )
-    .all({ pair, hashes: JSON.stringify(hashes) });
+  const rows = prepared(
+    database,
+    "DELETE FROM wanted WHERE pair = :pair AND hash IN (SELECT value FROM json_each(:hashes)) RETURNING reason",
+  ).all({ pair, hashes: JSON.stringify(hashes) });
   for (const row of rows) gone.set(reasonOf(row), (gone.get(reasonOf(row)) ?? 0) + 1);
   if (areGone) scheduleRecount(database, pair, hashes);
   return Object.fromEntries(gone);
@@ -272,38 +279,38 @@ function drop(database: DatabaseSync, { pair, hashes, areGone }: Parameters<Want
  * because a migration would prevent a rollback.
  */
 function retryUnsoundOnce(database: DatabaseSync): void {
-  if (database.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'unsound_retried'").get() !== undefined) return;
+  if (prepared(database, "SELECT 1 FROM sqlite_schema WHERE name = 'unsound_retried'").get() !== undefined) return;
   database.exec(`UPDATE wanted SET reason = 'queued', due = 0 WHERE reason = 'unsound';
     CREATE TABLE unsound_retried (unused INTEGER)`);
 }
 
 function limitTo(database: DatabaseSync, { pair, maxBytes, onlySound }: Parameters<WantedCalls["limit"]>[0]): void {
   // This always writes something, so that a target finds out at its start whether the store can be written.
-  database.prepare("UPDATE pairs SET held = held WHERE id = ?").run(pair);
+  prepared(database, "UPDATE pairs SET held = held WHERE id = ?").run(pair);
   // A new policy may place files differently.
   const placed = "('placed-elsewhere', 'standing-by', 'not-selected', 'unsigned')";
-  database.prepare(`UPDATE wanted SET reason = 'queued', due = 0 WHERE pair = ? AND reason IN ${placed}`).run(pair);
+  prepared(database, `UPDATE wanted SET reason = 'queued', due = 0 WHERE pair = ? AND reason IN ${placed}`).run(pair);
   if (!onlySound) {
-    database.prepare("UPDATE wanted SET reason = 'queued', due = 0 WHERE pair = ? AND reason = 'unsound'").run(pair);
+    prepared(database, "UPDATE wanted SET reason = 'queued', due = 0 WHERE pair = ? AND reason = 'unsound'").run(pair);
   }
-  database
-    .prepare(
-      "UPDATE wanted SET reason = 'queued', due = 0 WHERE pair = :pair AND reason = 'too-large' AND size <= :maxBytes",
-    )
-    .run({ pair, maxBytes });
-  database
-    .prepare(`UPDATE wanted SET reason = 'too-large', due = :dueMs
-       WHERE pair = :pair AND reason <> 'too-large' AND size > :maxBytes`)
-    .run({ dueMs: NEVER_MS, pair, maxBytes });
+  prepared(
+    database,
+    "UPDATE wanted SET reason = 'queued', due = 0 WHERE pair = :pair AND reason = 'too-large' AND size <= :maxBytes",
+  ).run({ pair, maxBytes });
+  prepared(
+    database,
+    `UPDATE wanted SET reason = 'too-large', due = :dueMs
+       WHERE pair = :pair AND reason <> 'too-large' AND size > :maxBytes`,
+  ).run({ dueMs: NEVER_MS, pair, maxBytes });
 }
 
 function keepOnly(database: DatabaseSync, pairs: readonly PairName[]): void {
   const named = JSON.stringify(pairs.map(({ peer, collection }) => [peer, collection]));
   const kept =
     "SELECT p.id FROM pairs p JOIN json_each(?) n ON p.peer = n.value ->> 0 AND p.collection = n.value ->> 1";
-  database.prepare(`DELETE FROM wanted WHERE pair NOT IN (${kept})`).run(named);
-  database.prepare(`DELETE FROM pairs WHERE id NOT IN (${kept})`).run(named);
-  const insert = database.prepare("INSERT OR IGNORE INTO pairs (peer, collection) VALUES (:peer, :collection)");
+  prepared(database, `DELETE FROM wanted WHERE pair NOT IN (${kept})`).run(named);
+  prepared(database, `DELETE FROM pairs WHERE id NOT IN (${kept})`).run(named);
+  const insert = prepared(database, "INSERT OR IGNORE INTO pairs (peer, collection) VALUES (:peer, :collection)");
   for (const { peer, collection } of pairs) insert.run({ peer, collection });
 }
 
@@ -311,7 +318,8 @@ function takePage(
   database: DatabaseSync,
   { pair, cursor, held, items }: Parameters<WantedCalls["page"]>[0],
 ): ReasonCounts {
-  const insert = database.prepare(
+  const insert = prepared(
+    database,
     `INSERT OR IGNORE INTO wanted (pair, hash, size, filename, reason, due)
      VALUES (:pair, :hash, :size, :filename, :reason, :due)`,
   );
@@ -323,14 +331,17 @@ function takePage(
   }
   if (added.size > 0) {
     // One more peer has these files, so their copies must be recounted.
-    database
-      .prepare("UPDATE wanted SET due = 0 WHERE reason = 'standing-by' AND hash IN (SELECT value FROM json_each(?))")
-      .run(JSON.stringify(items.map(({ hash }) => hash)));
+    prepared(
+      database,
+      "UPDATE wanted SET due = 0 WHERE reason = 'standing-by' AND hash IN (SELECT value FROM json_each(?))",
+    ).run(JSON.stringify(items.map(({ hash }) => hash)));
   }
   if (cursor !== undefined) {
-    database
-      .prepare("UPDATE pairs SET cursor = :cursor, held = held + :held WHERE id = :pair")
-      .run({ cursor, held, pair });
+    prepared(database, "UPDATE pairs SET cursor = :cursor, held = held + :held WHERE id = :pair").run({
+      cursor,
+      held,
+      pair,
+    });
   }
   return Object.fromEntries(added);
 }
@@ -340,10 +351,10 @@ function replaceAll(database: DatabaseSync, input: Parameters<WantedCalls["repla
   const listed = input.items.map(({ hash }) => hash);
   const others =
     "DELETE FROM wanted WHERE pair = :pair AND hash NOT IN (SELECT value FROM json_each(:listed)) RETURNING hash";
-  const gone = database.prepare(others).all({ pair: input.pair, listed: JSON.stringify(listed) });
+  const gone = prepared(database, others).all({ pair: input.pair, listed: JSON.stringify(listed) });
   const left = removeHolder(database, input.pair, listed, "others");
   scheduleRecount(database, input.pair, [...gone.map(({ hash }) => String(hash)), ...left]);
-  database.prepare("UPDATE pairs SET held = 0 WHERE id = ?").run(input.pair);
+  prepared(database, "UPDATE pairs SET held = 0 WHERE id = ?").run(input.pair);
   takePage(database, input);
 }
 
