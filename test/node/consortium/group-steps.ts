@@ -24,7 +24,12 @@ export type GroupStep =
 
 export const isGroupStep = (step: { readonly kind: string }): step is GroupStep => step.kind.startsWith("group-");
 
-export const groupFile = (file: number): SampleFile => sampleFile({ name: `grouped${file}`, pages: 1 });
+const samples: SampleFile[] = [];
+
+export function groupFile(file: number): SampleFile {
+  samples[file] ??= sampleFile({ name: `grouped${file}`, pages: 1 });
+  return samples[file];
+}
 
 /** One member at a time leaves, and one offers no space. Some do so until the archives have settled. Pure. */
 export function withGroupSteps<S>(

@@ -76,6 +76,8 @@ export class TcpSocket extends Socket {
     // As a kernel does when a socket with unread data is closed.
     if (this.#peer !== undefined && this.#peer.#unreadBytes > 0) this.#reset();
     else this.#transmit((peer) => peer.#arrive(null));
+    // A node that remembers a closed socket must not keep the node at its other end in memory.
+    if (this.destroyed) this.#peer = undefined;
   }
 
   override _final(done: Done): void {
@@ -119,7 +121,8 @@ export class TcpSocket extends Socket {
   }
 
   #acknowledge(count: number): void {
-    const peer = this.#peer!;
+    const peer = this.#peer;
+    if (peer === undefined) return;
     peer.#unreadBytes -= count;
     const done = peer.#waitingWrite;
     if (done === undefined || peer.#unreadBytes > WINDOW_BYTES) return;

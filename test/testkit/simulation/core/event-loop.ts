@@ -97,7 +97,8 @@ export class EventLoop {
     const event = { atMs, sequence: this.#sequence++, kind, thread, task };
     if (event.sequence % CLEANUP_EVENTS === 0) this.#queue.keepOnly(isPending);
     thread.setReferenced(event, true);
-    this.#enqueue(event);
+    if (thread.hasEnded) cancel(event);
+    else this.#enqueue(event);
     return event;
   }
 

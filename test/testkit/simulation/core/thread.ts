@@ -65,7 +65,7 @@ export class Thread {
 
   /** As `ref` and `unref` of Node's handles. */
   setReferenced(handle: object, isReferenced: boolean): void {
-    if (isReferenced) this.#references.add(handle);
+    if (isReferenced && !this.hasEnded) this.#references.add(handle);
     else this.#references.delete(handle);
   }
 
