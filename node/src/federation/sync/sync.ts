@@ -27,6 +27,7 @@ import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { background } from "../../platform/scheduling/background.ts";
 import type { CollectionAccess } from "../../protocol/sync-messages.ts";
+import { onFileChange } from "../mirrors/loop/collection-events.ts";
 import type { Bans } from "../peers/bans.ts";
 import type { PeerCalls } from "../peers/peer-calls.ts";
 import { BatchFetch } from "./download/batch-fetch.ts";
@@ -165,8 +166,10 @@ export function createSync(parts: SyncParts): Sync {
   const announcements = createAnnouncements(parts, peerLists, { shared, mayCopy });
   let isStarted = false;
   const mirrors = new MirrorSources(() => {
-    if (isStarted) follower.planSoon();
-    for (const { collection } of isStarted ? mirrors.plans() : []) puller.wake(collection);
+    if (!isStarted) return;
+    follower.planSoon();
+    originals.changed();
+    for (const { collection } of mirrors.plans()) puller.wake(collection);
   });
   for (const kind of ["collections", "mirrors"] as const) archive.settings.onChange(kind, () => puller.followQuotas());
   parts.onReachable?.((nodeId) => puller.peerReturned(nodeId));
@@ -208,6 +211,7 @@ export function createSync(parts: SyncParts): Sync {
     access,
     transfers,
   });
+  const originals: RevisitOriginals = createOriginals({ ...parts, mirrors, puller, peerLists }, copies);
   const planned = { ...parts, collections, nodeId: () => signer().nodeId, mirrors: mirrors.plans };
   const follower: PolicyFollower = new PolicyFollower(planned, { policies: puller, announcements, dryRuns });
   metrics.watchBans(() => parts.bans.peers.length);
@@ -224,12 +228,22 @@ export function createSync(parts: SyncParts): Sync {
       await stopped.load();
       isStarted = true;
       follower.start();
-      const taskParts = { ...parts, ...throttles, items, changes, mirrors, puller, peerLists };
+      const taskParts = {
+        ...parts,
+        ...throttles,
+        items,
+        changes,
+        mirrors,
+        puller,
+        peerLists,
+        announcements,
+        originals,
+      };
       checking = runBackgroundTasks(taskParts, copies, lifetime.signal);
     },
     stop: async () => {
       lifetime.abort(new DOMException("the node is stopping", "AbortError"));
-      await Promise.all([follower.stop(), checking, copies.spare.ended(), stopped.saved()]);
+      await Promise.all([follower.stop(), checking, stopped.saved()]);
       await copies.store.close();
       await inventories.close();
     },
@@ -263,15 +277,38 @@ export function createSync(parts: SyncParts): Sync {
 /** Runs the background tasks: scrubbing, repairs, audits and monitoring of peer availability. */
 function runBackgroundTasks(
   parts: BackgroundParts,
-  { keeping, placement, store }: Copies,
+  { keeping, placement, spare }: Copies,
   lifetime: AbortSignal,
 ): Promise<unknown> {
   const { scrubPace = SCRUB_PACE, auditPace = AUDIT_PACE } = parts;
-  const { archive, metrics, logger } = parts;
+  const { archive, metrics, logger, changes, announcements, originals } = parts;
   const { stored } = archive;
   const sources = repairSources(parts);
   const repairs = { stored, logger, ...CLOCKS, found: metrics.scrubbed, againMs: scrubPace.againMs };
-  const originals = new RevisitOriginals({
+  onFileChange(archive.holdings, () => {
+    changes.filesChanged();
+    announcements.filesChanged();
+    originals.changed();
+  });
+  const mayKnow = (peer: string, collection: string) =>
+    parts.sites.of(peer).isTrusted ||
+    archive.collectionList.all().some(({ name, access }) => name === collection && access === "Public");
+  const targets = { targets: () => parts.puller.targets, nextTargets: parts.puller.nextTargets };
+  return Promise.all([
+    ...[originals, changes, placement, spare].map(({ queue }) => queue.runUntil(lifetime)),
+    sendStopNotices({ ...CLOCKS, ...targets, calls: parts.calls, mayKnow }, lifetime),
+    scrub({ stored, logger }, scrubPace, lifetime),
+    repairFiles({ ...repairs, beginPass: () => repairPass(sources) }, lifetime),
+    keeping.run(auditPace, lifetime),
+  ]);
+}
+
+function createOriginals(
+  parts: SyncParts & Pick<BackgroundParts, "mirrors" | "puller" | "peerLists">,
+  { store }: Copies,
+): RevisitOriginals {
+  const { archive, logger } = parts;
+  return new RevisitOriginals({
     ...archive,
     ...CLOCKS,
     plans: parts.mirrors.plans,
@@ -282,19 +319,6 @@ function runBackgroundTasks(
     wake: (collection) => parts.puller.wake(collection),
     logger,
   });
-  const mayKnow = (peer: string, collection: string) =>
-    parts.sites.of(peer).isTrusted ||
-    archive.collectionList.all().some(({ name, access }) => name === collection && access === "Public");
-  const targets = { targets: () => parts.puller.targets, nextTargets: parts.puller.nextTargets };
-  return Promise.all([
-    originals.run(lifetime),
-    sendStopNotices({ ...CLOCKS, ...targets, calls: parts.calls, mayKnow }, lifetime),
-    scrub({ stored, logger }, scrubPace, lifetime),
-    repairFiles({ ...repairs, beginPass: () => repairPass(sources) }, lifetime),
-    parts.changes.run(lifetime),
-    keeping.run(auditPace, lifetime),
-    placement.run(lifetime),
-  ]);
 }
 
 function reportedFiles(
@@ -375,7 +399,6 @@ function createAnnouncements(
     ...access,
     logger,
     announced: metrics.announced,
-    random: () => Math.random(),
   });
 }
 
@@ -447,6 +470,7 @@ function createPuller(parts: PullerParts): { readonly puller: Puller; readonly i
     store,
     restorable,
     place: parts.placement.place,
+    targetsChanged: () => parts.placement.targetsChanged(),
     mirrors: parts.mirrors,
     isMirror: (name) => parts.access.isMirror(name),
     meterOf: parts.transfers.meterOf,
@@ -483,6 +507,8 @@ function blame({ metrics, bans, logger }: SyncParts, hash: string, { peer, fault
 
 interface BackgroundParts extends SyncParts, Pick<NodeThrottles, "repair"> {
   readonly items: ItemFetch;
+  readonly announcements: Announcements;
+  readonly originals: RevisitOriginals;
   readonly changes: LocalChanges;
   readonly mirrors: MirrorSources;
   readonly puller: Puller;

@@ -4,7 +4,7 @@
  * delays, and a slow periodic run of each key, which turns a missed event into a delay.
  */
 import { anySignal } from "../lifecycle/any-signal.ts";
-import { unlessAborted } from "../lifecycle/unless-aborted.ts";
+import { aborted, unlessAborted } from "../lifecycle/unless-aborted.ts";
 import { type Permit, Semaphore } from "../limits/semaphore.ts";
 import { background, type Timer } from "./background.ts";
 import { type Backoff, backoffMs } from "./backoff.ts";
@@ -50,6 +50,12 @@ interface KeyState {
 const RETRY: Backoff = { firstMs: 1_000, maxMs: 60_000, jitter: 0.25 };
 export const RESYNC_MS = 600_000;
 
+/** The delay until the first of these times that has not come yet. */
+export function delayUntil(timesMs: readonly number[], nowMs: number): number | undefined {
+  const firstMs = timesMs.reduce((first, ms) => (ms > nowMs ? Math.min(first, ms) : first), Number.POSITIVE_INFINITY);
+  return Number.isFinite(firstMs) ? Math.ceil(firstMs - nowMs) : undefined;
+}
+
 let isDropped = (): boolean => false;
 
 /** For the simulation: `add` does nothing whenever the function returns true. */
@@ -87,6 +93,13 @@ export class ReconcileQueue {
     for (const { due } of this.#states.values()) due?.timer.cancel();
     await Promise.all([...this.#tasks.values()].map(({ ended }) => ended));
     await this.settled();
+  }
+
+  /** Starts the queue, and stops it when the signal aborts. */
+  async runUntil(signal: AbortSignal): Promise<void> {
+    this.start();
+    await aborted(signal);
+    await this.stop();
   }
 
   /** Resolves when the runs and turns that have begun have ended. */

@@ -1,11 +1,13 @@
 /** The retry delays of sync, which a policy can override. Pure. */
 import type { PolicyEntry } from "../../../contract/documents.ts";
-import { backoffMs } from "../../../platform/scheduling/backoff.ts";
+import { type Backoff, backoffMs } from "../../../platform/scheduling/backoff.ts";
 
 const SECOND_MS = 1_000;
+/** Half of the delay is random, so that nodes that failed together do not retry together. */
+const JITTER = 0.5;
 /** Backoff for an unreachable peer. It is short, because an attempt costs only a connection and users are waiting. */
-const PEER_RETRY = { firstMs: 2 * SECOND_MS, maxMs: 5 * 60 * SECOND_MS };
-const ITEM_RETRY = { firstMs: 5 * SECOND_MS, maxMs: 60 * 60 * SECOND_MS };
+export const PEER_RETRY: Backoff = { firstMs: 2 * SECOND_MS, maxMs: 5 * 60 * SECOND_MS, jitter: JITTER };
+export const ITEM_RETRY: Backoff = { firstMs: 5 * SECOND_MS, maxMs: 60 * 60 * SECOND_MS, jitter: JITTER };
 /**
  * Backoff while the volume is full. It is short, because the check is local and copying should resume soon after space
  * is freed.
@@ -19,11 +21,10 @@ export interface RetryInput {
   readonly backoff?: PolicyEntry["backoff"];
 }
 
-/** Half of the delay is random, so that nodes that failed together do not retry together. */
-function retryMs(pace: typeof PEER_RETRY, { failures, random, backoff }: RetryInput): number {
+function retryMs(pace: Backoff, { failures, random, backoff }: RetryInput): number {
   const firstMs = backoff?.minSeconds === undefined ? pace.firstMs : backoff.minSeconds * SECOND_MS;
   const maxMs = Math.max(firstMs, backoff?.maxSeconds === undefined ? pace.maxMs : backoff.maxSeconds * SECOND_MS);
-  return backoffMs({ firstMs, maxMs, jitter: 0.5 }, failures, random);
+  return backoffMs({ firstMs, maxMs, jitter: JITTER }, failures, random);
 }
 
 export function peerRetryMs(pace: RetryInput): number {

@@ -2,12 +2,12 @@
  * Finds the files to which the revisit records of a divided or limited mirror refer, so that the mirror keeps them too.
  * It searches each stored file once, and asks the sources for the originals that are not here.
  */
+
 import type { HoldingQueries } from "../../../archive/archive.ts";
 import type { FileSelectionService, RevisitTarget } from "../../../archive/services/file-selection.ts";
-import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
-import { background } from "../../../platform/scheduling/background.ts";
 import { backoffMs } from "../../../platform/scheduling/backoff.ts";
+import { ReconcileQueue, type Requeue } from "../../../platform/scheduling/reconcile-queue.ts";
 import { FILE_SELECTION } from "../../../protocol/file-selection.ts";
 import type { PeerLists } from "../target/peer-lists.ts";
 import type { WantedStore } from "../wanted/store.ts";
@@ -18,7 +18,7 @@ export interface RevisitOriginalsParts {
   readonly plans: () => readonly MirrorPlan[];
   /** Whether the peer can be asked now. */
   readonly answers: (peer: string) => boolean;
-  readonly holdings: Pick<HoldingQueries, "changes" | "nextChange">;
+  readonly holdings: Pick<HoldingQueries, "changes">;
   readonly fileSelection: Pick<FileSelectionService, "revisitsIn" | "originalsOf">;
   readonly lists: Pick<PeerLists, "originals">;
   readonly store: Pick<WantedStore, "call">;
@@ -28,6 +28,8 @@ export interface RevisitOriginalsParts {
   readonly logger: Pick<Logger, "info" | "error">;
 }
 
+/** A search reads files, so one run searches the mirrors in turn. */
+const ALL = "mirrors";
 const FILES_PER_PAGE = 100;
 /** Batches the files that arrive together. */
 const PAUSE_MS = 500;
@@ -38,34 +40,29 @@ export class RevisitOriginals {
   readonly #parts: RevisitOriginalsParts;
   /** When the files with unresolved revisits are searched again, by collection. */
   readonly #retries = new Map<string, { readonly rounds: number; readonly dueMs: number }>();
+  readonly queue = new ReconcileQueue({
+    keys: () => [ALL],
+    reconcile: (_key, signal) => this.#reconcile(signal),
+    onError: (err) => this.#parts.logger.error({ err }, "could not search for revisits; will retry"),
+  });
 
   constructor(parts: RevisitOriginalsParts) {
     this.#parts = parts;
   }
 
-  /** Runs until the signal aborts. */
-  async run(signal: AbortSignal): Promise<void> {
-    const { plans, holdings, logger } = this.#parts;
-    let woken: PromiseWithResolvers<void>;
-    let watched: Promise<void> | undefined;
-    const wake = (): void => woken.resolve();
-    while (!signal.aborted) {
-      woken = Promise.withResolvers();
-      const changed = holdings.nextChange();
-      // Once for each promise: it keeps all its handlers for as long as no file changes.
-      if (changed !== watched) void changed.then(wake);
-      watched = changed;
-      for (const plan of plans().filter(holdsPart)) {
-        await this.#searchMirror(plan, signal).catch((error: unknown) => {
-          const { collection } = plan;
-          if (!signal.aborted) logger.error({ err: error, collection }, "could not search for revisits; will retry");
-        });
-      }
-      const timer = background.after(RETRY.firstMs, wake, { ref: false });
-      await untilAborted(woken.promise, signal);
-      timer.cancel();
-      await background.pause(PAUSE_MS, { signal, ref: false }).catch(() => undefined);
-    }
+  /** Call it when files or plans have changed. */
+  changed(): void {
+    this.queue.add(ALL, PAUSE_MS);
+  }
+
+  /** The failure of one mirror does not stop the others. */
+  async #reconcile(signal: AbortSignal): Promise<Requeue> {
+    const plans = this.#parts.plans().filter(holdsPart);
+    const errors: unknown[] = [];
+    for (const plan of plans) await this.#searchMirror(plan, signal).catch((error: unknown) => errors.push(error));
+    if (errors.length > 0) throw errors[0];
+    const timesMs = plans.flatMap(({ collection }) => this.#retries.get(collection)?.dueMs ?? []);
+    return Math.max(PAUSE_MS, Math.min(...timesMs) - this.#parts.monotonicMs());
   }
 
   async #searchMirror(plan: MirrorPlan, signal: AbortSignal): Promise<void> {

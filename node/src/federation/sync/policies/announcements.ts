@@ -2,17 +2,18 @@
  * Announces new files to peers so that they can fetch them immediately. Policies that announce
  * select the peers and collections. Mirrors announce to the other holders. Each peer decides for itself whether to fetch.
  */
+
 import type { HoldingQueries } from "../../../archive/archive.ts";
 import type { PolicyEntry } from "../../../contract/documents.ts";
 import type { SyncTarget } from "../../../contract/federation-reports.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
-import { unlessAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import { background } from "../../../platform/scheduling/background.ts";
+import type { Requeue } from "../../../platform/scheduling/reconcile-queue.ts";
 import { SYNC_LIMITS } from "../../../protocol/sync-messages.ts";
 import type { PeerCalls } from "../../peers/peer-calls.ts";
 import { missingReasonOf, retryAfterMsOf, statusError } from "../errors.ts";
-import { peerRetryMs } from "../limits/backoff.ts";
+import { PEER_RETRY } from "../limits/backoff.ts";
 import type { PeerLists } from "../target/peer-lists.ts";
 import { KeyedTasks } from "./keyed-tasks.ts";
 import { type PlanInput, type PlannedTarget, planTargets, targetKey, targetVersions } from "./plan.ts";
@@ -27,7 +28,6 @@ export interface AnnouncementsParts {
   readonly mayCopy: (peer: string, collection: string) => boolean;
   /** Called with the number of files announced to a peer. */
   readonly announced: (files: number) => void;
-  readonly random: () => number;
   readonly logger: Pick<Logger, "info">;
 }
 
@@ -39,7 +39,7 @@ export class Announcements implements PolicyRunner {
   readonly #parts: AnnouncementsParts;
   #policies: readonly PolicyEntry[] = [];
   /** By `targetKey`. */
-  readonly #running = new KeyedTasks<Announcement>();
+  readonly #running = new KeyedTasks<Announcement>({ run: (one, signal) => one.run(signal), retry: PEER_RETRY });
 
   constructor(parts: AnnouncementsParts) {
     this.#parts = parts;
@@ -61,13 +61,17 @@ export class Announcements implements PolicyRunner {
     for (const one of planned) {
       const key = targetKey(one.peer, one.collection);
       if (this.#running.get(key) !== undefined) continue;
-      const target = new Announcement(one, this.#parts);
-      this.#running.start(key, versions.get(key) ?? "", target, (signal) => target.run(signal));
+      this.#running.start(key, versions.get(key) ?? "", new Announcement(one, this.#parts));
     }
   }
 
+  /** New files do not end the backoff after a failure. */
+  filesChanged(): void {
+    this.#running.add((one) => !one.isFailing, BATCH_DELAY_MS);
+  }
+
   stop(): Promise<void> {
-    return this.#running.keepOnly();
+    return this.#running.stop();
   }
 }
 
@@ -84,6 +88,8 @@ class Announcement {
   #initialSequence: number | undefined;
   /** Sequence number of the last announced file. */
   #cursor: number | undefined;
+  /** The catalog's next change, as of the last run that succeeded. */
+  #syncedUntil: Promise<void> | undefined;
 
   constructor(planned: PlannedTarget, parts: AnnouncementsParts) {
     this.planned = planned;
@@ -95,24 +101,25 @@ class Announcement {
     return { peer, collection, ...this.#state, isAnnouncement: true };
   };
 
-  async run(signal: AbortSignal): Promise<void> {
-    const { holdings, random } = this.#parts;
-    for (let failures = 0; !signal.aborted; ) {
-      const changed = holdings.nextChange();
-      try {
-        await this.#announceNewFiles(signal);
-        this.#state = { state: "Synced" };
-        failures = 0;
-        await unlessAborted(changed, signal);
-        await background.pause(BATCH_DELAY_MS, { signal });
-      } catch (error) {
-        if (signal.aborted) return;
-        failures += 1;
-        this.#state = { state: "Failed", reason: missingReasonOf(error) };
-        this.#log(error);
-        const waitMs = Math.max(peerRetryMs({ failures, random }), retryAfterMsOf(error));
-        await background.pause(waitMs, { signal }).catch(() => undefined);
-      }
+  get isFailing(): boolean {
+    return this.#state.state === "Failed";
+  }
+
+  async run(signal: AbortSignal): Promise<Requeue> {
+    const { holdings } = this.#parts;
+    const until = holdings.nextChange();
+    if (until === this.#syncedUntil) return undefined;
+    try {
+      await this.#announceNewFiles(signal);
+      this.#state = { state: "Synced" };
+      this.#syncedUntil = until;
+      return until === holdings.nextChange() ? undefined : BATCH_DELAY_MS;
+    } catch (error) {
+      if (signal.aborted) return undefined;
+      this.#state = { state: "Failed", reason: missingReasonOf(error) };
+      this.#log(error);
+      await background.pause(retryAfterMsOf(error), { signal });
+      return "retry";
     }
   }
 

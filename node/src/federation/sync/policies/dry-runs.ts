@@ -2,14 +2,15 @@
  * Counts the files that `DryRun` policies would copy. Reads the peers' lists like a real run, but fetches nothing and
  * keeps only the totals.
  */
+
 import type { HoldingQueries } from "../../../archive/archive.ts";
 import { isWider } from "../../../contract/collection-rules.ts";
 import type { PolicyEntry } from "../../../contract/documents.ts";
 import type { DryRun } from "../../../contract/federation-reports.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
-import { background } from "../../../platform/scheduling/background.ts";
-import { type Backoff, backoffMs } from "../../../platform/scheduling/backoff.ts";
+import type { Backoff } from "../../../platform/scheduling/backoff.ts";
+import type { Requeue } from "../../../platform/scheduling/reconcile-queue.ts";
 import type { Change, CollectionAccess } from "../../../protocol/sync-messages.ts";
 import { SyncError } from "../errors.ts";
 import type { CopyCounts } from "../replication/placement.ts";
@@ -42,7 +43,11 @@ const MAX_SAMPLE_FILES = 50_000;
 export class DryRuns implements PolicyRunner {
   readonly #parts: DryRunsParts;
   /** By the policy's name. */
-  readonly #running = new KeyedTasks<PolicyEntry>();
+  readonly #running = new KeyedTasks<{ readonly policy: PolicyEntry; readonly targets: readonly PlannedTarget[] }>({
+    run: ({ policy, targets }, signal) => this.#recount(policy, targets, signal),
+    retry: RETRY,
+    resyncMs: RECOUNT_MS,
+  });
   /** Counts run sequentially, because they are not urgent and put load on peers. */
   readonly #turns = new Semaphore();
   #report: readonly DryRun[] = [];
@@ -71,23 +76,19 @@ export class DryRuns implements PolicyRunner {
     );
     for (const { policy, targets, version } of runs) {
       if (this.#running.get(policy.name) !== undefined) continue;
-      const run = (signal: AbortSignal) => this.#countRepeatedly(policy, targets, signal).catch(() => undefined);
-      this.#running.start(policy.name, version, policy, run);
+      this.#running.start(policy.name, version, { policy, targets });
     }
   }
 
   stop(): Promise<void> {
-    return this.#running.keepOnly();
+    return this.#running.stop();
   }
 
-  async #countRepeatedly(policy: PolicyEntry, targets: readonly PlannedTarget[], signal: AbortSignal): Promise<void> {
-    for (let failures = 0; ; ) {
-      const result = await this.#count(policy, targets, signal);
-      if (signal.aborted) return;
-      this.#updateReport({ ...nameAndUid(policy), ...result });
-      failures = result.isComplete ? 0 : failures + 1;
-      await background.pause(failures === 0 ? RECOUNT_MS : backoffMs(RETRY, failures), { signal, ref: false });
-    }
+  async #recount(policy: PolicyEntry, targets: readonly PlannedTarget[], signal: AbortSignal): Promise<Requeue> {
+    const result = await this.#count(policy, targets, signal);
+    if (signal.aborted) return undefined;
+    this.#updateReport({ ...nameAndUid(policy), ...result });
+    return result.isComplete ? undefined : "retry";
   }
 
   #updateReport(now: DryRun): void {

@@ -1,15 +1,32 @@
-/** Background tasks by key. When the plan changes, only the tasks whose own input changed are stopped. */
+/** The keys of a queue that a plan wants. When the plan changes, only the tasks whose own input changed are stopped. */
+import { type ReconcileOptions, ReconcileQueue, type Requeue } from "../../../platform/scheduling/reconcile-queue.ts";
+
+interface TaskOptions<T> extends Pick<ReconcileOptions, "retry" | "resyncMs"> {
+  /** Reports its own failures. A rejection is retried with backoff. @param signal - aborts when the task is stopped */
+  readonly run: (value: T, signal: AbortSignal) => Promise<Requeue>;
+}
 
 interface Task<T> {
   readonly value: T;
   /** Identifies the input that the task was started with. */
   readonly version: string;
   readonly abort: AbortController;
-  readonly ended: Promise<void>;
+  lastRun?: Promise<Requeue>;
 }
 
 export class KeyedTasks<T> {
   readonly #tasks = new Map<string, Task<T>>();
+  readonly #queue: ReconcileQueue;
+  #isStarted = false;
+
+  constructor({ run, ...timing }: TaskOptions<T>) {
+    const reconcile = async (key: string): Promise<Requeue> => {
+      const task = this.#tasks.get(key);
+      if (task !== undefined) task.lastRun = run(task.value, task.abort.signal);
+      return task?.lastRun;
+    };
+    this.#queue = new ReconcileQueue({ ...timing, reconcile, keys: () => this.#tasks.keys(), onError: () => {} });
+  }
 
   get(key: string): T | undefined {
     return this.#tasks.get(key)?.value;
@@ -19,10 +36,16 @@ export class KeyedTasks<T> {
     return [...this.#tasks.values()].map(({ value }) => value);
   }
 
-  /** @param run - must not reject */
-  start(key: string, version: string, value: T, run: (signal: AbortSignal) => Promise<void>): void {
-    const abort = new AbortController();
-    this.#tasks.set(key, { value, version, abort, ended: run(abort.signal) });
+  start(key: string, version: string, value: T): void {
+    if (!this.#isStarted) this.#queue.start();
+    this.#isStarted = true;
+    this.#tasks.set(key, { value, version, abort: new AbortController() });
+    this.#queue.run(key).catch(() => undefined);
+  }
+
+  /** Reports an event to the tasks that it concerns. */
+  add(isConcerned: (value: T) => boolean, withinMs: number): void {
+    for (const [key, { value }] of this.#tasks) if (isConcerned(value)) this.#queue.add(key, withinMs);
   }
 
   /**
@@ -36,6 +59,11 @@ export class KeyedTasks<T> {
       this.#tasks.delete(key);
       abort.abort(new DOMException("the policy changed, or the node is stopping", "AbortError"));
     }
-    await Promise.all(outdated.map(([, { ended }]) => ended));
+    await Promise.allSettled(outdated.flatMap(([, { lastRun }]) => lastRun ?? []));
+  }
+
+  async stop(): Promise<void> {
+    await this.keepOnly();
+    await this.#queue.stop();
   }
 }

@@ -2,11 +2,11 @@
  * Tells the targets what happens to files in this archive without them: files that are withdrawn or found missing or
  * damaged, and files that arrive by another way, such as an upload, a repair or another peer.
  */
+
 import type { HeldFile, HoldingQueries, OffloadService, StoredFiles } from "../../../archive/archive.ts";
-import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
-import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
+import { pauseAfterListMs } from "../../../archive/integrity/damaged-files.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
-import { background } from "../../../platform/scheduling/background.ts";
+import { ReconcileQueue, type Requeue } from "../../../platform/scheduling/reconcile-queue.ts";
 import type { WantedStore } from "../wanted/store.ts";
 
 export interface LocalChangesParts {
@@ -28,7 +28,7 @@ export interface LocalChangesParts {
 const FILES_PER_CALL = 1_000;
 /** Batches the changes that come together. */
 const PAUSE_MS = 250;
-const RETRY_MS = 5_000;
+const FILES = "files";
 export const NO_FILES: readonly HeldFile[] = [];
 
 export class LocalChanges {
@@ -37,6 +37,13 @@ export class LocalChanges {
   #damaged: ReadonlyMap<string, readonly HeldFile[]> = new Map();
   #sequence: number | undefined;
   #withdrawnUpTo: number | undefined;
+  /** The catalog's next change, as of the last run that succeeded. */
+  #followedUntil: Promise<void> | undefined;
+  readonly queue = new ReconcileQueue({
+    keys: () => [FILES],
+    reconcile: (_key, signal) => this.#reconcile(signal),
+    onError: (err) => this.#parts.logger.error({ err }, "could not update the files that policies want; will retry"),
+  });
 
   constructor(parts: LocalChangesParts) {
     this.#parts = parts;
@@ -45,24 +52,20 @@ export class LocalChanges {
   /** The same array until the list of damaged files changes. */
   readonly damagedIn = (collection: string): readonly HeldFile[] => this.#damaged.get(collection) ?? NO_FILES;
 
-  /** Runs until the signal aborts. */
-  async run(signal: AbortSignal): Promise<void> {
-    const { holdings, stored, logger } = this.#parts;
-    while (!signal.aborted) {
-      const changed = holdings.nextChange();
-      let isSettled = false;
-      try {
-        await this.#followDamage(signal);
-        await this.#followArrivals(signal);
-        await this.#followWithdrawals(signal);
-        // The snapshot of a long list lags behind.
-        isSettled = this.#snapshot?.size === 0 && stored.damaged.size === 0;
-      } catch (error) {
-        if (!signal.aborted) logger.error({ err: error }, "could not update the files that policies want; will retry");
-      }
-      await untilAborted(changed, isSettled ? signal : anySignal([signal, AbortSignal.timeout(RETRY_MS)]));
-      await background.pause(PAUSE_MS, { signal, ref: false }).catch(() => undefined);
+  filesChanged(): void {
+    this.queue.add(FILES, PAUSE_MS);
+  }
+
+  async #reconcile(signal: AbortSignal): Promise<Requeue> {
+    const until = this.#parts.holdings.nextChange();
+    await this.#followDamage(signal);
+    if (until !== this.#followedUntil) {
+      await this.#followArrivals(signal);
+      await this.#followWithdrawals(signal);
+      this.#followedUntil = until;
     }
+    // The snapshot of a long list lags behind.
+    return pauseAfterListMs(this.#snapshot?.size ?? 0) || undefined;
   }
 
   async #followDamage(signal: AbortSignal): Promise<void> {

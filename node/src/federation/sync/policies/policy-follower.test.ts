@@ -24,6 +24,7 @@ function startFollower(initial: Partial<FederationDocument> | undefined) {
       federation,
       nodeId: () => "",
       collections: () => [],
+      logger: { error: () => {} },
       onSettingsChange: (listener) => void listeners.push(listener),
     },
     { policies: runner("pulls"), announcements: runner("announcements"), dryRuns: runner("dry runs") },

@@ -2,7 +2,9 @@
 
 import type { FederationDocument } from "../../../contract/documents.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
-import { background, type Timer } from "../../../platform/scheduling/background.ts";
+import { aborted } from "../../../platform/lifecycle/unless-aborted.ts";
+import type { Logger } from "../../../platform/observability/logging.ts";
+import { ReconcileQueue } from "../../../platform/scheduling/reconcile-queue.ts";
 import type { MirrorPlan } from "../mirrors/mirror-source.ts";
 import type { PlanInput } from "./plan.ts";
 
@@ -12,7 +14,7 @@ type Section = (typeof SECTIONS)[number];
 
 export interface PolicyRunner {
   /**
-   * Stops the work that the new plan changes, and starts what is new. Calls do not overlap. Never rejects.
+   * Stops the work that the new plan changes, and starts what is new. Calls do not overlap. A rejection is retried.
    *
    * @param superseded - aborts when a newer plan is waiting, and when the node stops
    */
@@ -32,24 +34,21 @@ export interface PlanSource extends FederationSource {
   readonly nodeId: () => string;
   readonly collections: () => readonly CollectionConfig[];
   readonly mirrors?: () => readonly MirrorPlan[];
+  readonly logger: Pick<Logger, "error">;
 }
 
 /** The operator delivers a new peer in two documents, and it cannot be called before both have arrived. */
 const DEBOUNCE_MS = 500;
-
-interface Following {
-  /** Identifies the plan. */
-  readonly key: string;
-  readonly superseded: AbortController;
-  readonly applied: Promise<void>;
-}
+const PLAN = "plan";
 
 export class PolicyFollower {
   readonly #source: PlanSource;
   readonly #runners: Readonly<Record<Section, PolicyRunner>>;
-  readonly #following = new Map<Section, Following>();
-  #timer: Timer | undefined;
-  #isStopped = false;
+  readonly #queue = new ReconcileQueue({
+    keys: () => [PLAN],
+    reconcile: async () => this.#apply(),
+    onError: (err) => this.#source.logger.error({ err }, "could not apply the policies; will retry"),
+  });
 
   constructor(source: PlanSource, runners: Readonly<Record<Section, PolicyRunner>>) {
     this.#source = source;
@@ -58,29 +57,24 @@ export class PolicyFollower {
 
   start(): void {
     this.#source.onSettingsChange(() => this.planSoon());
-    this.#apply();
+    this.#queue.start();
+    // At once, so that a node that is ready reports its policies.
+    this.#queue.run(PLAN).catch(() => undefined);
   }
 
   planSoon(): void {
-    this.#timer ??= background.after(DEBOUNCE_MS, () => this.#apply(), { ref: false });
+    this.#queue.add(PLAN, DEBOUNCE_MS);
   }
 
   async stop(): Promise<void> {
-    this.#isStopped = true;
-    this.#timer?.cancel();
-    const stopped = [...this.#following].map(async ([section, { superseded, applied }]) => {
-      superseded.abort(new DOMException("the node is stopping", "AbortError"));
-      await applied;
-      await this.#runners[section].stop();
-    });
-    await Promise.all(stopped);
+    await this.#queue.stop();
+    await Promise.all(SECTIONS.map((section) => this.#runners[section].stop()));
   }
 
-  #apply(): void {
-    this.#timer = undefined;
+  #apply(): undefined {
     const { federation, nodeId, collections } = this.#source;
     const document = federation();
-    if (document === undefined || this.#isStopped) return;
+    if (document === undefined) return;
     const mirrors = this.#source.mirrors?.() ?? [];
     for (const section of SECTIONS) {
       const { peers, [section]: policies = [] } = document;
@@ -90,14 +84,12 @@ export class PolicyFollower {
   }
 
   #followIfChanged(section: Section, plan: PlanInput): void {
-    const key = plan.document.policies.length === 0 && plan.mirrors === undefined ? "" : JSON.stringify(plan);
-    const before = this.#following.get(section);
-    if (key === before?.key) return;
-    before?.superseded.abort(new DOMException("the policies changed", "AbortError"));
-    const superseded = new AbortController();
-    const applied = (before?.applied ?? Promise.resolve()).then(() =>
-      superseded.signal.aborted ? undefined : this.#runners[section].follow(plan, superseded.signal),
-    );
-    this.#following.set(section, { key, superseded, applied });
+    const input = plan.document.policies.length === 0 && plan.mirrors === undefined ? "" : JSON.stringify(plan);
+    const run = async (superseded: AbortSignal): Promise<void> => {
+      await this.#runners[section].follow(plan, superseded);
+      // The task lasts as long as its plan, so that the plan is applied only once.
+      await aborted(superseded);
+    };
+    this.#queue.setTask(PLAN, section, { input, run });
   }
 }

@@ -38,6 +38,7 @@ test("a partial file of a suspended peer is kept and reported until the peer is 
     store,
     folder,
     items: { claim: () => new DisposableStack() },
+    targetsChanged: () => {},
     isBanned: () => false,
     meterOf: () => ({}),
   } as unknown as PullerDeps);
@@ -46,6 +47,7 @@ test("a partial file of a suspended peer is kept and reported until the peer is 
     federation: () => ({ peers, policies: [POLICY] }) as unknown as FederationDocument,
     nodeId: () => "b".repeat(64),
     collections: () => [{ name: "web", access: "Public" as const, embargoSeconds: 0, exclude: [] }],
+    logger: { error: () => {} },
     onSettingsChange: vi.fn<(listener: () => void) => void>(),
   };
   const idle = { follow: async () => {}, stop: async () => {} };

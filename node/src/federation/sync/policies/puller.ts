@@ -4,9 +4,9 @@ import { mkdir, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { PolicyEntry } from "../../../contract/documents.ts";
 import type { MissingReason, Shortage } from "../../../contract/federation-reports.ts";
-import { aborted, untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
+import { aborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { allOf, Throttle } from "../../../platform/limits/throttle.ts";
-import { background } from "../../../platform/scheduling/background.ts";
+import type { Requeue } from "../../../platform/scheduling/reconcile-queue.ts";
 import { Wakeup } from "../../../platform/scheduling/wakeup.ts";
 import { missingReasonOf } from "../errors.ts";
 import { DailyQuota } from "../limits/daily-quota.ts";
@@ -37,6 +37,7 @@ export interface PullerDeps
   /** Rate limit shared by all policies. */
   readonly replication: Pick<Throttle, "pass">;
   readonly store: WantedStore;
+  readonly targetsChanged: () => void;
   /** The folder of the part files. */
   readonly folder: string;
 }
@@ -55,7 +56,6 @@ interface PolicyLimits {
 }
 
 const SWEEP_BATCH = 1_000;
-const RETRY_MS = 5_000;
 
 /** The stored cursor is of no use if the peer's name for the collection changes. */
 const comparisonKey = (plan: PlannedTarget): string => `${targetKey(plan.peer, plan.collection)}/${remoteName(plan)}`;
@@ -63,14 +63,16 @@ const comparisonKey = (plan: PlannedTarget): string => `${targetKey(plan.peer, p
 export class Puller implements PolicyRunner {
   readonly #deps: PullerDeps;
   /** By `targetKey`. */
-  readonly #running = new KeyedTasks<Target>();
+  readonly #running = new KeyedTasks<Target>({ run: (target, signal) => this.#pull(target, signal) });
   /** By the policy's name. */
-  readonly #limits = new KeyedTasks<PolicyLimits>();
+  readonly #limits = new KeyedTasks<PolicyLimits>({ run: saveWhenStopped });
   #policies: readonly PolicyEntry[] = [];
   #targets: readonly ReportedTarget[] = [];
   readonly #targetsChanged = new Wakeup();
   #suspended: readonly ReportedTarget[] = [];
   #usesStore = false;
+  /** Why the targets that do not run could not be started. */
+  #failure: MissingReason | undefined;
   /** By `comparisonKey`. */
   #comparisons: ReadonlyMap<string, ComparisonPlan> = new Map();
 
@@ -154,7 +156,7 @@ export class Puller implements PolicyRunner {
 
   /** A target that restarts resumes from the store. */
   async follow(plan: PlanInput, superseded: AbortSignal): Promise<void> {
-    const { folder, logger } = this.#deps;
+    const { folder } = this.#deps;
     const { policies } = plan.document;
     const planned = planTargets(plan);
     const versions = targetVersions(planned, plan);
@@ -165,30 +167,29 @@ export class Puller implements PolicyRunner {
     this.#report(planned);
     // A node that has never had a policy or a mirror needs neither the store's thread nor its file.
     this.#usesStore ||= limited.length > 0;
-    while (!superseded.aborted) {
-      try {
-        if (!this.#usesStore) return await rm(folder, { recursive: true, force: true });
-        await this.#startTargets({ planned, versions, suspended: suspendedTargets(plan) }, superseded);
-        return this.#report(planned);
-      } catch (error) {
-        if (superseded.aborted) return;
-        this.#report(planned, missingReasonOf(error));
-        logger.error({ err: error }, "could not apply the policies; will retry");
-        await untilAborted(background.pause(RETRY_MS, { ref: false }), superseded);
-      }
+    if (superseded.aborted) return;
+    try {
+      if (!this.#usesStore) return await rm(folder, { recursive: true, force: true });
+      await this.#startTargets({ planned, versions, suspended: suspendedTargets(plan) }, superseded);
+      this.#failure = undefined;
+    } catch (error) {
+      if (!superseded.aborted) this.#failure = missingReasonOf(error);
+      throw error;
+    } finally {
+      this.#report(planned);
     }
   }
 
   async stop(): Promise<void> {
-    await this.#running.keepOnly();
-    await this.#limits.keepOnly();
+    await this.#running.stop();
+    await this.#limits.stop();
   }
 
-  /** @param reason - why the targets that do not run could not be started */
-  #report(planned: readonly PlannedTarget[], reason?: MissingReason): void {
+  #report(planned: readonly PlannedTarget[]): void {
     // A policy without any report would appear to select nothing.
-    this.#targets = planned.map((plan) => this.find(plan.peer, plan.collection) ?? notStarted(plan, reason));
+    this.#targets = planned.map((plan) => this.find(plan.peer, plan.collection) ?? notStarted(plan, this.#failure));
     this.#targetsChanged.wake();
+    this.#deps.targetsChanged();
   }
 
   /** @throws {StorageError} if the store is not writable */
@@ -216,8 +217,7 @@ export class Puller implements PolicyRunner {
     for (const plan of planned.filter(({ peer, collection }) => this.find(peer, collection) === undefined)) {
       const key = targetKey(plan.peer, plan.collection);
       const target = targetOf(plan, this.#limits.get(plan.policy.name));
-      if (target !== undefined)
-        this.#running.start(key, versions.get(key) ?? "", target, (stopped) => this.#keepRunning(target, stopped));
+      if (target !== undefined) this.#running.start(key, versions.get(key) ?? "", target);
     }
     this.#suspended = suspended.flatMap((plan) => {
       const target = targetOf(plan);
@@ -239,24 +239,19 @@ export class Puller implements PolicyRunner {
     const quota =
       maxBytes === undefined ? undefined : new DailyQuota({ policy: name, maxBytes, throttle, store, nowMs });
     await quota?.load();
-    this.#limits.start(name, policyVersion(policy), { throttle: quota ?? throttle, quota }, async (signal) => {
-      await aborted(signal);
-      // If the volume is full, the most recent bytes go uncounted after a restart.
-      await quota?.save().catch(() => undefined);
-    });
+    this.#limits.start(name, policyVersion(policy), { throttle: quota ?? throttle, quota });
   }
 
-  /** Restarts the target after a store failure, such as a full volume. */
-  async #keepRunning(target: Target, signal: AbortSignal): Promise<void> {
-    while (!signal.aborted) {
-      try {
-        await target.run(signal);
-      } catch (error) {
-        const { peer, collection } = target.planned;
-        target.halt(missingReasonOf(error));
-        this.#deps.logger.error({ err: error, peer, collection }, "pulling from a peer failed; will retry");
-        await untilAborted(background.pause(RETRY_MS, { ref: false }), signal);
-      }
+  /** A target runs until it is stopped, or its store fails, as on a full volume. */
+  async #pull(target: Target, signal: AbortSignal): Promise<Requeue> {
+    try {
+      await target.run(signal);
+      return undefined;
+    } catch (error) {
+      const { peer, collection } = target.planned;
+      target.halt(missingReasonOf(error));
+      this.#deps.logger.error({ err: error, peer, collection }, "pulling from a peer failed; will retry");
+      return "retry";
     }
   }
 
@@ -275,4 +270,10 @@ export class Puller implements PolicyRunner {
       }
     }
   }
+}
+
+async function saveWhenStopped({ quota }: PolicyLimits, signal: AbortSignal): Promise<undefined> {
+  await aborted(signal);
+  // If the volume is full, the most recent bytes go uncounted after a restart.
+  await quota?.save().catch(() => undefined);
 }

@@ -1,7 +1,7 @@
 /** Collects the known copies of files and the candidate nodes, as input for the placement of replication policies. */
 
 import type { Logger } from "../../../platform/observability/logging.ts";
-import { background } from "../../../platform/scheduling/background.ts";
+import { ReconcileQueue, type Requeue } from "../../../platform/scheduling/reconcile-queue.ts";
 import type { PlacedFilesOf } from "../policies/dry-runs.ts";
 import type { ReportedTarget } from "../report.ts";
 import type { DueItem } from "../wanted/calls.ts";
@@ -47,6 +47,8 @@ export interface CopyPlacementParts {
 
 /** How long to wait for the peers' lists before placing files with incomplete information. */
 const FIRST_LISTS_MS = 60_000;
+const SITES = "sites";
+/** Only while a policy or mirror counts copies. Gossip raises no event when it declares a peer dead or alive. */
 const WATCH_MS = 5_000;
 const NOTIFY_MS = 3_600_000;
 
@@ -61,6 +63,14 @@ export class CopyPlacement {
   #mirrorHolders: ReadonlySet<string> = new Set();
   /** When the current targets were planned. */
   #followed: { readonly targets: readonly ReportedTarget[]; readonly sinceMs: number } | undefined;
+  /** The files that were placed on other nodes have not been re-evaluated since a change. */
+  #isOutdated = false;
+  readonly queue = new ReconcileQueue({
+    keys: () => [SITES],
+    reconcile: () => this.#watch(),
+    onError: (err) =>
+      this.#parts.logger.error({ err }, "could not re-evaluate the files placed on other nodes; will retry"),
+  });
 
   constructor(parts: CopyPlacementParts) {
     this.#parts = parts;
@@ -88,17 +98,13 @@ export class CopyPlacement {
     return sites.flatMap(({ nodeId, presence }) => (presence === "here" ? nodeId : []));
   }
 
-  /** Monitors peer availability until the signal aborts. */
-  async run(signal: AbortSignal): Promise<void> {
-    while (!signal.aborted) {
-      this.#watch();
-      await background.pause(WATCH_MS, { signal, ref: false }).catch(() => undefined);
-    }
+  targetsChanged(): void {
+    this.queue.add(SITES, WATCH_MS);
   }
 
   /** Files placed on other nodes are re-evaluated when peers, the reliability of copies or restrictions change. */
-  #watch(): void {
-    const { sites, targets, store, wake, changed, monotonicMs, logger } = this.#parts;
+  async #watch(): Promise<Requeue> {
+    const { sites, targets, store, wake, changed, monotonicMs } = this.#parts;
     const counting = targets().filter(({ planned }) => planned.policy.replication !== undefined);
     const peers = new Set(counting.map(({ planned }) => planned.peer));
     const seen = [...peers].map((nodeId) => ({ nodeId, answers: sites.of(nodeId).answers }));
@@ -115,13 +121,10 @@ export class CopyPlacement {
       this.#seen = targets();
       changed();
     }
-    if (!isChanged) return;
-    store.call("reconsider", undefined).then(wake, (error: unknown) => {
-      logger.error(
-        { err: error },
-        "could not re-evaluate the files placed on other nodes; the next check is within a day",
-      );
-    });
+    this.#isOutdated ||= isChanged;
+    if (this.#isOutdated) await store.call("reconsider", undefined).then(wake);
+    this.#isOutdated = false;
+    return counting.length === 0 ? undefined : WATCH_MS;
   }
 
   /** Whether a holder of a mirror has left since the last call, or no longer takes its share. */

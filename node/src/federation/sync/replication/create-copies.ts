@@ -107,8 +107,6 @@ export function createCopies(parts: CopiesParts, copying: () => Copying): Copies
     ...excess,
     keeping,
     logger,
-    lifetime: parts.lifetime,
-    random: clocks.random,
     markExcess: (signal) => markExcessCopies(excess, signal),
   });
   const placement: CopyPlacement = new CopyPlacement({

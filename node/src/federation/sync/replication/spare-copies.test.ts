@@ -25,12 +25,11 @@ test("an excess copy is freed, also while a peer's list is unavailable", async (
     store,
     keeping: { free },
     maxCopiesOf: () => 1,
-    lifetime: signal,
-    random: () => 0,
     markExcess: () => Promise.reject(new Error("the peer refuses its list")),
     logger: { info: () => undefined, error: () => undefined },
   });
+  copies.queue.start();
+  closing.defer(() => copies.queue.stop());
   copies.check();
-  await copies.ended();
-  expect(freed).toEqual([hash]);
+  await expect.poll(() => freed, { timeout: 20_000 }).toEqual([hash]);
 });

@@ -2,9 +2,10 @@
  * Frees copies beyond a policy's `maxCopies`: those made while other nodes were offline, once these return, and those
  * made under a higher limit. Only copies made by a policy are freed, and only when enough peers promise to keep theirs.
  */
+
 import type { Logger } from "../../../platform/observability/logging.ts";
-import { background, type Timer } from "../../../platform/scheduling/background.ts";
-import { itemRetryMs } from "../limits/backoff.ts";
+import { ReconcileQueue, type Requeue } from "../../../platform/scheduling/reconcile-queue.ts";
+import { ITEM_RETRY } from "../limits/backoff.ts";
 import type { PeerLists } from "../target/peer-lists.ts";
 import type { CopyName } from "../wanted/calls.ts";
 import type { WantedStore } from "../wanted/store.ts";
@@ -18,12 +19,10 @@ export interface SpareCopiesParts {
   readonly maxCopiesOf: (collection: string) => number | undefined;
   /** Marks the copies that became excess through a policy change. */
   readonly markExcess: (signal: AbortSignal) => Promise<void>;
-  /** Aborts work in progress. */
-  readonly lifetime: AbortSignal;
   readonly logger: Pick<Logger, "info" | "error">;
-  readonly random: () => number;
 }
 
+const COPIES = "copies";
 /** Maximum number of files per round. */
 const MAX_PER_ROUND = 1_000;
 /** After this many consecutive inconclusive files, the round ends to avoid loading the peers. */
@@ -34,11 +33,15 @@ type Outcome = "settled" | "later";
 
 export class SpareCopies {
   readonly #parts: SpareCopiesParts;
-  #running: Promise<void> | undefined;
-  #isDueAgain = false;
-  /** Number of consecutive rounds that postponed a file. */
-  #postponedRounds = 0;
-  #timer: Timer | undefined;
+  /** It has no key until the first check, because a run opens the store. */
+  readonly queue = new ReconcileQueue({
+    keys: () => [],
+    reconcile: (_key, signal) => this.#reconcile(signal),
+    onError: (error) => this.#log(error),
+    // Nodes that try to free the same file at the same time refuse each other. A random delay lets one of them go first.
+    retry: ITEM_RETRY,
+    resyncMs: ITEM_RETRY.maxMs,
+  });
 
   constructor(parts: SpareCopiesParts) {
     this.#parts = parts;
@@ -46,67 +49,35 @@ export class SpareCopies {
 
   /** Starts a check of the copies in the background. */
   check(): void {
-    this.#isDueAgain = true;
-    this.#running ??= this.#run().finally(() => {
-      this.#running = undefined;
-    });
+    this.queue.schedule(COPIES);
   }
 
-  /** Resolves when no check is running. */
-  async ended(): Promise<void> {
-    this.#timer?.cancel();
-    await this.#running;
+  #log(err: unknown): void {
+    if (!this.queue.lifetime.aborted)
+      this.#parts.logger.error({ err }, "copies beyond maxCopies cannot be deleted now; will retry within an hour");
   }
 
-  async #run(): Promise<void> {
-    const { lifetime, markExcess } = this.#parts;
-    while (this.#isDueAgain && !lifetime.aborted) {
-      this.#isDueAgain = false;
-      // Copies that are already marked can be freed even while a peer's list is unavailable.
-      await this.#logErrors(() => markExcess(lifetime));
-      await this.#logErrors(() => this.#round());
-    }
-  }
-
-  async #logErrors(work: () => Promise<void>): Promise<void> {
-    const { lifetime, logger } = this.#parts;
-    try {
-      await work();
-    } catch (error) {
-      if (!lifetime.aborted)
-        logger.error({ err: error }, "copies beyond maxCopies cannot be deleted now; will retry within an hour");
-    }
-  }
-
-  async #round(): Promise<void> {
-    const { store, lifetime } = this.#parts;
+  async #reconcile(signal: AbortSignal): Promise<Requeue> {
+    const { store, markExcess } = this.#parts;
+    // Copies that are already marked can be freed even while a peer's list is unavailable.
+    await markExcess(signal).catch((error: unknown) => this.#log(error));
     let refusals = 0;
     let isLeft = false;
     for (const copy of await store.call("listSpare", MAX_PER_ROUND)) {
-      lifetime.throwIfAborted();
-      const outcome = await this.#free(copy);
+      signal.throwIfAborted();
+      const outcome = await this.#free(copy, signal);
       refusals = outcome === "settled" ? 0 : refusals + 1;
       isLeft ||= outcome === "later";
       if (refusals === MAX_REFUSALS) break;
     }
-    this.#postponedRounds = isLeft ? this.#postponedRounds + 1 : 0;
-    if (isLeft) this.#scheduleRetry();
+    return isLeft ? "retry" : undefined;
   }
 
-  /**
-   * Nodes that try to free the same file at the same time refuse each other. A random delay lets one of them go first.
-   */
-  #scheduleRetry(): void {
-    this.#timer?.cancel();
-    const pauseMs = itemRetryMs({ failures: this.#postponedRounds, random: this.#parts.random });
-    this.#timer = background.after(pauseMs, () => this.check(), { ref: false });
-  }
-
-  async #free(copy: CopyName): Promise<Outcome> {
-    const { store, keeping, maxCopiesOf, lifetime, logger } = this.#parts;
+  async #free(copy: CopyName, signal: AbortSignal): Promise<Outcome> {
+    const { store, keeping, maxCopiesOf, logger } = this.#parts;
     const maxCopies = maxCopiesOf(copy.collection);
     try {
-      const holders = maxCopies && (await keeping.free(copy.collection, copy.hash, lifetime, maxCopies));
+      const holders = maxCopies && (await keeping.free(copy.collection, copy.hash, signal, maxCopies));
       if (holders !== undefined) logger.info({ ...copy, holders }, "freed a copy beyond maxCopies");
     } catch (error) {
       if (!(error instanceof CopyError)) throw error;
