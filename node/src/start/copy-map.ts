@@ -15,7 +15,7 @@ import { matches, planTargets, suspendedTargets } from "../federation/sync/polic
 import { dataFiles } from "../platform/config/data-files.ts";
 import { COPY_LISTS } from "../protocol/copy-lists.ts";
 
-interface Parts extends Pick<CopyMapParts, "nodeId" | "indexOf" | "leftToPeers" | "audit" | "logger"> {
+interface Parts extends Pick<CopyMapParts, "loop" | "nodeId" | "indexOf" | "leftToPeers" | "audit" | "logger"> {
   readonly dataDir: string;
   readonly services: ArchiveServices;
   readonly peers: Peering;
@@ -68,7 +68,8 @@ export function connectCopyMap({
       peers.trust.isAdmitted(nodeId),
     onPlanChange: (listener) => {
       services.settings.onChange("collections", listener);
-      settings.onChange(listener);
+      peers.onTrustChange(listener);
+      peers.successions.onChange(listener);
       records().onChange(listener);
     },
     mayCopy: (nodeId, collection) => isCopyable(nodeId, collection) || contributorsOf(collection).includes(nodeId),
@@ -90,6 +91,14 @@ export function connectCopyMap({
         answers: answers && !isSuspended,
         hasLists,
       };
+    },
+    isInDoubt: (nodeId) => {
+      const expected = peers.table.get(nodeId)?.failure === undefined ? "alive" : "dead";
+      return peers.trust.mayDial(nodeId) && gossip.gossip.stateOf(nodeId) !== expected;
+    },
+    onPeerChange: (listener) => {
+      peers.table.onChange(listener);
+      peers.onReachable(listener);
     },
     nowMs: () => Date.now(),
     monotonicMs: () => performance.now(),

@@ -6,6 +6,7 @@ import type { AuditLogService } from "../archive/edits/audit-log.ts";
 import { endsOf } from "../contract/moves.ts";
 import type { Peering } from "../federation/create-peering.ts";
 import type { NodeIdentity } from "../federation/identity/node-identity.ts";
+import type { CollectionLoop } from "../federation/mirrors/loop/collection-loop.ts";
 import { closureFor, noticeWithoutSession } from "../federation/mirrors/owner/closures.ts";
 import { Confirmations } from "../federation/mirrors/owner/confirmations.ts";
 import { signedExcerpt } from "../federation/mirrors/owner/excerpts.ts";
@@ -34,6 +35,7 @@ export interface PublishingParts
   readonly config: Pick<LoadedConfig["config"], "capabilities" | "dataDir">;
   readonly services: ArchiveServices;
   readonly store: RecordStore;
+  readonly loop: CollectionLoop;
   readonly identity: NodeIdentity;
   readonly peers: Peering;
   readonly sync: Pick<Sync, "keeping" | "mirrors" | "fetchReported">;
@@ -54,6 +56,7 @@ export function createPublishing(parts: PublishingParts) {
   const hasFeature = (id: string, name: string) => peers.table.get(id)?.signed?.record.features.includes(name) === true;
   const canEnforce = (id: string) => hasFeature(id, MIRROR_RULES_FEATURE);
   const publisher = new Publisher({
+    loop: parts.loop,
     services,
     store,
     keys: identity.keys,
@@ -106,7 +109,9 @@ export function createPublishing(parts: PublishingParts) {
   });
   store.onChange(server.tags.changed);
   for (const kind of ["collections", "crawls"] as const) services.settings.onChange(kind, server.tags.changed);
-  peers.onTrustChange(publisher.wake);
+  peers.onTrustChange(publisher.peersChanged);
+  peers.table.onChange(publisher.peersChanged);
+  peers.successions.onChange(publisher.keysChanged);
   const { refresh, mayReturn } = recovery;
   const hasAccess = (id: string) => peers.trust.isAdmitted(id);
   const noticeFor = (query: NoticeQuery, signal: AbortSignal) =>

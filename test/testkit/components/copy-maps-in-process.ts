@@ -1,4 +1,5 @@
 /** Copy maps with their real stores and messages, over catalogs in memory and calls without a network. */
+
 import { hash } from "node:crypto";
 import { join } from "node:path";
 import type { BlobChanges } from "../../../node/src/archive/archive.ts";
@@ -7,6 +8,7 @@ import type { CopyMap } from "../../../node/src/contract/copy-map.ts";
 import { type CollectionConfig, DEFAULT_COLLECTION } from "../../../node/src/contract/settings/collections.ts";
 import { type CopyMapComponents, createCopyMap } from "../../../node/src/federation/copy-map/create-copy-map.ts";
 import type { CopyMapParts, CopyPolicy } from "../../../node/src/federation/copy-map/parts.ts";
+import { CollectionLoop } from "../../../node/src/federation/mirrors/loop/collection-loop.ts";
 import type { PeerCall } from "../../../node/src/federation/peers/peer-calls.ts";
 import { PeerError } from "../../../node/src/platform/outgoing/errors.ts";
 import { COPY_LISTS, type CollectionRef, type ListQuery } from "../../../node/src/protocol/copy-lists.ts";
@@ -44,6 +46,7 @@ export class MappedArchive {
   #damaged: ReadonlySet<string> = new Set();
   #verified: (hash: string) => void = () => {};
   #running: CopyMapComponents | undefined;
+  #loop: CollectionLoop | undefined;
   readonly #events = new FileEvents();
   readonly #network: MappedArchives;
 
@@ -86,7 +89,9 @@ export class MappedArchive {
   }
 
   async start(): Promise<void> {
-    this.#running = createCopyMap(this.#parts());
+    this.#loop = new CollectionLoop({ warn: () => {} });
+    this.#running = createCopyMap(this.#parts(this.#loop));
+    await this.#loop.start();
     await this.#running.component.start(NEVER);
   }
 
@@ -94,6 +99,13 @@ export class MappedArchive {
     const running = this.#running;
     this.#running = undefined;
     await running?.component.stop(NEVER);
+    await this.#loop?.stop();
+  }
+
+  /** Stands in for the timers that would have fired in skipped time. */
+  wake(): void {
+    this.#events.notify();
+    this.#loop?.queue.add(this.collection);
   }
 
   async respond(caller: string, { path, body }: PeerCall): Promise<{ status: number; body: unknown }> {
@@ -135,7 +147,7 @@ export class MappedArchive {
     } as unknown as BlobChanges;
   }
 
-  #parts(): CopyMapParts {
+  #parts(loop: CollectionLoop): CopyMapParts {
     const network = this.#network;
     const damaged = Object.defineProperty({ snapshot: this.#damaged }, "snapshot", { get: () => this.#damaged });
     return {
@@ -143,6 +155,9 @@ export class MappedArchive {
       collections: () => this.collections,
       policiesOf: () => this.policies,
       mirrorsOf: () => this.mirrors,
+      loop,
+      isInDoubt: () => false,
+      onPeerChange: () => {},
       onPlanChange: () => {},
       mayCopy: (peer) => !this.refused.has(peer),
       isWithheld: async (_collection, file) => this.hidden.has(file),
@@ -178,6 +193,7 @@ export class MappedArchive {
           const isIntact = this.isCareless || !this.rotten.has(file);
           if (isIntact) this.#verified(file);
           else this.#damaged = new Set([...this.#damaged, file]);
+          if (!isIntact) this.#events.notify();
           return isIntact;
         },
       },
@@ -196,12 +212,21 @@ export class MappedArchives implements AsyncDisposable {
     [];
   /** The archives that the others know to be down. */
   readonly dead = new Set<string>();
-  /** Added to both clocks of all archives. */
-  skippedMs = 0;
+  #skippedMs = 0;
   readonly #archives = new Map<string, MappedArchive>();
 
   constructor(folder: string) {
     this.folder = folder;
+  }
+
+  /** Added to both clocks of all archives. */
+  get skippedMs(): number {
+    return this.#skippedMs;
+  }
+
+  set skippedMs(ms: number) {
+    this.#skippedMs = ms;
+    for (const archive of this.#archives.values()) archive.wake();
   }
 
   readonly nowMs = (): number => Date.now() + this.skippedMs;

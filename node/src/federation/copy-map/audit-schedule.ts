@@ -22,8 +22,8 @@ export class AuditSchedule {
   }
 
   /** A holder that verifies is about to report its damaged files itself, but cannot avoid audits by never finishing. */
-  isDue(nowMs: number, isVerifying: boolean): boolean {
-    return nowMs >= this.#dueMs + (isVerifying ? DAY_MS : 0);
+  dueMs(isVerifying: boolean): number {
+    return this.#dueMs + (isVerifying ? DAY_MS : 0);
   }
 
   /** A person has asked for a verification. */

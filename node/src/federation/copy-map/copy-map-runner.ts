@@ -8,69 +8,72 @@ import type { CopySummary } from "../../contract/copy-map.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
-import { unlessAborted, untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
-import { background } from "../../platform/scheduling/background.ts";
-import { backoffMs } from "../../platform/scheduling/backoff.ts";
-import { Wakeup } from "../../platform/scheduling/wakeup.ts";
+import { aborted, unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
+import { ReconcileQueue, type Requeue } from "../../platform/scheduling/reconcile-queue.ts";
+import { onFileChange } from "../mirrors/loop/collection-events.ts";
 import type { CopyEvidence } from "../sync/replication/copy-evidence.ts";
 import { evidenceOf } from "./evidence.ts";
+import { BATCH_MS } from "./mapped-collection.ts";
 import { Mapping } from "./mapping.ts";
 import type { CopyMapParts } from "./parts.ts";
 import { type CollectionPlan, planOf } from "./plan.ts";
 import { openStore } from "./store/store.ts";
 import { uncountedSummary } from "./views.ts";
 
-const TICK_MS = 250;
-/** A request adds its work only after it has woken the mapping. */
-const TICKS_AFTER_WAKEUP = 20;
-/** While nothing happens, the time between two steps grows with their cost. */
-const QUIET = { msPerHolding: 40, maxMs: 5_000 } as const;
-/** Without holders or tasks. Damage and the expiry of verifications do not wake the mapping. */
-const IDLE_MS = 30_000;
+const MAP = "map";
 const LATEST_START_MS = 9 * 60_000;
-const RESTART = { firstMs: 1_000, maxMs: 5 * 60_000 } as const;
 /** Verifications that wait for the store. Further ones are lost, and repeated when they are due. */
 const MAX_UNSTORED = 100_000;
 
 export class CopyMapRunner implements Component {
   readonly name = "copy map";
   readonly #parts: CopyMapParts;
-  readonly #lifetime = new AbortController();
+  readonly #queue = new ReconcileQueue({
+    keys: () => [MAP],
+    reconcile: async () => this.#reconcile(),
+    onError: (err) => this.#parts.logger.warn({ err }, "cannot update the copy map; will retry"),
+  });
   readonly #listeners = new Set<() => void>();
   #verifiedMs = new Map<string, number>();
-  readonly #wakeup = new Wakeup();
-  #ticksLeft = TICKS_AFTER_WAKEUP;
   #isNeeded = false;
   #mapping: Mapping | undefined;
   /** Resolves when the mapping has started, or has failed to. */
   #started = Promise.withResolvers<void>();
   #published = "";
   #unreliability = { reasons: "", revision: 0 };
-  #running: Promise<void> | undefined;
+  /** Monotonic; `undefined` until the component starts. */
+  #latestStartMs: number | undefined;
 
   constructor(parts: CopyMapParts) {
     this.#parts = parts;
     parts.stored.onVerified((hash) => {
       if (this.#verifiedMs.size < MAX_UNSTORED) this.#verifiedMs.set(hash, parts.nowMs());
-      this.#wake();
+      this.#mapping?.changed("files");
     });
   }
 
   async start(): Promise<void> {
-    this.#parts.onPlanChange(this.#wake);
-    this.#running = this.#run(this.#lifetime.signal);
+    const { file, holdings, onPlanChange, onPeerChange, monotonicMs } = this.#parts;
+    this.#latestStartMs = monotonicMs() + (existsSync(file) ? 0 : LATEST_START_MS);
+    onPlanChange(() => {
+      this.#queue.add(MAP, BATCH_MS);
+      this.#mapping?.changed("settings");
+    });
+    // The journal also has withdrawn pages, which decide who may hold a collection.
+    onFileChange(holdings, () => this.#mapping?.changed("settings"));
+    onPeerChange(() => this.#mapping?.changed("peers"));
+    this.#queue.start();
   }
 
   async stop(): Promise<void> {
-    this.#lifetime.abort(new DOMException("the node is stopping", "AbortError"));
-    await this.#running;
+    await this.#queue.stop();
+    this.#started.resolve();
   }
 
   /** Starts the mapping if necessary. @returns `undefined` while its store is failing, and after the stop */
   async mapping(signal: AbortSignal): Promise<Mapping | undefined> {
-    this.#isNeeded = true;
-    this.#wake();
-    if (this.#running !== undefined) await unlessAborted(this.#started.promise, signal);
+    this.#need();
+    if (this.#latestStartMs !== undefined) await unlessAborted(this.#started.promise, signal);
     return this.#mapping;
   }
 
@@ -88,10 +91,9 @@ export class CopyMapRunner implements Component {
   holdersOf(collection: string): readonly string[] {
     const known = this.#mapping?.get(collection);
     const config = this.#parts.collections().find(({ name }) => name === collection);
-    if (known?.isOpened !== true && config !== undefined && this.#planOf(config).sameName.length > 0) {
-      if (known !== undefined) known.isOpened = true;
-      this.#isNeeded = true;
-      this.#wake();
+    if (config !== undefined && this.#planOf(config).sameName.length > 0) {
+      known?.open();
+      this.#need();
     }
     const isTrusted = ({ peer }: { readonly peer: string }) => this.#parts.peerOf(peer).isTrusted;
     const states = known?.states().filter(({ holder }) => known.isAdmitted(holder) && isTrusted(holder)) ?? [];
@@ -128,26 +130,22 @@ export class CopyMapRunner implements Component {
     return uncountedSummary(config, this.#planOf(config).wanted);
   }
 
-  readonly #wake = (): void => {
-    this.#ticksLeft = TICKS_AFTER_WAKEUP;
-    this.#wakeup.wake();
-  };
+  #need(): void {
+    if (!this.#isNeeded) this.#queue.schedule(MAP);
+    this.#isNeeded = true;
+  }
 
   #planOf(config: CollectionConfig): CollectionPlan {
     return planOf(config, this.#parts.policiesOf(config.name), this.#parts.mirrorsOf(config));
   }
 
-  async #run(signal: AbortSignal): Promise<void> {
-    const { monotonicMs } = this.#parts;
-    const latestMs = monotonicMs() + (existsSync(this.#parts.file) ? 0 : LATEST_START_MS);
-    while (!signal.aborted && !this.#isNeeded && monotonicMs() < latestMs && !this.#isPlanned())
-      await this.#wakeup.wait(signal, latestMs - monotonicMs());
-    for (let failures = 1; !signal.aborted; failures += 1) {
-      await this.#map(signal);
-      this.#started.resolve();
-      await pause(backoffMs(RESTART, failures), signal);
-    }
-    this.#started.resolve();
+  #reconcile(): Requeue {
+    const leftMs = (this.#latestStartMs ?? 0) - this.#parts.monotonicMs();
+    this.#isNeeded ||= leftMs <= 0 || this.#isPlanned();
+    if (!this.#isNeeded) return Math.ceil(leftMs);
+    this.#queue.setTask(MAP, "mapping", { run: (signal) => this.#map(signal) });
+    this.#publish();
+    return undefined;
   }
 
   #isPlanned(): boolean {
@@ -155,49 +153,26 @@ export class CopyMapRunner implements Component {
     return plans.some(({ wanted, mirrors }) => wanted !== undefined || mirrors.length > 0);
   }
 
-  /** Runs until the node stops or the store fails. */
+  /** Runs until the node stops or the store fails. @throws the reason */
   async #map(lifetime: AbortSignal): Promise<void> {
     const { file, logger } = this.#parts;
     const failure = new AbortController();
     const signal = anySignal([lifetime, failure.signal]);
-    const store = openStore(file, signal, (error) => failure.abort(error));
-    const mapping = new Mapping({ ...this.#parts, call: store.call, signal, takeVerified: () => this.#takeVerified() });
-    const watching = this.#watchFiles(signal);
-    try {
-      await mapping.refresh();
-      this.#mapping = mapping;
-      this.#started.resolve();
-      for (;;) {
-        const hasMore = await mapping.step();
-        this.#publish();
-        if (!hasMore) await this.#rest(mapping, signal);
-      }
-    } catch (error) {
-      failure.abort(error);
-      if (!lifetime.aborted) logger.warn({ err: failure.signal.reason }, "cannot update the copy map; will retry");
-    }
+    const failed = (error: unknown) => failure.abort(error);
+    const counted = () => this.#queue.add(MAP);
+    const store = openStore(file, signal, failed);
+    const takeVerified = () => this.#takeVerified();
+    const mapping = new Mapping({ ...this.#parts, call: store.call, signal, failed, counted, takeVerified });
+    await mapping.refresh().catch(failed);
+    if (!signal.aborted) this.#mapping = mapping;
+    this.#started.resolve();
+    const running = mapping.run();
+    await aborted(signal);
     this.#mapping = undefined;
-    if (!lifetime.aborted) this.#publish();
-    await Promise.all([mapping.ended(), watching]);
+    counted();
+    await running;
     await store.close().catch((error: unknown) => logger.warn({ err: error }, "cannot delete the unreadable copy map"));
-  }
-
-  /** @throws the signal's reason */
-  async #rest(mapping: Mapping, signal: AbortSignal): Promise<void> {
-    const { isBusy, holdings } = mapping;
-    const quietMs = Math.min(QUIET.maxMs, holdings * QUIET.msPerHolding) - TICK_MS;
-    if (isBusy || holdings > 0) this.#ticksLeft = TICKS_AFTER_WAKEUP;
-    if (!isBusy && quietMs > 0) await this.#wakeup.wait(signal, quietMs);
-    else if (this.#ticksLeft > 0) this.#ticksLeft -= 1;
-    else await this.#wakeup.wait(signal, IDLE_MS);
-    await background.pause(TICK_MS, { signal, ref: false });
-  }
-
-  async #watchFiles(signal: AbortSignal): Promise<void> {
-    while (!signal.aborted) {
-      await untilAborted(this.#parts.holdings.nextChange(), signal);
-      this.#wake();
-    }
+    signal.throwIfAborted();
   }
 
   #takeVerified(): ReadonlyMap<string, number> {
@@ -212,8 +187,4 @@ export class CopyMapRunner implements Component {
     this.#published = published;
     for (const listener of this.#listeners) listener();
   }
-}
-
-function pause(delayMs: number, signal: AbortSignal): Promise<void> {
-  return background.pause(delayMs, { signal, ref: false }).catch(() => undefined);
 }

@@ -36,8 +36,7 @@ export function createCopyMap(parts: CopyMapParts): CopyMapComponents {
   /** @returns `undefined` if there is no such collection, or the store is failing */
   const withCollection = async <T>(name: string, signal: AbortSignal, use: (opened: Opened) => Promise<T>) => {
     const mapping = configOf(name) && (await runner.mapping(signal));
-    const known = mapping?.get(name);
-    if (known !== undefined) known.isOpened = true;
+    mapping?.get(name)?.open();
     if (mapping !== undefined) await unlessAborted(mapping.refresh(), signal);
     const collection = mapping?.get(name);
     return mapping && collection && unlessAborted(use({ mapping, collection }), signal);
@@ -76,6 +75,7 @@ export function createCopyMap(parts: CopyMapParts): CopyMapComponents {
 
 async function currentMap(parts: CopyMapParts, { mapping, collection }: Opened): Promise<CopyMap> {
   for (const { holder } of collection.states()) if (holder.isOlderThan(FRESH_MS, parts.monotonicMs())) holder.dueMs = 0;
+  collection.enqueue();
   const names = { nodeId: parts.nodeId(), nameOf: parts.nameOf };
   return mapOf(await mapping.census(collection), names, parts.nowMs());
 }
@@ -119,6 +119,7 @@ async function verify(parts: CopyMapParts, { mapping, collection }: Opened): Pro
       : undefined;
     receipt[run === undefined ? "skipped" : "accepted"].push(peer);
     holder.requestedVerification(run, monotonicMs());
+    collection.enqueue();
   });
   await Promise.all(asking);
   return receipt;

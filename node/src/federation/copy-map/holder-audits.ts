@@ -28,11 +28,12 @@ export class HolderAudits {
     this.#rates = new TokenBuckets(RATE, parts.monotonicMs);
   }
 
-  isDue({ holder }: Holding): boolean {
+  /** Monotonic. */
+  dueMs({ holder }: Holding): number {
     const nowMs = this.#parts.monotonicMs();
     const { verification: run } = holder;
     const isVerifying = run?.state === "running" || (run?.state === "waiting" && run.starts_at === undefined);
-    return holder.audits.isDue(nowMs, isVerifying) && AUDITED.includes(holder.stateAt(nowMs));
+    return AUDITED.includes(holder.stateAt(nowMs)) ? holder.audits.dueMs(isVerifying) : Number.POSITIVE_INFINITY;
   }
 
   /** Never fails. */
@@ -44,7 +45,7 @@ export class HolderAudits {
     try {
       const query = { ...at, disputed: collection.disputedAt(holder.peer), validSinceMs: this.#validSinceMs };
       const files = await collection.call("auditSample", query);
-      collection.revision += 1;
+      collection.noteStored();
       for (const file of files) await this.#audit(holding, file, signal);
     } catch (error) {
       if (!signal.aborted) logger.warn({ ...at, err: error }, "could not audit a holder");
@@ -91,7 +92,7 @@ export class HolderAudits {
     const { nowMs, monotonicMs, logger } = this.#parts;
     const at = { collection: collection.name, peer: holder.peer, hash };
     if (!(await collection.call("recordAudit", { ...at, result, atMs: nowMs() }))) return;
-    collection.revision += 1;
+    collection.noteStored();
     if (result === "unanswered") holder.audits.unanswered(monotonicMs());
     if (result !== "failed" && result !== "refused") return;
     holder.audits.failed(monotonicMs());

@@ -4,7 +4,6 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import { isPeerError } from "../../platform/outgoing/errors.ts";
-import { backoffMs } from "../../platform/scheduling/backoff.ts";
 import { COPY_LISTS, type ListPage, type ListQuery, type ListResult } from "../../protocol/copy-lists.ts";
 import type { Holder } from "./holder.ts";
 import type { HolderClient } from "./holder-client.ts";
@@ -12,7 +11,6 @@ import type { MappedCollection } from "./mapped-collection.ts";
 import type { CopyMapParts } from "./parts.ts";
 import type { HolderReport } from "./store/calls.ts";
 
-const RETRY = { firstMs: 1_000, maxMs: 60_000, jitter: 0.2 } as const;
 const PAGES_PER_EXCHANGE = 20;
 const CONTACT_MS = 3_600_000;
 
@@ -21,37 +19,36 @@ export interface Holding {
   readonly holder: Holder;
 }
 
-export interface ExchangeParts extends Pick<CopyMapParts, "peerOf" | "monotonicMs" | "nowMs" | "logger"> {
+export interface ExchangeParts extends Pick<CopyMapParts, "peerOf" | "monotonicMs" | "nowMs"> {
   readonly client: Pick<HolderClient, "lists" | "releasedList">;
 }
 
 export class HolderExchange {
   readonly #parts: ExchangeParts;
   readonly #peer: string;
-  #failures = 0;
-  #retryMs = 0;
-  #pausedUntilMs = 0;
+  #hasFailed = false;
+  #resets = 0;
 
   constructor(parts: ExchangeParts, peer: string) {
     this.#parts = parts;
     this.#peer = peer;
   }
 
-  /** The peer has called, so it is worth calling it again. */
+  /** The input of its task. A change ends the task's backoff. */
+  get resets(): number {
+    return this.#resets;
+  }
+
+  /** It is worth calling the peer again. */
   resetBackoff(): void {
-    this.#retryMs = 0;
+    if (this.#hasFailed) this.#resets += 1;
+    this.#hasFailed = false;
   }
 
   /** The holdings to ask about now. Confirmations that are due soon are sent along, so that they share a request. */
-  due(holdings: readonly Holding[]): readonly Holding[] {
-    const { peerOf, monotonicMs } = this.#parts;
-    const nowMs = monotonicMs();
-    const { answers, hasLists } = peerOf(this.#peer);
-    if (!answers) {
-      for (const { holder } of holdings) holder.fail("unreachable");
-      this.resetBackoff();
-    }
-    if (!answers || nowMs < Math.max(this.#retryMs, this.#pausedUntilMs)) return [];
+  due(holdings: readonly Holding[], nowMs: number): readonly Holding[] {
+    const { answers, hasLists } = this.#parts.peerOf(this.#peer);
+    if (!answers) return [];
     const isDue = ({ collection, holder }: Holding, byMs: number): boolean =>
       holder.dueMs <= byMs || (hasLists !== false && !holder.isAbsent && holder.toldHead !== collection.head);
     if (!holdings.some((one) => isDue(one, nowMs))) return [];
@@ -59,20 +56,19 @@ export class HolderExchange {
     return holdings.filter((one) => isDue(one, one.holder.isSettled ? soonMs : nowMs));
   }
 
-  /** Never fails. @param pauseMs - before the next exchange, so that continuous changes are sent in batches */
-  async run(holdings: readonly Holding[], pauseMs: number): Promise<void> {
-    const { monotonicMs, logger } = this.#parts;
+  /** @throws {PeerError} */
+  async run(holdings: readonly Holding[]): Promise<void> {
+    this.#hasFailed = false;
     try {
       for (let at = 0; at < holdings.length; at += COPY_LISTS.collections)
         await this.#read(holdings.slice(at, at + COPY_LISTS.collections));
-      this.#failures = 0;
     } catch (error) {
-      logger.debug({ err: error, peer: this.#peer }, "could not read the lists of a holder; will retry");
       for (const { holder } of holdings) holder.fail(isPeerError(error, ["NOT_ADMITTED"]) ? "refused" : "unreachable");
-      this.#failures += 1;
-      this.#retryMs = monotonicMs() + backoffMs(RETRY, this.#failures);
+      this.#hasFailed = true;
+      throw error;
+    } finally {
+      for (const { collection } of holdings) collection.enqueue();
     }
-    this.#pausedUntilMs = monotonicMs() + pauseMs;
   }
 
   /** Reads a bounded number of pages, so that a long list does not hold up the peer's other collections. */
@@ -130,7 +126,7 @@ export class HolderExchange {
     const isStored = storedFormOf(result.next, report) === storedFormOf(holder.cursor, holder.report);
     if (isChanged || !isStored)
       holder.slot = await collection.call("applyPage", { ...at, entries: result.entries, cursor: result.next, report });
-    if (isChanged) collection.revision += 1;
+    if (isChanged) collection.noteStored();
     holder.cursor = result.next;
     if (!isDeepStrictEqual(report.disputes, holder.report?.disputes)) collection.auditSoon(report.disputes ?? []);
     holder.report = report;

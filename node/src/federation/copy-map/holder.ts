@@ -75,9 +75,13 @@ export class Holder {
     return this.#unverified.files > 0 && nowMs - this.#unverified.sinceMs >= GRACE_MS;
   }
 
+  /** From then on it counts as unreachable, unless it responds. */
+  get staleMs(): number {
+    return this.#sinceMs + (this.#state === "reading" ? READING_MS : STALE_MS);
+  }
+
   stateAt(nowMs: number): HolderState {
-    const limitMs = this.#state === "reading" ? READING_MS : STALE_MS;
-    if (this.#state !== "refused" && nowMs - this.#sinceMs > limitMs) return "unreachable";
+    if (this.#state !== "refused" && nowMs >= this.staleMs) return "unreachable";
     return this.#state === "current" && this.isUnproven ? "unproven" : this.#state;
   }
 

@@ -88,6 +88,7 @@ function noteHolder(
   mapping.heardFrom(peer);
   holder.isSameName ||= isSameName;
   holder.announced(head);
+  if (holder.dueMs === 0) collection.enqueue();
 }
 
 async function pageOf(

@@ -17,6 +17,8 @@ import { type CollectionPlan, planOf, type WantedCopies } from "./plan.ts";
 import type { OwnPage, StoredCollection } from "./store/calls.ts";
 import type { StoreCall } from "./store/store.ts";
 
+/** Changes within this time are handled together. */
+export const BATCH_MS = 250;
 /** Bounds the length of patterns. Further holders are not counted. */
 const MAX_HOLDERS = 100;
 const STANDINGS: Readonly<Partial<Record<HolderState, Standing>>> = { current: "counted", unverified: "released" };
@@ -48,9 +50,9 @@ export class MappedCollection {
   isReady = false;
   isRemoved = false;
   /** Someone has looked at its map, or a peer has asked who may answer searches for it. */
-  isOpened = false;
+  #isOpened = false;
   /** Counts the changes of stored lists, so that an unchanged collection is not counted again. */
-  revision = 0;
+  #revision = 0;
   #verification: Verification | undefined;
   /** Counts the changes of what is sent beside the list. */
   #reportRevision = 0;
@@ -76,6 +78,39 @@ export class MappedCollection {
     this.isRemoved
       ? Promise.reject(new DOMException("the collection was deleted", "AbortError"))
       : this.#call(name, input);
+
+  /** Makes the collection's loop run. */
+  enqueue(): void {
+    this.#parts.loop.queue.add(this.name, BATCH_MS);
+  }
+
+  /** Call it when a stored list has changed. */
+  noteStored(): void {
+    this.#revision += 1;
+    this.enqueue();
+  }
+
+  /** Changes whenever the copies must be counted again. */
+  get countInputs(): string {
+    const states = this.states().map(({ holder, state }) => [holder.slot, state]);
+    return JSON.stringify([this.#revision, this.isReady, this.wanted, this.owner, states, this.#placement]);
+  }
+
+  /** Changes whenever the settings give the collection's loop something to do. */
+  get planInputs(): string {
+    const holders = Array.from(this.holders.values(), (one) => [
+      this.isAdmitted(one),
+      this.isObsolete(one),
+      one.dueMs === 0,
+    ]);
+    return JSON.stringify([this.countInputs, this.#plan, this.head, holders]);
+  }
+
+  /** From now on, the peers of its policies are asked too. */
+  open(): void {
+    if (!this.#isOpened) this.enqueue();
+    this.#isOpened = true;
+  }
 
   get config(): CollectionConfig {
     return this.#config;
@@ -135,7 +170,7 @@ export class MappedCollection {
 
   set verification(progress: Verification) {
     this.#verification = progress;
-    this.#reportRevision += 1;
+    this.#noteReport();
   }
 
   /** What this archive tells the other holders, most of which cannot audit a file because they lack it. */
@@ -164,7 +199,7 @@ export class MappedCollection {
     const bySlot = await this.call("failedAudits", { collection: this.name });
     for (const holder of this.holders.values()) {
       const failed = bySlot.get(holder.slot ?? -1) ?? [];
-      if (failed.join() !== holder.failed.join()) this.#reportRevision += 1;
+      if (failed.join() !== holder.failed.join()) this.#noteReport();
       // A failed file that was damaged or gone for a while has been listed again.
       if (failed.some((hash) => !holder.failed.includes(hash))) holder.audits.failed(this.#parts.monotonicMs());
       holder.failed = failed;
@@ -194,7 +229,7 @@ export class MappedCollection {
     const candidates = [
       ...mirrors.map(currentId),
       ...this.#placed,
-      ...(wanted !== undefined || this.isOpened ? sameName : []),
+      ...(wanted !== undefined || this.#isOpened ? sameName : []),
     ];
     this.#candidates = new Set(candidates.filter((peer) => peer !== nodeId()));
     for (const peer of this.#candidates) this.holderOf(peer);
@@ -279,7 +314,7 @@ export class MappedCollection {
     holder.cursor = undefined;
     holder.report = undefined;
     while (await this.call("drop", { collection: this.name, peer: holder.peer }));
-    this.revision += 1;
+    this.noteStored();
   }
 
   /** Call it when a list has been read to its end: denying the collection for a moment must not undo failed audits. */
@@ -287,9 +322,14 @@ export class MappedCollection {
     const at = { collection: this.name, peer, atMs: this.#parts.nowMs() };
     for (const hash of this.#formerFailures.get(peer) ?? []) {
       await this.call("recordAudit", { ...at, hash, result: "refused" });
-      this.revision += 1;
+      this.noteStored();
     }
     this.#formerFailures.delete(peer);
+  }
+
+  #noteReport(): void {
+    this.#reportRevision += 1;
+    this.enqueue();
   }
 
   #present(): readonly Holder[] {

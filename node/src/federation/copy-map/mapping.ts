@@ -1,28 +1,33 @@
 /**
- * The running copy map: follows the settings and the own copies, and starts exchanges, audits and verifications when
- * they are due. If its store fails, it is replaced by a new one.
+ * The running copy map. The loop of a collection counts its copies, and passes what is due to the queues for peers and for
+ * verifications. If the store fails, the mapping is replaced by a new one.
  */
 
 import type { CopySummary } from "../../contract/copy-map.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
-import { Semaphore } from "../../platform/limits/semaphore.ts";
+import { background } from "../../platform/scheduling/background.ts";
+import { delayUntil, ReconcileQueue, type Requeue } from "../../platform/scheduling/reconcile-queue.ts";
 import { unreliabilityOf } from "./evidence.ts";
 import type { Holder } from "./holder.ts";
 import { HolderAudits } from "./holder-audits.ts";
 import { HolderClient } from "./holder-client.ts";
-import { HolderExchange, type Holding } from "./holder-exchange.ts";
-import { MappedCollection } from "./mapped-collection.ts";
+import { HolderContacts } from "./holder-contacts.ts";
+import { BATCH_MS, MappedCollection } from "./mapped-collection.ts";
 import { OwnCopies, type OwnCopiesParts } from "./own-copies.ts";
 import { VALID_MS } from "./plan.ts";
 import { Verifier } from "./verifier.ts";
 import { type Census, summaryOf } from "./views.ts";
 
-/** Between two exchanges with a peer, for each peer: at most five requests a second while files keep arriving. */
-const PAUSE_MS_PER_PEER = 200;
-const EXCHANGES = 16;
-const RENEWAL_MS = 3_600_000;
+export interface MappingParts extends Omit<OwnCopiesParts, "mapped"> {
+  /** Called when a summary may have changed. */
+  readonly counted: () => void;
+  /** Ends the mapping. */
+  readonly failed: (error: unknown) => void;
+}
 
-export type MappingParts = Omit<OwnCopiesParts, "mapped">;
+/** The events of these do not name a collection, so a run finds those that have changed. */
+const SOURCES = ["files", "settings", "peers"] as const;
+type Source = (typeof SOURCES)[number];
 
 export class Mapping {
   readonly client: HolderClient;
@@ -31,12 +36,17 @@ export class Mapping {
   readonly #parts: MappingParts;
   readonly #mapped = new Map<string, MappedCollection>();
   readonly #own: OwnCopies;
-  readonly #exchanges = new Map<string, HolderExchange>();
-  readonly #refreshing = new Semaphore();
-  readonly #exchanging = new Semaphore(EXCHANGES);
-  /** One task for each key at a time. */
-  readonly #tasks = new Map<string, Promise<void>>();
-  readonly #renewalDueMs = new WeakMap<MappedCollection, number>();
+  readonly #contacts: HolderContacts;
+  readonly #sources = new ReconcileQueue({
+    keys: () => SOURCES,
+    reconcile: async (source) => {
+      if (source === "peers") return this.#contacts.comparePresence();
+      return source === "files" ? this.#followFiles() : this.#followSettings();
+    },
+    onError: (error) => this.#parts.failed(error),
+  });
+  /** As of the last run of each collection's loop. */
+  readonly #planInputs = new WeakMap<MappedCollection, string>();
   /** With the inputs from which each was computed. */
   readonly #summaries = new WeakMap<MappedCollection, { readonly inputs: string; readonly summary: CopySummary }>();
   #configs: readonly CollectionConfig[] | undefined;
@@ -46,16 +56,27 @@ export class Mapping {
     this.#own = new OwnCopies({ ...parts, mapped: this.#mapped });
     this.audits = new HolderAudits(parts);
     this.client = new HolderClient(parts.calls, parts.signal);
-    this.verifier = new Verifier({ ...parts, refresh: async () => void (await this.refresh()) });
+    const [{ audits, client }, mapped] = [this, this.#mapped];
+    this.#contacts = new HolderContacts({ ...parts, audits, client, mapped, added: () => this.changed("peers") });
+    this.verifier = new Verifier({ ...parts, mapped, refresh: () => this.refresh() });
   }
 
-  get isBusy(): boolean {
-    return this.#tasks.size > 0;
+  /** Runs until the signal aborts. */
+  async run(): Promise<void> {
+    const { loop, signal } = this.#parts;
+    const endRole = loop.register("copies", {
+      keys: () => this.#mapped.keys(),
+      reconcile: async (name) => this.#reconcile(name),
+    });
+    await Promise.all(
+      [this.#sources, this.#contacts.queue, this.verifier.queue].map((queue) => queue.runUntil(signal)),
+    );
+    // Its runs are synchronous, and the turns of other roles may last until those stop.
+    void endRole();
   }
 
-  /** The holders of all collections. The cost of a step grows with their number. */
-  get holdings(): number {
-    return [...this.#mapped.values()].reduce((sum, { holders }) => sum + holders.size, 0);
+  changed(source: Source): void {
+    this.#sources.add(source, BATCH_MS);
   }
 
   /** See `unreliabilityOf`. */
@@ -73,23 +94,9 @@ export class Mapping {
     return collection && this.#summaries.get(collection)?.summary;
   }
 
-  /** Applies changes of the settings and of the own copies. @returns whether more of them are waiting */
-  async refresh(): Promise<boolean> {
-    using _alone = await this.#refreshing.acquire("", this.#parts.signal);
-    const configs = this.#parts.collections();
-    if (configs !== this.#configs) await this.#load(configs);
-    for (const config of configs) this.#mapped.get(config.name)?.update(config);
-    return await this.#own.step();
-  }
-
-  /** Does all that is due. @returns whether it should be called again at once */
-  async step(): Promise<boolean> {
-    const hasMore = await this.refresh();
-    const ready = [...this.#mapped.values()].filter(({ isReady }) => isReady);
-    this.#contactHolders(ready);
-    this.#verify(ready);
-    for (const collection of this.#mapped.values()) await this.#summarise(collection);
-    return hasMore;
+  /** Applies changes of the settings and of the own copies. It does not wait for the turn of any collection. */
+  refresh(): Promise<void> {
+    return this.#sources.run("files");
   }
 
   /** @param among - the only archives whose copies count */
@@ -112,12 +119,22 @@ export class Mapping {
 
   /** A peer has called, so it may be called again even if that failed recently. */
   heardFrom(peer: string): void {
-    this.#exchanges.get(peer)?.resetBackoff();
+    this.#contacts.heardFrom(peer);
+    this.changed("peers");
   }
 
-  /** Call after the signal has aborted. */
-  async ended(): Promise<void> {
-    await Promise.all(this.#tasks.values());
+  async #followFiles(): Promise<Requeue> {
+    const configs = this.#parts.collections();
+    if (configs !== this.#configs) await this.#load(configs);
+    for (const config of configs) this.#mapped.get(config.name)?.update(config);
+    return this.#own.step();
+  }
+
+  async #followSettings(): Promise<Requeue> {
+    await this.refresh();
+    for (const collection of this.#mapped.values())
+      if (collection.planInputs !== this.#planInputs.get(collection)) collection.enqueue();
+    return undefined;
   }
 
   async #load(configs: readonly CollectionConfig[]): Promise<void> {
@@ -134,66 +151,32 @@ export class Mapping {
     this.#configs = configs;
   }
 
-  #contactHolders(collections: readonly MappedCollection[]): void {
-    const all = collections.flatMap((collection) =>
-      [...collection.holders.values()].map((holder) => ({ collection, holder })),
-    );
-    const byPeer = Map.groupBy(all, ({ holder }) => holder.peer);
-    for (const peer of this.#exchanges.keys()) if (!byPeer.has(peer)) this.#exchanges.delete(peer);
-    for (const [peer, holdings] of byPeer) {
-      const obsolete = holdings.find(({ collection, holder }) => collection.isObsolete(holder));
-      if (obsolete !== undefined) this.#start(`lists ${peer}`, () => forget(obsolete));
-      const allowed = holdings.filter(({ collection, holder }) => collection.mayAsk(holder));
-      this.#exchange(peer, allowed, byPeer.size * PAUSE_MS_PER_PEER);
-      const audited = allowed.find((holding) => this.audits.isDue(holding));
-      if (audited !== undefined) this.#start(`audit ${peer}`, () => this.audits.run(audited));
+  /** Reads only memory, so that the other roles never wait for the store. */
+  #reconcile(name: string): Requeue {
+    const { loop, monotonicMs, signal } = this.#parts;
+    const collection = this.#mapped.get(name);
+    if (collection === undefined || signal.aborted) return undefined;
+    const nowMs = monotonicMs();
+    collection.update(collection.config);
+    this.#planInputs.set(collection, collection.planInputs);
+    if (this.#summaries.get(collection)?.inputs !== collection.countInputs)
+      loop.queue.setTask(name, "count copies", { run: () => this.#count(collection) });
+    if (!collection.isReady) return undefined;
+    for (const peer of collection.holders.keys()) this.#contacts.queue.add(peer);
+    this.verifier.follow(collection);
+    const timesMs = Array.from(collection.holders.values(), ({ staleMs }) => staleMs);
+    return delayUntil(timesMs, nowMs);
+  }
+
+  async #count(collection: MappedCollection): Promise<void> {
+    const { counted, failed, signal } = this.#parts;
+    const inputs = collection.countInputs;
+    try {
+      this.#summaries.set(collection, { inputs, summary: summaryOf(await this.census(collection)) });
+      counted();
+      await background.pause(BATCH_MS, { signal });
+    } catch (error) {
+      if (!collection.isRemoved) failed(error);
     }
   }
-
-  #exchange(peer: string, holdings: readonly Holding[], pauseMs: number): void {
-    const exchange = this.#exchanges.get(peer) ?? new HolderExchange({ ...this.#parts, client: this.client }, peer);
-    this.#exchanges.set(peer, exchange);
-    const due = exchange.due(holdings);
-    if (due.length === 0) return;
-    this.#start(`lists ${peer}`, async () => {
-      using _permit = await this.#exchanging.acquire("", this.#parts.signal);
-      await exchange.run(due, pauseMs);
-    });
-  }
-
-  /** Verifications are renewed only where someone relies on them, because reading from a bucket costs money. */
-  #verify(collections: readonly MappedCollection[]): void {
-    const requested = this.verifier.next();
-    if (requested !== undefined) this.#start("verify", () => this.verifier.run(requested));
-    const disputed = collections.find((one) => this.verifier.dueDisputes(one).length > 0);
-    if (disputed !== undefined) this.#start("disputes", () => this.verifier.checkDisputed(disputed));
-    const nowMs = this.#parts.monotonicMs();
-    const isReliedOn = ({ plan, wanted }: MappedCollection) => wanted !== undefined || plan.mirrors.length > 0;
-    const due = collections.find((one) => isReliedOn(one) && nowMs >= (this.#renewalDueMs.get(one) ?? 0));
-    if (due === undefined) return;
-    this.#start("renew", () => {
-      this.#renewalDueMs.set(due, nowMs + RENEWAL_MS);
-      return this.verifier.renew(due);
-    });
-  }
-
-  async #summarise(collection: MappedCollection): Promise<void> {
-    const { revision, isReady, wanted, owner } = collection;
-    const states = collection.states().map(({ holder, state }) => [holder.slot, state]);
-    const inputs = JSON.stringify([revision, isReady, wanted, owner, states, collection.placement]);
-    if (this.#summaries.get(collection)?.inputs === inputs) return;
-    this.#summaries.set(collection, { inputs, summary: summaryOf(await this.census(collection)) });
-  }
-
-  /** A failure of the store ends the whole mapping, so tasks need not report it. */
-  #start(key: string, work: () => Promise<void>): void {
-    if (this.#tasks.has(key)) return;
-    const ended = () => void this.#tasks.delete(key);
-    this.#tasks.set(key, work().then(ended, ended));
-  }
-}
-
-async function forget({ collection, holder }: Holding): Promise<void> {
-  collection.holders.delete(holder.peer);
-  await collection.dropList(holder);
 }

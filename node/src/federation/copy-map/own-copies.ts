@@ -1,4 +1,5 @@
 /** Keeps the list of this archive's copies up to date: follows the catalog, damage, and verifications. */
+import { pauseAfterListMs } from "../../archive/integrity/damaged-files.ts";
 import { formatCursor, parseCursor } from "../../protocol/sync-messages.ts";
 import type { MappedCollection } from "./mapped-collection.ts";
 import type { CopyMapParts } from "./parts.ts";
@@ -37,9 +38,9 @@ export class OwnCopies {
   /**
    * Applies what has changed, but only one page for each collection. Calls must not overlap.
    *
-   * @returns whether more is waiting
+   * @returns when to call it again even if nothing changes, in milliseconds
    */
-  async step(): Promise<boolean> {
+  async step(): Promise<number> {
     const { call, stored, mapped, takeVerified } = this.#parts;
     const { snapshot } = stored.damaged;
     if (snapshot !== this.#damaged) this.#note(await call("setDamaged", { ...this.#validity, hashes: [...snapshot] }));
@@ -52,7 +53,20 @@ export class OwnCopies {
     // Kept until then, because the store ignores files that it does not know yet.
     const verifiedMs = [...mapped.values()].every(({ isReady }) => isReady) ? takeVerified() : new Map();
     if (verifiedMs.size > 0) this.#note(await call("setVerified", { ...this.#validity, verifiedMs }));
-    return hasMore;
+    return hasMore ? 0 : this.#restMs();
+  }
+
+  #restMs(): number {
+    const { mapped, holdings, monotonicMs } = this.#parts;
+    const expiryMs = Math.max(
+      this.#expiryDueMs - monotonicMs(),
+      this.#oldestVerifiedMs - this.#validity.validSinceMs + 1,
+    );
+    const rechecks = [...mapped.values()].flatMap((collection) => this.#rechecks.get(collection) ?? []);
+    const isRechecking = rechecks.some(({ after, seen }) => after > 0 || seen !== holdings.nextChange());
+    // The snapshot of a long list lags behind.
+    const lagMs = pauseAfterListMs(this.#damaged?.size ?? 0) || Number.POSITIVE_INFINITY;
+    return Math.min(expiryMs, lagMs, isRechecking ? RECHECK_MS : Number.POSITIVE_INFINITY);
   }
 
   get #validity(): { readonly validSinceMs: number } {
@@ -82,6 +96,7 @@ export class OwnCopies {
     if (page.blobs === undefined) {
       collection.cursor = undefined;
       collection.isReady = false;
+      collection.enqueue();
       return true;
     }
     const held = page.blobs.map(
@@ -99,6 +114,7 @@ export class OwnCopies {
       this.#note(await call("applyOwn", { ...this.#validity, collection: name, changes, cursor }), name);
     collection.cursor = cursor;
     if (page.more) return true;
+    if (!collection.isReady) collection.enqueue();
     collection.isReady = this.#expiryDueMs > 0;
     if (collection.isReady) this.#caughtUp.set(collection, nextChange);
     return false;
@@ -140,7 +156,7 @@ export class OwnCopies {
     if (changed.size > 0) this.#oldestVerifiedMs = Number.NEGATIVE_INFINITY;
     for (const [name, collection] of this.#parts.mapped) {
       const end = changed.get(name) ?? collection.end;
-      if (end !== collection.end || name === rewritten) collection.revision += 1;
+      if (end !== collection.end || name === rewritten) collection.noteStored();
       if (changed.has(name) || name === rewritten) collection.noteOwnChange(end);
     }
   }

@@ -1,10 +1,12 @@
 /** What the copy map needs from the rest of the node. */
+
 import type { HoldingQueries, StoredFiles } from "../../archive/archive.ts";
 import type { LeftToPeers } from "../../archive/withdrawals/withheld.ts";
 import type { IndexProgress } from "../../contract/copy-map.ts";
 import type { Placement } from "../../contract/placement.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
+import type { CollectionLoop } from "../mirrors/loop/collection-loop.ts";
 import type { PeerCalls } from "../peers/peer-calls.ts";
 import type { AuditOutcome } from "../sync/replication/audit-peer.ts";
 import type { SizedFile } from "./store/calls.ts";
@@ -27,6 +29,7 @@ export interface CopyPolicy {
 
 export interface CopyMapParts {
   readonly file: string;
+  readonly loop: CollectionLoop;
   /** Returns the same array until the list changes. */
   readonly collections: () => readonly CollectionConfig[];
   /** The policies that copy a collection. Called often. */
@@ -37,7 +40,7 @@ export interface CopyMapParts {
   readonly placementOf?: (collection: CollectionConfig) => Placement | undefined;
   /** Whether a member of a group may hold the collection without being trusted. */
   readonly isOpenTo?: (peer: string, collection: CollectionConfig) => boolean;
-  /** Registers a listener for changes of the collections, their policies and their mirrors. */
+  /** Registers a listener for changes of the collections, their policies, their mirrors and the trust in peers. */
   readonly onPlanChange: (listener: () => void) => void;
   /** Whether a trusted peer may have the files of a collection. */
   readonly mayCopy: (peer: string, collection: string) => boolean;
@@ -51,6 +54,10 @@ export interface CopyMapParts {
   /** Of this node too. */
   readonly nameOf: (nodeId: string) => string;
   readonly peerOf: (nodeId: string) => PeerFacts;
+  /** Whether `answers` may be about to change, which raises no event. */
+  readonly isInDoubt: (nodeId: string) => boolean;
+  /** Registers a listener for a peer's new record, and for calls that begin or cease to fail. */
+  readonly onPeerChange: (listener: () => void) => void;
   readonly calls: Pick<PeerCalls, "json">;
   /** Asks a peer to prove that it has a file, and passes the outcome to `CopyEvidence.record`. */
   readonly audit: (

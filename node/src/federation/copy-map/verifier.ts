@@ -3,8 +3,10 @@
  * another holder, and those whose verification is about to expire. What is found damaged goes on the list of damaged
  * files, from which it is repaired.
  */
+
 import { DAY_MS } from "../../contract/time-units.ts";
 import { Throttle } from "../../platform/limits/throttle.ts";
+import { delayUntil, ReconcileQueue, type Requeue } from "../../platform/scheduling/reconcile-queue.ts";
 import { COPY_LISTS, type Verification } from "../../protocol/copy-lists.ts";
 import { isClaim, markAt, OWN_SLOT } from "./counting.ts";
 import type { MappedCollection } from "./mapped-collection.ts";
@@ -15,6 +17,8 @@ import type { OwnFiles, SizedFile } from "./store/calls.ts";
 const MIB = 1024 ** 2;
 const BYTES_PER_SECOND = { requested: 128 * MIB, renewal: 32 * MIB } as const;
 const PAGE = 200;
+const RENEWAL_MS = 3_600_000;
+const NEVER = Number.POSITIVE_INFINITY;
 const PROGRESS_MS = 1_000;
 /** The scrub normally comes first, but it starts over after each restart, and only samples files in a bucket. */
 const RENEW_AFTER_MS = VALID_MS - 7 * DAY_MS;
@@ -28,18 +32,37 @@ export function pauseAfterMs(durationMs: number, bytes: number): number {
 }
 
 export interface VerifierParts extends Pick<CopyMapParts, "stored" | "nodeId" | "nowMs" | "monotonicMs" | "logger"> {
+  readonly mapped: ReadonlyMap<string, MappedCollection>;
   /** Resolves once the own list shows all results so far. */
   readonly refresh: () => Promise<void>;
   readonly signal: AbortSignal;
 }
 
+interface Job {
+  /** Monotonic. */
+  readonly dueMs: (collection: MappedCollection) => number;
+  readonly run: (collection: MappedCollection) => Promise<void>;
+}
+
 export class Verifier {
   readonly #parts: VerifierParts;
-  /** In the order of the requests, with the monotonic time from which each may start. */
-  readonly #waiting = new Map<MappedCollection, number>();
+  /** The monotonic time from which each requested run may start. */
+  readonly #waiting = new WeakMap<MappedCollection, number>();
   readonly #pausedUntilMs = new WeakMap<MappedCollection, number>();
   /** The disputed files that have been checked, and when further ones may be. */
   readonly #disputes = new WeakMap<MappedCollection, { checked: ReadonlySet<string>; readonly untilMs: number }>();
+  readonly #renewedMs = new WeakMap<MappedCollection, number>();
+  /** The keys of the queue. Each reads one collection at a time. */
+  readonly #jobs = new Map<string, Job>([
+    ["requests", { dueMs: (one) => this.#waiting.get(one) ?? NEVER, run: (one) => this.#runRequested(one) }],
+    ["disputes", { dueMs: (one) => this.#disputesDueMs(one), run: (one) => this.#checkDisputed(one) }],
+    ["renewals", { dueMs: (one) => this.#renewalDueMs(one), run: (one) => this.#renew(one) }],
+  ]);
+  readonly queue = new ReconcileQueue({
+    keys: () => this.#jobs.keys(),
+    reconcile: (key, signal) => this.#reconcile(this.#jobs.get(key) as Job, signal),
+    onError: (err) => this.#parts.logger.error({ err }, "could not verify a collection"),
+  });
 
   constructor(parts: VerifierParts) {
     this.#parts = parts;
@@ -65,14 +88,22 @@ export class Verifier {
     return requested;
   }
 
-  /** The collection whose run may start now. */
-  next(): MappedCollection | undefined {
-    const nowMs = this.#parts.monotonicMs();
-    return [...this.#waiting].find(([{ isReady }, startMs]) => isReady && startMs <= nowMs)?.[0];
+  /** Adds the jobs that the collection needs. */
+  follow(collection: MappedCollection): void {
+    for (const [key, { dueMs }] of this.#jobs) this.queue.add(key, dueMs(collection) - this.#parts.monotonicMs());
+  }
+
+  async #reconcile({ dueMs, run }: Job, signal: AbortSignal): Promise<Requeue> {
+    const { mapped, monotonicMs } = this.#parts;
+    const nowMs = monotonicMs();
+    const ready = [...mapped.values()].filter(({ isReady }) => isReady);
+    const due = ready.filter((collection) => dueMs(collection) <= nowMs);
+    for (const collection of due) if (!collection.isRemoved && !signal.aborted) await run(collection);
+    return due.length > 0 ? 0 : delayUntil(ready.map(dueMs), nowMs);
   }
 
   /** Never fails. */
-  async run(collection: MappedCollection): Promise<void> {
+  async #runRequested(collection: MappedCollection): Promise<void> {
     const { nowMs, monotonicMs, logger, signal } = this.#parts;
     this.#waiting.delete(collection);
     const { starts_at: _startsAt, ...requested } = collection.verification ?? this.request(collection, "user");
@@ -87,20 +118,25 @@ export class Verifier {
     collection.verification = { ...progress, state: isComplete ? "done" : "failed", finished_at: nowMs() };
   }
 
-  /** A file is checked once for each dispute, and within the limit for the requests of peers. */
-  dueDisputes(collection: MappedCollection): readonly string[] {
+  /** Disputes are checked within the limit for the requests of peers. */
+  #disputesDueMs(collection: MappedCollection): number {
+    return this.#uncheckedDisputes(collection).length === 0 ? NEVER : (this.#disputes.get(collection)?.untilMs ?? 0);
+  }
+
+  /** A file is checked once for each dispute. */
+  #uncheckedDisputes(collection: MappedCollection): readonly string[] {
     const disputed = collection.disputedAt(this.#parts.nodeId());
     const earlier = this.#disputes.get(collection);
     if (earlier === undefined) return disputed;
     earlier.checked = new Set(disputed.filter((hash) => earlier.checked.has(hash)));
-    return this.#parts.monotonicMs() < earlier.untilMs ? [] : disputed.filter((hash) => !earlier.checked.has(hash));
+    return disputed.filter((hash) => !earlier.checked.has(hash));
   }
 
-  async checkDisputed(collection: MappedCollection): Promise<void> {
+  async #checkDisputed(collection: MappedCollection): Promise<void> {
     const { monotonicMs } = this.#parts;
     const beganMs = monotonicMs();
     const throttle = new Throttle(() => BYTES_PER_SECOND.requested, monotonicMs);
-    const hashes = this.dueDisputes(collection).slice(0, COPY_LISTS.disputedFiles);
+    const hashes = this.#uncheckedDisputes(collection).slice(0, COPY_LISTS.disputedFiles);
     const listed = await collection.call("find", { collection: collection.name, hashes });
     const files = listed.filter(({ pattern }) => isClaim(markAt(pattern, OWN_SLOT)));
     for (const file of files) await this.#check(file, throttle);
@@ -111,9 +147,16 @@ export class Verifier {
     });
   }
 
+  /** Verifications are renewed only where someone relies on them, because reading from a bucket costs money. */
+  #renewalDueMs(collection: MappedCollection): number {
+    if (collection.wanted === undefined && collection.plan.mirrors.length === 0) return NEVER;
+    return (this.#renewedMs.get(collection) ?? -RENEWAL_MS) + RENEWAL_MS;
+  }
+
   /** Verifies the files whose verification has expired or is about to. Never fails. */
-  async renew(collection: MappedCollection): Promise<void> {
-    const { logger, signal } = this.#parts;
+  async #renew(collection: MappedCollection): Promise<void> {
+    const { logger, signal, monotonicMs } = this.#parts;
+    this.#renewedMs.set(collection, monotonicMs());
     await this.#renewAll(collection).catch((error: unknown) => {
       if (!signal.aborted) logger.error({ err: error, collection: collection.name }, "could not verify a collection");
     });

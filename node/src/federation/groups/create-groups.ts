@@ -20,6 +20,7 @@ export interface GroupsParts
   readonly sync: { readonly mirrors: Pick<KeepingParts, "compare"> };
   readonly mirrorFiles: KeepingParts["filesOf"];
   readonly copyMap: { readonly service: KeepingParts["copyMap"] & PlacerParts["copyMap"] };
+  readonly loop: HandoverParts["loop"];
   readonly publishing: Pick<PlacerParts, "holders"> & Pick<HandoverParts, "lostHandovers">;
 }
 

@@ -57,7 +57,9 @@ export function addCopies(node: WithPeers) {
     metrics: syncMetrics,
   });
   const { leftToPeers, withdraw, audit } = sync.keeping;
+  const loop = new CollectionLoop(logger);
   const copyMap = connectCopyMap({
+    loop,
     ...{ services, peers, gossip, nodeId, leftToPeers, audit, logger },
     dataDir: config.dataDir,
     settings: peerSettings,
@@ -79,7 +81,6 @@ export function addCopies(node: WithPeers) {
   });
 
   const records = new RecordStore(services.edits);
-  const loop = new CollectionLoop(logger);
   const mirrors = createMirrors({
     ...{ services, records, directory, withdraw, presentId, nodeId, changes, logger },
     client: new RecordClient({ calls: peers.links, store: records, current: presentId, ownIds }),
@@ -95,6 +96,7 @@ export function addCopies(node: WithPeers) {
     peerName: peers.names.of,
   });
   const publishing = createPublishing({
+    loop,
     ...{ config, services, identity, peers, sync, changes, state, logger },
     store: records,
     peerEditor: node.federation.peers,

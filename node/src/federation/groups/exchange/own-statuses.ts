@@ -2,10 +2,10 @@
  * Decides when the members are told that this archive's status has changed. Each change makes all of them fetch it, so
  * numbers of bytes, which change with every file, are announced only now and then.
  */
+
 import { hash } from "node:crypto";
-import { Wakeup } from "../../../platform/scheduling/wakeup.ts";
+import { ReconcileQueue } from "../../../platform/scheduling/reconcile-queue.ts";
 import type { MemberStatus } from "../../../protocol/group-status.ts";
-import { pause } from "../../documents/peer-watches.ts";
 import type { Memberships } from "../interfaces.ts";
 
 export interface StatusSource {
@@ -29,6 +29,7 @@ interface Announced {
   readonly revision: number;
 }
 
+const ALL = "statuses";
 /** Changes within this time are announced together. */
 const PAUSE_MS = 500;
 /** Also how often changes without an event are looked for, such as that of the free space. */
@@ -38,7 +39,16 @@ const BYTE_COUNTS = new Set(["bytes", "used", "available", "missing_bytes"]);
 export class OwnStatuses {
   readonly #parts: OwnStatusParts;
   readonly #announced = new Map<string, Announced>();
-  readonly #wakeup = new Wakeup();
+  readonly #queue = new ReconcileQueue({
+    keys: () => [ALL],
+    reconcile: async () => {
+      if (this.#source !== undefined) this.#compare(this.#source);
+      return BYTES_MS;
+    },
+    onError: (error) => this.#parts.failed(error),
+  });
+  /** Monotonic. */
+  #comparedMs = 0;
   #source: StatusSource | undefined;
   #revision = 0;
 
@@ -47,7 +57,7 @@ export class OwnStatuses {
   }
 
   /** Call it when the status may have changed, as often as you like. */
-  readonly changed = this.#wakeup.wake;
+  readonly changed = (): void => this.#queue.add(ALL, this.#comparedMs + PAUSE_MS - performance.now());
 
   revisionOf(group: string): number | undefined {
     return this.#announced.get(group)?.revision;
@@ -60,19 +70,12 @@ export class OwnStatuses {
 
   async run(source: StatusSource, signal: AbortSignal): Promise<void> {
     this.#source = source;
-    while (!signal.aborted) {
-      try {
-        this.#compare(source);
-      } catch (error) {
-        this.#parts.failed(error);
-      }
-      await pause(PAUSE_MS, signal);
-      await this.#wakeup.wait(signal, BYTES_MS);
-    }
+    await this.#queue.runUntil(signal);
     this.#source = undefined;
   }
 
   #compare({ memberships, statusFor }: StatusSource): void {
+    this.#comparedMs = performance.now();
     const before = new Map(this.#announced);
     const revision = this.#revision;
     this.#announced.clear();

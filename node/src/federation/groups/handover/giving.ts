@@ -9,7 +9,7 @@ import type { GroupHandover } from "../../../contract/group-view.ts";
 import type { PresentId } from "../../../contract/present-id.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import { copyCountsOf } from "../../../contract/settings/policies.ts";
-import { type Offer, signHandover } from "../../../protocol/collection-handover.ts";
+import { type Offer, type SignedHandover, signHandover } from "../../../protocol/collection-handover.ts";
 import type { Acceptance } from "../../../protocol/group-status.ts";
 import type { NodeIdentity } from "../../identity/node-identity.ts";
 import { updateState } from "../../mirrors/follow/apply-record.ts";
@@ -79,53 +79,70 @@ export class Giving {
   }
 
   list(group: HeldGroup): readonly GroupHandover[] {
-    const { services, presentId, nodeId } = this.#parts;
+    const { nodeId } = this.#parts;
     return this.#ownIn(group).flatMap(({ name: collection }) => {
-      const named = group.setting.leave?.to ?? services.collectionList.handovers.of(collection).offer?.to;
-      if (named === undefined) return [];
-      const to = presentId(named);
+      const to = this.#recipientOf(group, collection);
+      if (to === undefined) return [];
       return { collection, local: collection, from: nodeId(), to, state: this.#stateOf(group, collection, to) };
     });
   }
 
-  /** Ends the offers whose collection is no longer in their group. */
-  async endObsolete(groups: readonly HeldGroup[]): Promise<void> {
-    const { settings, collectionList } = this.#parts.services;
-    for (const name of collectionList.handovers.names()) {
-      const { offer, group, isLeaving } = collectionList.handovers.of(name);
-      const [entry, held] = [settings.get("collections", name), groups.find(({ setting }) => setting.name === group)];
-      if (offer === undefined || offer.signed !== undefined || entry === undefined) continue;
-      const stays = isLeaving === true && held !== undefined && held.setting.leave?.to === undefined;
-      if (stays || entry.value.group !== group) await this.cancel(name, "");
-    }
+  /** The collections that may need an offer, or that a member says it has received from this archive. */
+  concerned(group: HeldGroup): readonly string[] {
+    const leaving = group.setting.leave?.to === undefined ? [] : this.#ownIn(group).map(({ name }) => name);
+    return [...leaving, ...this.#reportedIn(group).map(({ signed }) => signed.handover.collection)];
   }
 
-  /** Makes the offers of a member that leaves, and signs those that are accepted. */
-  async advance(group: HeldGroup, author: string): Promise<void> {
-    await this.#noticeLost(group);
-    for (const { collection, to } of this.list(group)) {
-      if (!this.#mayOffer(group, collection, to)) continue;
-      await this.offer(group, collection, to, author);
-      const { offer } = this.#parts.services.collectionList.handovers.of(collection);
-      const accepted = this.#acceptanceOf(group, collection, to);
-      const isThere = this.#parts.statuses.presenceOf(group.setting.name, to).health === "connected";
-      if (offer !== undefined && accepted !== undefined && isThere) await this.#sign(group, offer, accepted, author);
-    }
+  /** Ends the offer if the collection is no longer in its group. */
+  async endObsolete(name: string, groups: readonly HeldGroup[]): Promise<void> {
+    const { settings, collectionList } = this.#parts.services;
+    const { offer, group, isLeaving } = collectionList.handovers.of(name);
+    const [entry, held] = [settings.get("collections", name), groups.find(({ setting }) => setting.name === group)];
+    if (offer === undefined || offer.signed !== undefined || entry === undefined) return;
+    const stays = isLeaving === true && held !== undefined && held.setting.leave?.to === undefined;
+    if (stays || entry.value.group !== group) await this.cancel(name, "");
+  }
+
+  /** Makes the offer of a member that leaves, and signs an offer that is accepted. */
+  async advance(group: HeldGroup, collection: string, author: string): Promise<void> {
+    const { services, statuses, lostHandovers } = this.#parts;
+    if (!this.#isOwn(collection)) return;
+    const lost = this.#reportedIn(group).filter(({ signed }) => signed.handover.collection === collection);
+    for (const { signed, isApproved } of lost)
+      await (isApproved ? lostHandovers.repeat(signed) : lostHandovers.close(signed));
+    const to = this.#recipientOf(group, collection);
+    if (to === undefined || !this.#mayOffer(group, collection, to)) return;
+    await this.offer(group, collection, to, author);
+    const { offer } = services.collectionList.handovers.of(collection);
+    const accepted = this.#acceptanceOf(group, collection, to);
+    const isThere = statuses.presenceOf(group.setting.name, to).health === "connected";
+    if (offer !== undefined && accepted !== undefined && isThere) await this.#sign(group, offer, accepted, author);
   }
 
   /** After a restore, a member may own what this archive takes for its own. A former key may have been stolen. */
-  async #noticeLost({ setting, members }: HeldGroup): Promise<void> {
-    const { services, statuses, lostHandovers, nodeId: self } = this.#parts;
-    for (const { nodeId, isApproved } of members.filter(({ isBlocked }) => !isBlocked)) {
+  #reportedIn({
+    setting,
+    members,
+  }: HeldGroup): readonly { readonly signed: SignedHandover; readonly isApproved: boolean }[] {
+    const { statuses, nodeId: self } = this.#parts;
+    return members.flatMap(({ nodeId, isApproved, isBlocked }) => {
       const reported = statuses.of(setting.name, nodeId)?.collections.flatMap(({ handovers = [] }) => handovers) ?? [];
-      const ofSelf = reported.filter(({ handover }) => handover.owner === self());
+      const ofSelf = reported.filter(({ handover }) => handover.owner === self() && this.#isOwn(handover.collection));
       // One for each collection, however many a member makes up.
-      for (const [name, signed] of new Map(ofSelf.map((one) => [one.handover.collection, one]))) {
-        const entry = services.settings.get("collections", name)?.value;
-        if (entry === undefined || entry.mirror !== undefined) continue;
-        await (isApproved ? lostHandovers.repeat(signed) : lostHandovers.close(signed));
-      }
-    }
+      const byName = new Map(ofSelf.map((signed) => [signed.handover.collection, { signed, isApproved }]));
+      return isBlocked ? [] : [...byName.values()];
+    });
+  }
+
+  #isOwn(collection: string): boolean {
+    const entry = this.#parts.services.settings.get("collections", collection)?.value;
+    return entry !== undefined && entry.mirror === undefined;
+  }
+
+  #recipientOf({ setting }: HeldGroup, collection: string): string | undefined {
+    const { services, presentId } = this.#parts;
+    const named = setting.leave?.to ?? services.collectionList.handovers.of(collection).offer?.to;
+    return named === undefined ? undefined : presentId(named);
   }
 
   #ownIn({ setting }: HeldGroup): readonly CollectionConfig[] {

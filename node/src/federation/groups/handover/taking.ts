@@ -13,7 +13,6 @@ import type { PresentId } from "../../../contract/present-id.ts";
 import { entryProblem } from "../../../contract/settings/accept-entries.ts";
 import { handoverBetween, MAX_HANDOVERS, type Offer } from "../../../protocol/collection-handover.ts";
 import { type CollectionRecord, isDeletion, ownerCustody, recordRules } from "../../../protocol/collection-record.ts";
-import type { Acceptance } from "../../../protocol/group-status.ts";
 import { refOf } from "../../mirrors/follow/apply-record.ts";
 import type { Mirrors } from "../../mirrors/follow/mirrors.ts";
 import { type PlacedMirrors, placedEdit } from "../../mirrors/follow/placed-mirrors.ts";
@@ -47,7 +46,10 @@ interface Offered {
   readonly as: string | undefined;
 }
 
-export type ReadyOffer = Acceptance & { readonly owner: string };
+export interface Accepted extends Offered {
+  readonly group: HeldGroup;
+  readonly as: string;
+}
 
 export class Taking {
   readonly #parts: TakingParts;
@@ -93,29 +95,33 @@ export class Taking {
     return as;
   }
 
-  /** Ends the acceptances whose offer the owner has cancelled. */
-  async endObsolete(signal: AbortSignal): Promise<void> {
+  /** Ends the acceptance if the owner has cancelled its offer. */
+  async endObsolete(local: string, signal: AbortSignal): Promise<void> {
     const { services, records } = this.#parts;
-    const { handovers } = services.collectionList;
-    for (const local of handovers.names()) {
-      const [{ accepted }, state] = [handovers.of(local), services.mirrorStates.all.get(local)];
-      const offer = state && records.get(refOf(state))?.record.offer;
-      if (accepted !== undefined && accepted.since !== offer?.since) await this.#release(local, signal);
-    }
+    const [{ accepted }, state] = [services.collectionList.handovers.of(local), services.mirrorStates.all.get(local)];
+    const offer = state && records.get(refOf(state))?.record.offer;
+    if (accepted !== undefined && accepted.since !== offer?.since) await this.#release(local, signal);
   }
 
-  /** @returns the accepted offers of which this archive has all files, and whether others are waiting for that */
-  async advance(group: HeldGroup, author: string, signal: AbortSignal) {
-    const ready: ReadyOffer[] = [];
-    let isWaiting = false;
-    for (const offered of this.#offersIn(group)) {
-      const { owner, record, offer, as } = offered;
-      if (as === undefined || (offer.signed === undefined && group.setting.leave !== undefined)) continue;
-      if (!(await this.#hasAllFiles(offered, signal))) isWaiting = true;
-      else if (offer.signed === undefined) ready.push({ owner, collection: record.collection, since: offer.since, as });
-      else if (!(await this.#own(group, offered, as, author, signal))) isWaiting = true;
-    }
-    return { ready, isWaiting };
+  /** A member that leaves takes only what is already signed over. */
+  acceptedIn(group: HeldGroup, local: string): Accepted | undefined {
+    if (this.#parts.services.collectionList.handovers.of(local).accepted === undefined) return undefined;
+    const offered = this.#offersIn(group).find((one) => one.local === local);
+    if (offered?.as === undefined) return undefined;
+    const isWanted = offered.offer.signed !== undefined || group.setting.leave === undefined;
+    return isWanted ? { ...offered, group, as: offered.as } : undefined;
+  }
+
+  /**
+   * Checks all files, and owns the collection if it is signed over. It must run outside the collection's turn.
+   *
+   * @returns whether only the owner's signature is missing
+   */
+  async advance(accepted: Accepted, author: string, signal: AbortSignal): Promise<boolean> {
+    if (!(await this.#hasAllFiles(accepted, signal))) return false;
+    if (accepted.offer.signed === undefined) return true;
+    await this.#own(accepted, author, signal);
+    return false;
   }
 
   #offersIn({ setting, id }: HeldGroup): readonly Offered[] {
@@ -156,9 +162,9 @@ export class Taking {
     return true;
   }
 
-  async #own(group: HeldGroup, offered: Offered, as: string, author: string, signal: AbortSignal): Promise<boolean> {
+  async #own(accepted: Accepted, author: string, signal: AbortSignal): Promise<void> {
     const { services, mirrors, presentId, nodeId, nameOf } = this.#parts;
-    const { local, owner, state, record, offer } = offered;
+    const { group, local, owner, state, record, offer, as } = accepted;
     const received = [...(record.handovers ?? []), ...[offer.signed ?? []].flat()].slice(-MAX_HANDOVERS);
     const ends = { from: record, to: { owner: nodeId(), collection: as } };
     if (handoverBetween(received, ends, presentId, Date.now()) === undefined)
@@ -182,7 +188,7 @@ export class Taking {
       placedEdit(local, null),
       placementEdit(as, placementAfter(group, record, others, owner)),
     ];
-    return mirrors.inherit(local, { as, version: record.version, custody, edits }, author, signal);
+    await mirrors.inherit(local, { as, version: record.version, custody, edits }, author, signal);
   }
 }
 

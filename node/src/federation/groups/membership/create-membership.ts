@@ -1,9 +1,10 @@
 /** Creates and connects the parts that decide who is in a group. */
+
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
-import { Scheduler } from "../../../platform/scheduling/scheduler.ts";
+import { ReconcileQueue } from "../../../platform/scheduling/reconcile-queue.ts";
 import type { Peering } from "../../create-peering.ts";
 import type { NodeIdentity } from "../../identity/node-identity.ts";
 import type { Invitations } from "../../invitations/invitations.ts";
@@ -33,8 +34,6 @@ export interface MembershipParts {
   readonly fetchList: FetchList;
   readonly statuses: MemberStatuses;
 }
-
-const RETRY_MS = 5_000;
 
 export function createMembership(given: MembershipParts) {
   const { services, identity, peers, invitations, records, logger } = given;
@@ -68,26 +67,28 @@ export function createMembership(given: MembershipParts) {
     stop: async () => {},
   };
 
-  const onError = (error: unknown) => {
-    logger.warn({ err: error }, "could not update a group; retrying");
-    return RETRY_MS;
+  const onError = (err: unknown, group: string) => logger.warn({ err, group }, "could not update a group; retrying");
+  // Also those whose entries are gone, because their runs clean up.
+  const names = new Set<string>();
+  const keys = (): ReadonlySet<string> => {
+    for (const { key } of given.peerSettings.groups) names.add(key);
+    return names;
   };
-  const joins = new Scheduler({ schedule: {}, run: (signal) => joining.run(signal), onError });
-  const keepsUp = new Scheduler({ schedule: {}, run: () => upkeep.run(), onError });
-  const runAll = () => {
-    for (const task of [joins, keepsUp]) task.runNow();
+  // Joining waits for a peer, so it has its own queue.
+  const joins = new ReconcileQueue({ keys, onError, reconcile: (group, signal) => joining.run(group, signal) });
+  const keepsUp = new ReconcileQueue({ keys, onError, reconcile: (group) => upkeep.run(group) });
+  const addAll = (queue: ReconcileQueue): void => {
+    for (const group of keys()) queue.add(group);
   };
   const work: Component = {
     name: "lists of groups",
     start: async () => {
-      rosters.onChange(runAll);
-      groups.onChange(() => keepsUp.runNow());
-      given.statuses.onChange(() => keepsUp.runNow());
+      rosters.onChange(() => addAll(joins));
+      for (const source of [rosters, groups, given.statuses]) source.onChange(() => addAll(keepsUp));
       peers.table.onChange(({ kind, entry }) => {
-        if (kind === "record" && peers.trust.memberOf(entry.nodeId) !== undefined) keepsUp.runNow();
+        if (kind === "record" && peers.trust.memberOf(entry.nodeId) !== undefined) addAll(keepsUp);
       });
-      for (const task of [joins, keepsUp]) task.start();
-      runAll();
+      for (const queue of [joins, keepsUp]) queue.start();
     },
     stop: async () => void (await Promise.all([joins.stop(), keepsUp.stop()])),
   };

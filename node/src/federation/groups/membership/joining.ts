@@ -115,18 +115,13 @@ export class Joining {
     });
   }
 
-  /** For the entries that join by themselves. @returns when to run again, in milliseconds */
-  async run(signal: AbortSignal): Promise<number | undefined> {
+  /** For an entry that joins by itself. @returns when to run again, in milliseconds */
+  async run(group: string, signal: AbortSignal): Promise<number | undefined> {
     const { rosters, groups } = this.#parts;
-    const all = rosters.all();
-    for (const group of this.#attempts.keys()) {
-      if (all.some(({ setting }) => setting.name === group)) continue;
-      this.#attempts.delete(group);
-      groups.report(group, "joining", undefined);
-    }
-    const delays = await Promise.all(all.map((roster) => this.#attempt(roster, signal)));
-    const due = delays.filter(Number.isFinite);
-    return due.length === 0 ? undefined : Math.min(...due);
+    const roster = rosters.get(group);
+    if (roster !== undefined) return this.#attempt(roster, signal);
+    if (this.#attempts.delete(group)) groups.report(group, "joining", undefined);
+    return undefined;
   }
 
   async #attempt(roster: Roster, signal: AbortSignal): Promise<number> {

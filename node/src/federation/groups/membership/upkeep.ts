@@ -39,24 +39,23 @@ export class Upkeep {
   /** By group and member: when it was first seen to have left. Monotonic. */
   readonly #leftAtMs = new Map<string, number>();
   /** The groups that this archive is no longer in. Their lists go when their entries do. */
-  #ended: readonly string[] = [];
+  readonly #ended = new Set<string>();
 
   constructor(parts: UpkeepParts) {
     this.#parts = parts;
   }
 
   /** @returns when to run again, in milliseconds */
-  async run(): Promise<number | undefined> {
+  async run(group: string): Promise<number | undefined> {
     const { rosters, groups } = this.#parts;
-    const delays = await Promise.all(rosters.all().map(({ setting }) => this.#keepUp(setting.name)));
+    const delayMs = rosters.get(group) === undefined ? undefined : await this.#keepUp(group);
     using _permit = await rosters.lock();
     // The list of any other group stays, because its entry may be missing by mistake.
-    for (const group of this.#ended) if (rosters.get(group) === undefined) await rosters.forget(group, "");
-    this.#ended = groups
-      .all()
-      .flatMap(({ setting, state }) => (["Left", "Removed"].includes(state) ? setting.name : []));
-    const due = delays.filter((delayMs) => delayMs !== undefined);
-    return due.length === 0 ? undefined : Math.min(...due);
+    if (this.#ended.has(group) && rosters.get(group) === undefined) await rosters.forget(group, "");
+    const state = groups.get(group)?.state;
+    if (state === "Left" || state === "Removed") this.#ended.add(group);
+    else this.#ended.delete(group);
+    return delayMs;
   }
 
   async #keepUp(group: string): Promise<number | undefined> {

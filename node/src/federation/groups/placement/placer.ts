@@ -1,4 +1,5 @@
 /** Keeps the placements of this archive's collections in the journal up to date, and reports them to the members. */
+
 import { isDeepStrictEqual } from "node:util";
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { placementEdit } from "../../../archive/collections/collection-overrides.ts";
@@ -9,12 +10,11 @@ import { type Placement, placedMembers } from "../../../contract/placement.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import { GROUP_LIMITS } from "../../../contract/settings/groups.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
-import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
-import { background } from "../../../platform/scheduling/background.ts";
-import { Wakeup } from "../../../platform/scheduling/wakeup.ts";
+import { ReconcileQueue, type Requeue } from "../../../platform/scheduling/reconcile-queue.ts";
 import type { OwnCollection } from "../../../protocol/group-status.ts";
 import type { CopyMapService } from "../../copy-map/copy-map-service.ts";
+import { onFileChange } from "../../mirrors/loop/collection-events.ts";
 import type { HeldGroup, Memberships, Placements } from "../interfaces.ts";
 import type { Assignment, CollectionFacts, GroupFacts } from "./facts.ts";
 import { type FactParts, GroupSnapshot, isRestrictedNow } from "./gather-facts.ts";
@@ -29,13 +29,14 @@ export interface PlacerParts extends FactParts {
   readonly logger: Pick<Logger, "warn">;
 }
 
+/** Collections compete for the space of the members, so one run plans all of them. */
+const ALL = "placements";
 /** Changes within this time share a pass. */
 const PAUSE_MS = 300;
 /** The sizes of collections change with every file, and each change is sent to all members. */
 const FILES_PAUSE_MS = 2_000;
 /** Copies become verified without an event. */
 const RECHECK_MS = 60_000;
-const RETRY_MS = 10_000;
 /** The first member that responds must not get everything. */
 const FIRST_CONTACT_MS = 20_000;
 
@@ -46,8 +47,11 @@ const isPlacing = ({ state, setting }: HeldGroup): boolean =>
 export class Placer implements Component, Placements {
   readonly name = "placement in groups";
   readonly #parts: PlacerParts;
-  readonly #lifetime = new AbortController();
-  readonly #wakeup = new Wakeup();
+  readonly #queue = new ReconcileQueue({
+    keys: () => [ALL],
+    reconcile: (_key, signal) => this.#reconcile(signal),
+    onError: (err) => this.#parts.logger.warn({ err }, "cannot place the collections of groups; will retry"),
+  });
   readonly #listeners = new Set<() => void>();
   /** By collection. */
   readonly #refusals = new Map<string, Refusals>();
@@ -57,11 +61,12 @@ export class Placer implements Component, Placements {
   /** By group. */
   readonly #firstSeenMs = new Map<string, number>();
   #reports: ReadonlyMap<string, readonly OwnCollection[]> = new Map();
-  /** By collection, until a file changes. */
-  #sizes = new Map<string, number>();
+  /** By collection. */
+  readonly #sizes = new Map<string, number>();
+  /** When the sizes are read again, because a file has changed. Monotonic. */
+  #sizesDueMs = Number.POSITIVE_INFINITY;
   /** When a pass is needed even if nothing is reported. Monotonic. */
   #dueMs = Number.POSITIVE_INFINITY;
-  #running: Promise<unknown> = Promise.resolve();
 
   constructor(parts: PlacerParts) {
     this.#parts = parts;
@@ -69,20 +74,22 @@ export class Placer implements Component, Placements {
 
   async start(): Promise<void> {
     const { services, memberships, statuses, copyMap } = this.#parts;
-    const { wake } = this.#wakeup;
-    const { signal } = this.#lifetime;
+    const wake = () => this.#queue.add(ALL, PAUSE_MS);
+    onFileChange(services.holdings, () => {
+      this.#sizesDueMs = Math.min(this.#sizesDueMs, performance.now() + FILES_PAUSE_MS);
+      this.#queue.add(ALL, FILES_PAUSE_MS);
+    });
     services.settings.onChange("collections", wake);
     services.collectionList.handovers.onChange(wake);
     services.edits.cached(WITHDRAWN_PAGE).onChange(wake);
     for (const subscribe of [memberships.onChange, statuses.onChange, copyMap.subscribe]) subscribe(wake);
     // A status without the collections would tell their holders that they are no longer needed.
     await this.#publish();
-    this.#running = Promise.all([this.#run(signal), this.#watchFiles(signal)]);
+    this.#queue.start();
   }
 
-  async stop(): Promise<void> {
-    this.#lifetime.abort();
-    await this.#running;
+  stop(): Promise<void> {
+    return this.#queue.stop();
   }
 
   readonly onChange = (listener: () => void): (() => void) => {
@@ -105,36 +112,19 @@ export class Placer implements Component, Placements {
     });
   };
 
-  async #run(signal: AbortSignal): Promise<void> {
-    while (!signal.aborted) {
-      this.#dueMs = Number.POSITIVE_INFINITY;
-      try {
-        await this.#pass(signal);
-      } catch (err) {
-        if (!signal.aborted) this.#parts.logger.warn({ err }, "cannot place the collections of groups; will retry");
-        this.#passAt(performance.now() + RETRY_MS);
-      }
-      await this.#wakeup.wait(
-        signal,
-        Number.isFinite(this.#dueMs) ? Math.max(0, this.#dueMs - performance.now()) : undefined,
-      );
-      await background.pause(PAUSE_MS, { signal }).catch(() => undefined);
+  async #reconcile(signal: AbortSignal): Promise<Requeue> {
+    if (performance.now() >= this.#sizesDueMs) {
+      this.#sizes.clear();
+      this.#sizesDueMs = Number.POSITIVE_INFINITY;
     }
-  }
-
-  async #watchFiles(signal: AbortSignal): Promise<void> {
-    while (!signal.aborted) {
-      await untilAborted(this.#parts.services.holdings.nextChange(), signal);
-      await background.pause(FILES_PAUSE_MS, { signal }).catch(() => undefined);
-      this.#sizes = new Map();
-      this.#wakeup.wake();
-    }
+    this.#dueMs = this.#sizesDueMs;
+    await this.#pass(signal);
+    return Math.max(PAUSE_MS, this.#dueMs - performance.now());
   }
 
   async #bytesOf(collection: string): Promise<number> {
-    const sizes = this.#sizes;
-    const bytes = sizes.get(collection) ?? (await this.#parts.services.intake.room.bytesOf(collection));
-    sizes.set(collection, bytes);
+    const bytes = this.#sizes.get(collection) ?? (await this.#parts.services.intake.room.bytesOf(collection));
+    this.#sizes.set(collection, bytes);
     return bytes;
   }
 

@@ -1,6 +1,6 @@
 /**
  * The one loop of each collection on the primary, keyed by its local name. A run lets each role observe, plan, apply and
- * report. A collection can have both roles: a former owner mirrors it, and passes the new owner's rules on.
+ * report. A collection can have several roles: a former owner mirrors it, and passes the new owner's rules on.
  */
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
@@ -8,7 +8,7 @@ import type { Logger } from "../../../platform/observability/logging.ts";
 import { ReconcileQueue, type Requeue } from "../../../platform/scheduling/reconcile-queue.ts";
 
 /** In the order in which they run. */
-const ROLES = ["holder", "owner"] as const;
+const ROLES = ["holder", "handover", "owner", "copies"] as const;
 type RoleName = (typeof ROLES)[number];
 
 export interface CollectionRole {
@@ -61,7 +61,7 @@ export class CollectionLoop implements Component {
     };
   }
 
-  /** The failure of one role does not stop the other. */
+  /** The failure of one role does not stop the others. */
   async #reconcile(name: string): Promise<Requeue> {
     let hasFailed = false;
     for (const { role, signal } of ROLES.flatMap((one) => this.#roles.get(one) ?? [])) {

@@ -4,33 +4,34 @@
  */
 
 import { randomBytes } from "node:crypto";
-import { isDeepStrictEqual } from "node:util";
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { COLLECTION_IMAGE } from "../../../archive/collections/collection-images.ts";
 import { DESCRIPTION } from "../../../archive/collections/collection-list.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
-import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
-import { type Permit, Semaphore } from "../../../platform/limits/semaphore.ts";
-import { background } from "../../../platform/scheduling/background.ts";
+import type { Permit } from "../../../platform/limits/semaphore.ts";
+import { RESYNC_MS, type Requeue } from "../../../platform/scheduling/reconcile-queue.ts";
 import { blocksOf, type FeedBlock, type FeedEntry, mergedEntries } from "../../../protocol/collection-feed.ts";
 import {
   beforeDeletion,
   type CollectionRecord,
   type KnownMirror,
   needsCustody,
-  rulesVersionOf,
   signCollectionRecord,
 } from "../../../protocol/collection-record.ts";
-import { isAhead, needsNewVersion, nextVersion } from "../../../protocol/signed-versions.ts";
+import { isAhead } from "../../../protocol/signed-versions.ts";
 import type { NodeKeys } from "../../identity/key-files.ts";
+import { onFileChange } from "../loop/collection-events.ts";
+import type { CollectionLoop } from "../loop/collection-loop.ts";
+import { CollectionProblems } from "../loop/collection-problems.ts";
 import type { FeedState } from "../records/feed-state.ts";
 import { ownRef, type RecordStore } from "../records/record-store.ts";
 import { PUBLISHED_KINDS } from "./change-edits.ts";
 import type { Confirmations } from "./confirmations.ts";
 import { FeedTracker, type TrackerParts } from "./feed-tracker.ts";
 import { versionEdit, versionsAbove } from "./known-versions.ts";
+import { nextRecord } from "./next-record.ts";
 import {
   contributorsOf,
   deletedContent,
@@ -50,7 +51,8 @@ export interface PublisherParts extends TrackerParts {
   readonly store: RecordStore;
   readonly keys: () => Pick<NodeKeys, "nodeId" | "serviceKey" | "delegation">;
   readonly peers: OwnerPeers;
-  /** Gets the reason of a failed pass, and `undefined` after one that succeeded. */
+  readonly loop: CollectionLoop;
+  /** Gets the reason of a failure, and `undefined` when all records are signed again. */
   readonly report: (problem: string | undefined) => void;
 }
 
@@ -79,12 +81,15 @@ interface Published {
   tailStart: number;
 }
 
+interface Comparison {
+  /** Monotonic. */
+  readonly atMs: number;
+  /** An event has come since, or it has failed. */
+  isOutdated: boolean;
+}
+
 /** Changes within this time share a version. */
 const PAUSE_MS = 400;
-/** For changes that raise no event, such as a new key or a peer's new address. */
-const CHECK_MS = 5_000;
-/** Between two passes over all collections while nothing changes. */
-const IDLE_PASS_MS = 600_000;
 const MERGE_BLOCKS = 256;
 
 export class Publisher implements Component {
@@ -92,51 +97,66 @@ export class Publisher implements Component {
   readonly #parts: PublisherParts;
   readonly #watched: WatchedPeers;
   readonly #lifetime = new AbortController();
-  readonly #locks = new Semaphore();
+  readonly #problems: CollectionProblems;
+  /** By collection: when the loop last compared it with its record. */
+  readonly #compared = new Map<string, Comparison>();
   /** Without a value until the next pass has compared everything. */
   readonly #active = new Map<string, Published | undefined>();
   /** By collection: the versions that a lower one has replaced. Holders may have them. */
   readonly #replaced = new Map<string, readonly number[]>();
-  #changed = Promise.withResolvers<void>();
-  #running: Promise<unknown> = Promise.resolve();
+  #endRole: (() => Promise<void>) | undefined;
 
   constructor(parts: PublisherParts) {
     this.#watched = watchedPeers(parts.peers);
     this.#parts = { ...parts, peers: this.#watched.peers };
+    this.#problems = new CollectionProblems(parts.report);
     const { edits, settings } = parts.services;
+    const changed = () => this.#addAll();
     for (const kind of PUBLISHED_KINDS) {
-      edits.cached(kind).onChange((changed) => {
-        for (const published of this.#active.values()) for (const edit of changed) published?.tracker.touch(edit);
-        this.wake();
+      edits.cached(kind).onChange((edited) => {
+        for (const edit of edited) {
+          const [name = ""] = edit.key.split("/");
+          this.#active.get(name)?.tracker.touch(edit);
+          if (this.#active.has(name)) this.#add(name);
+        }
       });
     }
-    for (const kind of [DESCRIPTION, COLLECTION_IMAGE]) edits.cached(kind).onChange(this.wake);
-    parts.services.collectionList.handovers.onChange(this.wake);
-    for (const kind of ["collections", "policies", "crawls", "sites"] as const) settings.onChange(kind, this.wake);
+    for (const kind of [DESCRIPTION, COLLECTION_IMAGE]) edits.cached(kind).onChange(changed);
+    for (const kind of ["collections", "policies", "crawls", "sites"] as const) settings.onChange(kind, changed);
   }
 
-  readonly wake = (): void => this.#changed.resolve();
+  /** Call it when the trust in a peer or its addresses may have changed. */
+  readonly peersChanged = (): void => {
+    if (this.#watched.hasChanged()) this.#addAll();
+  };
+
+  /** Call it when the keys of this archive or of a peer may have changed. */
+  readonly keysChanged = (): void => this.#addAll();
 
   async start(): Promise<void> {
-    const { signal } = this.#lifetime;
-    this.#running = Promise.all([this.#run(signal), this.#watchFiles(signal)]);
+    const { loop, services } = this.#parts;
+    onFileChange(services.holdings, () => this.#addAll(PAUSE_MS));
+    this.#endRole = loop.register("owner", {
+      keys: () => this.#active.keys(),
+      reconcile: (name) => this.#reconcile(name),
+    });
   }
 
   async stop(): Promise<void> {
     this.#lifetime.abort();
-    this.wake();
-    await this.#running;
-    for (const name of this.#active.keys()) (await this.#locks.acquire(name)).release();
+    await this.#endRole?.();
   }
 
-  /** Signs what has changed, and from now on does so by itself. @throws {StorageError} */
+  /** Signs what has changed, and from now on does so by itself. It takes the collection's turn. @throws {StorageError} */
   async publish(name: string, options: PublishOptions = {}): Promise<void> {
-    using _held = await this.#locks.acquire(name, this.#lifetime.signal);
+    using _turn = await this.#parts.loop.queue.turn(name, this.#lifetime.signal);
+    const wasActive = this.#active.has(name);
     await this.#publish(name, options).catch((error: unknown) => {
-      // The passes retry it, and report the failure.
-      this.wake();
+      // The loop retries it, and reports the failure.
+      this.#add(name);
       throw error;
     });
+    if (!wasActive && this.#active.has(name)) this.#add(name, PAUSE_MS);
   }
 
   /** The number of files that its next record would withdraw. It changes nothing. */
@@ -151,39 +171,42 @@ export class Publisher implements Component {
 
   /** Stops publishing a collection until the next `publish`, which waits for the permit. */
   async suspend(name: string): Promise<Permit> {
-    const permit = await this.#locks.acquire(name, this.#lifetime.signal);
+    const permit = await this.#parts.loop.queue.turn(name, this.#lifetime.signal);
     this.#active.delete(name);
     return permit;
   }
 
-  async #run(signal: AbortSignal): Promise<void> {
-    while (!signal.aborted) {
-      this.#changed = Promise.withResolvers();
-      const problems: string[] = [];
-      const [{ nodeId }, dueMs] = [this.#parts.keys(), performance.now() + IDLE_PASS_MS];
-      for (const name of Array.from(this.#active.keys())) {
-        using _held = await this.#locks.acquire(name);
-        if (!this.#active.has(name)) continue;
-        await this.#publish(name, {}).catch((error: unknown) => {
-          problems.push(`cannot publish the record of "${name}" for its mirrors: ${messageOf(error)}`);
-        });
-      }
-      if (!signal.aborted) this.#parts.report(problems[0]);
-      await background.pause(PAUSE_MS, { signal }).catch(() => undefined);
-      const timer = background.every(CHECK_MS, () => {
-        const isDue = problems.length > 0 || performance.now() >= dueMs || this.#parts.keys().nodeId !== nodeId;
-        if (this.#watched.hasChanged() || isDue || [...this.#active.keys()].some((name) => this.#isMisdated(name)))
-          this.wake();
-      });
-      await untilAborted(this.#changed.promise, signal);
-      timer.cancel();
-    }
+  #add(name: string, withinMs = 0): void {
+    const compared = this.#compared.get(name);
+    if (compared !== undefined) compared.isOutdated = true;
+    this.#parts.loop.queue.add(name, withinMs);
   }
 
-  async #watchFiles(signal: AbortSignal): Promise<void> {
-    while (!signal.aborted) {
-      await untilAborted(this.#parts.services.holdings.nextChange(), signal);
-      if (this.#active.size > 0) this.wake();
+  #addAll(withinMs = 0): void {
+    for (const name of this.#active.keys()) this.#add(name, withinMs);
+  }
+
+  async #reconcile(name: string): Promise<Requeue> {
+    if (!this.#active.has(name)) {
+      this.#compared.delete(name);
+      this.#problems.clear(name);
+      return undefined;
+    }
+    // The loop also runs for the other roles, which must not keep the catalog's thread running.
+    const [last, atMs] = [this.#compared.get(name), performance.now()];
+    const waitMs = last === undefined ? 0 : nextComparisonMs(last) - atMs;
+    if (waitMs > 0) return Math.ceil(waitMs);
+    const compared = { atMs, isOutdated: false };
+    this.#compared.set(name, compared);
+    try {
+      await this.#publish(name, {});
+      this.#problems.clear(name);
+      return nextComparisonMs(compared) - performance.now();
+    } catch (error) {
+      this.#lifetime.signal.throwIfAborted();
+      compared.isOutdated = true;
+      this.#problems.set(name, `cannot publish the record of "${name}" for its mirrors: ${messageOf(error)}`);
+      return "retry";
     }
   }
 
@@ -201,20 +224,11 @@ export class Publisher implements Component {
       const { nodeId: owner, delegation, serviceKey } = keys();
       const id = before?.id ?? randomBytes(16).toString("hex");
       const draft = { owner, collection: name, id, ...content, ...(feed && { feed }) };
-      const {
-        version: _version,
-        rules_version: _rulesVersion,
-        delegation: _delegation,
-        ...signedBefore
-      } = before ?? {};
-      const nowMs = Date.now();
-      const isMisdated = this.#isMisdated(name, nowMs);
-      if (isDeepStrictEqual(draft, signedBefore) && !isMisdated && options.isForced !== true) return;
-      const hasSameRules = before !== undefined && !hasWithdrawals && isDeepStrictEqual(before.rules, draft.rules);
-      // A holder with a replaced version may lack the rules of a lower one, so all must confirm them again.
-      const since = hasSameRules && !isMisdated && { rules_version: rulesVersionOf(before) };
-      const version = nextVersion(earlier, nowMs);
-      const signed = signCollectionRecord({ ...draft, ...since, version, delegation }, serviceKey);
+      const isForced = options.isForced === true;
+      const record = nextRecord({ before, draft, hasWithdrawals, earlier, delegation, isForced, nowMs: Date.now() });
+      if (record === undefined) return;
+      const { version } = record;
+      const signed = signCollectionRecord(record, serviceKey);
       const holders = before === undefined ? [] : this.#parts.confirmations.editsToKeep(before);
       const replaced = earlier.filter((one) => one > version);
       // A restored version has no entry of its own yet.
@@ -236,15 +250,6 @@ export class Publisher implements Component {
       cached ?? (await versionsAbove(this.#parts.services.edits, collection, Math.min(version, Date.now())));
     this.#replaced.set(collection, above);
     return [...new Set([version, ...above])];
-  }
-
-  #isMisdated(name: string, nowMs = Date.now()): boolean {
-    const last = this.#parts.store.own(name);
-    if (last === undefined) return false;
-    // After a jump of the clock, it may have been signed before the keys were renewed.
-    const isExpired = ({ delegation }: CollectionRecord["delegation"]) => isAhead(last.version, delegation.not_after);
-    if (isExpired(last.delegation) && !isExpired(this.#parts.keys().delegation)) return true;
-    return needsNewVersion(last.version, this.#replaced.get(name) ?? [], nowMs);
   }
 
   /** A closed collection stays active: custodians do not notice the closing, so nobody may ask when it opens again. */
@@ -349,6 +354,11 @@ export class Publisher implements Component {
     const head = blocks.at(-1)?.hash;
     return head === undefined ? feed : { head, blocks: (feed?.blocks ?? 0) + blocks.length };
   }
+}
+
+/** Without events, all collections are compared at the same time, so that the catalog's thread starts only once. */
+function nextComparisonMs({ atMs, isOutdated }: Comparison): number {
+  return isOutdated ? atMs + PAUSE_MS : (Math.floor(atMs / RESYNC_MS) + 1) * RESYNC_MS;
 }
 
 /** A restricted collection gets a new enforcer only from an administrator. One that was downgraded loses its place. */

@@ -16,6 +16,7 @@ import { DEFAULT_CRAWL_LIMITS } from "../../../contract/settings/crawls.ts";
 import { type CollectionRef, closesCopyOf, recordRules } from "../../../protocol/collection-record.ts";
 import type { PeerCalls } from "../../peers/peer-calls.ts";
 import type { PeerLinks } from "../../peers/peer-links.ts";
+import { CollectionLoop } from "../loop/collection-loop.ts";
 import { closureFor } from "../owner/closures.ts";
 import { Confirmations } from "../owner/confirmations.ts";
 import { signedExcerpt } from "../owner/excerpts.ts";
@@ -77,6 +78,7 @@ class Archive {
     this.id = nodeId;
     const keys = () => ({ nodeId, serviceKey: service.privateKey, delegation });
     this.publisher = new Publisher({
+      loop: new CollectionLoop({ warn: () => {} }),
       services,
       store,
       keys,

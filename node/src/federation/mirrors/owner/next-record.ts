@@ -1,0 +1,36 @@
+/** Decides whether a collection needs a new record, and which versions that has. Pure. */
+import { isDeepStrictEqual } from "node:util";
+import { type CollectionRecord, rulesVersionOf } from "../../../protocol/collection-record.ts";
+import { isAhead, needsNewVersion, nextVersion } from "../../../protocol/signed-versions.ts";
+
+export interface RecordFacts {
+  /** The record that was signed last. */
+  readonly before: CollectionRecord | undefined;
+  readonly draft: Omit<CollectionRecord, "version" | "rules_version" | "delegation">;
+  /** Whether withdrawals were added or ended since `before`. */
+  readonly hasWithdrawals: boolean;
+  /** The versions that the next one may have to exceed. */
+  readonly earlier: readonly number[];
+  readonly delegation: CollectionRecord["delegation"];
+  readonly isForced: boolean;
+  readonly nowMs: number;
+}
+
+/** @returns `undefined` if the last record stays */
+export function nextRecord(facts: RecordFacts): CollectionRecord | undefined {
+  const { before, draft, delegation } = facts;
+  const next = { ...draft, version: nextVersion(facts.earlier, facts.nowMs), delegation };
+  // A holder with a replaced version may lack the rules of a lower one, so all must confirm them again.
+  if (before === undefined || isMisdated(before, facts)) return next;
+  const { version: _version, rules_version: _rulesVersion, delegation: _delegation, ...signedBefore } = before;
+  if (isDeepStrictEqual(draft, signedBefore) && !facts.isForced) return undefined;
+  const hasSameRules = !facts.hasWithdrawals && isDeepStrictEqual(before.rules, draft.rules);
+  return hasSameRules ? { ...next, rules_version: rulesVersionOf(before) } : next;
+}
+
+function isMisdated(last: CollectionRecord, facts: RecordFacts): boolean {
+  // After a jump of the clock, it may have been signed before the keys were renewed.
+  const isExpired = ({ delegation }: CollectionRecord["delegation"]) => isAhead(last.version, delegation.not_after);
+  if (isExpired(last.delegation) && !isExpired(facts.delegation)) return true;
+  return needsNewVersion(last.version, facts.earlier, facts.nowMs);
+}
