@@ -29,12 +29,8 @@ export interface FollowerParts {
   readonly peer: () => string;
   /** Fetches and stores a newer version. */
   readonly pull: (peer: string, signal: AbortSignal) => Promise<Pulled>;
-  /**
-   * Called after each request, and after `recheck`. It must not reject.
-   *
-   * @returns whether it must be called again soon
-   */
-  readonly contacted?: (contact: Contact) => Promise<boolean>;
+  /** Called after each request, and after `recheck`. It must not reject. */
+  readonly contacted?: (contact: Contact) => Promise<void>;
   /** The peer only stands in for the one whose document it is, so it is retried less. */
   readonly isStandIn?: boolean;
 }
@@ -92,15 +88,15 @@ export class DocumentFollower {
     const { peer, contact } = request;
     const isOutdated = () => peer !== this.#parts.peer() || ("isOutdated" in contact && contact.isOutdated());
     this.#woken = new AbortController();
-    const forMs = (await this.#parts.contacted?.(contact)) ? 0 : RECHECK_MS;
+    await this.#parts.contacted?.(contact);
     if (signal.aborted) return false;
     const watch = this.#watchFor(peer, contact);
     if (atLeastMs > 0) await pause(atLeastMs, signal);
     if (watch === undefined || isOutdated()) return false;
     const until = anySignal([signal, this.#woken.signal]);
     const staysValid = await ("cursor" in contact
-      ? watch.isUnchanged(contact.cursor.tag, until, forMs)
-      : this.#staysUnavailable(watch, request, forMs, until));
+      ? watch.isUnchanged(contact.cursor.tag, until, RECHECK_MS)
+      : this.#staysUnavailable(watch, request, until));
     return staysValid && !isOutdated();
   }
 
@@ -118,14 +114,9 @@ export class DocumentFollower {
   }
 
   /** @returns false when another request may have another outcome */
-  async #staysUnavailable(
-    watch: PeerWatch,
-    { contact: { state }, news }: LastRequest,
-    forMs: number,
-    signal: AbortSignal,
-  ) {
+  async #staysUnavailable(watch: PeerWatch, { contact: { state }, news }: LastRequest, signal: AbortSignal) {
     const { isStandIn = false } = this.#parts;
-    const endMs = performance.now() + forMs;
+    const endMs = performance.now() + RECHECK_MS;
     // An owner that refuses the handshake, or is no longer a peer, may have a notice by now.
     const explains = {
       responded: state !== "unreachable",

@@ -10,11 +10,8 @@ export interface DocumentWatchParts extends Pick<FollowerParts, "watches" | "pul
   readonly owner: () => string;
   /** The archives to ask instead of the owner, the most promising first. */
   readonly candidates: () => readonly string[];
-  /**
-   * Called after each request, before its outcome counts, and after `recheck`. A version may have been stored. It must not
-   * reject. @returns whether it must be called again soon
-   */
-  readonly requested?: (isConfirmed: boolean) => Promise<boolean>;
+  /** Called after each request, before its outcome counts. A version may have been stored. It must not reject. */
+  readonly requested?: (isConfirmed: boolean, signal: AbortSignal) => Promise<void>;
   readonly changed?: () => void;
 }
 
@@ -74,16 +71,16 @@ export class DocumentWatch {
 
   #source(parts: Pick<FollowerParts, "peer" | "pull" | "isStandIn">): Source {
     const { watches, requested, changed, candidates } = this.#parts;
-    const contacted = async (contact: Contact): Promise<boolean> => {
-      const isUnfinished = (await requested?.(isConfirmed(contact))) ?? false;
-      if (source.stop.signal.aborted) return false;
+    const standIns = (contact: Contact) => (needsHolders(contact) ? candidates().slice(0, MAX_HOLDERS_ASKED) : []);
+    const contacted = async (contact: Contact): Promise<void> => {
       const isNew = source.contact !== contact;
+      if (isNew) await requested?.(isConfirmed(contact), source.stop.signal);
+      if (source.stop.signal.aborted) return;
       if (isNew) Object.assign(source, { contact, contactMs: Date.now() });
-      if (source === this.#owner) this.#ask(needsHolders(contact) ? candidates().slice(0, MAX_HOLDERS_ASKED) : []);
+      if (source === this.#owner) this.#ask(standIns(contact));
       // The holder may have given a version that the owner lacks.
       else if (isNew) this.recheck();
       changed?.();
-      return isUnfinished;
     };
     const follower = new DocumentFollower({ ...parts, watches, contacted });
     const source: Source = { follower, stop: new AbortController(), contactMs: 0 };

@@ -28,7 +28,8 @@ export interface ReconcileOptions {
 export interface Task {
   /** The task is replaced when this changes, by `===`. */
   readonly input?: unknown;
-  readonly run: (signal: AbortSignal) => Promise<void>;
+  /** @returns `retry` to back off without an error */
+  readonly run: (signal: AbortSignal) => Promise<void> | Promise<"retry" | undefined>;
 }
 
 interface RunningTask {
@@ -92,7 +93,7 @@ export class ReconcileQueue {
     this.#resync?.cancel();
     for (const { due } of this.#states.values()) due?.timer.cancel();
     await Promise.all([...this.#tasks.values()].map(({ ended }) => ended));
-    await this.settled();
+    for (const key of [...this.#states.keys()]) (await this.#turns.acquire(key)).release();
   }
 
   /** Starts the queue, and stops it when the signal aborts. */
@@ -100,11 +101,6 @@ export class ReconcileQueue {
     this.start();
     await aborted(signal);
     await this.stop();
-  }
-
-  /** Resolves when the runs and turns that have begun have ended. */
-  async settled(): Promise<void> {
-    for (const key of [...this.#states.keys()]) (await this.#turns.acquire(key)).release();
   }
 
   /** Reports an event. The key runs within `delayMs`, so the events of that time share a run. */
@@ -166,15 +162,14 @@ export class ReconcileQueue {
   async #runTask(key: string, id: string, task: Task, signal: AbortSignal): Promise<void> {
     try {
       signal.throwIfAborted();
-      await task.run(signal);
-      this.#taskFailures.delete(id);
+      if ((await task.run(signal)) !== "retry") return void this.#taskFailures.delete(id);
     } catch (error) {
       if (signal.aborted) return;
-      const failures = (this.#taskFailures.get(id) ?? 0) + 1;
-      this.#taskFailures.set(id, failures);
       this.#options.onError(error, key);
-      await background.pause(backoffMs(this.#options.retry, failures), { signal }).catch(() => undefined);
     }
+    const failures = (this.#taskFailures.get(id) ?? 0) + 1;
+    this.#taskFailures.set(id, failures);
+    await background.pause(backoffMs(this.#options.retry, failures), { signal }).catch(() => undefined);
   }
 
   async #run(key: string, state: KeyState): Promise<void> {

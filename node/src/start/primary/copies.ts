@@ -82,7 +82,7 @@ export function addCopies(node: WithPeers) {
 
   const records = new RecordStore(services.edits);
   const mirrors = createMirrors({
-    ...{ services, records, directory, withdraw, presentId, nodeId, changes, logger },
+    ...{ services, records, loop, directory, withdraw, presentId, nodeId, changes, logger },
     client: new RecordClient({ calls: peers.links, store: records, current: presentId, ownIds }),
     watches: node.documents.watches,
     calls: peers.links,

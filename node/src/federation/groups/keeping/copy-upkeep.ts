@@ -7,7 +7,7 @@ import { MirrorError } from "../../mirrors/follow/errors.ts";
 import type { Mirrors } from "../../mirrors/follow/mirrors.ts";
 import type { PlacedCopy, PlacedMirrors } from "../../mirrors/follow/placed-mirrors.ts";
 import type { HeldGroup } from "../interfaces.ts";
-import { awaitsConsent, type OtherCopies } from "./other-copies.ts";
+import { awaitsConsent, type Purpose } from "./other-copies.ts";
 import { type Decision, type Holding, hasFiles } from "./plan.ts";
 
 export interface UpkeepParts {
@@ -20,28 +20,63 @@ const DELAY_MS = GROUP_LIMITS.deletionDays * 86_400_000;
 
 export const authorOf = ({ name }: GroupSetting): string => `group ${name}`;
 
-/** Does what is due for one stored copy. */
-export async function keepUp(
-  parts: UpkeepParts,
+/**
+ * A way to give up a copy. `delete` and `leave`, which keeps the files, need the confirmation of the other members.
+ * `leave-at-once`: nothing is deleted, so an approved owner's word will do. Other holders of a restricted collection may
+ * show no list.
+ */
+export type Exit = Purpose | "leave-at-once";
+
+/** The ways that are due, the preferred one first. Pure. */
+export function exitsOf(group: HeldGroup, { holding, copy, state }: Decision, nowMs: number): readonly Exit[] {
+  const { leave, consent } = group.setting;
+  if (copy === undefined || holding.otherEntry !== undefined || !hasFiles(holding)) return [];
+  if (leave !== undefined) return exitsOfLeaver(group, holding, copy);
+  const isDue = state === "released" && nowMs - copy.sinceMs >= DELAY_MS && consent?.fewerCopies === true;
+  return isDue && hasOwner(holding) ? ["delete"] : [];
+}
+
+function exitsOfLeaver({ setting, state }: HeldGroup, holding: Holding, { role }: PlacedCopy): readonly Exit[] {
+  const wantsDeletion = setting.leave?.deleteCopies === true;
+  // An earlier check may be outdated, and no member responds to an archive that has left.
+  if (role === "replaced") return wantsDeletion && state === "Leaving" ? ["delete"] : [];
+  const leave = holding.isSecured && holding.owner.isApproved ? "leave-at-once" : "leave";
+  if (!wantsDeletion) return [leave];
+  return awaitsConsent(holding) ? ["delete", leave] : ["delete"];
+}
+
+/** Without the owner, holders free nothing. */
+const hasOwner = ({ owner, newOwner }: Holding): boolean => !owner.isLost && !owner.isRemoved && newOwner === undefined;
+
+/** The preferred way to give up a copy for which there is enough evidence. */
+export async function possibleExit(
   group: HeldGroup,
   decision: Decision,
-  others: OtherCopies,
-): Promise<void> {
-  const { placed, mirrors } = parts;
-  const { setting } = group;
-  const { holding, state } = decision;
-  const { local = "" } = holding;
+  hasEvidence: (holding: Holding, purpose: Purpose) => Promise<boolean>,
+): Promise<Exit | undefined> {
+  for (const exit of exitsOf(group, decision, Date.now()))
+    if (exit === "leave-at-once" || (await hasEvidence(decision.holding, exit))) return exit;
+  return undefined;
+}
+
+export async function giveUpCopy(parts: UpkeepParts, { setting }: HeldGroup, local: string, exit: Exit): Promise<void> {
+  const { placed, mirrors, services } = parts;
   const copy = placed.all.get(local);
-  if (copy === undefined || holding.otherEntry !== undefined) return;
-  if (await consentToNewOwner(parts, group, local)) return;
-  if (setting.leave !== undefined) return giveUpCopy(parts, group, holding, copy, others);
-  // Without the owner, holders free nothing.
-  const mayDelete = !holding.owner.isLost && !holding.owner.isRemoved && holding.newOwner === undefined;
-  const isDue = mayDelete && Date.now() - copy.sinceMs >= DELAY_MS && setting.consent?.fewerCopies === true;
-  if (state === "released" && isDue && (await others.areConfirmed(holding, "delete"))) {
-    return mirrors.remove(local, "delete", authorOf(setting));
-  }
-  if (copy.role === "holder" || copy.role === "released") await consentWhenDue(parts, setting, local, copy, mayDelete);
+  if (copy === undefined || !services.mirrorStates.all.has(local)) return;
+  if (setting.leave !== undefined && copy.role !== "replaced")
+    await placed.save([[local, { ...copy, role: "replaced" }]]);
+  if (exit === "delete") await mirrors.remove(local, "delete", authorOf(setting));
+}
+
+/** Gives the consents of the group's entry that are due. @returns whether the copy has a new owner now */
+export async function giveConsents(parts: UpkeepParts, group: HeldGroup, holding: Holding): Promise<boolean> {
+  const { local = "" } = holding;
+  const copy = parts.placed.all.get(local);
+  if (copy === undefined || holding.otherEntry !== undefined) return false;
+  if (await consentToNewOwner(parts, group, local)) return true;
+  if (group.setting.leave === undefined && (copy.role === "holder" || copy.role === "released"))
+    await consentWhenDue(parts, group.setting, local, copy, hasOwner(holding));
+  return false;
 }
 
 /** @returns whether it has given the consent of the group's entry to a new owner */
@@ -63,30 +98,6 @@ async function consentToNewOwner(
     if (error instanceof MirrorError) return false;
     throw error;
   }
-}
-
-async function giveUpCopy(
-  parts: UpkeepParts,
-  { setting, state }: HeldGroup,
-  holding: Holding,
-  copy: PlacedCopy,
-  others: OtherCopies,
-): Promise<void> {
-  const { local = "" } = holding;
-  if (!hasFiles(holding) || !parts.services.mirrorStates.all.has(local)) return;
-  const wantsDeletion = setting.leave?.deleteCopies === true;
-  // An earlier check may be outdated, and no member responds to an archive that has left.
-  if (copy.role === "replaced" && !(wantsDeletion && state === "Leaving")) return;
-  const deletes = wantsDeletion && (await others.areConfirmed(holding, "delete"));
-  const keepsFiles = !wantsDeletion || awaitsConsent(holding);
-  if (!deletes && !(keepsFiles && (await mayLeave(holding, others)))) return;
-  if (copy.role !== "replaced") await parts.placed.save([[local, { ...copy, role: "replaced" }]]);
-  if (deletes) await parts.mirrors.remove(local, "delete", authorOf(setting));
-}
-
-/** Nothing is deleted, so an approved owner's word will do. Other holders of a restricted collection may show no list. */
-async function mayLeave(holding: Holding, others: OtherCopies): Promise<boolean> {
-  return (holding.isSecured && holding.owner.isApproved) || others.areConfirmed(holding, "leave");
 }
 
 /** If the owner's copy were enough, one stolen key could have all others deleted. So that always takes a person. */

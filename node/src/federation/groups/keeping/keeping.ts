@@ -3,15 +3,14 @@ import { isDeepStrictEqual } from "node:util";
 import { messageOf } from "../../../contract/coded-error.ts";
 import type { PendingConsent } from "../../../contract/mirror-status.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
-import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
-import { Semaphore } from "../../../platform/limits/semaphore.ts";
-import { Scheduler } from "../../../platform/scheduling/scheduler.ts";
+import { ReconcileQueue, type Requeue } from "../../../platform/scheduling/reconcile-queue.ts";
 import type { CopyMapService } from "../../copy-map/copy-map-service.ts";
 import type { Mirrors } from "../../mirrors/follow/mirrors.ts";
 import type { PlacedCopy } from "../../mirrors/follow/placed-mirrors.ts";
+import { onFileChange } from "../../mirrors/loop/collection-events.ts";
 import { GroupError } from "../errors.ts";
 import type { HeldGroup, Keeping, KeptCopy, Memberships } from "../interfaces.ts";
-import { authorOf, keepUp, type UpkeepParts } from "./copy-upkeep.ts";
+import { authorOf, giveConsents, giveUpCopy, possibleExit, type UpkeepParts } from "./copy-upkeep.ts";
 import { type HoldingParts, holdingsOf, mirrorName } from "./holdings.ts";
 import { awaitsConsent, type EvidenceParts, OtherCopies } from "./other-copies.ts";
 import { type Decision, type GroupPlan, hasFiles, planKeeping } from "./plan.ts";
@@ -44,47 +43,46 @@ interface Planned extends GroupPlan {
 const PAUSE_MS = 300;
 /** While files are copied or replaced, which not every event shows. It grows while no file arrives. */
 const BUSY = { minMs: 3_000, maxMs: 60_000 } as const;
-/** For the delayed consents. */
-const IDLE_MS = 3_600_000;
+/** The only key: all copies share the volume, the offered space and the free names, so they are planned together. */
+const ALL = "";
 
 export class GroupKeeping implements Keeping, Component {
   readonly name = "copies for groups";
   readonly #parts: KeepingParts;
   readonly #stored: StoredCopies;
-  readonly #scheduler: Scheduler;
-  readonly #lock = new Semaphore();
+  readonly #queue: ReconcileQueue;
   readonly #listeners = new Set<() => void>();
-  readonly #stopped = new AbortController();
   #plans: ReadonlyMap<string, Planned> = new Map();
-  #filesChangedMs = 0;
-  #watching: Promise<void> | undefined;
+  #filesChangedMs = Number.NEGATIVE_INFINITY;
 
   constructor(parts: KeepingParts) {
     this.#parts = parts;
     this.#stored = new StoredCopies(parts);
-    const onError = (error: unknown): number => {
-      parts.report(`cannot update the copies that this archive keeps for its groups: ${messageOf(error)}`);
-      return BUSY.minMs;
-    };
-    this.#scheduler = new Scheduler({ schedule: {}, run: (signal) => this.#pass(signal), onError });
+    this.#queue = new ReconcileQueue({
+      keys: () => [ALL],
+      reconcile: (_key, signal) => this.#reconcile(signal),
+      onError: (error) =>
+        parts.report(`cannot update the copies that this archive keeps for its groups: ${messageOf(error)}`),
+    });
   }
 
   async start(): Promise<void> {
     const { memberships, statuses, mirrors, placed, services, copyMap } = this.#parts;
-    const wake = () => this.#scheduler.runBy(Date.now() + PAUSE_MS);
+    const wake = () => this.#queue.add(ALL, PAUSE_MS);
     for (const source of [memberships, statuses, mirrors.followed, placed, services.mirrorStates])
       source.onChange(wake);
     copyMap.subscribe(() => {
       if ([...this.#plans.values()].some(({ copies }) => copies.some(({ state }) => state === "released"))) wake();
     });
-    this.#scheduler.start();
-    this.#scheduler.runNow();
-    this.#watching = this.#watchFiles(this.#stopped.signal);
+    onFileChange(services.holdings, () => {
+      this.#filesChangedMs = performance.now();
+      this.#queue.add(ALL, 1_000);
+    });
+    this.#queue.start();
   }
 
-  async stop(): Promise<void> {
-    this.#stopped.abort();
-    await Promise.all([this.#scheduler.stop(), this.#watching]);
+  stop(): Promise<void> {
+    return this.#queue.stop();
   }
 
   readonly onChange: Keeping["onChange"] = (listener) => {
@@ -130,12 +128,22 @@ export class GroupKeeping implements Keeping, Component {
   };
 
   readonly free: Keeping["free"] = async (group, local, author, signal) => {
-    using _permit = await this.#lock.acquire(undefined, signal);
-    await this.checkFree(group, local, signal);
-    await this.#parts.mirrors.remove(local, "delete", author);
+    const { placed, mirrors } = this.#parts;
+    const before = placed.all.get(local);
+    const others = await this.#checkFree(group, local, signal);
+    others.stopAsking();
+    using _turn = await this.#queue.turn(ALL, signal);
+    if (!hasSameRole(before, placed.all.get(local))) throw new GroupError("NOT_RELEASED", { group, local });
+    await this.#checkFree(group, local, signal, others);
+    await mirrors.remove(local, "delete", author);
   };
 
   readonly checkFree: Keeping["checkFree"] = async (group, local, signal) => {
+    await this.#checkFree(group, local, signal);
+  };
+
+  /** @returns the responses of the members @param asked - earlier ones */
+  async #checkFree(group: string, local: string, signal: AbortSignal, asked?: OtherCopies): Promise<OtherCopies> {
     const held = this.#parts.memberships.get(group);
     if (held === undefined) throw new GroupError("UNKNOWN", { group });
     const { decisions } = planKeeping(held, await holdingsOf(this.#parts, this.#stored, held, signal), Date.now());
@@ -143,10 +151,11 @@ export class GroupKeeping implements Keeping, Component {
     // The other members must not count on it any more.
     const isAnnounced = this.all(group).some((copy) => copy.local === local && copy.state === "released");
     if (found === undefined || !isAnnounced) throw new GroupError("NOT_RELEASED", { group, local });
-    if (await new OtherCopies(this.#parts, held, signal).areConfirmed(found.holding, "delete")) return;
+    const others = asked ?? new OtherCopies(this.#parts, held, signal);
+    if (await others.areConfirmed(found.holding, "delete")) return others;
     const isAsked = awaitsConsent(found.holding) && (this.#parts.mirrors.pendingOf(local)?.length ?? 0) > 0;
     throw new GroupError(isAsked ? "CONSENT_PENDING" : "STILL_NEEDED", { local });
-  };
+  }
 
   readonly checkDeletions: Keeping["checkDeletions"] = async (group, signal) => {
     const held = this.#parts.memberships.get(group);
@@ -169,17 +178,8 @@ export class GroupKeeping implements Keeping, Component {
     return copies;
   };
 
-  async #watchFiles(signal: AbortSignal): Promise<void> {
-    while (!signal.aborted) {
-      await untilAborted(this.#parts.services.holdings.nextChange(), signal);
-      this.#filesChangedMs = Date.now();
-      this.#scheduler.runBy(Date.now() + 1_000);
-    }
-  }
-
-  async #pass(signal: AbortSignal): Promise<number> {
+  async #reconcile(signal: AbortSignal): Promise<Requeue> {
     const { memberships, report } = this.#parts;
-    using _permit = await this.#lock.acquire(undefined, signal);
     const groups = memberships.all().filter(({ id }) => id !== undefined);
     const plans = new Map<string, Planned>();
     for (const group of groups) plans.set(group.setting.name, await this.#plan(group, signal));
@@ -187,19 +187,51 @@ export class GroupKeeping implements Keeping, Component {
     const before = this.#plans;
     this.#plans = plans;
     if (!isDeepStrictEqual(essenceOf(before), essenceOf(plans))) for (const listener of this.#listeners) listener();
-    for (const group of groups) {
-      const others = new OtherCopies(this.#parts, group, signal);
-      for (const decision of plans.get(group.setting.name)?.decisions ?? [])
-        await keepUp(this.#parts, group, decision, others);
-    }
+    for (const group of groups) await this.#keepUp(group, signal);
     report(undefined);
     const isBusy = [...plans.values()].some(({ isOpen, decisions, spare }) =>
       decisions.some(
         (one) => one.state === "copying" || (isOpen ? mayBecomeSpare(one) && !spare.has(one) : isStillNeeded(one)),
       ),
     );
-    const quietMs = Date.now() - this.#filesChangedMs;
-    return isBusy ? Math.min(BUSY.maxMs, Math.max(BUSY.minMs, quietMs / 10)) : IDLE_MS;
+    const quietMs = performance.now() - this.#filesChangedMs;
+    return isBusy ? Math.min(BUSY.maxMs, Math.max(BUSY.minMs, quietMs / 10)) : undefined;
+  }
+
+  /** Does what is due for the stored copies, and leaves to a task what the members must confirm. */
+  async #keepUp(group: HeldGroup, signal: AbortSignal): Promise<void> {
+    const { areVerified } = new OtherCopies(this.#parts, group, signal);
+    const due: Decision[] = [];
+    for (const decision of this.#plans.get(group.setting.name)?.decisions ?? []) {
+      if (await giveConsents(this.#parts, group, decision.holding)) continue;
+      const exit = await possibleExit(group, decision, areVerified);
+      if (exit === "leave-at-once") await giveUpCopy(this.#parts, group, decision.holding.local ?? "", exit);
+      else if (exit !== undefined) due.push(decision);
+    }
+    const input = due.map(({ holding }) => holding.key).join();
+    const run = (until: AbortSignal) => this.#giveUp(group, due, until);
+    this.#queue.setTask(ALL, group.setting.name, due.length === 0 ? undefined : { input, run });
+  }
+
+  /** Asks the members outside the turn, and then decides by the latest plan. */
+  async #giveUp(asked: HeldGroup, due: readonly Decision[], signal: AbortSignal): Promise<"retry" | undefined> {
+    const { memberships, placed } = this.#parts;
+    const others = new OtherCopies(this.#parts, asked, signal);
+    for (const decision of due) await possibleExit(asked, decision, others.areConfirmed);
+    others.stopAsking();
+    using _turn = await this.#queue.turn(ALL, signal);
+    const { name } = asked.setting;
+    const latest = new Map(this.#plans.get(name)?.decisions.map((one) => [one.holding.key, one]));
+    let done = 0;
+    for (const { holding, copy } of due) {
+      const [group, decision, local] = [memberships.get(name), latest.get(holding.key), holding.local ?? ""];
+      if (group === undefined || decision === undefined || !hasSameRole(copy, placed.all.get(local))) continue;
+      const exit = await possibleExit(group, decision, others.areConfirmed);
+      if (exit === undefined) continue;
+      await giveUpCopy(this.#parts, group, local, exit);
+      done += 1;
+    }
+    return done === due.length ? undefined : "retry";
   }
 
   /** The volume may have less room than the groups were offered. What was promised and is not copied yet needs some. */
@@ -271,6 +303,10 @@ function isStillNeeded({ holding, copy }: Decision): boolean {
   const isUnconfirmed = copy?.role === "holder" || (copy?.role === "released" && holding.isReported);
   return isUnconfirmed && holding.stored > 0 && !holding.isDeleted && holding.otherEntry === undefined;
 }
+
+/** If a copy was placed here again meanwhile, a member may have counted on it after responding. */
+const hasSameRole = (before: PlacedCopy | undefined, now: PlacedCopy | undefined): boolean =>
+  before?.role === now?.role && before?.sinceMs === now?.sinceMs;
 
 const reducesCopies = ({ kind }: PendingConsent): boolean => kind === "fewerCopies" || kind === "deletions";
 

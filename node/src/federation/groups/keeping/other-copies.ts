@@ -17,7 +17,7 @@ export interface EvidenceParts {
   readonly presentId: PresentId;
 }
 
-type Purpose = "delete" | "leave";
+export type Purpose = "delete" | "leave";
 
 /** The owner has withdrawn files, or wants fewer copies. Deleting the copy would take that consent for granted. */
 export const awaitsConsent = ({ withdrawn, agreedCopies, placement }: Holding): boolean =>
@@ -29,6 +29,7 @@ export class OtherCopies {
   readonly #group: HeldGroup;
   readonly #signal: AbortSignal;
   readonly #statuses = new Map<string, Promise<MemberStatus | undefined>>();
+  #mayAsk = true;
 
   constructor(parts: EvidenceParts, group: HeldGroup, signal: AbortSignal) {
     this.#parts = parts;
@@ -37,20 +38,24 @@ export class OtherCopies {
   }
 
   /** By the last statuses of the members. */
-  areVerified(holding: Holding, purpose: Purpose): Promise<boolean> {
-    return this.#areVerifiedAt(stayingMembers(holding, purpose), holding, purpose);
-  }
+  readonly areVerified = (holding: Holding, purpose: Purpose): Promise<boolean> =>
+    this.#areVerifiedAt(stayingMembers(holding, purpose), holding, purpose);
 
   /**
    * Also asks the members whether they still keep it. Call it only when this archive's own status says that it leaves, or
    * that the copy is released: of two members that rely on each other, at least one then sees that the other is going.
    */
-  async areConfirmed(holding: Holding, purpose: Purpose): Promise<boolean> {
+  readonly areConfirmed = async (holding: Holding, purpose: Purpose): Promise<boolean> => {
     if (!(await this.areVerified(holding, purpose))) return false;
     const members = stayingMembers(holding, purpose);
     const keeps = await Promise.all(members.map((nodeId) => this.#stillKeeps(nodeId, holding)));
     const confirmed = members.filter((_nodeId, at) => keeps[at]);
     return (await this.#areVerifiedAt(confirmed, holding, purpose)) && this.#isCurrent();
+  };
+
+  /** From now on, only the responses so far count, and nothing waits for a member. */
+  stopAsking(): void {
+    this.#mayAsk = false;
   }
 
   /** While the members were asked, an administrator may have cancelled the departure, or ended a consent or an approval. */
@@ -79,7 +84,8 @@ export class OtherCopies {
     return departure === undefined && isKept(copy?.state, holding);
   }
 
-  #statusOf(nodeId: string): Promise<MemberStatus | undefined> {
+  async #statusOf(nodeId: string): Promise<MemberStatus | undefined> {
+    if (!this.#mayAsk) return this.#statuses.get(nodeId);
     const status = this.#statuses.get(nodeId) ?? this.#parts.fetchStatus(nodeId, this.#group.id ?? "", this.#signal);
     this.#statuses.set(nodeId, status);
     return status;

@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
 import type { MemberStatus } from "../../../protocol/group-status.ts";
+import type { PlacedCopy } from "../../mirrors/follow/placed-mirrors.ts";
 import type { HeldGroup } from "../interfaces.ts";
-import { keepUp, type UpkeepParts } from "./copy-upkeep.ts";
+import { type Exit, exitsOf, giveConsents, type UpkeepParts } from "./copy-upkeep.ts";
 import { type EvidenceParts, OtherCopies } from "./other-copies.ts";
 import { type Holding, planKeeping } from "./plan.ts";
 
@@ -109,6 +110,42 @@ test.for([
       consent: async (_name: string, id: string) => void given.push(id),
     },
   } as unknown as UpkeepParts;
-  await keepUp(parts, group, { holding: HOLDING, copy: undefined, state: "complete" }, otherCopies());
+  await giveConsents(parts, group, HOLDING);
   expect(given).toEqual(expected);
+});
+
+test("after the requests, only the members that were asked count", async () => {
+  const [asked, unasked] = [otherCopies(), otherCopies()];
+  await asked.areConfirmed(APPROVED, "delete");
+  for (const others of [asked, unasked]) others.stopAsking();
+  expect(await asked.areConfirmed(APPROVED, "delete")).toBe(true);
+  expect(await unasked.areConfirmed(APPROVED, "delete")).toBe(false);
+});
+
+const CONSENTS = { consent: { fewerCopies: true } };
+const LEAVES = { leave: { collections: "Keep" } } as const;
+const DELETES = { leave: { ...LEAVES.leave, deleteCopies: true } };
+
+test.for<[PlacedCopy["role"], days: number, Partial<HeldGroup["setting"]>, Partial<Holding>, Exit[]]>([
+  ["released", 30, CONSENTS, {}, ["delete"]],
+  ["released", 29, CONSENTS, {}, []],
+  ["released", 30, {}, {}, []],
+  ["released", 30, CONSENTS, { owner: { ...HOLDING.owner, isLost: true } }, []],
+  ["holder", 30, CONSENTS, {}, []],
+  ["holder", 0, LEAVES, {}, ["leave"]],
+  ["holder", 0, LEAVES, { isSecured: true }, ["leave-at-once"]],
+  ["holder", 0, DELETES, { isSecured: true }, ["delete"]],
+  ["holder", 0, DELETES, { withdrawn: 1 }, ["delete", "leave"]],
+  ["holder", 0, DELETES, { otherEntry: "fit" }, []],
+  ["replaced", 0, DELETES, {}, ["delete"]],
+  ["replaced", 0, LEAVES, {}, []],
+])("a copy with the role %s for %i days, %j and %j can be given up by %j", ([role, days, setting, changes, exits]) => {
+  const group: HeldGroup = {
+    ...GROUP,
+    setting: { ...GROUP.setting, ...setting },
+    state: setting.leave ? "Leaving" : "Member",
+  };
+  const copy = { group: "heritage", owner: "owner", collection: "news", role, sinceMs: 0, quota: 0, approved: [] };
+  const state = role === "holder" ? "complete" : "released";
+  expect(exitsOf(group, { holding: { ...HOLDING, ...changes }, copy, state }, days * 86_400_000)).toEqual(exits);
 });

@@ -37,11 +37,14 @@ const NO_CONSENT: ReadonlySet<ConsentKind> = new Set();
 
 export const refOf = ({ owner, collection }: CollectionRef): CollectionRef => ({ owner, collection });
 
-/** Stores the given members if they differ. `undefined` removes one. */
+/** `undefined` removes a member. */
+export type StateChange = { readonly [K in keyof MirrorState]?: MirrorState[K] | undefined };
+
+/** Stores the given members if they differ. */
 export async function updateState(
   { mirrorStates }: Pick<ArchiveServices, "mirrorStates">,
   name: string,
-  members: { readonly [K in keyof MirrorState]?: MirrorState[K] | undefined },
+  members: StateChange,
 ): Promise<void> {
   const before = mirrorStates.all.get(name);
   const set = Object.entries({ ...before, ...members }).filter(([, value]) => value !== undefined);

@@ -9,7 +9,7 @@ import { MirrorError } from "./errors.ts";
 export interface Surroundings {
   readonly states: ReadonlyMap<string, MirrorState>;
   /** All entries, in their order. */
-  readonly entries: readonly MirrorSetting[];
+  readonly entries: () => readonly MirrorSetting[];
   /** Follows changes of identity. */
   readonly presentId: (nodeId: string) => string;
   /** Whether a collection that is not a mirror has the name, or files are stored under it. */
@@ -46,7 +46,7 @@ export function follows(
 /** A second mirror of a collection would accept as its first record what the holder has not consented to. */
 function twinOf(setting: MirrorSetting, { states, entries, presentId }: Surroundings): string | undefined {
   const stored = [...states].find(([, state]) => isMirror(state) && follows(setting, state, presentId));
-  const first = entries.find(({ peer: owner, collection }) => follows(setting, { owner, collection }, presentId));
+  const first = entries().find(({ peer: owner, collection }) => follows(setting, { owner, collection }, presentId));
   return stored?.[0] ?? (first?.name === setting.name ? undefined : first?.name);
 }
 

@@ -7,7 +7,7 @@ import { MirrorError } from "./errors.ts";
 import { mirrorSourceOf } from "./file-plans.ts";
 import { Follower, type FollowerParts } from "./follower.ts";
 import { MirrorEditor, type MirrorEditorParts } from "./mirror-editor.ts";
-import { MirrorKeeper } from "./mirror-keeper.ts";
+import { type KeeperParts, MirrorKeeper } from "./mirror-keeper.ts";
 import { listMirrors, offersOf } from "./mirror-reports.ts";
 import type { Mirrors } from "./mirrors.ts";
 import { OwnerWithdrawals, type OwnerWithdrawalsParts } from "./owner-withdrawals.ts";
@@ -15,8 +15,8 @@ import { PlacedMirrors } from "./placed-mirrors.ts";
 import { ReplacedFiles } from "./replaced-files.ts";
 
 export type MirrorsParts = Omit<
-  FollowerParts & MirrorEditorParts & OwnerWithdrawalsParts & IndexMirrorsParts,
-  "indexFiles" | "keeper" | "follower" | "withdrawals" | "replaced" | "entries" | "placed"
+  KeeperParts & FollowerParts & MirrorEditorParts & OwnerWithdrawalsParts & IndexMirrorsParts,
+  "indexFiles" | "keeper" | "follower" | "withdrawals" | "replaced" | "followed" | "placed"
 >;
 
 export function createMirrors(given: MirrorsParts): {
@@ -27,27 +27,23 @@ export function createMirrors(given: MirrorsParts): {
   readonly indexFilesOf: (name: string) => MirrorFiles | undefined;
   readonly components: readonly Component[];
 } {
-  const { services, federation, records } = given;
-  const entries = () =>
-    services.settings
-      .entries("mirrors")
-      .flatMap(({ value, owner }) => (owner !== "user" || federation.allowsUserEntries ? value : []));
+  const { services, records } = given;
   const indexFiles = new IndexFiles(given);
   const compare = (name: string): void => {
     given.compare(name);
-    indexes.get(name)?.wake(true);
+    indexes.recheck(name);
   };
   const placed = new PlacedMirrors(services);
   const withdrawals = new OwnerWithdrawals({ ...given, indexFiles, compare });
-  const shared = { ...given, entries, placed, withdrawals, replaced: new ReplacedFiles({ ...given, indexFiles }) };
+  const shared = { ...given, placed, withdrawals, replaced: new ReplacedFiles({ ...given, indexFiles }) };
   const keeper = new MirrorKeeper(shared);
   const follower = new Follower({ ...shared, keeper });
   const parts = { ...shared, keeper, follower };
-  const indexes: IndexMirrors = new IndexMirrors({ ...parts, indexFiles });
+  const indexes: IndexMirrors = new IndexMirrors({ ...parts, indexFiles, followed: follower.views });
   const editor = new MirrorEditor(parts);
   const { add, change, remove, discard, checkRemoval, consent, decline, adopt, inherit, checkInheritance } = editor;
   const service: Mirrors = {
-    followed: follower,
+    followed: follower.views,
     indexOf: (name) => indexes.get(name)?.progress,
     list: (_signal, isCounted) => listMirrors(parts, isCounted),
     get: async (name) => {
@@ -75,7 +71,7 @@ export function createMirrors(given: MirrorsParts): {
   return {
     service,
     placed,
-    files: mirrorSourceOf(follower, services, records),
+    files: mirrorSourceOf(follower.views, services, records),
     indexFilesOf: (name) => indexes.get(name)?.files,
     components: [follower, indexes],
   };

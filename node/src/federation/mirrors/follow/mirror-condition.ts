@@ -9,9 +9,9 @@ import { MirrorError } from "./errors.ts";
 export interface MirrorFacts {
   readonly hasEntry: boolean;
   /** Why the entry has no effect. */
-  readonly conflict: string | undefined;
+  readonly conflict?: string;
   /** Why the last record could not be applied. */
-  readonly failure: string | undefined;
+  readonly failure?: string;
   readonly stored: StoredRecord | undefined;
   readonly isApplied: boolean;
   readonly closure?: Closure | undefined;

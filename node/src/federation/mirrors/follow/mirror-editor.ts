@@ -27,8 +27,9 @@ import type { Inheritance, Mirrors } from "./mirrors.ts";
 import { deleteFiles, filesOf, hasFiles, moveFile } from "./stored-files.ts";
 import { createWithdrawnCollection } from "./withdrawn-collection.ts";
 
-export interface MirrorEditorParts extends ReportParts, Pick<KeeperParts, "withdraw" | "withdrawals"> {
-  readonly federation: { readonly allowsUserEntries: boolean };
+export interface MirrorEditorParts
+  extends ReportParts,
+    Pick<KeeperParts, "withdraw" | "withdrawals" | "replaced" | "federation"> {
   readonly changes: Pick<AuditLogService, "record">;
   readonly calls: Pick<PeerLinks, "resetBackoff">;
   /** It was added, or has been heard of. */
@@ -56,7 +57,7 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
     this.#checkNew(setting);
     await this.#checkOffered(setting, signal);
     {
-      using _lock = await keeper.lock(name, signal);
+      using _turn = await keeper.turn(name, signal);
       this.#checkNew(setting);
       // Unlike an entry that was left in a file, this is a new decision about an adopted collection.
       const isAdopted = mirrorStates.all.get(name)?.transition?.type === "adopted";
@@ -67,8 +68,8 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
       if (isAdopted) await mirrorStates.save(name, null);
       await settings.save("mirrors", setting, author);
     }
-    await keeper.claim(setting, this.#parts.follower.lifetime);
     await this.#record(author, "add-mirror", name, this.#origin(setting.peer, setting.collection));
+    await this.#parts.loop.queue.run(name);
   };
 
   readonly checkChange: Mirrors["checkChange"] = (setting) => {
@@ -104,7 +105,7 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
     const { settings } = services;
     const signal = follower.lifetime;
     {
-      using _lock = await keeper.lock(name, signal);
+      using _turn = await keeper.turn(name, signal);
       const { entry, state } = this.#removable(name);
       if (entry !== undefined && entry.owner !== "group") await settings.remove("mirrors", name, author);
       await this.#parts.placed.refuse(name);
@@ -117,7 +118,7 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
 
   readonly discard: Mirrors["discard"] = async (name, author) => {
     const { services, keeper, follower } = this.#parts;
-    using _lock = await keeper.lock(name, follower.lifetime);
+    using _turn = await keeper.turn(name, follower.lifetime);
     const state = services.mirrorStates.all.get(name);
     if (state?.rules === undefined || !isMirror(state) || services.settings.get("mirrors", name) !== undefined) return;
     for (const one of [name, quarantineOf(name)]) if (await hasFiles(services, one, follower.lifetime)) return;
@@ -133,7 +134,6 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
     if (asked?.kind === "handover" && !isKnownPeer(presentId(asked.peer)))
       throw new PeerSettingsError("PEER_UNKNOWN", { nodeId: asked.peer });
     const change = await keeper.consent(name, id, author, follower.lifetime);
-    follower.decided(name);
     const added = change.kind === "custodians" ? `: ${change.added.join(", ")}` : "";
     await this.#record(author, "consent-mirror", name, `${change.summary}${added}`);
   };
@@ -142,7 +142,6 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
     const { services, keeper, follower } = this.#parts;
     if (!services.mirrorStates.all.has(name)) throw new MirrorError("MIRROR_UNKNOWN", { name });
     const { summary } = await keeper.decline(name, id, follower.lifetime);
-    follower.decided(name);
     await this.#record(author, "change-mirror", name, `${name}: declined to ${summary}`);
   };
 
@@ -150,7 +149,7 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
     const { services, keeper, records, nodeId } = this.#parts;
     const contact = await this.#askOwner(this.#adoptable(name), signal);
     await keeper.update(name, signal);
-    using _lock = await keeper.lock(name, signal);
+    using _turn = await keeper.turn(name, signal);
     const state = this.#adoptable(name);
     const rules = rulesInForce(state, services.settings.get("mirrors", name)?.value);
     const refusal = adoptionRefusal(name, {
@@ -169,7 +168,7 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
   readonly inherit: Mirrors["inherit"] = async (name, how, author, signal) => {
     const { keeper, records } = this.#parts;
     await keeper.update(name, signal);
-    using _lock = await keeper.lock(name, signal);
+    using _turn = await keeper.turn(name, signal);
     const state = this.#adoptable(name);
     const stored = keeper.appliedTo(name);
     if (stored?.record.version !== how.version || stored !== records.get(refOf(state))) return false;
@@ -232,7 +231,7 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
   async #restrict(setting: MirrorSetting, author: string): Promise<void> {
     const { services, keeper, follower } = this.#parts;
     const { name } = setting;
-    using _lock = await keeper.lock(name, follower.lifetime);
+    using _turn = await keeper.turn(name, follower.lifetime);
     if (!services.mirrorStates.all.has(name)) throw new MirrorError("MIRROR_UNKNOWN", { name });
     await updateState(services, name, { localRules: setting.rules && localRulesOf(setting) });
     await this.#record(author, "change-mirror", name, name);

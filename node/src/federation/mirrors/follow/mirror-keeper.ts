@@ -1,34 +1,31 @@
 /**
- * Brings the stored state of each mirror in line with its entry and its record, on the primary, and knows what waits for
- * consent. Everything that changes a mirror runs under its lock.
+ * Observes a mirror for its plan, carries out the planned actions, and knows what waits for consent. Everything that changes
+ * a mirror runs in the turn of its collection.
  */
 
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { isMirror, type MirrorState } from "../../../archive/collections/mirror-states.ts";
 import type { PendingConsent } from "../../../contract/mirror-status.ts";
-import {
-  CONSENT_KINDS,
-  type ConsentKind,
-  localRulesOf,
-  type MirrorSetting,
-} from "../../../contract/settings/mirrors.ts";
-import { type Permit, Semaphore } from "../../../platform/limits/semaphore.ts";
+import type { ConsentKind, MirrorSetting } from "../../../contract/settings/mirrors.ts";
+import type { Permit } from "../../../platform/limits/semaphore.ts";
 import type { HolderReport } from "../../../protocol/collection-messages.ts";
 import { type CollectionRef, rulesVersionOf } from "../../../protocol/collection-record.ts";
 import type { Trust } from "../../peers/trust.ts";
+import type { CollectionLoop } from "../loop/collection-loop.ts";
 import type { StoredRecord } from "../records/interfaces.ts";
 import { type ApplyParts, applyRecord, refOf, updateState, wantedTerms } from "./apply-record.ts";
 import { type Binding, bindingOf, follows } from "./binding.ts";
 import { type Backlogs, handoverConsent, pendingConsents } from "./consent.ts";
 import { MirrorError } from "./errors.ts";
-import { followNewOwner, hidesMore, newOwnerOf, newOwnerRefOf } from "./new-owner.ts";
+import { type MirrorAction, type ObservedMirror, planMirror } from "./mirror-plan.ts";
+import { followNewOwner, hidesMore, type NewOwner, newOwnerOf, newOwnerRefOf } from "./new-owner.ts";
 import { hasFiles } from "./stored-files.ts";
 import { beginTakeOver } from "./take-over.ts";
 
 export interface KeeperParts extends ApplyParts {
   readonly services: ApplyParts["services"] & Pick<ArchiveServices, "collections" | "holdings" | "withdrawals">;
-  /** The entries that may have an effect. */
-  readonly entries: () => readonly MirrorSetting[];
+  readonly loop: CollectionLoop;
+  readonly federation: { readonly allowsUserEntries: boolean };
   readonly trust: Pick<Trust, "memberOf" | "isPartner">;
 }
 
@@ -36,19 +33,31 @@ interface Applied {
   readonly stored: StoredRecord;
   readonly backlogs: Backlogs;
   readonly pending: PendingConsent[];
+  /** The record of a new owner with which `stored` was compared. */
+  readonly compared: StoredRecord | undefined;
 }
 
 export class MirrorKeeper {
   readonly #parts: KeeperParts;
-  readonly #locks = new Semaphore();
   readonly #applied = new Map<string, Applied>();
 
   constructor(parts: KeeperParts) {
     this.#parts = parts;
   }
 
-  lock(name: string, signal?: AbortSignal): Promise<Permit> {
-    return this.#locks.acquire(name, signal);
+  /** For a request that changes a mirror. The loop runs afterwards, and reports the outcome. */
+  async turn(name: string, signal?: AbortSignal): Promise<Permit> {
+    const { queue } = this.#parts.loop;
+    const permit = await queue.turn(name, signal);
+    queue.schedule(name);
+    return permit;
+  }
+
+  /** `undefined` also if the entry is forbidden. */
+  entryOf(name: string): MirrorSetting | undefined {
+    const { services, federation } = this.#parts;
+    const entry = services.settings.get("mirrors", name);
+    return entry?.owner !== "user" || federation.allowsUserEntries ? entry?.value : undefined;
   }
 
   /** The state that belongs to an entry. */
@@ -56,29 +65,6 @@ export class MirrorKeeper {
     const { services, presentId } = this.#parts;
     const state = services.mirrorStates.all.get(setting.name);
     return isMirror(state) && follows(setting, state, presentId) ? state : undefined;
-  }
-
-  /** Where the record of the mirror's new owner is expected. */
-  newOwnerRefOf(name: string): CollectionRef | undefined {
-    return newOwnerRefOf(this.#parts, name);
-  }
-
-  /** Whether the owner has joined or left the members and peers since the state was stored. */
-  hasNewTies(name: string): boolean {
-    const state = this.#parts.services.mirrorStates.all.get(name);
-    if (!isMirror(state)) return false;
-    return this.#tiesOf(name, state).ownerTie !== state.ownerTie;
-  }
-
-  /** Only its group may have told this archive how to reach the owner, and made the owner respond. */
-  #tiesOf(name: string, state: MirrorState) {
-    const { trust, placed, presentId } = this.#parts;
-    const owner = presentId(state.owner);
-    const copy = placed.all.get(name);
-    const isPlaced = copy !== undefined && presentId(copy.owner) === owner;
-    const isOfMember =
-      (state.ownerTie ?? "unchecked") !== "unchecked" || trust.memberOf(owner) !== undefined || isPlaced;
-    return { ownerTie: isOfMember ? (trust.isPartner(owner) ? "partner" : "parted") : undefined } as const;
   }
 
   /** The changes that wait for a decision. */
@@ -123,48 +109,67 @@ export class MirrorKeeper {
     signal: AbortSignal,
     states = this.#parts.services.mirrorStates.all,
   ): Promise<Binding> {
-    const { services, entries, presentId } = this.#parts;
+    const { services, presentId } = this.#parts;
     const { name } = setting;
-    const isFilled = await hasFiles(services, name, signal);
+    const isFilled = this.stateOf(setting) === undefined && (await hasFiles(services, name, signal));
     const local = services.settings.get("collections", name);
     const isLocal = isFilled || (local !== undefined && local.value.mirror === undefined);
     const isReserved = services.collectionList.isReserved(name);
-    return bindingOf(setting, { states, entries: entries(), presentId, isLocal, isReserved });
+    const entries = () => services.settings.list("mirrors").flatMap((one) => this.entryOf(one.name) ?? []);
+    return bindingOf(setting, { states, entries, presentId, isLocal, isReserved });
   }
 
-  /** Creates the closed collection of an entry whose name is free. @throws {StorageError} */
-  async claim(setting: MirrorSetting, signal: AbortSignal): Promise<Binding> {
-    const { name, peer: owner, collection } = setting;
-    using _lock = await this.lock(name, signal);
-    const binding = await this.bindingOf(setting, signal);
-    if (binding !== "free") return binding;
-    await this.#parts.services.mirrorStates.save(name, {
-      owner,
-      collection,
-      ...(setting.indexOnly && { isIndexOnly: true }),
-      ...(setting.placed && { show: setting.placed.show }),
-    });
-    return "bound";
+  /** For a followed mirror it reads only memory. @param confirmed - a record that a peer has confirmed */
+  async observe(name: string, signal: AbortSignal, confirmed?: CollectionRef): Promise<ObservedMirror> {
+    const { services, records, placed, trust, presentId, nodeId } = this.#parts;
+    const setting = this.entryOf(name);
+    const allowed = setting && { setting, binding: await this.bindingOf(setting, signal) };
+    const [state, copy] = [services.mirrorStates.all.get(name), placed.all.get(name)];
+    if (!isMirror(state)) this.#applied.delete(name);
+    const owner = presentId(state?.owner ?? "");
+    return {
+      ...{ state, presentId, self: nodeId() },
+      entry: allowed ?? (services.settings.get("mirrors", name) && "forbidden"),
+      stored: state && records.get(refOf(state)),
+      isConfirmed:
+        setting !== undefined && confirmed?.owner === setting.peer && confirmed.collection === setting.collection,
+      owner: {
+        isMember: trust.memberOf(owner) !== undefined,
+        isPartner: trust.isPartner(owner),
+        hasCampaign: services.settings.list("participations").some(({ peer }) => presentId(peer) === owner),
+      },
+      placed: copy && { owner: copy.owner, show: placed.showOf(name) },
+      newOwner: newOwnerRefOf(this.#parts, name),
+    };
   }
 
-  /** Call it when a record has just been confirmed. @throws {MirrorError} @throws {StorageError} */
-  async takeOver(setting: MirrorSetting, signal: AbortSignal): Promise<void> {
-    const { name, peer: owner, collection } = setting;
-    using _lock = await this.lock(name, signal);
-    if ((await this.bindingOf(setting, signal)) !== "take-over") return;
-    this.#applied.delete(name);
-    await beginTakeOver(this.#parts, name, { owner, collection }, signal);
+  /** @throws {MirrorError} @throws {StorageError} */
+  async apply(name: string, action: MirrorAction, signal: AbortSignal): Promise<void> {
+    const { services, records } = this.#parts;
+    switch (action.type) {
+      case "claim":
+        return services.mirrorStates.save(name, action.state);
+      case "take-over":
+        await beginTakeOver(this.#parts, name, action.ref, signal);
+        return void this.#applied.delete(name);
+      case "forget":
+        await records.remove(action.ref);
+        return services.mirrorStates.save(name, null);
+      case "update":
+        await updateState(services, name, action.change);
+        return action.stored && this.#apply(name, action.stored, action.accepted, signal);
+    }
   }
 
   /** Applies the entry, if there is one, and the stored record. @throws {StorageError} */
   async update(name: string, signal: AbortSignal): Promise<void> {
-    using _lock = await this.lock(name, signal);
+    using _turn = await this.turn(name, signal);
     await this.#update(name, signal);
   }
 
   /** @returns the change to which the holder has consented @throws {MirrorError} `CONSENT_OUTDATED` */
   async consent(name: string, id: string, author: string, signal: AbortSignal): Promise<PendingConsent> {
-    using _lock = await this.lock(name, signal);
+    using _turn = await this.turn(name, signal);
     // Counts again, so that the id is compared with what would be changed now.
     this.#applied.delete(name);
     await this.#update(name, signal);
@@ -184,7 +189,7 @@ export class MirrorKeeper {
 
   /** The change no longer asks for attention, until the owner alters it. @throws {MirrorError} `CONSENT_OUTDATED` */
   async decline(name: string, id: string, signal: AbortSignal): Promise<PendingConsent> {
-    using _lock = await this.lock(name, signal);
+    using _turn = await this.turn(name, signal);
     await this.#update(name, signal);
     const change = this.pendingOf(name).find((one) => one.id === id);
     if (change === undefined) throw new MirrorError("CONSENT_OUTDATED", { name });
@@ -193,45 +198,7 @@ export class MirrorKeeper {
   }
 
   async #update(name: string, signal: AbortSignal): Promise<void> {
-    const { services, records, entries, presentId } = this.#parts;
-    const state = services.mirrorStates.all.get(name);
-    if (!isMirror(state)) return void this.#applied.delete(name);
-    const setting = entries().find((one) => one.name === name && this.stateOf(one) !== undefined);
-    const stored = records.get(refOf(state));
-    if (setting === undefined && state.rules === undefined && state.transition?.type !== "taking-over") {
-      // It never had a record, so it has no files, and the name becomes free again.
-      this.#applied.delete(name);
-      await records.remove(refOf(state));
-      return services.mirrorStates.save(name, null);
-    }
-    const owner = presentId(state.owner);
-    await updateState(services, name, {
-      custodians: state.custodians?.map(presentId),
-      contributors: this.#contributorsOf(owner, stored),
-      movedTo: owner === state.owner ? undefined : owner,
-      ...this.#tiesOf(name, state),
-      ...(setting ? storedOf(setting) : { show: this.#parts.placed.showOf(name) ?? state.show }),
-    });
-    // It has no files before its first record.
-    if (state.rules === undefined && state.transition?.type !== "taking-over")
-      await updateState(services, name, { isIndexOnly: setting?.indexOnly || undefined });
-    if (stored !== undefined) await this.#apply(name, stored, this.#acceptedInAdvance(name, setting, stored), signal);
-  }
-
-  #acceptedInAdvance(name: string, setting: MirrorSetting | undefined, stored: StoredRecord): ReadonlySet<ConsentKind> {
-    const accepted = new Set(CONSENT_KINDS.filter((kind) => setting?.consent?.[kind] === true));
-    // They were given to the owner, and a former one only passes on what another has decided.
-    if (stored.record.offer?.signed !== undefined) accepted.clear();
-    if (this.#parts.placed.all.has(name)) accepted.add("custodians");
-    return accepted;
-  }
-
-  /** An invitation alone grants nothing: this archive must have accepted a campaign of the owner. */
-  #contributorsOf(owner: string, stored: StoredRecord | undefined): string[] | undefined {
-    const { services, presentId, nodeId } = this.#parts;
-    const contributors = stored?.isRevoked === false ? stored.record.contributors?.map(presentId) : undefined;
-    const hasAccepted = services.settings.list("participations").some(({ peer }) => presentId(peer) === owner);
-    return hasAccepted && contributors?.includes(nodeId()) === true ? contributors : undefined;
+    for (const action of planMirror(await this.observe(name, signal)).actions) await this.apply(name, action, signal);
   }
 
   /** @param isReviewed - the consent is for exactly these changes, and was not given in advance */
@@ -274,6 +241,13 @@ export class MirrorKeeper {
     return deletedIn < liveVersion || deletedIn <= (stored.unconfirmed?.version ?? 0);
   }
 
+  /** The comparison reads both feeds, so it is repeated only when a record has changed. */
+  async #isOvertaken(name: string, state: MirrorState, stored: StoredRecord, newOwner: NewOwner, signal: AbortSignal) {
+    const known = this.#applied.get(name);
+    const isSame = known?.stored === stored && known.compared === newOwner.stored;
+    return isSame ? state.isOvertaken : hidesMore(this.#parts, state, stored, newOwner, signal);
+  }
+
   /** Notes what waits for consent after a record was applied. */
   async #note(name: string, stored: StoredRecord, backlogs: Backlogs, signal: AbortSignal): Promise<void> {
     const { services } = this.#parts;
@@ -282,15 +256,9 @@ export class MirrorKeeper {
       state === undefined ? [] : pendingConsents(name, state, wantedTerms(this.#parts, name, stored), backlogs);
     const newOwner = newOwnerOf(this.#parts, name, stored);
     if (newOwner?.stored.isRevoked === false) pending.push(handoverConsent(name, newOwner.ref));
-    const isOvertaken = newOwner && state && (await hidesMore(this.#parts, state, stored, newOwner, signal));
-    this.#applied.set(name, { stored, backlogs, pending });
+    const isOvertaken = newOwner && state && (await this.#isOvertaken(name, state, stored, newOwner, signal));
+    this.#applied.set(name, { stored, backlogs, pending, compared: newOwner?.stored });
     const declined = state?.declined && this.declinedOf(name).map(({ id }) => id);
     await updateState(services, name, { declined, isOvertaken: isOvertaken || undefined });
   }
-}
-
-/** What still applies when the entry is gone. The entry of a group takes its rules from the state. */
-function storedOf(setting: MirrorSetting) {
-  const { divided: isDivided, placed, rules } = setting;
-  return { isDivided, show: placed?.show, ...(placed === undefined && { localRules: rules && localRulesOf(setting) }) };
 }

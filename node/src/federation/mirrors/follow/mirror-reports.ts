@@ -57,7 +57,7 @@ function statusOf(
   state: MirrorState | undefined,
 ): Omit<MirrorStatus, "files" | "bytes"> {
   const { owner, collection } = state ?? { owner: setting?.peer ?? "", collection: setting?.collection ?? "" };
-  const { conflict, failure, watch } = follower.progressOf(name);
+  const watch = follower.watches.ofEntry(name);
   const { version, copies, ownFilesIn, rules } = state ?? {};
   const confirmedMs = watch?.confirmedMs;
   const peer = presentId(owner);
@@ -68,10 +68,9 @@ function statusOf(
     collection,
     ...conditionOf({
       hasEntry: setting !== undefined,
-      conflict,
-      failure,
+      ...follower.problemOf(name),
       stored: state && records.get(refOf(state)),
-      getsFiles: follower.get(name)?.getsFiles !== false,
+      getsFiles: follower.views.get(name)?.getsFiles !== false,
       isApplied: version !== undefined,
       closure: closureOf(state),
       contact: watch?.owner,
@@ -84,7 +83,7 @@ function statusOf(
     ...(version !== undefined && { version }),
     ...(confirmedMs !== undefined && { confirmedAt: new Date(confirmedMs).toISOString() }),
     ...(copies && { copies }),
-    holders: [...(follower.get(name)?.holders ?? [])],
+    holders: [...(follower.views.get(name)?.holders ?? [])],
     pending: keeper.pendingOf(name),
     ...(declined.length > 0 && { declined }),
     ...(ownFilesIn !== undefined && { ownFilesIn }),

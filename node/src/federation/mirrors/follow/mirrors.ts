@@ -38,7 +38,7 @@ export interface FollowedMirrors {
   readonly all: () => readonly FollowedMirror[];
   readonly get: (name: string) => FollowedMirror | undefined;
   /** @returns a function that ends the subscription */
-  readonly onChange: (listener: () => void) => () => void;
+  readonly onChange: (listener: (names: readonly string[]) => void) => () => void;
   /** Call it when files find no room, and with `undefined` when that ends. The owner is told. */
   readonly noteShortage: (name: string, reason: Shortage | undefined) => void;
   /** Resolves when the stored record is applied. @throws {StorageError} */

@@ -1,4 +1,4 @@
-/** The index files of index-only mirrors, by the owner's file that each stands for. Callers hold the mirror's lock. */
+/** The index files of index-only mirrors, by the owner's file that each stands for. Callers have the collection's turn. */
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { type IndexFileName, indexFileName, parseIndexFileName } from "../../../archive/captures/index-records.ts";
 import type { FinishedFile } from "../../../archive/ingest/ingest-service.ts";

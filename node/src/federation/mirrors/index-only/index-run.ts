@@ -7,18 +7,15 @@ import { isFreed } from "../../../archive/withdrawals/freed-copies.ts";
 import type { IndexProgress } from "../../../contract/copy-map.ts";
 import { type MissingReason, shortageIn } from "../../../contract/federation-reports.ts";
 import { DAY_MS } from "../../../contract/time-units.ts";
-import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { Throttle } from "../../../platform/limits/throttle.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
-import { background } from "../../../platform/scheduling/background.ts";
-import { backoffMs } from "../../../platform/scheduling/backoff.ts";
 import { type CollectionRef, recordRules } from "../../../protocol/collection-record.ts";
 import { FILE_INDEX } from "../../../protocol/file-index.ts";
 import type { PeerCalls, PeerDirectory } from "../../peers/peer-calls.ts";
 import { missingReasonOf } from "../../sync/errors.ts";
 import type { MirrorFiles } from "../../sync/mirrors/mirror-source.ts";
-import type { MirrorKeeper } from "../follow/mirror-keeper.ts";
 import type { FollowedMirror, FollowedMirrors } from "../follow/mirrors.ts";
+import type { CollectionLoop } from "../loop/collection-loop.ts";
 import type { CollectionRecords } from "../records/interfaces.ts";
 import { fetchIndex, type IndexSource } from "./fetch-index.ts";
 import type { IndexFiles } from "./index-files.ts";
@@ -26,8 +23,8 @@ import type { IndexFiles } from "./index-files.ts";
 export interface IndexRunParts {
   readonly services: Pick<ArchiveServices, "intake" | "withdrawals" | "edits" | "withdrawnPages" | "stored">;
   readonly records: Pick<CollectionRecords, "get" | "listedFiles" | "signedFiles">;
-  readonly follower: Pick<FollowedMirrors, "get" | "noteShortage">;
-  readonly keeper: Pick<MirrorKeeper, "lock">;
+  readonly followed: Pick<FollowedMirrors, "get" | "noteShortage">;
+  readonly loop: CollectionLoop;
   readonly indexFiles: IndexFiles;
   readonly calls: Pick<PeerCalls, "json">;
   readonly directory: PeerDirectory;
@@ -37,8 +34,6 @@ export interface IndexRunParts {
   readonly maxBytes: number;
   readonly logger: Pick<Logger, "warn">;
 }
-
-const RETRY = { firstMs: 1_000, maxMs: 60_000, jitter: 0.25 } as const;
 
 export class IndexRun {
   readonly #parts: IndexRunParts;
@@ -59,14 +54,13 @@ export class IndexRun {
   #isUpgradeDue = false;
   /** Why the last pass left files missing. */
   #reason: MissingReason | undefined;
-  #woken = Promise.withResolvers<void>();
 
   constructor(parts: IndexRunParts, name: string, ref: CollectionRef) {
     this.#parts = parts;
     this.#name = name;
     this.#ref = ref;
     this.#throttle = new Throttle(
-      () => parts.follower.get(name)?.setting.bandwidth,
+      () => parts.followed.get(name)?.setting.bandwidth,
       () => performance.now(),
     );
   }
@@ -86,34 +80,31 @@ export class IndexRun {
     return reason === undefined ? { ...counts, state: "Syncing" } : { ...counts, state: "Incomplete", reason };
   }
 
-  /** @param isRecheckDue - compares all files again, for example because a withdrawal has ended */
-  wake(isRecheckDue = false): void {
-    this.#isRecheckDue ||= isRecheckDue;
-    this.#woken.resolve();
+  /** Makes the next pass compare all files again, for example because a withdrawal has ended. */
+  recheck(): void {
+    this.#isRecheckDue = true;
   }
 
-  /** Runs until the signal aborts. Never fails. */
-  async run(signal: AbortSignal): Promise<void> {
-    for (let failures = 0; !signal.aborted; ) {
-      this.#woken = Promise.withResolvers();
-      this.#reason = await this.#pass(signal).catch((error: unknown) => {
-        if (!signal.aborted) this.#parts.logger.warn({ err: error, mirror: this.#name }, "cannot store an index");
-        return missingReasonOf(error);
-      });
-      this.#parts.follower.noteShortage(this.#name, shortageIn(this.#reason));
-      failures = this.#reason === undefined ? 0 : failures + 1;
-      const timer = background.after(failures === 0 ? RETRY.maxMs : backoffMs(RETRY, failures), this.#woken.resolve);
-      await untilAborted(this.#woken.promise, signal);
-      timer.cancel();
+  /** @returns whether files are still missing that it has tried to fetch @throws {IngestError} @throws {StorageError} */
+  async pass(signal: AbortSignal): Promise<boolean> {
+    try {
+      this.#reason = await this.#fetchWanted(signal);
+      return this.#reason !== undefined;
+    } catch (error) {
+      this.#reason = missingReasonOf(error);
+      if (signal.aborted) return false;
+      throw error;
+    } finally {
+      this.#parts.followed.noteShortage(this.#name, shortageIn(this.#reason));
     }
   }
 
   get #current(): FollowedMirror | undefined {
-    const mirror = this.#parts.follower.get(this.#name);
+    const mirror = this.#parts.followed.get(this.#name);
     return mirror?.isCurrent === true && mirror.getsFiles ? mirror : undefined;
   }
 
-  async #pass(signal: AbortSignal): Promise<MissingReason | undefined> {
+  async #fetchWanted(signal: AbortSignal): Promise<MissingReason | undefined> {
     await this.#list(signal);
     this.#addDamaged();
     this.#addOutdated();
@@ -132,13 +123,13 @@ export class IndexRun {
 
   /** Brings the wanted files up to date with the record in force. */
   async #list(signal: AbortSignal): Promise<void> {
-    const { records, keeper, indexFiles } = this.#parts;
+    const { records, loop, indexFiles } = this.#parts;
     const stored = records.get(this.#ref);
     if (this.#current === undefined || stored === undefined) return;
     const { version, feed } = stored.record;
     const isRenewalDue = performance.now() >= this.#renewalDueMs;
     if (version === this.#listed?.version && !this.#isRecheckDue && !isRenewalDue) return;
-    using _lock = await keeper.lock(this.#name, signal);
+    using _turn = await loop.queue.turn(this.#name, signal);
     if (this.#isRecheckDue) this.#listed = undefined;
     this.#isRecheckDue = false;
     this.#stored = await indexFiles.of(this.#name, signal);
@@ -199,7 +190,7 @@ export class IndexRun {
     from: { readonly owner: string; readonly sources: readonly IndexSource[]; readonly failed: Set<string> },
     signal: AbortSignal,
   ): Promise<void> {
-    const { services, keeper, indexFiles, spoolFolder, logger } = this.#parts;
+    const { services, loop, indexFiles, spoolFolder, logger } = this.#parts;
     if (!(await this.#isAccepted(original, signal))) return void this.#wanted.delete(original);
     const stored = { collection: this.#name, sha256: this.#stored.get(original)?.hash };
     const checkRoom = (bytes: number) =>
@@ -219,7 +210,7 @@ export class IndexRun {
       });
       if (file === "unusable") this.#unusable.add(key);
       if (typeof file !== "object") continue;
-      using _lock = await keeper.lock(this.#name, signal);
+      using _turn = await loop.queue.turn(this.#name, signal);
       if (this.#current === undefined) return;
       if (await this.#isAccepted(original, signal)) await indexFiles.store(this.#name, file, signal);
       this.#wanted.delete(original);

@@ -4,6 +4,7 @@
  */
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
+import { RunningWork } from "../../../platform/lifecycle/running-work.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import { ReconcileQueue, type Requeue } from "../../../platform/scheduling/reconcile-queue.ts";
 
@@ -22,10 +23,16 @@ export interface CollectionRole {
   readonly reconcile: (name: string, signal: AbortSignal) => Promise<Requeue>;
 }
 
+interface ActiveRole {
+  readonly role: CollectionRole;
+  readonly signal: AbortSignal;
+  readonly runs: RunningWork;
+}
+
 export class CollectionLoop implements Component {
   readonly name = "collection loop";
   readonly queue: ReconcileQueue;
-  readonly #roles = new Map<RoleName, { readonly role: CollectionRole; readonly signal: AbortSignal }>();
+  readonly #roles = new Map<RoleName, ActiveRole>();
   readonly #onError: (error: unknown, collection: string) => void;
 
   constructor(logger: Pick<Logger, "warn">) {
@@ -51,21 +58,22 @@ export class CollectionLoop implements Component {
 
   /** Call it when the parts that the role uses have started. @returns a function that ends the role, and waits for its runs */
   register(name: RoleName, role: CollectionRole): () => Promise<void> {
-    const ended = new AbortController();
-    this.#roles.set(name, { role, signal: anySignal([ended.signal, this.queue.lifetime]) });
+    const [ended, runs] = [new AbortController(), new RunningWork()];
+    this.#roles.set(name, { role, runs, signal: anySignal([ended.signal, this.queue.lifetime]) });
     for (const key of role.keys()) this.queue.schedule(key);
-    return () => {
+    return async () => {
       this.#roles.delete(name);
       ended.abort();
-      return this.queue.settled();
+      await runs.finished(this.queue.lifetime);
     };
   }
 
   /** The failure of one role does not stop the others. */
   async #reconcile(name: string): Promise<Requeue> {
     let hasFailed = false;
-    for (const { role, signal } of ROLES.flatMap((one) => this.#roles.get(one) ?? [])) {
+    for (const { role, runs, signal } of ROLES.flatMap((one) => this.#roles.get(one) ?? [])) {
       if (signal.aborted) continue;
+      using _running = { [Symbol.dispose]: runs.begin() };
       const requeue = await role.reconcile(name, signal).catch((error: unknown): Requeue => {
         if (!signal.aborted) this.#onError(error, name);
         return "retry";
