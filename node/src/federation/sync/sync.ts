@@ -293,7 +293,8 @@ function runBackgroundTasks(
   const mayKnow = (peer: string, collection: string) =>
     parts.sites.of(peer).isTrusted ||
     archive.collectionList.all().some(({ name, access }) => name === collection && access === "Public");
-  const targets = { targets: () => parts.puller.targets, nextTargets: parts.puller.nextTargets };
+  const targets = { targets: () => parts.puller.targets, onTargetsChange: parts.puller.onTargetsChange };
+  targets.onTargetsChange(() => placement.targetsChanged());
   return Promise.all([
     ...[originals, changes, placement, spare].map(({ queue }) => queue.runUntil(lifetime)),
     sendStopNotices({ ...CLOCKS, ...targets, calls: parts.calls, mayKnow }, lifetime),
@@ -470,7 +471,6 @@ function createPuller(parts: PullerParts): { readonly puller: Puller; readonly i
     store,
     restorable,
     place: parts.placement.place,
-    targetsChanged: () => parts.placement.targetsChanged(),
     mirrors: parts.mirrors,
     isMirror: (name) => parts.access.isMirror(name),
     meterOf: parts.transfers.meterOf,

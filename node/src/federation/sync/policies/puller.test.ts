@@ -38,7 +38,6 @@ test("a partial file of a suspended peer is kept and reported until the peer is 
     store,
     folder,
     items: { claim: () => new DisposableStack() },
-    targetsChanged: () => {},
     isBanned: () => false,
     meterOf: () => ({}),
   } as unknown as PullerDeps);

@@ -7,7 +7,6 @@ import type { MissingReason, Shortage } from "../../../contract/federation-repor
 import { aborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { allOf, Throttle } from "../../../platform/limits/throttle.ts";
 import type { Requeue } from "../../../platform/scheduling/reconcile-queue.ts";
-import { Wakeup } from "../../../platform/scheduling/wakeup.ts";
 import { missingReasonOf } from "../errors.ts";
 import { DailyQuota } from "../limits/daily-quota.ts";
 import { policySpeedAt, speedOf } from "../limits/windows.ts";
@@ -37,7 +36,6 @@ export interface PullerDeps
   /** Rate limit shared by all policies. */
   readonly replication: Pick<Throttle, "pass">;
   readonly store: WantedStore;
-  readonly targetsChanged: () => void;
   /** The folder of the part files. */
   readonly folder: string;
 }
@@ -68,7 +66,7 @@ export class Puller implements PolicyRunner {
   readonly #limits = new KeyedTasks<PolicyLimits>({ run: saveWhenStopped });
   #policies: readonly PolicyEntry[] = [];
   #targets: readonly ReportedTarget[] = [];
-  readonly #targetsChanged = new Wakeup();
+  readonly #listeners = new Set<() => void>();
   #suspended: readonly ReportedTarget[] = [];
   #usesStore = false;
   /** Why the targets that do not run could not be started. */
@@ -85,8 +83,7 @@ export class Puller implements PolicyRunner {
     return this.#targets;
   }
 
-  /** For one caller: resolves when `targets` has changed, or when the signal aborts. */
-  readonly nextTargets = (signal: AbortSignal): Promise<void> => this.#targetsChanged.wait(signal);
+  readonly onTargetsChange = (listener: () => void): void => void this.#listeners.add(listener);
 
   /** The targets of suspended and blocked peers that still have missing files. */
   get suspended(): readonly ReportedTarget[] {
@@ -188,8 +185,7 @@ export class Puller implements PolicyRunner {
   #report(planned: readonly PlannedTarget[]): void {
     // A policy without any report would appear to select nothing.
     this.#targets = planned.map((plan) => this.find(plan.peer, plan.collection) ?? notStarted(plan, this.#failure));
-    this.#targetsChanged.wake();
-    this.#deps.targetsChanged();
+    for (const listener of this.#listeners) listener();
   }
 
   /** @throws {StorageError} if the store is not writable */

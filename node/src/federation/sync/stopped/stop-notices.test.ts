@@ -14,7 +14,7 @@ test("a notice names no collection that is a secret to the peer", async () => {
   await sendStopNotices(
     {
       targets: () => [stopped("public", false), stopped("secret", false), stopped("withheld", true)],
-      nextTargets: async () => {},
+      onTargetsChange: () => {},
       mayKnow: (_peer, collection) => collection === "public",
       calls: {
         json: (_peer, { body }) => {

@@ -1,0 +1,29 @@
+import { expect, test } from "vitest";
+import { DAY_MS } from "../../../contract/time-units.ts";
+import { nextRecord, type RecordFacts } from "./next-record.ts";
+
+const NOW = 100 * DAY_MS;
+const AHEAD = NOW + 10 * DAY_MS;
+const validUntil = (ms: number) => ({ delegation: { not_after: ms } }) as RecordFacts["delegation"];
+const delegation = validUntil(2 * NOW);
+const draft = { collection: "news", rules: { access: "Public" } } as unknown as RecordFacts["draft"];
+const before = { ...draft, version: NOW - 5, rules_version: 7, delegation };
+const FACTS = { before, draft, delegation, earlier: [NOW - 5], hasWithdrawals: false, isForced: false, nowMs: NOW };
+const extended = { ...draft, feed: { head: "a", blocks: 1 } };
+
+test.each<[string, Partial<RecordFacts>, version: number | undefined, rulesVersion: number | undefined]>([
+  ["nothing has changed", {}, undefined, undefined],
+  ["the keys were renewed", { delegation: validUntil(3 * NOW) }, undefined, undefined],
+  ["it is the first", { before: undefined, earlier: [] }, NOW, undefined],
+  ["it is forced", { isForced: true }, NOW, 7],
+  ["files were added", { draft: extended }, NOW, 7],
+  ["files were withdrawn", { draft: extended, hasWithdrawals: true }, NOW, undefined],
+  ["the rules have changed", { draft: { ...draft, rules: { access: "Private" } } }, NOW, undefined],
+  ["the clock was ahead", { before: { ...before, version: AHEAD }, earlier: [AHEAD] }, NOW, undefined],
+  ["a replaced version is still ahead", { earlier: [NOW - 5, AHEAD] }, undefined, undefined],
+  ["a replaced version can be exceeded", { earlier: [NOW - 5, NOW + 9] }, NOW + 10, undefined],
+  ["expired keys have signed the last", { before: { ...before, delegation: validUntil(0) } }, NOW, undefined],
+])("the versions of the next record if %s", (_case, facts, version, rulesVersion) => {
+  const record = nextRecord({ ...FACTS, ...facts });
+  expect([record?.version, record?.rules_version]).toEqual([version, rulesVersion]);
+});
