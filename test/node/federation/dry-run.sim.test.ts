@@ -45,7 +45,7 @@ test("a policy with a copy count would skip files that have enough copies", asyn
   });
   const own = await puller({ address: () => peer.url, policies: [], dryRuns: [counting(1), counting(2)] });
   const counts = () => own.sync.policies().dryRuns ?? [];
-  await eventually("both counts", () => counts().every(({ isComplete }) => isComplete));
+  await eventually("both counts", () => counts().filter(({ isComplete }) => isComplete).length === 2);
   expect(counts().map(({ name, files }) => [name, files])).toEqual([
     ["of 1", 0],
     ["of 2", 1],

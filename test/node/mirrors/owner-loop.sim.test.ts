@@ -32,6 +32,7 @@ async function start(stack: AsyncDisposableStack) {
 test("an idle collection does not run, and a holder that is cut off stops counting until it returns", async () => {
   await using stack = new AsyncDisposableStack();
   const { owner, holder } = await start(stack);
+  await world.pass("1m");
   const runs = vi.spyOn(ReconcileQueue.prototype, "run");
   await world.pass("1m");
   expect(runs.mock.calls.map(([key]) => key).filter((key) => key !== "peers")).toEqual([]);
