@@ -20,12 +20,15 @@ const PendingConsentSchema = Type.Union([
   /** Withdrawn files that are hidden and still stored. `examples` has the names of the first few. */
   consent("deletions", { files: Count, bytes: Count, examples: Type.Array(Type.String()) }),
   consent("fewerCopies", { from: Copies, to: Copies }),
-  /** `pages` and `files` count the withdrawals that the owner has ended. `examples` has the first few. */
+  /** `pages` and `files` count what would be shown besides. `examples` has the first few. */
   consent("opening", {
     from: CollectionRulesSchema,
     to: CollectionRulesSchema,
     pages: Count,
     files: Count,
+    restrictedFiles: Type.Optional(
+      Type.Integer({ minimum: 0, description: "Those of the files that this archive restricts or has taken down." }),
+    ),
     examples: Type.Array(Type.String()),
   }),
   consent("custodians", { added: Type.Array(NodeIdSchema) }),

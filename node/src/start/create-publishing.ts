@@ -61,7 +61,6 @@ export function createPublishing(parts: PublishingParts) {
     store,
     keys: identity.keys,
     // It must throw if it cannot tell: otherwise the mirrors would be asked to delete the only copies.
-    leftToPeers: sync.keeping.freedAmong,
     peers: ofOwner,
     confirmations,
     report: state.reporter("record-not-published"),

@@ -301,6 +301,7 @@ export type CatalogReads = JournalReads &
     readonly filesOfTime: (input: FilesInput) => FilesByTime;
     /** Those of these files that have captures in any of these ranges. */
     readonly filesWithCaptures: (input: FilesWithCapturesInput) => readonly string[];
+    readonly filesThatMayHave: (input: FilesWithCapturesInput) => readonly string[];
     readonly formerCaptures: SameCaptureReads["formerCaptures"];
     readonly sameCaptures: SameCaptureReads["sameCaptures"];
     /** The revisits of a collection in the order of their ids. A page may be empty although more follow. */

@@ -43,6 +43,28 @@ export function filesWithCaptures(
   });
 }
 
+const FORMER = `SELECT w.hash, f.urlkey, f.timestamp FROM withdrawn_captures f CROSS JOIN withdrawn w ON w.sequence = f.withdrawal
+  WHERE f.withdrawal IN (SELECT sequence FROM withdrawn INDEXED BY withdrawn_by_hash
+    WHERE hash IN (SELECT value FROM json_each(:hashes)) AND collection = (SELECT id FROM collections WHERE name = :collection))`;
+
+/** The same, also for files that have left the collection. A file whose captures are not known counts as having some. */
+export function filesThatMayHave(database: DatabaseSync, input: FilesWithCapturesInput): readonly string[] {
+  const { collection, hashes, captures } = input;
+  const gone = hashes.filter((hash) => prepared(database, FILE).get({ collection, hash }) === undefined);
+  const [found, unknown] = [new Set(filesWithCaptures(database, input)), new Set(gone)];
+  if (gone.length === 0) return [...found];
+  const scope = { name: "", cutoff: undefined, hidings: [hidingOf(captures)] };
+  // The address of a form is not stored, and its key has the fields among the parameters. So only its path is compared.
+  const paths = new Set(captures.map(({ keyFrom }) => keyFrom.split("?")[0]));
+  for (const row of prepared(database, FORMER).iterate({ collection, hashes: JSON.stringify(gone) })) {
+    const [hash, urlkey] = [String(row["hash"]), String(row["urlkey"])];
+    const isOfForm = urlkey.includes("__wb_method=") && paths.has(urlkey.split("?")[0]);
+    if (isOfForm || !isVisible(scope, { urlkey, timestamp: timestampText(Number(row["timestamp"])) })) found.add(hash);
+    unknown.delete(hash);
+  }
+  return [...found, ...unknown];
+}
+
 interface FileRow {
   readonly sequence: number;
   readonly collection: number;

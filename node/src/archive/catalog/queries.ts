@@ -20,7 +20,7 @@ import { allTimes, captureTimes } from "./capture-times.ts";
 import { editOf, editsOf } from "./edits.ts";
 import { defineCrawlOf, filesByTime } from "./files-by-time.ts";
 import { filesOnVolume } from "./files-on-volume.ts";
-import { filesWithCaptures } from "./files-with-captures.ts";
+import { filesThatMayHave, filesWithCaptures } from "./files-with-captures.ts";
 import { inventoryOf } from "./inventory.ts";
 import { originalFiles } from "./original-files.ts";
 import { sameCaptureReads } from "./same-captures.ts";
@@ -395,6 +395,7 @@ export function catalogQueries(
     filesOfTime: (input) => filesByTime(database, input),
     originalFiles: (input) => originalFiles(database, input),
     ...sameCaptureReads(database),
+    filesThatMayHave: (input) => filesThatMayHave(database, input),
     filesWithCaptures: (input) => filesWithCaptures(database, input),
     sample: ({ collection, from }) =>
       blobs(LISTED_COLUMNS, `${IN_COLLECTION} AND b.hash >= :from ORDER BY b.hash LIMIT 1`, { collection, from })[0],

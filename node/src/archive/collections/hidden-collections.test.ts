@@ -19,7 +19,7 @@ test("collections that only the catalog has are closed, and keep their exclusion
     { name: "news", ...CLOSED_RULES },
     { name: "staff", ...CLOSED_RULES, ...EXCLUDING },
   ]);
-  expect(await hidden.formerlyRestricted()).toEqual([{ name: "staff", ...OPEN, ...EXCLUDING }]);
+  expect(hidden.lastRulesOf("staff")).toEqual({ ...OPEN, ...EXCLUDING });
 });
 
 test("the catalog is read again only after a failure or a change, such as a restored file", async () => {

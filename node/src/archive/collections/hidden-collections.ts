@@ -36,12 +36,9 @@ export class HiddenCollections {
     return [...known, ...hiddenAmong(names, known).map((name) => this.#closedEntry(name))];
   };
 
-  /** Those that had restrictions, with these. */
-  async formerlyRestricted(): Promise<readonly CollectionConfig[]> {
-    return hiddenAmong(await this.#namesWithFiles(), this.#parts.known()).flatMap((name) => {
-      const rules = this.#parts.lastRulesOf(name);
-      return rules === undefined ? [] : { ...rules, name };
-    });
+  /** @returns `undefined` if the collection had no restrictions */
+  lastRulesOf(name: string): CollectionRules | undefined {
+    return this.#parts.lastRulesOf(name);
   }
 
   #closedEntry(name: string): CollectionConfig {

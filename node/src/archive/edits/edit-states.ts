@@ -309,7 +309,7 @@ export const EDIT_STATES: readonly EditState[] = [
     merge: removalWins,
     liveRestore: "restrictions",
     waitsForBackup: true,
-    contents: "ends of withdrawals that wait for consent",
+    contents: "pages and files of mirrors that wait for consent",
   }),
   defineState({
     kind: "mirror-returned-file",
@@ -321,7 +321,13 @@ export const EDIT_STATES: readonly EditState[] = [
     kind: "deleted-mirror",
     merge: latestWins,
     liveRestore: "skipped",
-    contents: "what deleted mirrors restricted, for later mirrors with their files",
+    contents: "the last rules of mirrors that earlier versions deleted",
+  }),
+  defineState({
+    kind: "mirror-last-rules",
+    merge: latestWins,
+    liveRestore: "skipped",
+    contents: "the last rules of deleted mirrors, for other collections with their files",
   }),
   defineState({
     kind: "collection-record",

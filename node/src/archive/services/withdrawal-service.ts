@@ -38,6 +38,13 @@ export interface PageWithdrawalService
     signal: AbortSignal,
     previewed?: CollectionRules,
   ): Promise<ReadonlySet<string>>;
+  /** Those of the present or former files of the collection that have one of the pages, or whose captures are not known. */
+  mayHavePages(
+    collection: string,
+    hashes: readonly string[],
+    pages: readonly AddressInTime[],
+    signal: AbortSignal,
+  ): Promise<readonly string[]>;
 }
 
 export interface WithdrawOptions extends Decision {

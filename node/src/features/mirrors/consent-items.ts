@@ -43,8 +43,11 @@ function detailsOf(change: PendingConsent, { peerName }: ConsentView, language: 
       return html`<p>${t.fewerCopies}</p><p class="facts">${t.from}: ${from}<br>${t.to}: ${to}</p>`;
     }
     case "opening": {
-      const ended = change.pages + change.files > 0 ? html`<p>${t.ended(change.pages, change.files)}</p>` : undefined;
-      return html`<p>${t.opening}</p>${differences(change.from, change.to, language)}${ended}${listOf(change.examples)}`;
+      const { pages, restrictedFiles = 0 } = change;
+      const files = change.files - restrictedFiles;
+      const ended = pages + files > 0 ? html`<p>${t.ended(pages, files)}</p>` : undefined;
+      const restricted = restrictedFiles > 0 ? html`<p>${t.restricted(restrictedFiles)}</p>` : undefined;
+      return html`<p>${t.opening}</p>${differences(change.from, change.to, language)}${ended}${restricted}${listOf(change.examples)}`;
     }
     case "handover":
       return html`<p>${t.handover}</p>${listOf([`${peerName(change.peer)}: ${change.peer}`])}`;

@@ -83,6 +83,8 @@ export const de: typeof en = {
     copies: (min, target, max) => `mindestens ${min}, Ziel ${target}, höchstens ${max}`,
     opening: "Der Eigentümer zeigt mehr. Mit Ihrer Zustimmung wird es auch hier gezeigt.",
     ended: (pages, number) => `Aufgehobene Rücknahmen: ${count(pages, "Seite", "Seiten")}, ${files(number)}`,
+    restricted: (number) =>
+      `Der Eigentümer hat ${files(number)} hinzugefügt, die dieses Archiv in der in Klammern genannten Sammlung beschränkt oder zurückgenommen hat. Fragen Sie ihn, bevor Sie zustimmen.`,
     custodians:
       "Der Eigentümer hat neue Verwahrer benannt. Mit Ihrer Zustimmung können sie alle Dateien von diesem Archiv kopieren.",
     from: "Jetzt",

@@ -78,6 +78,8 @@ export const en = {
     fewerCopies: "The owner wants fewer copies. Accepting may delete copies here.",
     copies: (min: number, target: number, max: number) => `at least ${min}, target ${target}, at most ${max}`,
     opening: "The owner shows more. Accepting shows it here, too.",
+    restricted: (number: number) =>
+      `The owner has added ${files(number)} that this archive restricts or has taken down, in the collection named in brackets. Ask the owner before you accept.`,
     ended: (pages: number, number: number) =>
       `Withdrawals that end: ${count(pages, "page", "pages")}, ${files(number)}`,
     custodians: "The owner has named new custodians. Accepting lets them copy all files from this archive.",

@@ -46,6 +46,7 @@ test("only an administrator of the whole archive asks its peers to withdraw a pa
       stillShownIn: async () => [],
       previewLoss: unasked,
       restrictedOf: unasked,
+      mayHavePages: unasked,
       withHiddenCaptures: unasked,
     }),
     withdrawalRequests: { sent: { send: async (request) => asked.push(request) } },

@@ -186,7 +186,7 @@ export function createSync(parts: SyncParts): Sync {
     { ...parts, collections, shared, mayCopy, mirrorOf: mirrors.planOf, lists: peerLists, lifetime: lifetime.signal },
     () => puller,
   );
-  const exposed = createExposedFiles(archive, copies.keeping.leftToPeers);
+  const exposed = createExposedFiles(archive, mirrors.noteChecked);
   const dryRuns = createDryRuns(parts, peerLists, copies.placement, exposed);
   const changes: LocalChanges = new LocalChanges({
     ...archive,

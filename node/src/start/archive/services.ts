@@ -286,6 +286,10 @@ function pageWithdrawalService(
     },
     restrictedOf: (collection, hashes, signal) =>
       filesWith({ collection, hashes, captures: pages.hiddenIn(collection)?.ranges() ?? [] }, signal),
+    mayHavePages: async (collection, hashes, asked, signal) =>
+      asked.length === 0
+        ? []
+        : index.read("filesThatMayHave", { collection, hashes, captures: asked.flatMap(hiddenCaptures) }, signal),
     withHiddenCaptures: async (collection, hashes, signal, previewed) => {
       const entry = previewed
         ? { ...previewed, name: collection }

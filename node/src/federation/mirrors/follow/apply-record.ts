@@ -18,12 +18,14 @@ import { type Terms, termsInForce, termsOf } from "./consent.ts";
 import { followSiteNotes } from "./follow-site-notes.ts";
 import type { OwnerWithdrawals } from "./owner-withdrawals.ts";
 import type { PlacedMirrors } from "./placed-mirrors.ts";
+import type { Reopenings } from "./reopenings.ts";
 import type { ReplacedFiles } from "./replaced-files.ts";
 import { moveOwnFiles, type TakeOverParts } from "./take-over.ts";
 
 export interface ApplyParts extends TakeOverParts {
   readonly records: CollectionRecords;
   readonly withdrawals: OwnerWithdrawals;
+  readonly reopenings: Reopenings;
   readonly replaced: ReplacedFiles;
   readonly placed: Pick<PlacedMirrors, "all" | "showOf">;
   readonly nodeId: () => string;
@@ -206,7 +208,7 @@ async function applyChanges(
     }
     const replaced = changes.filter((change) => change.type === "file-replacement");
     total.replaced += replaced.length;
-    await Promise.all(replaced.map(({ file }) => withdrawals.forgetReopening(name, file)));
+    await Promise.all(replaced.map(({ file }) => parts.reopenings.set(name, file, null)));
     await Promise.all(changes.map((change) => applyTags(services, name, change)));
   }
   return total.pages + total.files + total.replaced > 0;

@@ -3,11 +3,11 @@ import type { MirrorState } from "../../../archive/collections/mirror-states.ts"
 import { CLOSED_RULES, type CollectionRules } from "../../../contract/collection-rules.ts";
 import { CONSENT_KINDS } from "../../../contract/settings/mirrors.ts";
 import { type CollectionRecord, wireRules } from "../../../protocol/collection-record.ts";
-import { type Backlog, pendingConsents, type Terms, termsInForce, termsOf } from "./consent.ts";
+import { pendingConsents, type Terms, termsInForce, termsOf } from "./consent.ts";
 
 const [SELF, OLD, NEW] = ["self", "old", "new"];
 const OPEN: CollectionRules = { access: "Public", embargoSeconds: 0, exclude: [] };
-const NONE: Backlog = { files: 0, pages: 0, bytes: 0, examples: [], digest: "" };
+const NONE = { restrictedFiles: 0, files: 0, pages: 0, bytes: 0, examples: [], digest: "" };
 const copies = (minCopies: number, targetCopies: number, maxCopies: number) => ({ minCopies, targetCopies, maxCopies });
 
 function outcome(before: Partial<MirrorState>, asked: Partial<Terms>, accepted: typeof CONSENT_KINDS | [] = []) {

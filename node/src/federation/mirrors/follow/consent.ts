@@ -3,7 +3,7 @@
  * can restrict the copies, but can neither destroy nor publish them. Pure.
  */
 
-import { hash } from "node:crypto";
+import { createHash, hash } from "node:crypto";
 import type { MirrorState } from "../../../archive/collections/mirror-states.ts";
 import { canonicalJson } from "../../../contract/canonical-json.ts";
 import { areAsStrict, CLOSED_RULES, type CollectionRules } from "../../../contract/collection-rules.ts";
@@ -31,7 +31,7 @@ export interface Terms extends LayeredRules {
 }
 
 /** Withdrawals that wait for consent. */
-export interface Backlog {
+interface Backlog {
   readonly files: number;
   readonly pages: number;
   readonly bytes: number;
@@ -43,8 +43,28 @@ export interface Backlog {
 export interface Backlogs {
   /** Files that the owner wants deleted. */
   readonly deletions: Backlog;
-  /** Files and pages whose withdrawal the owner has ended. */
-  readonly reopenings: Backlog;
+  /** See `Reopenings`. `restrictedFiles` are those of the `files` that a consent in advance does not cover. */
+  readonly reopenings: Backlog & { readonly restrictedFiles: number };
+}
+
+const EXAMPLES = 10;
+
+/** Adds up a backlog. */
+export class Tally {
+  readonly #counts = { files: 0, pages: 0, bytes: 0 };
+  readonly #examples: string[] = [];
+  readonly #digest = createHash("sha256");
+
+  add(kind: "files" | "pages", id: string, label: string, bytes: number): void {
+    this.#counts[kind] += 1;
+    this.#counts.bytes += bytes;
+    this.#digest.update(`${id}\n`);
+    if (this.#examples.length < EXAMPLES) this.#examples.push(label);
+  }
+
+  result(): Backlog {
+    return { ...this.#counts, examples: this.#examples, digest: this.#digest.digest("hex") };
+  }
 }
 
 const PRIVATE: CollectionRules = { access: "Private", embargoSeconds: 0, exclude: [] };
@@ -113,21 +133,29 @@ export function pendingConsents(
     const summary = `lower the minimum, target and maximum number of copies from ${listed(from)} to ${listed(to)}`;
     pending.push({ kind: "fewerCopies", id: idOf("fewerCopies", from, to), summary, from, to });
   }
-  const to = wanted.rules;
-  const lifted = validLayers({ ...state, rules: state.rules ?? to })?.slice(0, -1);
-  // The merged lists may hide more than the layers, so they are shown only if there are several.
-  const from = (lifted?.length === 1 ? lifted[0] : state.rules) ?? to;
-  const { files, pages, examples, digest } = reopenings;
-  if (opens(from, to) || files + pages > 0) {
-    const summary = [...(opens(from, to) ? [rulesChange(from, to)] : []), ...reopened(reopenings)].join(", and ");
-    pending.push({ kind: "opening", id: idOf("opening", from, to, digest), summary, from, to, files, pages, examples });
-  }
+  pending.push(...openingConsent(name, state, wanted.rules, reopenings));
   const added = wanted.custodians.filter((id) => state.custodians?.includes(id) === false).toSorted();
   if (added.length > 0) {
     const summary = `let ${counted(added.length, "new custodian")} copy restricted files from this archive`;
     pending.push({ kind: "custodians", id: idOf("custodians", added), summary, added });
   }
   return pending;
+}
+
+function openingConsent(
+  name: string,
+  state: MirrorState,
+  to: CollectionRules,
+  reopenings: Backlogs["reopenings"],
+): readonly PendingConsent[] {
+  const lifted = validLayers({ ...state, rules: state.rules ?? to })?.slice(0, -1);
+  // The merged lists may hide more than the layers, so they are shown only if there are several.
+  const from = (lifted?.length === 1 ? lifted[0] : state.rules) ?? to;
+  const { files, pages, examples, digest, restrictedFiles } = reopenings;
+  if (!opens(from, to) && files + pages === 0) return [];
+  const summary = [...(opens(from, to) ? [rulesChange(from, to)] : []), ...reopened(reopenings)].join(", and ");
+  const counts = { files, pages, ...(restrictedFiles > 0 && { restrictedFiles }) };
+  return [{ kind: "opening", id: changeId(name, "opening", from, to, digest), summary, from, to, ...counts, examples }];
 }
 
 export function handoverConsent(name: string, { owner: peer, collection }: CollectionRef): PendingConsent {
@@ -166,9 +194,15 @@ function rulesChange(from: CollectionRules, to: CollectionRules): string {
   return `show more (${changes.flat().join(", ")})`;
 }
 
-function reopened({ files, pages }: Backlog): readonly string[] {
+function reopened({ files: all, pages, restrictedFiles }: Backlogs["reopenings"]): readonly string[] {
+  const files = all - restrictedFiles;
   const parts = [files > 0 ? counted(files, "file") : [], pages > 0 ? counted(pages, "page") : []].flat();
-  return parts.length === 0 ? [] : [`end the withdrawal of ${parts.join(" and ")}`];
+  return [
+    parts.length === 0 ? [] : `end the withdrawal of ${parts.join(" and ")}`,
+    restrictedFiles === 0
+      ? []
+      : `add ${counted(restrictedFiles, "file")} that this archive restricts or has taken down`,
+  ].flat();
 }
 
 const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;

@@ -1,6 +1,7 @@
 /** Creates and connects the parts that follow the collections of peers, on the primary. */
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import type { MirrorFiles, MirrorSource } from "../../sync/mirrors/mirror-source.ts";
+import { createExposedFiles, type ExposureSources } from "../../sync/policies/exposed-files.ts";
 import { IndexFiles } from "../index-only/index-files.ts";
 import { IndexMirrors, type IndexMirrorsParts } from "../index-only/index-mirrors.ts";
 import { MirrorError } from "./errors.ts";
@@ -12,11 +13,17 @@ import { listMirrors, offersOf } from "./mirror-reports.ts";
 import type { Mirrors } from "./mirrors.ts";
 import { OwnerWithdrawals, type OwnerWithdrawalsParts } from "./owner-withdrawals.ts";
 import { PlacedMirrors } from "./placed-mirrors.ts";
+import { Reopenings, type ReopeningsParts } from "./reopenings.ts";
 import { ReplacedFiles } from "./replaced-files.ts";
 
 export type MirrorsParts = Omit<
-  KeeperParts & FollowerParts & MirrorEditorParts & OwnerWithdrawalsParts & IndexMirrorsParts,
-  "indexFiles" | "keeper" | "follower" | "withdrawals" | "replaced" | "followed" | "placed"
+  KeeperParts &
+    FollowerParts &
+    MirrorEditorParts &
+    OwnerWithdrawalsParts &
+    IndexMirrorsParts &
+    ReopeningsParts & { readonly services: ExposureSources },
+  "exposed" | "reopenings" | "indexFiles" | "keeper" | "follower" | "withdrawals" | "replaced" | "followed" | "placed"
 >;
 
 export function createMirrors(given: MirrorsParts): {
@@ -34,12 +41,15 @@ export function createMirrors(given: MirrorsParts): {
     indexes.recheck(name);
   };
   const placed = new PlacedMirrors(services);
-  const withdrawals = new OwnerWithdrawals({ ...given, indexFiles, compare });
-  const shared = { ...given, placed, withdrawals, replaced: new ReplacedFiles({ ...given, indexFiles }) };
+  const reopenings = new Reopenings({ ...given, compare, exposed: createExposedFiles(services) });
+  const { noteChecked } = reopenings;
+  const withdrawals = new OwnerWithdrawals({ ...given, indexFiles, reopenings });
+  const shared = { ...given, placed, withdrawals, reopenings, replaced: new ReplacedFiles({ ...given, indexFiles }) };
   const keeper = new MirrorKeeper(shared);
   const follower = new Follower({ ...shared, keeper });
   const parts = { ...shared, keeper, follower };
-  const indexes: IndexMirrors = new IndexMirrors({ ...parts, indexFiles, followed: follower.views });
+  const exposed = createExposedFiles(services, noteChecked);
+  const indexes: IndexMirrors = new IndexMirrors({ ...parts, indexFiles, exposed, followed: follower.views });
   const editor = new MirrorEditor(parts);
   const { add, change, remove, discard, checkRemoval, consent, decline, adopt, inherit, checkInheritance } = editor;
   const service: Mirrors = {
@@ -71,7 +81,7 @@ export function createMirrors(given: MirrorsParts): {
   return {
     service,
     placed,
-    files: mirrorSourceOf(follower.views, services, records),
+    files: { ...mirrorSourceOf(follower.views, services, records), noteChecked },
     indexFilesOf: (name) => indexes.get(name)?.files,
     components: [follower, indexes],
   };

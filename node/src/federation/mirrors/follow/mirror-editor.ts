@@ -1,12 +1,12 @@
 /** Adds, changes, removes and adopts mirrors for commands, pages and the admin API. See `Mirrors`. */
 import { isDeepStrictEqual } from "node:util";
 import { handoverEdit } from "../../../archive/collections/collection-handovers.ts";
-import { isMirror, type MirrorState, quarantineOf, rulesInForce } from "../../../archive/collections/mirror-states.ts";
+import { lastRulesEdit } from "../../../archive/collections/last-mirror-rules.ts";
+import { isMirror, type MirrorState, rulesInForce } from "../../../archive/collections/mirror-states.ts";
 import type { AuditLogService, ChangeAction } from "../../../archive/edits/audit-log.ts";
 import { SettingsError } from "../../../archive/errors.ts";
 import { editOf } from "../../../archive/settings/user-entries.ts";
-import { prepareMirrorDeletion } from "../../../archive/withdrawals/deleted-mirrors.ts";
-import { areAsStrict, CLOSED_RULES, type CollectionRules, isRestricted } from "../../../contract/collection-rules.ts";
+import { areAsStrict, type CollectionRules, isRestricted } from "../../../contract/collection-rules.ts";
 import { custodyOf } from "../../../contract/custody.ts";
 import { entryProblem } from "../../../contract/settings/accept-entries.ts";
 import { localRulesOf, type MirrorSetting } from "../../../contract/settings/mirrors.ts";
@@ -24,12 +24,12 @@ import { MirrorError } from "./errors.ts";
 import type { KeeperParts } from "./mirror-keeper.ts";
 import { KIND_IS_FIXED, offersOf, type ReportParts } from "./mirror-reports.ts";
 import type { Inheritance, Mirrors } from "./mirrors.ts";
-import { deleteFiles, filesOf, hasFiles, moveFile } from "./stored-files.ts";
+import { filesOf, hasFiles } from "./stored-files.ts";
 import { createWithdrawnCollection } from "./withdrawn-collection.ts";
 
 export interface MirrorEditorParts
   extends ReportParts,
-    Pick<KeeperParts, "withdraw" | "withdrawals" | "replaced" | "federation"> {
+    Pick<KeeperParts, "withdraw" | "withdrawals" | "reopenings" | "replaced" | "federation"> {
   readonly changes: Pick<AuditLogService, "record">;
   readonly calls: Pick<PeerLinks, "resetBackoff">;
   /** It was added, or has been heard of. */
@@ -121,7 +121,8 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
     using _turn = await keeper.turn(name, follower.lifetime);
     const state = services.mirrorStates.all.get(name);
     if (state?.rules === undefined || !isMirror(state) || services.settings.get("mirrors", name) !== undefined) return;
-    for (const one of [name, quarantineOf(name)]) if (await hasFiles(services, one, follower.lifetime)) return;
+    if (await hasFiles(services, name, follower.lifetime)) return;
+    if (await services.history.keepsAny(name, "quarantine", follower.lifetime)) return;
     await this.#delete(name, state, author);
   };
 
@@ -186,10 +187,10 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
 
   /** The bytes stay where they are. Withdrawals come first, so that no file is there without them. */
   async #copy(from: string, to: string, state: MirrorState, record: CollectionRecord, signal: AbortSignal) {
-    const { services, withdrawals } = this.#parts;
+    const { services, reopenings } = this.#parts;
     const { withdrawnPages, intake } = services;
     await applyContent(this.#parts, to, refOf(state), record, signal);
-    await withdrawals.forgetReopenings(to, signal);
+    await reopenings.clear(to, signal);
     for (const page of withdrawnPages.of(from)) await withdrawnPages.withdraw(to, page, page.author);
     for await (const page of filesOf(services, from, signal)) {
       for (const { hash } of page) {
@@ -201,10 +202,10 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
 
   /** Under another name, the mirror is deleted in the same write. */
   async #own(name: string, state: MirrorState, { as, custody, edits }: Omit<Inheritance, "version">, author: string) {
-    const { services, withdrawals, follower } = this.#parts;
+    const { services, reopenings, follower } = this.#parts;
     const rules = this.#rulesAsOwner(name, state, as);
     await this.#releaseQuarantine(name, as, author);
-    await withdrawals.forgetReopenings(name, follower.lifetime);
+    await reopenings.clear(name, follower.lifetime);
     const deletion = as === name ? [] : await this.#deletionOf(name, state, author);
     await services.mirrorStates.save(
       name,
@@ -286,21 +287,17 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
 
   /** The collection upkeep deletes the files, tags and description of a collection that is marked as deleted. */
   async #delete(name: string, state: MirrorState, author: string): Promise<void> {
-    const { services, records, withdrawals, follower } = this.#parts;
-    await deleteFiles(this.#parts, quarantineOf(name), follower.lifetime);
-    await withdrawals.forgetReopenings(name, follower.lifetime);
+    const { services, records, reopenings, follower } = this.#parts;
+    for await (const page of services.history.keptFiles(name, "quarantine", follower.lifetime)) {
+      for (const file of page) await services.history.discard(file, "quarantine");
+    }
+    await reopenings.clear(name, follower.lifetime);
     await services.mirrorStates.save(name, null, ...(await this.#deletionOf(name, state, author)));
     await records.remove(refOf(state));
   }
 
-  /** Rules cannot express withdrawn pages or the owner's deletion, so these count as closing the collection. */
   async #deletionOf(name: string, state: MirrorState, author: string) {
-    const { services, withdrawals, follower } = this.#parts;
-    const hidesMore = state.isDeleted === true || services.withdrawnPages.of(name).length > 0;
-    const rules = hidesMore ? CLOSED_RULES : rulesInForce(state, undefined);
-    const localRules = withdrawals.hasLocalPages(name) ? CLOSED_RULES : state.localRules;
-    const note = await prepareMirrorDeletion(services, name, { ...refOf(state), rules, localRules }, follower.lifetime);
-    return [note, editOf("collections", name, null, author)];
+    return [await lastRulesEdit(this.#parts.services.edits, name, state), editOf("collections", name, null, author)];
   }
 
   #adoptable(name: string): MirrorState {
@@ -335,11 +332,10 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
   /** Whoever had the owner's key may have withdrawn these files. The new owner decides about them. */
   async #releaseQuarantine(name: string, as: string, author: string): Promise<void> {
     const { services, follower } = this.#parts;
-    const quarantine = quarantineOf(name);
-    if (!(await hasFiles(services, quarantine, follower.lifetime))) return;
+    if (!(await services.history.keepsAny(name, "quarantine", follower.lifetime))) return;
     const target = await createWithdrawnCollection(this.#parts, as, author);
-    for await (const page of filesOf(services, quarantine, follower.lifetime)) {
-      for (const { hash } of page) await moveFile(this.#parts, hash, quarantine, target);
+    for await (const page of services.history.keptFiles(name, "quarantine", follower.lifetime)) {
+      for (const file of page) await services.history.bringBack(file, "quarantine", target);
     }
   }
 

@@ -4,6 +4,7 @@
  */
 
 import type { ArchiveServices } from "../../../archive/archive.ts";
+import { followDeletion } from "../../../archive/collections/last-mirror-rules.ts";
 import { isMirror, type MirrorState } from "../../../archive/collections/mirror-states.ts";
 import type { PendingConsent } from "../../../contract/mirror-status.ts";
 import type { ConsentKind, MirrorSetting } from "../../../contract/settings/mirrors.ts";
@@ -17,6 +18,7 @@ import { type ApplyParts, applyRecord, refOf, updateState, wantedTerms } from ".
 import { type Binding, bindingOf, follows } from "./binding.ts";
 import { type Backlogs, handoverConsent, pendingConsents } from "./consent.ts";
 import { MirrorError } from "./errors.ts";
+import { isDeletedByOwner } from "./mirror-condition.ts";
 import { type MirrorAction, type ObservedMirror, planMirror } from "./mirror-plan.ts";
 import { followNewOwner, hidesMore, type NewOwner, newOwnerOf, newOwnerRefOf } from "./new-owner.ts";
 import { hasFiles } from "./stored-files.ts";
@@ -209,25 +211,40 @@ export class MirrorKeeper {
     signal: AbortSignal,
     isReviewed = false,
   ) {
-    const { withdrawals } = this.#parts;
+    const { services, withdrawals, reopenings } = this.#parts;
     const isDeleted = stored.record.deleted === true;
     const known = this.#applied.get(name);
     const count = () => withdrawals.backlogs(name, isDeleted, signal);
     try {
+      if (known?.stored !== stored) await followDeletion(services, name, isDeletedByOwner(stored));
       const hasChanged = await applyRecord(this.#parts, name, stored, accepted, signal);
-      const isSame = known !== undefined && !hasChanged && isDeleted === (known.stored.record.deleted === true);
+      // Counting can add files that the holder has not seen.
+      if (isReviewed && accepted.has("opening")) await reopenings.accept(name, true, signal);
+      const isOutdated = isReviewed || hasChanged || reopenings.isOutdated(name);
+      const isSame = known !== undefined && !isOutdated && isDeleted === (known.stored.record.deleted === true);
       let backlogs = isSame ? known.backlogs : await count();
-      const reopens = accepted.has("opening") && backlogs.reopenings.files + backlogs.reopenings.pages > 0;
-      const mayDelete = accepted.has("deletions") && (isReviewed || !this.isUndoneDeletion(name, stored));
-      const deletes = mayDelete && backlogs.deletions.files > 0;
-      if (reopens) await withdrawals.reopen(name, signal);
-      if (deletes) await withdrawals.delete(name, isDeleted, isReviewed, signal);
-      if (reopens || deletes) backlogs = await count();
+      if (await this.#carryOut(name, stored, { accepted, isReviewed, backlogs }, signal)) backlogs = await count();
       await this.#note(name, stored, backlogs, signal);
     } catch (error) {
       this.#applied.delete(name);
       throw error;
     }
+  }
+
+  /** Reopens and deletes what the consents cover. @returns whether the backlogs may have changed */
+  async #carryOut(
+    name: string,
+    stored: StoredRecord,
+    { accepted, isReviewed, backlogs }: { accepted: ReadonlySet<ConsentKind>; isReviewed: boolean; backlogs: Backlogs },
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    const { files, pages, restrictedFiles } = backlogs.reopenings;
+    const reopens = accepted.has("opening") && files + pages > restrictedFiles;
+    const mayDelete = accepted.has("deletions") && (isReviewed || !this.isUndoneDeletion(name, stored));
+    const deletes = mayDelete && backlogs.deletions.files > 0;
+    if (reopens) await this.#parts.reopenings.accept(name, false, signal);
+    if (deletes) await this.#parts.withdrawals.delete(name, stored.record.deleted === true, isReviewed, signal);
+    return reopens || deletes;
   }
 
   /**

@@ -3,15 +3,15 @@
  * version, so that it never has neither. The shorter one then moves to the quarantine, like a withdrawn file.
  */
 import type { ArchiveServices } from "../../../archive/archive.ts";
-import { quarantineOf } from "../../../archive/collections/mirror-states.ts";
 import { latestVersions } from "../../../archive/withdrawals/replacements.ts";
 import type { CollectionRef } from "../../../protocol/collection-record.ts";
 import type { IndexFiles } from "../index-only/index-files.ts";
 import type { CollectionRecords, StoredRecord } from "../records/interfaces.ts";
-import { type FileParts, moveFile, WITHOUT_WAITING } from "./stored-files.ts";
+import { OWNERS_DECISION } from "./owner-withdrawals.ts";
+import { type FileParts, WITHOUT_WAITING } from "./stored-files.ts";
 
 interface Parts extends FileParts {
-  readonly services: FileParts["services"] & Pick<ArchiveServices, "holdings" | "mirrorStates">;
+  readonly services: Pick<ArchiveServices, "holdings" | "mirrorStates">;
   readonly records: Pick<CollectionRecords, "feed">;
   readonly indexFiles: Pick<IndexFiles, "withdraw">;
 }
@@ -47,18 +47,14 @@ export class ReplacedFiles {
     const awaited: string[] = [];
     for (const [file, longest] of latest) {
       signal.throwIfAborted();
-      const replacedBy = replacements.get(file);
-      if (services.mirrorStates.all.get(name)?.isIndexOnly) await indexFiles.withdraw(name, file, signal);
-      const absent = await withdraw(name, file, WITHOUT_WAITING, {
-        evenIfUnknown: true,
-        unlessHeld: true,
+      if (services.mirrorStates.all.get(name)?.isIndexOnly) await indexFiles.withdraw(name, file, "deleted", signal);
+      const withdrawn = await withdraw(name, file, WITHOUT_WAITING, {
+        ...OWNERS_DECISION,
         cause: "replaced",
-        by: "owner",
-        successor: replacedBy,
+        successor: replacements.get(file),
+        unlessHeld: !held.has(longest),
       });
-      if (absent !== undefined) continue;
-      if (held.has(longest)) await moveFile(this.#parts, file, name, quarantineOf(name), replacedBy);
-      else awaited.push(longest);
+      if (withdrawn === undefined) awaited.push(longest);
     }
     this.#awaited.set(stored, awaited);
     return awaited.length < latest.size;

@@ -1,8 +1,7 @@
-/** Lists and moves the files of local collections, for the withdrawals and the take-over of mirrors. */
+/** Lists the files of local collections, for the withdrawals and the take-over of mirrors. */
 import type { ArchiveServices, BlobInfo, WithdrawalService } from "../../../archive/archive.ts";
 
 export interface FileParts {
-  readonly services: Pick<ArchiveServices, "blobs" | "intake">;
   /** Withdraws for good, even a copy that was freed. */
   readonly withdraw: WithdrawalService["withdraw"];
 }
@@ -32,30 +31,4 @@ export async function hasFiles(
   signal: AbortSignal,
 ): Promise<boolean> {
   return ((await blobs.blobs(collection, { limit: 1, after: undefined }, signal))?.blobs.length ?? 0) > 0;
-}
-
-/** The bytes stay where they are. After an interruption both collections have the file. @throws {StorageError} */
-export async function moveFile(
-  { services, withdraw }: FileParts,
-  hash: string,
-  from: string,
-  to: string,
-  replacedBy?: string,
-): Promise<void> {
-  if (await services.intake.addStored({ hash, from, to }))
-    await withdraw(from, hash, WITHOUT_WAITING, {
-      cause: replacedBy ? "replaced" : "takedown",
-      by: "owner",
-      successor: replacedBy,
-    });
-}
-
-/** @throws {StorageError} */
-export async function deleteFiles(parts: FileParts, collection: string, signal: AbortSignal): Promise<void> {
-  for await (const page of filesOf(parts.services, collection, signal)) {
-    for (const { hash } of page) {
-      signal.throwIfAborted();
-      await parts.withdraw(collection, hash, WITHOUT_WAITING, { cause: "deleted" });
-    }
-  }
 }

@@ -5,18 +5,25 @@
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { hasPartedOwner, isMirror, type MirrorState } from "../../../archive/collections/mirror-states.ts";
 import type { NewEdit } from "../../../archive/edits/edits.ts";
-import { recordFreed } from "../../../archive/withdrawals/freed-copies.ts";
 import { CLOSED_RULES, rulesOf } from "../../../contract/collection-rules.ts";
 import type { CollectionRef } from "../../../protocol/collection-record.ts";
 import type { CollectionRecords } from "../records/interfaces.ts";
 import { freeName } from "./binding.ts";
 import { MirrorError } from "./errors.ts";
-import { type FileParts, filesOf, moveFile } from "./stored-files.ts";
+import { type FileParts, filesOf, WITHOUT_WAITING } from "./stored-files.ts";
 
 export interface TakeOverParts extends FileParts {
   readonly services: Pick<
     ArchiveServices,
-    "blobs" | "intake" | "edits" | "settings" | "mirrorStates" | "collectionList" | "withdrawnPages" | "tags"
+    | "blobs"
+    | "intake"
+    | "edits"
+    | "history"
+    | "settings"
+    | "mirrorStates"
+    | "collectionList"
+    | "withdrawnPages"
+    | "tags"
   >;
   readonly records: Pick<CollectionRecords, "signedFiles" | "withdrawnFiles" | "remove">;
 }
@@ -74,7 +81,7 @@ export async function changeOwner(
 
 /** Call it after the owner's withdrawals have been applied. It continues where it was interrupted. */
 export async function moveOwnFiles(parts: TakeOverParts, name: string, signal: AbortSignal): Promise<void> {
-  const { mirrorStates, edits, tags } = parts.services;
+  const { mirrorStates, history, intake, tags } = parts.services;
   const state = mirrorStates.all.get(name);
   if (!isMirror(state) || state.transition === undefined) return;
   let target: string | undefined;
@@ -82,9 +89,10 @@ export async function moveOwnFiles(parts: TakeOverParts, name: string, signal: A
     target ??= await createOwnCollection(parts, name, state);
     const ofFile = tags.of(name, { file });
     if (ofFile.length > 0) await tags.set(target, { file }, ofFile, "");
-    await moveFile(parts, file, name, target);
-    // It is not withdrawn, and may be copied if the owner gets it later.
-    await recordFreed(edits, { collection: name, hash: file });
+    if (!(await intake.addStored({ hash: file, from: name, to: target }))) continue;
+    await parts.withdraw(name, file, WITHOUT_WAITING, { cause: "moved" });
+    // It may be copied if the owner gets it later.
+    await history.readmit(name, [file]);
   }
 }
 

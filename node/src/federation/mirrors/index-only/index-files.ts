@@ -2,6 +2,7 @@
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { type IndexFileName, indexFileName, parseIndexFileName } from "../../../archive/captures/index-records.ts";
 import type { FinishedFile } from "../../../archive/ingest/ingest-service.ts";
+import type { FeedCause } from "../../../protocol/collection-feed.ts";
 import { type FileParts, filesOf, WITHOUT_WAITING } from "../follow/stored-files.ts";
 
 export interface IndexFilesParts extends FileParts {
@@ -51,11 +52,10 @@ export class IndexFiles {
   }
 
   /** Needs no consent, because no copy is lost. @throws {StorageError} */
-  async withdraw(name: string, original: string, signal: AbortSignal): Promise<void> {
+  async withdraw(name: string, original: string, cause: FeedCause, signal: AbortSignal): Promise<void> {
     const stored = await this.#load(name, signal);
     const file = stored.get(original);
-    if (file !== undefined)
-      await this.#parts.withdraw(name, file.hash, WITHOUT_WAITING, { cause: "deleted", by: "owner" });
+    if (file !== undefined) await this.#parts.withdraw(name, file.hash, WITHOUT_WAITING, { cause, by: "owner" });
     stored.delete(original);
   }
 

@@ -14,6 +14,7 @@ import { FILE_INDEX } from "../../../protocol/file-index.ts";
 import type { PeerCalls, PeerDirectory } from "../../peers/peer-calls.ts";
 import { missingReasonOf } from "../../sync/errors.ts";
 import type { MirrorFiles } from "../../sync/mirrors/mirror-source.ts";
+import type { ExposedFiles } from "../../sync/policies/exposed-files.ts";
 import type { FollowedMirror, FollowedMirrors } from "../follow/mirrors.ts";
 import type { CollectionLoop } from "../loop/collection-loop.ts";
 import type { CollectionRecords } from "../records/interfaces.ts";
@@ -26,6 +27,7 @@ export interface IndexRunParts {
   readonly followed: Pick<FollowedMirrors, "get" | "noteShortage">;
   readonly loop: CollectionLoop;
   readonly indexFiles: IndexFiles;
+  readonly exposed: ExposedFiles;
   readonly calls: Pick<PeerCalls, "json">;
   readonly directory: PeerDirectory;
   /** Folder for temporary files. The next start removes those that a crash leaves. */
@@ -109,16 +111,18 @@ export class IndexRun {
     this.#addDamaged();
     this.#addOutdated();
     const failed = new Set<string>();
+    let reason: MissingReason = "no-holder";
     for (const original of this.#wanted) {
       const mirror = this.#current;
       if (mirror === undefined || mirror.setting.suspend === true) return undefined;
       const sources = this.#sourcesOf(mirror).filter(({ nodeID }) => !failed.has(nodeID));
       if (sources.length === 0) return "holder-offline";
-      await this.#fetch(original, { owner: mirror.owner, sources, failed }, signal);
+      if (await this.#isExposed(original, signal)) reason = "access-wider";
+      else await this.#fetch(original, { owner: mirror.owner, sources, failed }, signal);
       await this.#list(signal);
     }
     if (this.#wanted.size === 0) return undefined;
-    return failed.size > 0 ? "holder-offline" : "no-holder";
+    return failed.size > 0 ? "holder-offline" : reason;
   }
 
   /** Brings the wanted files up to date with the record in force. */
@@ -211,11 +215,20 @@ export class IndexRun {
       if (file === "unusable") this.#unusable.add(key);
       if (typeof file !== "object") continue;
       using _turn = await loop.queue.turn(this.#name, signal);
-      if (this.#current === undefined) return;
+      if (!(await this.#mayStore(original, signal))) return;
       if (await this.#isAccepted(original, signal)) await indexFiles.store(this.#name, file, signal);
       this.#wanted.delete(original);
       return;
     }
+  }
+
+  /** Rules and withdrawals may have changed during the transfer. */
+  async #mayStore(hash: string, signal: AbortSignal): Promise<boolean> {
+    return !(await this.#isExposed(hash, signal)) && this.#current !== undefined;
+  }
+
+  async #isExposed(hash: string, signal: AbortSignal): Promise<boolean> {
+    return !this.#stored.has(hash) && (await this.#parts.exposed(this.#name, [hash], signal)).has(hash);
   }
 
   /** A withdrawal that the owner has ended still applies until the holder consents. */

@@ -4,11 +4,13 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import type { ArchiveServices } from "../../../archive/archive.ts";
+import type { Cause, FileState } from "../../../archive/history/file-state.ts";
 import { latestVersions } from "../../../archive/withdrawals/replacements.ts";
-import type { LeftToPeers } from "../../../archive/withdrawals/withheld.ts";
 import {
   type CollectionChange,
+  type FeedCause,
   type FeedEntry,
+  type FileWithdrawal,
   fileLists,
   isReversal,
   reversalOf,
@@ -17,10 +19,18 @@ import type { FeedState } from "../records/feed-state.ts";
 import { changeOfEdit, editOfChange, PUBLISHED_KINDS } from "./change-edits.ts";
 
 export interface TrackerParts {
-  readonly services: Pick<ArchiveServices, "edits" | "holdings" | "withdrawals">;
-  /** A copy that was freed is withdrawn only here. It stays a file of the collection. */
-  readonly leftToPeers: LeftToPeers;
+  readonly services: Pick<ArchiveServices, "edits" | "history" | "holdings" | "withdrawals">;
 }
+
+const FEED_CAUSES: Readonly<Record<Cause, FeedCause | undefined>> = {
+  freed: undefined,
+  replaced: undefined,
+  moved: "deleted",
+  trashed: "trashed",
+  deleted: "deleted",
+  quarantined: "takedown",
+  takedown: "takedown",
+};
 
 const HASH_BYTES = 32;
 /** The inventory omits damaged files, and a repair does not move them to its end. */
@@ -33,8 +43,6 @@ export class FeedTracker {
   readonly #published = new Map<string, CollectionChange>();
   readonly #changed = new Map<string, { readonly kind: string; readonly key: string }>();
   #cursor = { epoch: "", after: 0, startedMs: performance.now() };
-  readonly #freed = new Set<string>();
-  #withdrawnFiles = 0;
 
   constructor(parts: TrackerParts, collection: string, feed: FeedState) {
     this.#parts = parts;
@@ -55,8 +63,7 @@ export class FeedTracker {
   /** Edits come last, so that no file is published without a withdrawal that preceded it. */
   async *entries(feed: FeedState, signal: AbortSignal): AsyncGenerator<readonly FeedEntry[], void, void> {
     const { holdings } = this.#parts.services;
-    const last = await this.#revokedFreeings(signal);
-    let hasGone = last.length > 0;
+    let hasGone = false;
     if (performance.now() - this.#cursor.startedMs > RESCAN_MS) this.#restart(this.#cursor.epoch);
     for (;;) {
       const page = await holdings.inventory(this.#collection, this.#cursor.after, signal);
@@ -69,8 +76,8 @@ export class FeedTracker {
       hasGone ||= page.withdrawn.length > 0;
       if (page.more) yield entries;
       else {
-        const shorter = hasGone ? await this.#takenDownStarts(feed, signal) : [];
-        return yield [...last, ...entries, ...shorter, ...this.#editEntries()];
+        const shorter = hasGone ? await this.#withdrawnStarts(feed, signal) : [];
+        return yield [...entries, ...shorter, ...this.#editEntries()];
       }
     }
   }
@@ -80,55 +87,40 @@ export class FeedTracker {
   }
 
   async #fileEntries(feed: FeedState, held: readonly string[], gone: readonly string[]): Promise<FeedEntry[]> {
-    const freed = gone.length === 0 ? new Set<string>() : await this.#parts.leftToPeers(this.#collection, gone);
-    for (const file of freed) this.#freed.add(file);
-    // A withdrawn file counts as freed once an administrator has asked to get it back from the mirrors.
-    const present = [...held, ...freed];
-    const replaced =
-      gone.length === 0 ? undefined : await this.#parts.services.withdrawals.replacementsIn(this.#collection);
-    const removal = (file: string): CollectionChange | readonly [] => {
-      const by = replaced?.get(file);
-      if (by === undefined) return withdrawal(file, true);
-      return feed.replacements.get(file) === by ? [] : { type: "file-replacement", file, by };
-    };
+    const states = [...(await this.#parts.services.history.states(this.#collection, gone)).values()];
+    // A freed copy stays a file of the collection.
+    const present = [...held, ...states.flatMap(({ hash, isShown }) => (isShown ? hash : []))];
     return [
       ...fileLists(present.filter((file) => !feed.isListed(file))),
-      ...present.flatMap((file) => (feed.isGone(file) ? withdrawal(file, false) : [])),
-      ...gone.flatMap((file) => (freed.has(file) || feed.isWithdrawn(file) ? [] : removal(file))),
+      ...present
+        .filter((file) => feed.isGone(file))
+        .map((file) => ({ type: "file-withdrawal", file, withdrawn: false }) as const),
+      ...states.flatMap((state) => removalOf(feed, state.hash, state)),
     ];
   }
 
   /** Holders may still show a replaced file, so it is withdrawn together with any longer version. */
-  async #takenDownStarts(feed: FeedState, signal: AbortSignal): Promise<readonly FeedEntry[]> {
-    const { services, leftToPeers } = this.#parts;
-    const own = await services.withdrawals.replacementsIn(this.#collection);
+  async #withdrawnStarts(feed: FeedState, signal: AbortSignal): Promise<readonly FeedEntry[]> {
+    const { history, holdings, withdrawals } = this.#parts.services;
+    const own = await withdrawals.replacementsIn(this.#collection);
     // The journal of a collection that was rebuilt from its mirrors lacks earlier replacements.
-    const replacements = new Map([...feed.replacements, ...own]);
-    const longer = [...replacements.values()].filter((file) => !own.has(file));
-    if (longer.length === 0) return [];
-    const gone = [...(await services.holdings.withdrawnOf(this.#collection, longer, signal))];
-    const freed = await leftToPeers(this.#collection, gone);
-    const takenDown = new Set(gone.filter((file) => !freed.has(file)));
-    for (const file of takenDown) replacements.delete(file);
-    const starts = [...latestVersions(replacements, replacements.keys())].flatMap(([file, latest]) =>
-      takenDown.has(latest) && !feed.isWithdrawn(file) ? file : [],
+    const withdrawn = [...feed.everReplaced].filter(([file]) => feed.isGone(file));
+    const replacements = new Map([...withdrawn, ...own]);
+    const longer = await history.states(
+      this.#collection,
+      [...replacements.values()].filter((file) => !own.has(file)),
+      signal,
     );
-    const held = await services.holdings.heldOf(this.#collection, starts, signal);
-    return starts.flatMap((file) => (held.has(file) ? [] : withdrawal(file, true)));
-  }
-
-  /** Withdrawing a freed copy for good adds nothing to the inventory. */
-  async #revokedFreeings(signal: AbortSignal): Promise<readonly FeedEntry[]> {
-    const { services, leftToPeers } = this.#parts;
-    const { files } = services.withdrawals.countsIn(this.#collection);
-    const isUnchanged = files === this.#withdrawnFiles;
-    this.#withdrawnFiles = files;
-    if (isUnchanged || this.#freed.size === 0) return [];
-    const gone = [...(await services.holdings.withdrawnOf(this.#collection, [...this.#freed], signal))];
-    const freed = await leftToPeers(this.#collection, gone);
-    this.#freed.clear();
-    for (const file of freed) this.#freed.add(file);
-    return gone.flatMap((file) => (freed.has(file) ? [] : withdrawal(file, true)));
+    for (const { hash, hiddenBy } of longer.values()) if (hiddenBy !== undefined) replacements.delete(hash);
+    const starts = [...latestVersions(replacements, replacements.keys())].flatMap(([file, latest]) =>
+      withdrawalOf(feed, file, longer.get(latest)?.hiddenBy),
+    );
+    const held = await holdings.heldOf(
+      this.#collection,
+      starts.map(({ file }) => file),
+      signal,
+    );
+    return starts.filter(({ file }) => !held.has(file));
   }
 
   #editEntries(): readonly CollectionChange[] {
@@ -148,7 +140,18 @@ export class FeedTracker {
   }
 }
 
-const withdrawal = (file: string, withdrawn: boolean) => ({ type: "file-withdrawal", file, withdrawn }) as const;
+function removalOf(feed: FeedState, file: string, { withdrawal }: FileState): readonly CollectionChange[] {
+  const by = withdrawal?.successor;
+  if (by === undefined) return withdrawalOf(feed, file, withdrawal?.cause);
+  return feed.isWithdrawn(file) || feed.replacements.get(file) === by ? [] : [{ type: "file-replacement", file, by }];
+}
+
+/** A withdrawal is published again only when it becomes a takedown. */
+function withdrawalOf(feed: FeedState, file: string, ownCause: Cause | undefined): readonly FileWithdrawal[] {
+  const [cause, published] = [ownCause && FEED_CAUSES[ownCause], feed.causeOf(file)];
+  const isNew = cause !== published && (published === undefined || cause === "takedown");
+  return isNew ? [{ type: "file-withdrawal", file, withdrawn: true, cause }] : [];
+}
 
 function hashesIn(ids: Uint8Array): readonly string[] {
   const bytes = Buffer.from(ids.buffer, ids.byteOffset, ids.byteLength);

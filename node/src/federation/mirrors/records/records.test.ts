@@ -70,7 +70,7 @@ class Archive {
     const stubs = {
       holdings: { inventory },
       withdrawnPages: this.pages,
-      withdrawals: { countsIn: () => ({ files: 0 }) },
+      history: { states: async () => new Map() },
       collections: { totals: async () => new Map() },
     };
     const services = { edits, settings, collectionList, ...stubs } as unknown as ArchiveServices;
@@ -83,7 +83,6 @@ class Archive {
       store,
       keys,
       peers: { current, approvedIn: () => [], isTrusted: () => true, isBlocked: () => false, addressesOf: () => [] },
-      leftToPeers: async () => new Set(),
       report: () => {},
       confirmations: new Confirmations(edits, current),
     });

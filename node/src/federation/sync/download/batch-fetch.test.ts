@@ -18,7 +18,7 @@ async function taken(answer: Uint8Array) {
   const deps = {
     holdings: { heldOf: none, withdrawnOf: none },
     restorable: none,
-    exposed: none,
+    exposed: async () => new Map(),
     random: () => 0,
     received: () => {},
     stored: () => {},

@@ -31,6 +31,9 @@ export class MirrorSources implements Omit<MirrorSource, "onChange"> {
   readonly restrictionsOf = (collection: string): string | undefined =>
     this.#byName.get(collection)?.source.restrictionsOf?.(collection);
 
+  readonly noteChecked: NonNullable<MirrorSource["noteChecked"]> = (collection, ...result) =>
+    this.#byName.get(collection)?.source.noteChecked?.(collection, ...result);
+
   readonly noteShortage: NonNullable<MirrorSource["noteShortage"]> = (collection, shortage) =>
     this.#byName.get(collection)?.source.noteShortage?.(collection, shortage);
 

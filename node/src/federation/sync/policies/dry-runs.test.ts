@@ -7,7 +7,7 @@ import { DryRunFiles, DryRuns, type DryRunsParts } from "./dry-runs.ts";
 test("a peer without lists is not reported as having nothing to copy", async () => {
   let warnings = 0;
   const runs = new DryRuns({
-    exposed: async () => new Set(),
+    exposed: async () => new Map(),
     accessOf: () => "Public",
     maxBytes: 9,
     lists: { collections: async () => undefined },

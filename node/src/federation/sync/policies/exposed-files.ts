@@ -1,89 +1,112 @@
 /**
- * Determines which files a policy must not copy into a collection, because this archive restricts or withdrew them in
- * another one. A peer can list a file in a collection of any name, so files are recognised by their hash.
+ * Determines which files a collection must not copy without a person's decision: those that another one has taken down, or
+ * shows less of. A peer can list a file in a collection of any name, so files are recognised by their hash.
  */
-import type { HoldingQueries } from "../../../archive/archive.ts";
-import type { LocalCapture } from "../../../archive/catalog/calls.ts";
-import { excludedPrefixes } from "../../../archive/catalog/exclusion.ts";
-import type { CollectionList } from "../../../archive/collections/collection-list.ts";
-import type { HiddenCollections } from "../../../archive/collections/hidden-collections.ts";
-import { withoutQuarantine } from "../../../archive/collections/mirror-states.ts";
-import type { EditService } from "../../../archive/edits/edits.ts";
-import type { PageWithdrawalService } from "../../../archive/services/withdrawal-service.ts";
-import { rulesOfDeletedCopy } from "../../../archive/withdrawals/deleted-mirrors.ts";
-import { type LeftToPeers, withoutFreed } from "../../../archive/withdrawals/withheld.ts";
-import { areAsStrict, isRestricted } from "../../../contract/collection-rules.ts";
+import type { ArchiveServices } from "../../../archive/archive.ts";
+import { lastMirrorRules } from "../../../archive/collections/last-mirror-rules.ts";
+import { isMirror, rulesInForce } from "../../../archive/collections/mirror-states.ts";
+import type { KnownFile } from "../../../archive/history/file-history.ts";
+import { CLOSED_RULES, type CollectionRules } from "../../../contract/collection-rules.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
+import type { MirrorSource } from "../mirrors/mirror-source.ts";
+import { exposedBy, holdersPart, type Restrictions } from "./exposure.ts";
 
-/** Returns those of the hashes whose copy in the collection would show more than the archive shows now. */
+/** Returns those of the hashes that the collection would expose, each with a collection that restricts it. */
 export type ExposedFiles = (
   collection: string,
   hashes: readonly string[],
   signal: AbortSignal,
-) => Promise<ReadonlySet<string>>;
+) => Promise<ReadonlyMap<string, string>>;
 
-export interface ExposureSources {
-  readonly collectionList: Pick<CollectionList, "all" | "withTrashed" | "allAsWritten">;
-  readonly hiddenCollections: Pick<HiddenCollections, "formerlyRestricted">;
-  readonly edits: Pick<EditService, "get" | "presentId">;
-  readonly holdings: Pick<HoldingQueries, "filesOf" | "withdrawnAmong">;
-  readonly withdrawnPages: Pick<PageWithdrawalService, "restrictedOf">;
-}
+export type ExposureSources = Pick<
+  ArchiveServices,
+  "collectionList" | "hiddenCollections" | "edits" | "history" | "mirrorStates" | "settings" | "withdrawnPages"
+>;
 
-export function createExposedFiles(archive: ExposureSources, leftToPeers: LeftToPeers): ExposedFiles {
-  const { collectionList, hiddenCollections, edits, holdings, withdrawnPages } = archive;
-  const restrictedIn = async (
-    source: CollectionConfig,
-    name: string,
-    hashes: readonly string[],
-    signal: AbortSignal,
-  ) => {
-    if (source.name === name) return new Set<string>();
-    const target = collectionList.allAsWritten().find((one) => one.name === name);
-    if (target === undefined || showsMore(target, source)) return new Set(hashes);
-    return withdrawnPages.restrictedOf(source.name, hashes, signal);
-  };
-  const withoutDeletedCopies = async (found: readonly LocalCapture[], name: string, signal: AbortSignal) => {
-    const target = found.length === 0 ? undefined : collectionList.allAsWritten().find((one) => one.name === name);
-    if (target === undefined) return found;
-    const kept: LocalCapture[] = [];
-    for (const one of found) {
-      const former = { name: withoutQuarantine(one.collection), hash: one.hash };
-      const needed = await rulesOfDeletedCopy(edits, former, target, signal);
-      if (needed?.every((rules) => !showsMore(target, { name: former.name, ...rules })) !== true) kept.push(one);
-    }
-    return kept;
-  };
+/** @param checked - gets each result */
+export function createExposedFiles(archive: ExposureSources, checked?: MirrorSource["noteChecked"]): ExposedFiles {
   return async (name, hashes, signal) => {
-    const files = hashes.map((file) => ({ urlkey: "", file }));
-    const found = await withoutDeletedCopies(await holdings.withdrawnAmong(files, signal), name, signal);
-    const { withdrawn, freed } = await withoutFreed(found, leftToPeers);
-    // A freed file still belongs to its collection.
-    const own = Map.groupBy([...freed, ...(await holdings.filesOf(hashes, signal))], ({ collection }) => collection);
-    const restricted = new Set(hashes.filter((_hash, place) => withdrawn.has(place)));
-    const shown = new Set<string>();
-    // Only their last rules count, so that a policy can fill a collection that replaces one of them.
-    const undeclared = await hiddenCollections.formerlyRestricted();
-    for (const source of [...collectionList.withTrashed(), ...undeclared]) {
-      const held = own.get(source.name);
-      if (held === undefined) continue;
-      const hidden = await restrictedIn(source, name, hashesOf(held), signal);
-      const decided = held.filter(({ hash }) => hidden.has(hash) || !undeclared.includes(source));
-      for (const { hash } of decided) (hidden.has(hash) ? restricted : shown).add(hash);
+    const exposed = new Map<string, string>();
+    const shown: KnownFile[] = [];
+    for (const [source, files] of Map.groupBy(
+      await archive.history.everywhere(hashes, signal),
+      (one) => one.collection,
+    )) {
+      const hidden = await hiddenIn(archive, { source, name }, files, signal);
+      for (const hash of hidden) exposed.set(hash, source);
+      if (source === name || (await isInUse(archive, source)))
+        shown.push(...files.filter(({ hash, isShown }) => isShown && !hidden.has(hash)));
     }
-    return new Set([...restricted].filter((hash) => !shown.has(hash)));
+    // A copy adds nothing to what some collection shows already.
+    for (const { hash } of shown) exposed.delete(hash);
+    checked?.(name, hashes, exposed);
+    return exposed;
   };
 }
 
-function hashesOf(files: readonly { readonly hash: string }[]): readonly string[] {
-  return [...new Set(files.map(({ hash }) => hash))];
+/** The last rules of a deleted or undeclared collection can hold a file back, but they show nothing. */
+async function isInUse({ settings, edits }: ExposureSources, name: string): Promise<boolean> {
+  return settings.get("collections", name) !== undefined && (await lastMirrorRules(edits, name)) === undefined;
 }
 
-/** Whether the rules of `target` can show a reader a capture that those of `source` hide. */
-function showsMore(target: CollectionConfig, source: CollectionConfig): boolean {
-  // The roles of this archive grant nothing in a mirror, but they do in any other collection.
-  if (source.mirror !== undefined && target.mirror === undefined && isRestricted(source)) return true;
-  // Exclusions are compared by their keys, so that another spelling of an address counts as the same.
-  const byKeys = (one: CollectionConfig) => ({ ...one, exclude: one.exclude.flatMap(excludedPrefixes) });
-  return !areAsStrict(byKeys(target), byKeys(source));
+/** Those files of `source` of which the collection `name` would show more. */
+async function hiddenIn(
+  archive: ExposureSources,
+  { source, name }: { readonly source: string; readonly name: string },
+  files: readonly KnownFile[],
+  signal: AbortSignal,
+): Promise<ReadonlySet<string>> {
+  // An owner may end its own takedowns, but not those that this archive made before the collection became a mirror.
+  if (source === name)
+    return new Set(files.flatMap((one) => (one.mayCopyElsewhere || one.withdrawal?.by === "owner" ? [] : one.hash)));
+  const hashes = files.map(({ hash }) => hash);
+  const target = archive.collectionList.allAsWritten().find((one) => one.name === name);
+  const pages = target ? exposedBy(asTarget(archive, target), await asSource(archive, source, target)) : "rules";
+  if (pages === "rules") return new Set(hashes);
+  const hidden = new Set(await archive.withdrawnPages.mayHavePages(source, hashes, pages, signal));
+  for (const file of files) if (!file.mayCopyElsewhere) hidden.add(file.hash);
+  return hidden;
+}
+
+/** A collection that is closed for now will show its files later. */
+function asTarget(archive: ExposureSources, entry: CollectionConfig): Restrictions {
+  const state = archive.mirrorStates.all.get(entry.name);
+  const setting = archive.settings.get("mirrors", entry.name)?.value;
+  const rules = isMirror(state) ? rulesInForce(state, setting) : entry;
+  return { ...withoutRules(archive, entry.name), rules: [rules] };
+}
+
+async function asSource(archive: ExposureSources, name: string, { mirror }: CollectionConfig): Promise<Restrictions> {
+  const { edits, mirrorStates } = archive;
+  const [others, state] = [withoutRules(archive, name), mirrorStates.all.get(name)];
+  const last = state === undefined || isMirror(state) ? await lastMirrorRules(edits, name) : undefined;
+  if (last === undefined) return { ...others, rules: rulesOf(archive, name) };
+  const localRules = [(state ?? last).localRules ?? []].flat();
+  // A new mirror of the same collection gets the owner's present restrictions from its record.
+  if (mirror?.collection === last.collection && edits.presentId(mirror.owner) === edits.presentId(last.owner))
+    return holdersPart(others, localRules);
+  return { ...others, isMirror: true, rules: [last.rules, ...localRules] };
+}
+
+function withoutRules(
+  { mirrorStates, settings, withdrawnPages, edits }: ExposureSources,
+  name: string,
+): Omit<Restrictions, "rules"> {
+  const [state, pages] = [mirrorStates.all.get(name), withdrawnPages.of(name)];
+  if (!isMirror(state)) return { pages, isMirror: false };
+  const liftable = { owner: edits.presentId(state.owner), localRules: [state.localRules ?? []].flat() };
+  return { pages, isMirror: true, ...(settings.get("mirrors", name)?.value.consent?.opening === true && { liftable }) };
+}
+
+/** The present rules, or else the last ones. */
+function rulesOf(
+  { settings, collectionList, hiddenCollections }: ExposureSources,
+  name: string,
+): readonly CollectionRules[] {
+  const present = settings.get("collections", name)?.value;
+  if (present !== undefined) return [present];
+  const deleted = collectionList.isErased(name)
+    ? (collectionList.beforeErasure(name).entry ?? CLOSED_RULES)
+    : collectionList.trashed().find((one) => one.name === name)?.former;
+  return [deleted ?? [], hiddenCollections.lastRulesOf(name) ?? []].flat();
 }

@@ -217,6 +217,7 @@ export class Target implements ReportedTarget {
   async run(signal: AbortSignal): Promise<void> {
     await this.#files.begin({ maxBytes: this.maxBytes, onlySound: this.planned.policy.onlySound === true });
     this.#halted = undefined;
+    this.#recordVersion = undefined;
     while (!signal.aborted) {
       this.#woken = Promise.withResolvers();
       await this.#countDamage(signal);
@@ -268,6 +269,7 @@ export class Target implements ReportedTarget {
 
   /** Reconciles the collections without waiting for the next run. */
   compareNow(): void {
+    this.#recordVersion = undefined;
     this.compareSoon();
     this.#clock.runEarly();
     this.wake();
@@ -402,12 +404,12 @@ export class Target implements ReportedTarget {
     const version = mirror && this.#deps.mirrors.versionOf(collection);
     if (version === undefined || version === this.#recordVersion) return;
     const restrictions = this.#deps.mirrors.restrictionsOf?.(collection);
-    await this.#files.recheck("unsigned");
+    this.#recordVersion = version;
+    await this.#files.recheck("unsigned", "access-wider");
     // A source also leaves the files with hidden captures out of a selection.
     if (restrictions !== this.#restrictions) await this.#files.recheck("refused", "not-selected");
     this.#restrictions = restrictions;
     if (this.#hasEnded && mirror?.isOwner === true) this.#clock.runEarly();
-    this.#recordVersion = version;
   }
 
   async #countArrivals(signal: AbortSignal): Promise<void> {

@@ -1,0 +1,159 @@
+/**
+ * Files that leave one collection and arrive in another.
+ *
+ * @module-tag system
+ */
+import { afterAll, beforeAll, expect, test } from "vitest";
+import type { MirrorSetting } from "../../../node/src/contract/settings/mirrors.ts";
+import { nodeClient } from "../../testkit/clients/node-client.ts";
+import { type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+
+const cleanUp = new AsyncDisposableStack();
+let owner: MirrorArchive;
+let holder: MirrorArchive;
+const IN_ADVANCE = { consent: { opening: true } };
+
+beforeAll(async () => {
+  ({ owner, holder } = await MirrorArchive.startAll(cleanUp, "owner", "holder"));
+  for (const name of ["wrong", "right"]) await mirrored(name, IN_ADVANCE);
+  await mirrored("index", { ...IN_ADVANCE, indexOnly: true });
+  await owner.declare({ name: "dark", access: "Private", custodians: [holder.id] });
+  await holder.addMirror("dark", owner);
+});
+afterAll(() => cleanUp.disposeAsync());
+
+async function mirrored(name: string, more: Partial<MirrorSetting> = {}): Promise<void> {
+  await owner.place.ask("collection-save", { name, access: "Public" });
+  await holder.addMirror(name, owner, more);
+}
+
+async function copied(collection: string, name: string): Promise<SampleFile> {
+  const file = sampleFile({ name, pages: 1 });
+  await owner.upload(collection, file);
+  await holder.until(`the copy of ${name}`, () => holder.stores(file));
+  return file;
+}
+
+async function remove(collection: string, file: SampleFile, how: "trash" | "takedown"): Promise<void> {
+  await owner.api.withdraw(`${file.sha256}${how === "trash" ? "?trash=true" : ""}`, collection);
+  await owner.untilHolder(collection, holder, { state: "confirmed" });
+  await holder.untilShown(collection, file.urls[0], false);
+}
+
+async function expectCopied(collection: string, file: SampleFile): Promise<void> {
+  await owner.upload(collection, file);
+  await holder.untilShown(collection, file.urls[0]);
+}
+
+async function expectHeldBack(collection: string, file: SampleFile) {
+  await owner.upload(collection, file);
+  const change = await holder.untilPending(collection, { kind: "opening", files: 1, restrictedFiles: 1 });
+  expect(await holder.shows(collection, file.urls[0])).toBe(false);
+  return change;
+}
+
+async function expectConsentNeeded(collection: string, file: SampleFile): Promise<void> {
+  await holder.consent(collection, await expectHeldBack(collection, file));
+  await holder.untilShown(collection, file.urls[0]);
+}
+
+/** A reader without a token replays the page, and finds it in a joint search. */
+async function expectReadable(collection: string, { urls, word }: SampleFile): Promise<void> {
+  await using reader = nodeClient(holder.node.url, { ca: holder.node.caPem });
+  await holder.until("the replay", async () =>
+    (await reader.call(`/${collection}/2030id_/${urls[0]}`)).text.includes(word),
+  );
+  await holder.until("the hit", async () =>
+    (await reader.call(`/api/v1/search?q=${word}`)).text.includes(`"${urls[0]}"`),
+  );
+}
+
+test("a trashed file is copied into another mirror, and back", async () => {
+  const file = await copied("wrong", "minutes");
+  await remove("wrong", file, "trash");
+  await expectCopied("right", file);
+  await expectReadable("right", file);
+  expect(await holder.shows("wrong", file.urls[0])).toBe(false);
+  await holder.consent("wrong", await holder.untilPending("wrong", { kind: "deletions" }));
+  expect(await holder.stores(file)).toBe(true);
+  await remove("right", file, "trash");
+  await expectCopied("wrong", file);
+});
+
+test("a takedown of a file in the trash reaches the holder, whose question survives a restart", async () => {
+  const file = await copied("wrong", "libel");
+  await remove("wrong", file, "trash");
+  await remove("wrong", file, "takedown");
+  const change = await expectHeldBack("right", file);
+  expect(change).toMatchObject({ examples: [`${file.word}.warc.gz (wrong)`] });
+  await holder.restart();
+  await holder.consent("right", change);
+  await expectReadable("right", file);
+});
+
+test("a private file is not published by a move, a withdrawal that ends, or a restriction that is lifted", async () => {
+  const file = await copied("dark", "diary");
+  await remove("dark", file, "trash");
+  await expectHeldBack("right", file);
+  await remove("right", file, "trash");
+  await expectConsentNeeded("right", file);
+  await owner.declare({ name: "decoy", access: "Private", custodians: [holder.id] });
+  await holder.addMirror("decoy", owner, IN_ADVANCE);
+  await expectHeldBack("decoy", await copied("dark", "letters"));
+});
+
+test("only the files with a withdrawn page wait, and only while it is withdrawn", async () => {
+  const [hidden, other] = [await copied("wrong", "address"), await copied("wrong", "agenda")];
+  const page = { collection: "wrong", address: hidden.urls[0] ?? "", reason: "asked", tellReaders: true };
+  const { id } = await owner.place.ask("withdraw-page", page);
+  for (const file of [hidden, other]) await remove("wrong", file, "trash");
+  await expectCopied("right", other);
+  await expectHeldBack("right", hidden);
+  await owner.place.ask("withdrawn-page-restore", { collection: "wrong", id });
+  await holder.untilShown("right", hidden.urls[0]);
+});
+
+test("an index-only mirror follows the same rules, and replays a moved file from its owner", async () => {
+  const [open, secret] = [await copied("wrong", "poster"), await copied("dark", "salary")];
+  await remove("wrong", open, "trash");
+  await expectCopied("index", open);
+  await expectReadable("index", open);
+  await expectConsentNeeded("index", secret);
+  await expectReadable("index", secret);
+  await remove("index", open, "trash");
+  await expectCopied("right", open);
+});
+
+test("a collection that its owner has deleted counts with its last rules", async () => {
+  await mirrored("draft");
+  const [first, second] = [await copied("draft", "first"), await copied("draft", "second")];
+  await owner.place.ask("collection-remove", { name: "draft" });
+  await holder.untilMirror("draft", { state: "Closed" });
+  await expectCopied("right", first);
+  await holder.place.ask("mirror-remove", { name: "draft", files: "delete" });
+  await holder.until("the erasure", async () => !(await holder.stores(second)));
+  await expectCopied("right", second);
+});
+
+test.each([
+  ["Public", expectCopied],
+  ["Private", expectConsentNeeded],
+] as const)("a %s collection that the holder has deleted counts with its last rules", async (access, expectation) => {
+  const name = access.toLowerCase();
+  const file = sampleFile({ name, pages: 1 });
+  await holder.place.ask("collection-save", { name, access });
+  await holder.upload(name, file);
+  await holder.place.ask("collection-remove", { name });
+  await holder.until("the erasure", async () => !(await holder.stores(file)));
+  await expectation("right", file);
+});
+
+test("a policy copies a file that is in the trash of another collection", async () => {
+  const file = sampleFile({ name: "leaflet", pages: 1 });
+  await holder.upload("default", file);
+  await holder.api.withdraw(`${file.sha256}?trash=true`, "default");
+  for (const archive of [owner, holder]) await archive.declare({ name: "copies" });
+  await holder.place.ask("policy-add", { name: "copies", include: ["copies"], intervalSeconds: 1 });
+  await expectCopied("copies", file);
+});
