@@ -79,7 +79,6 @@ export function createPublishing(parts: PublishingParts) {
     canEnforce,
     isTrusted,
     calls: new RecordCalls(peers.links, store),
-    withdraw: sync.keeping.withdraw,
     ownIds,
     nameOf: peers.names.of,
     connected: () =>

@@ -126,6 +126,8 @@ test("a consent in advance does not erase a collection whose undone deletion is 
   const recover = async () => {
     await owner.until("the erasure", async () => !(await owner.stores(first)));
     await owner.until("the recovery", () => owner.place.ask("collection-recover", { name: "news" }));
+    // After the rollback, it comes back private.
+    await owner.place.ask("collection-save", { name: "news", access: "Public" });
     for (const archive of [owner, holder]) await archive.untilShown("news", first.urls[0]);
   };
   await owner.place.ask("collection-remove", { name: "news" });

@@ -243,6 +243,11 @@ const WITH_KEY = `w.sequence IN (SELECT withdrawal FROM withdrawn_captures WHERE
 const IN_RANGE = `c.name = :collection AND w.sequence IN (SELECT withdrawal FROM withdrawn_captures
   WHERE urlkey >= :keyFrom AND urlkey < :keyTo AND timestamp BETWEEN :timeFrom + 0 AND :timeTo + 0) LIMIT 1`;
 
+/** A rebuilt or restored catalog has the withdrawal of a file, but not its captures. A successor has those of a replaced one. */
+const NEVER_INDEXED = `c.name = :collection AND w.blob = 0 AND NOT EXISTS (SELECT 1 FROM withdrawn other INDEXED BY withdrawn_by_hash
+    WHERE other.hash = w.hash AND other.collection = w.collection AND other.blob > 0)
+  AND w.hash NOT IN (SELECT hash FROM former_files WHERE collection = :collection AND successor IS NOT NULL) LIMIT 1`;
+
 function among(database: DatabaseSync, which: keyof typeof AMONG): CatalogReads["heldOf"] {
   return ({ collection, hashes }) =>
     prepared(database, AMONG[which])
@@ -286,7 +291,8 @@ function withdrawals(database: DatabaseSync): Pick<
     heldAmong: localCaptures(database, HELD_CAPTURES),
     keyWithdrawnAt: ({ collections, urlkey }) =>
       found(WITH_KEY, { collections: JSON.stringify(collections), urlkey })[0]?.withdrawnAt,
-    hadCapture: (range) => found(IN_RANGE, range).length > 0,
+    hadCapture: (range) =>
+      found(IN_RANGE, range).length > 0 || found(NEVER_INDEXED, { collection: range.collection }).length > 0,
     lastWithdrawn: (collection) => prepared(database, LAST_WITHDRAWN).all({ collection }).map(toWithdrawn)[0],
     wasWithdrawn: (hash) => found("w.hash = :hash LIMIT 1", { hash }).length > 0,
     withdrawnAfter: ({ sequence, limit }) =>

@@ -191,6 +191,15 @@ export class CollectionList {
     ...this.trashed().map(({ former }) => this.overrides.withPlacement(former)),
   ];
 
+  /** The same with the erased collections whose last settings are known, because mirrors can give them back. */
+  readonly asIfRecovered = (): readonly CollectionConfig[] => [
+    ...this.asIfRestored(),
+    ...this.deleted().flatMap((name) => {
+      const { entry } = this.beforeErasure(name);
+      return entry === undefined ? [] : { ...entry, name };
+    }),
+  ];
+
   /** Removes a collection of users from the list, and keeps all that it has. @throws {StorageError} */
   async moveToTrash(collection: CollectionConfig, author: string): Promise<void> {
     const trashed = { deletedAt: wholeSeconds(new Date()), stored: storedRules(this.asWritten(collection)) };
@@ -242,6 +251,15 @@ export class CollectionList {
   beforeErasure(name: string): { readonly entry: ReturnType<typeof fromStoredRules>; readonly isFeatured: boolean } {
     const { stored, isFeatured } = membersOf(membersOf(this.#stored.get(name)?.value)["erased"]);
     return { entry: fromStoredRules(stored), isFeatured: isFeatured === true };
+  }
+
+  /** Adds restrictions to `beforeErasure`. The time of the erasure stays. Hold `erasing`. @throws {StorageError} */
+  async restrictErased(name: string, required: CollectionRules & Custody): Promise<void> {
+    const [edit, { entry }] = [this.#stored.get(name), this.beforeErasure(name)];
+    const stricter = entry === undefined ? required : tightened(entry, required, this.#edits.presentId);
+    if (edit === undefined || stricter === undefined) return;
+    const erased = { ...membersOf(membersOf(edit.value)["erased"]), stored: storedRules(stricter) };
+    await this.#edits.write({ ...edit, value: { ...DELETED_COLLECTION, erased } });
   }
 
   /** Since when an erased collection has been out of the list, also in the trash. RFC 3339. */

@@ -1,5 +1,5 @@
 /**
- * Finds what was withdrawn from the archive's other collections while one was in the trash or erased, so that nobody could
+ * Finds what was taken down in the archive's other collections while one was in the trash or erased, so that nobody could
  * withdraw it there too. Mirrors do not count: their owners do not decide about other collections.
  */
 
@@ -8,9 +8,11 @@ import type { CaptureIndex } from "../catalog/capture-index.ts";
 import type { CaptureReader } from "../catalog/stored-capture.ts";
 import type { CollectionList } from "../collections/collection-list.ts";
 import type { EditService } from "../edits/edits.ts";
+import type { FileHistory } from "../history/file-history.ts";
+import { type Decision, type Growth, historyOf, mergeHistory, subjectKey } from "../history/merge.ts";
+import { outcomesOf } from "../history/merge-outcome.ts";
 import type { IngestService } from "../ingest/ingest-service.ts";
 import type { BeginsWith } from "../withdrawals/file-prefixes.ts";
-import { isFreed } from "../withdrawals/freed-copies.ts";
 import { hiddenCaptures } from "../withdrawals/hidden-captures.ts";
 import { showsAny } from "../withdrawals/hidden-preview.ts";
 import { knownVersions } from "../withdrawals/known-versions.ts";
@@ -21,8 +23,9 @@ export interface MissedParts {
   readonly index: Pick<CaptureIndex, "read"> & CaptureReader;
   readonly ingest: Pick<IngestService, "withdrawnFiles">;
   readonly edits: Pick<EditService, "get" | "list" | "write">;
+  readonly history: Pick<FileHistory, "state" | "everywhere">;
   readonly beginsWith: BeginsWith;
-  readonly collectionList: Pick<CollectionList, "withTrashed">;
+  readonly collectionList: Pick<CollectionList, "asIfRecovered">;
   readonly withdrawnPages: Pick<WithdrawnPages, "of" | "hiddenIn">;
 }
 
@@ -30,10 +33,12 @@ export interface DeletedCollection {
   readonly name: string;
   /** RFC 3339. */
   readonly deletedAt: string;
+  /** The archive knows some of its files only from a record, and so neither their pages nor when they went. */
+  readonly isRebuilt?: boolean;
 }
 
 const othersThan = ({ collectionList }: MissedParts, { name }: DeletedCollection): readonly string[] =>
-  collectionList.withTrashed().flatMap((one) => (one.mirror === undefined && one.name !== name ? one.name : []));
+  collectionList.asIfRecovered().flatMap((one) => (one.mirror === undefined && one.name !== name ? one.name : []));
 
 const isMissed = (withdrawnAt: string, { deletedAt }: DeletedCollection): boolean =>
   Date.parse(withdrawnAt) >= Date.parse(deletedAt);
@@ -62,7 +67,7 @@ export async function* missedPages(
       continue;
     const before = [withdrawnPages.hiddenIn(collection) ?? []].flat();
     const ranges = hiddenCaptures(page);
-    const had = await hadPage(index, collection, page, signal);
+    const had = deleted.isRebuilt === true || (await hadPage(index, collection, page, signal));
     if (had || (await showsAny(index, { collection, ranges, before }, signal))) yield page;
   }
 }
@@ -74,30 +79,41 @@ export async function missedFiles<F extends { readonly hash: string }>(
   files: readonly F[],
   signal: AbortSignal,
 ): Promise<readonly F[]> {
-  const { index, edits, ingest } = parts;
-  const others = new Set(othersThan(parts, deleted));
-  const shorterThan = shorterVersionsIn(await knownVersions(parts, deleted.name));
-  const contentsOf = ({ hash }: F): readonly string[] => [hash, ...shorterThan(hash)];
-  const asked = files.flatMap(contentsOf).map((file) => ({ urlkey: "", file }));
-  const missed = new Set<string>();
-  for (const { collection, hash } of await index.read("withdrawnAmong", asked, signal)) {
-    if (!others.has(collection)) continue;
-    // A replacement is no takedown, unless the longer file was taken down.
-    const replacements = await ingest.withdrawnFiles.replacementsIn(collection);
-    const file = { collection, hash: latestVersions(replacements, [hash]).get(hash) ?? hash };
-    const withdrawn = await index.read("withdrawn", file, signal);
-    if (withdrawn === undefined || !isMissed(withdrawn.withdrawnAt, deleted)) continue;
-    if ((await isFreed(edits, file)) !== true) missed.add(hash);
+  const collection = deleted.name;
+  const shorterThan = shorterVersionsIn(await knownVersions(parts, collection));
+  const takedowns = await missedTakedowns(
+    parts,
+    deleted,
+    files.flatMap(({ hash }) => [hash, ...shorterThan(hash)]),
+    signal,
+  );
+  const growths: Growth[] = [];
+  for (const { hash: longer } of files) {
+    for (const hash of shorterThan(longer).filter((one) => takedowns.has(one)))
+      if ((await parts.beginsWith(longer, hash)) !== false) growths.push({ collection, hash, longer });
   }
-  const found: F[] = [];
-  for (const file of files) {
-    const starts = contentsOf(file).filter((hash) => missed.has(hash));
-    if (await mayBeginWithAny(parts, file.hash, starts)) found.push(file);
-  }
-  return found;
+  const returning = files.map(({ hash }) => ({ type: "readmitted", collection, hash, at: deleted.deletedAt }) as const);
+  const outcomes = outcomesOf(mergeHistory(historyOf(returning, growths), historyOf(takedowns.values())));
+  return files.filter(({ hash }) => outcomes.has(subjectKey({ collection, hash })));
 }
 
-async function mayBeginWithAny({ beginsWith }: MissedParts, hash: string, starts: readonly string[]): Promise<boolean> {
-  for (const start of starts) if (start === hash || (await beginsWith(hash, start)) !== false) return true;
-  return false;
+/** By hash, as if they had been made in the deleted collection. Other causes concern only their own collection. */
+async function missedTakedowns(
+  parts: MissedParts,
+  deleted: DeletedCollection,
+  hashes: readonly string[],
+  signal: AbortSignal,
+): Promise<ReadonlyMap<string, Decision>> {
+  const { history, ingest } = parts;
+  const others = new Set(othersThan(parts, deleted));
+  const takedowns = new Map<string, Decision>();
+  for (const { collection, hash, mayCopyElsewhere } of await history.everywhere(hashes, signal)) {
+    if (mayCopyElsewhere || !others.has(collection)) continue;
+    // A replaced file went when its latest version was taken down.
+    const latest = latestVersions(await ingest.withdrawnFiles.replacementsIn(collection), [hash]).get(hash) ?? hash;
+    const { withdrawal } = await history.state({ collection, hash: latest }, signal);
+    if (withdrawal && (isMissed(withdrawal.at, deleted) || (withdrawal.isDateUnknown && deleted.isRebuilt)))
+      takedowns.set(hash, { ...withdrawal, collection: deleted.name, hash });
+  }
+  return takedowns;
 }

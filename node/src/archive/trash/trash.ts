@@ -39,7 +39,7 @@ interface Restoring {
 }
 
 const PAGE = 1_000;
-const IN_DOUBT = { cause: "quarantined", keepIn: "trash" } as const;
+const IN_DOUBT = { cause: "quarantined", keepIn: "trash", evenIfUnknown: true } as const;
 const MISSED = "withdrawn from another collection while this one was deleted";
 
 /** In epoch milliseconds. `NaN`, which is never reached, if it is unreviewed or its time cannot be read. */

@@ -318,7 +318,7 @@ function recoverableText(found: readonly Recoverable[]): string {
   const rows = found.flatMap(({ collection, isDeleted, holders, files }) => {
     const names = holders.map(({ name }) => name).join(", ") || "none responds";
     const deleted = isDeleted ? [{ hash: "the whole collection", filename: "-", withdrawnAt: "-" }] : files;
-    return deleted.map((one) => ({ ...one, collection, names }));
+    return deleted.map((one) => ({ withdrawnAt: "unknown", ...one, collection, names }));
   });
   if (rows.length === 0) return "nothing was deleted that a mirror may keep";
   return tableOf(rows, {

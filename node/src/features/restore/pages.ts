@@ -71,7 +71,7 @@ function deletedSection(found: Recoverable, formToken: string, language: Languag
     html`<form method="post" action="${RECOVER_PATH}">${formTokenField(formToken)}<input type="hidden" name="name" value="${collection}">${button}</form>`;
   const rows = files.map(({ hash, filename = hash, withdrawnAt }) => {
     const button = html`<button class="minor" name="file" value="${hash}" aria-label="${t.recoverFile}: ${filename}">${t.recoverFile}</button>`;
-    return html`<tr><th scope="row">${urlText(filename)}<br><span class="facts">${withdrawnAt && date(withdrawnAt)}</span></th><td>${button}</td></tr>`;
+    return html`<tr><th scope="row">${urlText(filename)}<br><span class="facts">${withdrawnAt ? date(withdrawnAt) : t.unknownDate}</span></th><td>${button}</td></tr>`;
   });
   const names = holders.map(({ name, files: count }) => (isDeleted ? t.holder(name, count) : name));
   return html`<section><h3>${isDeleted ? t.collection(collection) : t.files(collection)}</h3>

@@ -42,6 +42,7 @@ export const de: typeof en = {
     noHolder: "Zurzeit antwortet kein Spiegel.",
     hint: "Sie kommt mit ihren letzten Regeln zurück. Zuvor zurückgezogene Dateien und Seiten bleiben zurückgezogen. Jeder Spiegel öffnet wieder, sobald sein Archiv zustimmt.",
     recover: "Sammlung zurückholen",
+    unknownDate: "Datum unbekannt",
     recoverFile: "Zurückholen",
     columns: ["Datei und Tag der Rücknahme", "Aktion"],
   },

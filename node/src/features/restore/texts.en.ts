@@ -37,6 +37,7 @@ export const en = {
     noHolder: "No holder responds at the moment.",
     hint: "It comes back with its last rules. Files and pages that were withdrawn before stay withdrawn. Each mirror opens again when its holder agrees.",
     recover: "Recover collection",
+    unknownDate: "Date unknown",
     recoverFile: "Recover",
     columns: ["File and day of withdrawal", "Action"],
   },

@@ -73,7 +73,7 @@ export const WITHDRAWAL_REQUEST_OPERATIONS = {
       const { request, state } = requestFor(needs.withdrawalRequests.received, input);
       if (state !== "received" || input.decision !== "accept") return { canUndo: false };
       const all: Previewed[] = [];
-      for (const name of await collectionsReached(request, needs.collectionList.asIfRestored(), needs, signal)) {
+      for (const name of await collectionsReached(request, needs.collectionList.asIfRecovered(), needs, signal)) {
         const effects =
           request.file === undefined
             ? await pageEffects(needs, name, pageOf(request), signal)

@@ -75,7 +75,7 @@ export function addCopies(node: WithPeers) {
     identity,
     peers,
     logger,
-    collections: services.collectionList.asIfRestored,
+    collections: services.collectionList.asIfRecovered,
     directory: gossip.currentDirectory,
     withdraw: copies.withdraw,
   });

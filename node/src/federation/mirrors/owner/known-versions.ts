@@ -20,8 +20,10 @@ export const restoredEdit = (collection: string, version: number): NewEdit =>
   edit(`${collection}/${RESTORED}`, version);
 
 /** For a record from a backup or a holder. This archive cannot know what it decided afterwards. */
-export const unconfirmedEdit = (record: CollectionRecord): NewEdit =>
-  edit(`${record.collection}/${UNCONFIRMED}`, historyUpTo(record));
+export function unconfirmedEdit(record: CollectionRecord, furtherBlocks = 0): NewEdit {
+  const { version, blocks } = historyUpTo(record);
+  return edit(`${record.collection}/${UNCONFIRMED}`, { version, blocks: blocks + furtherBlocks });
+}
 
 export async function unconfirmedPart(
   edits: Pick<EditService, "get">,

@@ -2,9 +2,9 @@
  * Makes a record that a mirror has returned the state of this archive's collection. The version of a record is a time,
  * so what users have changed here since then stays. Restrictions of both sides apply. Applying it twice is harmless.
  */
-import type { ArchiveServices, WithdrawalService } from "../../../archive/archive.ts";
+import type { ArchiveServices } from "../../../archive/archive.ts";
 import { DESCRIPTION } from "../../../archive/collections/collection-list.ts";
-import type { Edit } from "../../../archive/edits/edits.ts";
+import type { Edit, NewEdit } from "../../../archive/edits/edits.ts";
 import { editOf } from "../../../archive/settings/user-entries.ts";
 import { noteVersions } from "../../../archive/withdrawals/known-versions.ts";
 import { WITHDRAWN_PAGE } from "../../../archive/withdrawals/withdrawn-pages.ts";
@@ -20,7 +20,7 @@ import { narrowerCustody } from "../../../contract/custody.ts";
 import type { PresentId } from "../../../contract/present-id.ts";
 import { COLLECTIONS, type CollectionConfig } from "../../../contract/settings/collections.ts";
 import { siteEntryKey } from "../../../contract/settings/sites.ts";
-import { wholeSeconds } from "../../../contract/whole-seconds.ts";
+import { causeOf } from "../../../protocol/collection-feed.ts";
 import {
   type CollectionRecord,
   ownerCustody,
@@ -31,17 +31,21 @@ import { WITHOUT_WAITING } from "../follow/stored-files.ts";
 import { createWithdrawnCollection, type WithdrawnParts } from "../follow/withdrawn-collection.ts";
 import { editOfChange } from "../owner/change-edits.ts";
 import type { FeedState } from "../records/feed-state.ts";
+import { fileChanges, mergedFiles } from "./feed-files.ts";
+import { mergePages } from "./record-history.ts";
 
 export interface ApplyParts extends WithdrawnParts {
   readonly services: Pick<
     ArchiveServices,
-    "edits" | "settings" | "collectionList" | "blobs" | "intake" | "withdrawals"
+    "edits" | "settings" | "collectionList" | "history" | "intake" | "withdrawals"
   >;
-  readonly withdraw: WithdrawalService["withdraw"];
   readonly current: PresentId;
 }
 
 const PAGE = 500;
+
+/** The key may be stolen, so this is no decision of the staff, which would erase the file in other histories. */
+export const FROM_RECORD = { by: "owner", isDateUnknown: true, evenIfUnknown: true } as const;
 
 /** @param stored - the entry that users have here, if any */
 function restoredEntry(
@@ -90,49 +94,67 @@ export async function applyContent(
   const { isFeatured = collectionList.beforeErasure(collection).isFeatured } = collectionList.descriptionOf(collection);
   const value = { ...recordDescription(record), ...(isFeatured && { isFeatured }) };
   const description = { kind: DESCRIPTION, key: collection, value, collection, author: "" };
-  const returned = feed.changes().flatMap((change) => {
-    const edit = editOfChange(collection, change);
-    if (edit === undefined) return [];
-    const isStored = edits.cached(edit.kind).get(edit.key) !== undefined;
-    // A withdrawal that is stored here keeps its reason, and is never undone.
-    return (isStored ? edit.kind === WITHDRAWN_PAGE : edit.value === null) ? [] : edit;
-  });
-  for (let at = 0; at < returned.length; at += PAGE) {
-    await edits.writeReturned(returned.slice(at, at + PAGE).map((edit) => ({ ...edit, editedAt })));
-  }
+  const tags = feed.changes().flatMap((change) => ("tags" in change && editOfChange(collection, change)) || []);
+  const changed = tags.filter(({ kind, key, value }) => value !== null || edits.cached(kind).get(key) !== undefined);
   await noteVersions(edits, collection, feed.everReplaced);
-  await withdrawFiles(parts, collection, feed, signal);
+  await applyWithdrawals(parts, collection, feed, editedAt, signal);
   const notes = recordSiteNotes(record, collection).map((note) =>
     editOf("sites", siteEntryKey(collection, note.host), note, ""),
   );
-  await edits.writeReturned([description, ...notes].map((edit) => ({ ...edit, editedAt })));
+  await writeReturned(parts, [...changed, description, ...notes], editedAt);
 }
 
-/** The record may be signed with a stolen key, so files that are still here are moved instead of deleted, and the trash is kept. */
-async function withdrawFiles(
+async function writeReturned({ services }: ApplyParts, returned: readonly NewEdit[], editedAt: string): Promise<void> {
+  for (let at = 0; at < returned.length; at += PAGE)
+    await services.edits.writeReturned(returned.slice(at, at + PAGE).map((edit) => ({ ...edit, editedAt })));
+}
+
+/** Only hides. The record may be signed with a stolen key, so files that are still here are moved, and the trash is kept. */
+export async function applyWithdrawals(
   parts: ApplyParts,
   collection: string,
   feed: FeedState,
+  editedAt: string,
   signal: AbortSignal,
 ): Promise<void> {
-  const { blobs, intake, withdrawals } = parts.services;
-  const files = feed.changes().flatMap((one) => (one.type === "file-withdrawal" && one.withdrawn ? one.file : []));
-  // A version that the record still lists was added on purpose.
-  const versions = (await withdrawals.heldVersions(collection, files)).filter((hash) => !feed.isCurrent(hash));
-  let keptIn: string | undefined;
-  for (const hash of new Set([...versions, ...files])) {
+  const { services } = parts;
+  await writeReturned(parts, newPages(parts, collection, feed), editedAt);
+  const { withdrawn } = await mergedFiles(services, collection, await withVersions(parts, collection, feed), signal);
+  let movedTo: string | undefined;
+  for (const { hash, cause, isHeld } of withdrawn) {
     signal.throwIfAborted();
-    const isHeld = (await blobs.blob(collection, hash, signal)) !== undefined;
     if (isHeld) {
-      keptIn ??= await createWithdrawnCollection(parts, collection, "");
-      await intake.addStored({ hash, from: collection, to: keptIn });
+      movedTo ??= await createWithdrawnCollection(parts, collection, "");
+      await services.intake.addStored({ hash, from: collection, to: movedTo });
     }
-    const trashedAt = isHeld ? undefined : wholeSeconds(new Date());
-    await parts.withdraw(collection, hash, WITHOUT_WAITING, {
-      evenIfUnknown: true,
-      cause: "takedown",
-      isDateUnknown: true,
-      keepIn: trashedAt ? "trash" : undefined,
-    });
+    const keepIn = isHeld ? undefined : "trash";
+    await services.withdrawals.withdraw(collection, hash, WITHOUT_WAITING, { ...FROM_RECORD, cause, keepIn });
   }
+}
+
+function newPages({ services }: ApplyParts, collection: string, feed: FeedState): readonly NewEdit[] {
+  const theirs = feed
+    .changes()
+    .flatMap((one) => (one.type === "page-withdrawal" && one.withdrawn && editOfChange(collection, one)) || []);
+  const keys = theirs.map(({ key }) => key);
+  const ours = keys.filter((key) => services.edits.cached(WITHDRAWN_PAGE).get(key) !== undefined);
+  const added = mergePages(collection, ours, keys);
+  return theirs.filter(({ key }) => added.has(key));
+}
+
+/** The feed's withdrawals, and the same for their versions here. One that the feed still lists was added on purpose. */
+async function withVersions({ services }: ApplyParts, collection: string, feed: FeedState) {
+  let changes = fileChanges(feed, true);
+  for (const [cause, same] of Map.groupBy(changes, causeOf)) {
+    const versions = await services.withdrawals.heldVersions(
+      collection,
+      same.map(({ file }) => file),
+    );
+    const unlisted = versions.filter((file) => !feed.isCurrent(file));
+    changes = [
+      ...unlisted.map((file) => ({ type: "file-withdrawal", file, withdrawn: true, cause }) as const),
+      ...changes,
+    ];
+  }
+  return changes;
 }

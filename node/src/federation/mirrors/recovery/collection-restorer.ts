@@ -14,6 +14,7 @@ import {
   type CollectionRecord,
   isDeletion,
   knownHolders,
+  ownerCustody,
   recordRules,
   type SignedCollectionRecord,
   trustedMirrors,
@@ -26,8 +27,8 @@ import { RecordError } from "../records/errors.ts";
 import type { FeedState } from "../records/feed-state.ts";
 import type { RecordCalls } from "../records/record-calls.ts";
 import { ownRef, type RecordStore } from "../records/record-store.ts";
-import { absentFiles, disputedFiles } from "./absent-files.ts";
-import { type ApplyParts, applyRecord } from "./apply-record.ts";
+import { type ApplyParts, applyRecord, applyWithdrawals, FROM_RECORD } from "./apply-record.ts";
+import { absentFiles, fileChanges, mergedFiles } from "./feed-files.ts";
 import type { LostHandovers } from "./lost-handovers.ts";
 import { type Returning, type ReturningFiles, returningEdit } from "./returning-files.ts";
 
@@ -67,6 +68,9 @@ export interface Found {
 const ASK_MS = 10_000;
 
 export const refused = (reason: string) => new RecordError("RESTORE_REFUSED", { reason });
+
+/** The deletion of an earlier release has only rules that show nothing, even to staff. */
+export const hasRules = (record: CollectionRecord): boolean => !isDeletion(record) || record.former !== undefined;
 
 export class CollectionRestorer {
   readonly #parts: RestorerParts;
@@ -149,6 +153,7 @@ export class CollectionRestorer {
     const { calls, ownIds } = this.#parts;
     const { collection, peer } = request;
     const [owner = ""] = ownIds();
+    if (this.repeatsDeletion(collection) && this.#parts.isTrusted(peer)) await this.keepRestrictions(request, signal);
     const notice = (await calls.record(peer, { owner, collection, after: beforeMs }, signal))?.notice?.notice;
     if (notice?.owner === owner && notice.version <= beforeMs) await this.#awaitRecord(collection, notice.version);
   }
@@ -163,6 +168,38 @@ export class CollectionRestorer {
       if (found !== undefined && ownIds().includes(found.owner)) await this.#awaitRecord(collection, found.version);
     }
     return signed?.record.version;
+  }
+
+  /**
+   * After a change of keys, the deletion of a collection is signed again, and replaces a lost record that had undone it.
+   * Only the restrictions of that record are kept for a recovery, because the former key may have been stolen.
+   */
+  async keepRestrictions({ collection, peer }: RestoreRequest, signal: AbortSignal): Promise<void> {
+    const { calls, ownIds, store, services } = this.#parts;
+    const [owner = "", ...former] = ownIds();
+    const { signed, notice } = (await calls.record(peer, { owner, collection }, signal)) ?? {};
+    const isLost = async (one: Pick<CollectionRecord, "owner" | "version"> | undefined) =>
+      one !== undefined &&
+      former.includes(one.owner) &&
+      !(await isKnownVersion(services.edits, collection, one.version));
+    const record = signed && (await isLost(signed.record)) ? beforeDeletion(signed.record) : undefined;
+    if (record === undefined && !(await isLost(notice?.notice))) return;
+    await services.collectionList.overrides.awaitHolders([collection], "restore");
+    if (record === undefined) return;
+    await calls.fetchBlocks(peer, ownRef(collection), record, signal);
+    const feed = await store.readFeed(ownRef(collection), record, signal);
+    using _erasing = await services.collectionList.erasing.acquire(collection, signal);
+    if (!services.collectionList.isErased(collection)) return;
+    const rules = hasRules(record) ? recordRules(record) : undefined;
+    if (rules !== undefined)
+      await services.collectionList.restrictErased(collection, { ...rules, ...ownerCustody(record) });
+    await applyWithdrawals(this.#parts, collection, feed, new Date(record.version).toISOString(), signal);
+  }
+
+  /** Whether `keepRestrictions` applies. */
+  repeatsDeletion(collection: string): boolean {
+    const { ownIds, store, services } = this.#parts;
+    return ownIds().length > 1 && store.own(collection) !== undefined && services.collectionList.isErased(collection);
   }
 
   /** Closes the collection if this archive does not know that version. */
@@ -280,9 +317,9 @@ export class CollectionRestorer {
     const feed = await store.readFeed(ref, record, signal);
     await applyRecord(this.#parts, { record, rules }, feed, signal);
     if (deletedIn !== undefined) await this.#withdrawAbsent(collection, feed, signal);
+    const { disputed } = await mergedFiles(services, collection, fileChanges(feed, false), signal);
     // No record has this version, so an administrator decides.
-    if ((await disputedFiles(services, collection, feed, signal)).length > 0)
-      await services.collectionList.overrides.awaitRecord(collection, version + 1);
+    if (disputed.length > 0) await services.collectionList.overrides.awaitRecord(collection, version + 1);
     await this.restoreImage(collection, image);
     const placement = placementEdit(collection, record.placement);
     const received = record.handovers === undefined ? [] : [handoverEdit(collection, { received: record.handovers })];
@@ -303,16 +340,10 @@ export class CollectionRestorer {
 
   /** The collection here is an older state or a namesake. Its next record must not offer the deleted files again. */
   async #withdrawAbsent(collection: string, feed: FeedState, signal: AbortSignal): Promise<void> {
-    const { services, withdraw } = this.#parts;
+    const decision = { ...FROM_RECORD, cause: "deleted", unlessHeld: true } as const;
     for await (const files of absentFiles(this.#parts, collection, feed, signal)) {
-      const gone = await services.holdings.withdrawnOf(collection, files, signal);
-      for (const file of files.filter((one) => !gone.has(one)))
-        await withdraw(collection, file, WITHOUT_WAITING, {
-          cause: "deleted",
-          isDateUnknown: true,
-          evenIfUnknown: true,
-          unlessHeld: true,
-        });
+      for (const { hash } of files.filter(({ cause }) => cause === undefined))
+        await this.#parts.services.withdrawals.withdraw(collection, hash, WITHOUT_WAITING, decision);
     }
   }
 
@@ -343,11 +374,11 @@ export class CollectionRestorer {
       ...found.map(({ peer, local }) => [peer, local] as const),
     ]);
     // A recovery that is running goes on, and so does the wait for the holders of an earlier restore.
-    const { isUndeleted = false, files = [], withdrawn = [], awaited = [] } = returning.of(record.collection) ?? {};
+    const { awaited = [], ...running } = returning.of(record.collection) ?? {};
     const own = store.own(record.collection);
     const holders = knownHolders(isKnown ? (own ?? record) : record).filter((id) => !isTrusted(current(id)));
     return {
-      ...{ isUndeleted, files, withdrawn },
+      ...running,
       sources: [...named].map(([peer, collection]) => ({ peer, collection })),
       awaited: own === undefined ? holders : holders.filter(isAmong(awaited, current)),
       isCopying: true,

@@ -1,13 +1,12 @@
 /**
- * Undoes a deletion that an administrator names, with the copies at the mirrors. The withdrawals of the files become
- * those of freed copies, which belong to the collection and may be copied back. `ReturningFiles` then gets them.
+ * Undoes a deletion that an administrator names, with the copies at the mirrors. It readmits the files, and
+ * `ReturningFiles` then gets them.
  */
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { placementEdit } from "../../../archive/collections/collection-overrides.ts";
 import type { ChangeDetails } from "../../../archive/edits/audit-log.ts";
+import type { KnownFile } from "../../../archive/history/file-history.ts";
 import { editOf } from "../../../archive/settings/user-entries.ts";
-import { freedEdit, freedKey } from "../../../archive/withdrawals/freed-copies.ts";
-import { FREED_COPY } from "../../../archive/withdrawals/freed-copy-edit.ts";
 import { costsOf } from "../../../contract/collection-costs.ts";
 import { type CollectionRules, rulesOf, stricterRules, tightened } from "../../../contract/collection-rules.ts";
 import { narrowerCustody } from "../../../contract/custody.ts";
@@ -15,11 +14,11 @@ import type { PresentId } from "../../../contract/present-id.ts";
 import type { Recoverable } from "../../../contract/restore-status.ts";
 import { COLLECTIONS, type CollectionConfig } from "../../../contract/settings/collections.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
+import { FEED_LIMITS } from "../../../protocol/collection-feed.ts";
 import type { CollectionOffer } from "../../../protocol/collection-messages.ts";
 import {
   beforeDeletion,
   type CollectionRecord,
-  isDeletion,
   knownHolders,
   ownerCustody,
   recordRules,
@@ -30,14 +29,13 @@ import { isKnownVersion, restoredEdit, unconfirmedEdit } from "../owner/known-ve
 import { RecordError } from "../records/errors.ts";
 import type { FeedState } from "../records/feed-state.ts";
 import { ownRef } from "../records/record-store.ts";
-import { absentFiles, disputedFiles } from "./absent-files.ts";
 import { applyContent } from "./apply-record.ts";
-import type { CollectionRestorer, Found, RestorerParts } from "./collection-restorer.ts";
-import { type Returning, type ReturningParts, returningEdit } from "./returning-files.ts";
+import { type CollectionRestorer, type Found, hasRules, type RestorerParts } from "./collection-restorer.ts";
+import { absentFiles, fileChanges, mergedFiles } from "./feed-files.ts";
+import { type Returning, returningEdit, withNamedFiles } from "./returning-files.ts";
 
 export interface DeletedContentParts extends RestorerParts {
-  readonly services: RestorerParts["services"] & Pick<ArchiveServices, "collections" | "withdrawals">;
-  readonly sync: Pick<ReturningParts["sync"], "keeping">;
+  readonly services: RestorerParts["services"] & Pick<ArchiveServices, "collections" | "blobs">;
   /** The peers that are connected and support mirrors. */
   readonly connected: () => readonly string[];
   readonly nameOf: (nodeId: string) => string;
@@ -56,9 +54,9 @@ const refusal = (collection: string, reason: string) => new RecordError("RECOVER
 
 export class DeletedContent {
   readonly #parts: DeletedContentParts;
-  readonly #restorer: Pick<CollectionRestorer, "fetch" | "restoreImage">;
+  readonly #restorer: CollectionRestorer;
 
-  constructor(parts: DeletedContentParts, restorer: Pick<CollectionRestorer, "fetch" | "restoreImage">) {
+  constructor(parts: DeletedContentParts, restorer: CollectionRestorer) {
     this.#parts = parts;
     this.#restorer = restorer;
   }
@@ -118,15 +116,14 @@ export class DeletedContent {
   }
 
   async #withdrawnIn(collection: string, feed: FeedState, signal: AbortSignal): Promise<Recoverable["files"]> {
-    const { withdrawals } = this.#parts.services;
-    const disputed = await disputedFiles(this.#parts.services, collection, feed, signal);
+    const { services } = this.#parts;
+    const { disputed } = await mergedFiles(services, collection, fileChanges(feed, false), signal);
     const hashes = [...feed.withdrawnFiles(), ...disputed].slice(-MAX_LISTED).reverse();
-    const names = hashes.length === 0 ? undefined : await withdrawals.namesIn(collection);
-    const describe = async (hash: string) => {
-      const [filename, withdrawnAt] = [names?.get(hash), await withdrawals.withdrawnAt(collection, hash, signal)];
+    const names = hashes.length === 0 ? undefined : await services.withdrawals.namesIn(collection);
+    const files = Array.from(await services.history.states(collection, hashes, signal), ([hash, { withdrawal }]) => {
+      const [filename, withdrawnAt] = [names?.get(hash), !withdrawal?.isDateUnknown && withdrawal?.at];
       return { hash, ...(filename && { filename }), ...(withdrawnAt && { withdrawnAt }) };
-    };
-    const files = await Promise.all(hashes.map(describe));
+    });
     return files.sort((one, other) => (other.withdrawnAt ?? "").localeCompare(one.withdrawnAt ?? ""));
   }
 
@@ -160,17 +157,16 @@ export class DeletedContent {
 
   async #recoverFiles(collection: string, hashes: readonly string[], author: string, signal: AbortSignal) {
     const { services } = this.#parts;
-    const held = await services.holdings.heldOf(collection, hashes, signal);
-    const absent = [...new Set(hashes)].filter((hash) => !held.has(hash));
-    for (const hash of held) {
+    const states = await services.history.states(collection, hashes, signal);
+    const placeOf = ({ isHeld, kept }: KnownFile) => (isHeld ? "held" : kept.trash ? "trashed" : "absent");
+    const { held = [], trashed = [], absent = [] } = Object.groupBy(states.values(), placeOf);
+    for (const { hash } of held) {
       if ((await services.blobs.blob(collection, hash, signal))?.fault !== undefined)
         throw refusal(collection, `it has a damaged copy of the file ${hash}; repair that instead`);
     }
-    const trashed = await Promise.all(absent.map((hash) => services.trash.file({ collection, hash })));
-    const wanted = absent.filter((_hash, at) => trashed[at] === undefined);
+    const wanted = absent.map(({ hash }) => hash);
     if (wanted.length > 0) await this.#requestFiles(collection, wanted, author, signal);
-    for (const file of trashed)
-      if (file !== undefined) await this.#takeFromTrash({ collection, hash: file.hash }, author, signal);
+    for (const { hash } of trashed) await this.#takeFromTrash({ collection, hash }, author, signal);
   }
 
   async #requestFiles(collection: string, wanted: readonly string[], author: string, signal: AbortSignal) {
@@ -183,25 +179,10 @@ export class DeletedContent {
     using _publishing = await publisher.suspend(collection);
     using _erasing = await services.collectionList.erasing.acquire(collection, signal);
     if (this.#isDeleted(collection)) throw refusal(collection, "the collection has been deleted meanwhile");
-    const running = returning.of(collection);
-    const { awaited = [], isCopying = false, isUndeleted = false, files: before = [] } = running ?? {};
-    const files = [...new Set([...before, ...wanted])];
-    if (files.length > MAX_NAMED) throw refusal(collection, "too many files are still awaited; try again later");
-    const gone = await services.holdings.withdrawnOf(collection, wanted, signal);
-    const freed = await this.#parts.sync.keeping.freedAmong(collection, [...gone]);
-    const withdrawn = [...new Set([...(running?.withdrawn ?? []), ...[...gone].filter((hash) => !freed.has(hash))])];
-    const others = running?.sources.filter(({ peer }) => !sources.some((one) => one.peer === peer)) ?? [];
-    await services.edits.write(
-      ...Array.from(gone, (hash) => freedEdit({ collection, hash })),
-      returningEdit(collection, {
-        sources: [...sources, ...others],
-        awaited,
-        isCopying,
-        isUndeleted,
-        files,
-        withdrawn,
-      }),
-    );
+    const states = await services.history.states(collection, wanted, signal);
+    const next = withNamedFiles(returning.of(collection), sources, [...states.values()]);
+    if (next.files.length > MAX_NAMED) throw refusal(collection, "too many files are still awaited; try again later");
+    await services.history.readmit(collection, wanted, returningEdit(collection, next));
     for (const hash of wanted) {
       const subject = `the withdrawn file ${hash} of ${collection} from its mirrors`;
       await changes.record(author, { action: "restore", collection, subject });
@@ -215,9 +196,7 @@ export class DeletedContent {
     this.#checkName(collection);
     const { offers, sources } = await this.#holders(collection, signal);
     const waiting = anySignal([signal, AbortSignal.timeout(ASK_MS.recover)]);
-    const fetch = ({ peer }: Offer) =>
-      this.#restorer.fetch(peer, { collection, peer, author }, waiting).catch(() => []);
-    const found = (await Promise.all(offers.map(fetch))).flatMap((one) => one ?? []);
+    const found = await this.#recordsAt(offers, author, waiting);
     using _publishing = await publisher.suspend(collection);
     using _erasing = await services.collectionList.erasing.acquire(collection, signal);
     if (!services.collectionList.isErased(collection)) throw refusal(collection, "it has been recovered meanwhile");
@@ -234,27 +213,46 @@ export class DeletedContent {
         collection,
         "the holders that respond report none of its files; their numbers are up to a minute old",
       );
-    const recorded = entryOf(collection, own?.record, lost, found, this.#parts.current);
-    const last = services.collectionList.beforeErasure(collection).entry;
-    const merged = (last && tightened(recorded, last, this.#parts.current)) ?? recorded;
-    const entry = { name: collection, ...merged, ...costsOf(last ?? {}) };
+    const entry = this.#entryOf(collection, lost, found);
     await applyContent(this.#parts, record, feed, new Date().toISOString(), signal);
     await this.#restorer.restoreImage(collection, await this.#imageOf(record, found, waiting));
-    await this.#freeDeletedFiles(collection, feed, author, signal);
+    const barred = await this.#readmitFiles(collection, feed, author, signal);
     const isKnown = await isKnownVersion(services.edits, collection, record.version);
     await store.save(
       ref,
       { signed },
       signal,
-      ...(isKnown ? [] : [restoredEdit(collection, record.version), unconfirmedEdit(record)]),
+      ...(isKnown ? [] : [restoredEdit(collection, record.version)]),
+      // The next blocks withdraw the barred files. That is nobody's decision to erase their last copies.
+      ...(isKnown && barred === 0 ? [] : [unconfirmedEdit(record, Math.ceil(barred / FEED_LIMITS.files))]),
       editOf("collections", collection, entry, author),
       placementEdit(collection, record.placement),
       returningEdit(collection, { sources, awaited: [], isCopying: true, isUndeleted: true }),
     );
     await services.collectionList.overrides.settle(collection, record.version);
-    await services.collectionList.overrides.stopAwaitingHolders(collection);
     const subject = `the deleted collection ${collection} from its mirrors, with access ${entry.access}`;
     await changes.record(author, { action: "restore", collection, subject });
+  }
+
+  async #recordsAt(offers: readonly Offer[], author: string, signal: AbortSignal): Promise<readonly Found[]> {
+    const ask = async ({ collection, peer }: Offer) => {
+      if (this.#restorer.repeatsDeletion(collection))
+        await this.#restorer.keepRestrictions({ collection, peer }, signal);
+      return this.#restorer.fetch(peer, { collection, peer, author }, signal);
+    };
+    return (await Promise.all(offers.map((offer) => ask(offer).catch(() => undefined)))).flatMap((one) => one ?? []);
+  }
+
+  /** The strictest of the last rules. It is private unless they are known to be the last ones. */
+  #entryOf(name: string, lost: readonly Found[], found: readonly Found[]): CollectionConfig {
+    const { services, store, current } = this.#parts;
+    const own = store.own(name);
+    const isComplete = own !== undefined && lost.length === 0 && hasRules(own);
+    const records = [...(own ? [own] : []), ...(isComplete ? [] : found.map(({ signed }) => signed.record))];
+    const isExact = isComplete && services.collectionList.overrides.rollbackOf(name) === undefined;
+    const recorded = strictestOf(name, records, isExact ? [] : [PRIVATE], current);
+    const last = services.collectionList.beforeErasure(name).entry;
+    return { name, ...((last && tightened(recorded, last, current)) ?? recorded), ...costsOf(last ?? {}) };
   }
 
   /** These entries have no effect while the name is reserved. Afterwards they would replace the collection's rules. */
@@ -285,41 +283,36 @@ export class DeletedContent {
     return holder && this.#parts.calls.image(holder.peer, record, signal).catch(() => undefined);
   }
 
-  /** The feed may lack the last withdrawals before the deletion, so their times count too. */
-  async #freeDeletedFiles(collection: string, feed: FeedState, author: string, signal: AbortSignal): Promise<void> {
-    const { edits, holdings, withdrawals, collectionList, trash } = this.#parts.services;
-    const deleted = { name: collection, deletedAt: collectionList.absentSince(collection) };
+  /** @returns the number of the feed's files that stay withdrawn */
+  async #readmitFiles(collection: string, feed: FeedState, author: string, signal: AbortSignal): Promise<number> {
+    const { edits, history, collectionList, trash } = this.#parts.services;
+    const deleted = { name: collection, deletedAt: collectionList.absentSince(collection), isRebuilt: false };
     const restoring = { record: (change: ChangeDetails) => this.#parts.changes.record(author, change), signal };
-    const seconds = (time: string | undefined) => Math.floor(Date.parse(time ?? "") / 1_000);
-    const deletedAt = seconds((await edits.get(COLLECTIONS.editKind, collection, signal))?.editedAt);
-    const wasDeletedWith = async (hash: string): Promise<boolean> =>
-      seconds(await withdrawals.withdrawnAt(collection, hash, signal)) >= deletedAt ||
-      // A copy that was freed earlier keeps the time of that withdrawal.
-      seconds((await edits.get(FREED_COPY, freedKey({ collection, hash }), signal))?.editedAt) >= deletedAt;
+    const seconds = (time = "") => Math.floor(Date.parse(time) / 1_000);
+    const erasedAt = seconds((await edits.get(COLLECTIONS.editKind, collection, signal))?.editedAt);
+    // The feed may lack the last files that were deleted one by one.
+    const wasDeletedWith = ({ cause, withdrawal }: KnownFile) =>
+      cause === "deleted" && seconds(withdrawal?.at) >= erasedAt;
+    let barred = 0;
     for await (const absent of absentFiles(this.#parts, collection, feed, signal)) {
-      const wanted = [];
-      for (const hash of await holdings.withdrawnOf(collection, absent, signal))
-        if (await wasDeletedWith(hash)) wanted.push(hash);
-      const freed = await trash.withoutMissed(deleted, wanted, restoring);
-      if (freed.length > 0) await edits.write(...freed.map((hash) => freedEdit({ collection, hash })));
+      deleted.isRebuilt ||= absent.some(({ cause }) => cause === undefined);
+      const wanted = absent.flatMap((file) => (file.mayCopyHere || wasDeletedWith(file) ? file.hash : []));
+      const allowed = await trash.withoutMissed(deleted, wanted, restoring);
+      await history.readmit(collection, allowed);
+      barred += absent.length - allowed.length;
     }
     await trash.hideMissed(deleted, restoring);
+    return barred;
   }
 }
 
-/** The deletion of an earlier release has only rules that show nothing, even to staff. */
-const hasRules = (record: CollectionRecord): boolean => !isDeletion(record) || record.former !== undefined;
-
-/** The strictest of the last rules. It is private unless they are known to be those at the deletion. Pure. */
-function entryOf(
+/** Pure. */
+function strictestOf(
   name: string,
-  own: CollectionRecord | undefined,
-  lost: readonly Found[],
-  found: readonly Found[],
+  all: readonly CollectionRecord[],
+  more: readonly CollectionRules[],
   current: PresentId,
 ): CollectionConfig {
-  const isExact = own !== undefined && lost.length === 0 && hasRules(own);
-  const all = [...(own ? [own] : []), ...(isExact ? [] : found.map(({ signed }) => signed.record))];
   const records = all.filter(hasRules).map(beforeDeletion);
   const rules = records.map((record): CollectionRules => {
     const signed = recordRules(record);
@@ -329,5 +322,5 @@ function entryOf(
   const custody = (records.length > 0 ? records : all)
     .map(ownerCustody)
     .reduce((one, other) => narrowerCustody(one, other, current));
-  return { name, ...[...rules, ...(isExact ? [] : [PRIVATE])].reduce(stricterRules), ...custody };
+  return { name, ...[...rules, ...more].reduce(stricterRules), ...custody };
 }

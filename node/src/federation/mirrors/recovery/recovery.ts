@@ -224,6 +224,8 @@ export class Recovery implements Component {
       if (this.#parts.store.own(name) !== undefined) await this.refresh(name).catch(() => false);
       throw error;
     });
+    // If a holder is absent, the status says so.
+    if (files.length === 0) await this.#askHolders(name, signal).catch(() => undefined);
     if (this.#parts.store.own(name) !== undefined) await this.refresh(name);
     const feed = await this.#parts.store.feed(ownRef(name), signal);
     return feed.withdrawnFiles().length;
@@ -357,6 +359,7 @@ export class Recovery implements Component {
   async #checkNotice(collection: string, peer: string): Promise<void> {
     if (this.#parts.store.own(collection) === undefined || this.#checked.has(`${collection} ${peer}`)) return;
     const signal = anySignal([this.#queue.lifetime, AbortSignal.timeout(SURVEY_MS)]);
+    this.#parts.resetBackoff(peer);
     await this.#restorer.checkNotice({ collection, peer }, this.#startedMs, signal).then(
       () => this.#checked.add(`${collection} ${peer}`),
       () => undefined,
@@ -371,7 +374,12 @@ export class Recovery implements Component {
     await rollback.noteReport(caller, query);
     // Earlier releases do not say whether they are closed. A notice is signed and only closes, so it needs no trust.
     const mayHaveNotice = closed !== undefined || (follows === undefined && caller.isTrusted);
-    if (mayHaveNotice && (after ?? Infinity) <= this.#startedMs) await this.#checkNotice(collection, caller.nodeId);
+    // A holder does not report the version of a former key's record.
+    const mayHaveLost =
+      after === undefined
+        ? caller.isTrusted && this.#restorer.repeatsDeletion(collection)
+        : mayHaveNotice && after <= this.#startedMs;
+    if (mayHaveLost) await this.#checkNotice(collection, caller.nodeId);
     if (after !== undefined && caller.isTrusted) await this.#compare(collection, caller.nodeId, after);
     else if (store.own(collection) === undefined && mayHave()) await this.#survey(connected());
     if (this.#isReading(collection))

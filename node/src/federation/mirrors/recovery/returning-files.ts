@@ -3,10 +3,12 @@ import Type, { type Static } from "typebox";
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import type { CachedEdits, Edit, NewEdit } from "../../../archive/edits/edits.ts";
+import type { KnownFile } from "../../../archive/history/file-history.ts";
 import { latestVersions } from "../../../archive/withdrawals/replacements.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
 import { MISSING_REASONS } from "../../../contract/federation-reports.ts";
 import { isAmong, type PresentId } from "../../../contract/present-id.ts";
+import { type Cause, readCause } from "../../../contract/withdrawal-cause.ts";
 import { lazyValidator } from "../../../platform/lazy-validator.ts";
 import { ReconcileQueue } from "../../../platform/scheduling/reconcile-queue.ts";
 import type { FetchOutcome } from "../../sync/download/reported-files.ts";
@@ -15,7 +17,7 @@ import type { Sync } from "../../sync/sync.ts";
 import { WITHOUT_WAITING } from "../follow/stored-files.ts";
 import type { FeedState } from "../records/feed-state.ts";
 import { ownRef, type RecordStore } from "../records/record-store.ts";
-import { absentFiles } from "./absent-files.ts";
+import { absentFiles } from "./feed-files.ts";
 
 const KIND = "collection-restore";
 const StoredSchema = Type.Object({
@@ -29,6 +31,8 @@ const StoredSchema = Type.Object({
   files: Type.Optional(Type.Array(Type.String())),
   /** Those of them that were withdrawn. The others were only lost or freed, and their holders must keep them. */
   withdrawn: Type.Optional(Type.Array(Type.String())),
+  /** The cause of each of those, in the same order. Without one, it was a takedown. */
+  causes: Type.Optional(Type.Array(Type.String())),
 });
 export type Returning = Static<typeof StoredSchema>;
 const isStored = lazyValidator(StoredSchema);
@@ -51,8 +55,11 @@ interface Progress {
 }
 
 export interface ReturningParts {
-  readonly services: Pick<ArchiveServices, "edits" | "holdings" | "settings" | "peerMarks" | "collections">;
-  readonly sync: Pick<Sync, "keeping" | "mirrors" | "fetchReported">;
+  readonly services: Pick<
+    ArchiveServices,
+    "edits" | "holdings" | "settings" | "peerMarks" | "collections" | "history" | "withdrawals"
+  >;
+  readonly sync: Pick<Sync, "mirrors" | "fetchReported">;
   readonly nameOf: (nodeId: string) => string;
   readonly store: RecordStore;
   readonly nodeId: () => string;
@@ -69,6 +76,34 @@ export const returningEdit = (collection: string, value: Returning | null): NewE
   collection: "",
   author: "",
 });
+
+const causesIn = ({ withdrawn = [], causes = [] }: Partial<Returning>): readonly (readonly [string, Cause])[] =>
+  // An earlier release shortens only the list of files.
+  withdrawn.map((hash, at) => [hash, readCause(causes.length === withdrawn.length ? causes[at] : undefined)]);
+
+const storedCauses = (causes: ReadonlyMap<string, Cause>) => ({
+  withdrawn: [...causes.keys()],
+  causes: [...causes.values()],
+});
+
+/** Adds files that an administrator has named. Pure. */
+export function withNamedFiles(
+  running: Returning | undefined,
+  sources: Returning["sources"],
+  named: readonly KnownFile[],
+) {
+  const before: Returning = running ?? { sources: [], awaited: [], isCopying: false };
+  const causes = new Map(causesIn(before));
+  // A replacement cannot be repeated without its successor.
+  for (const { hash, cause, mayCopyHere } of named)
+    if (!mayCopyHere) causes.set(hash, cause === "replaced" ? "takedown" : readCause(cause));
+  return {
+    ...before,
+    sources: [...sources, ...before.sources.filter(({ peer }) => !sources.some((one) => one.peer === peer))],
+    files: [...new Set([...(before.files ?? []), ...named.map(({ hash }) => hash)])],
+    ...storedCauses(causes),
+  };
+}
 
 export class ReturningFiles implements MirrorSource {
   readonly #parts: ReturningParts;
@@ -176,12 +211,12 @@ export class ReturningFiles implements MirrorSource {
 
   /** Gives up the files that are still missing, and the holders that are not trusted. @returns whether there were any */
   async end(collection: string): Promise<boolean> {
-    const { services, sync } = this.#parts;
+    const { services } = this.#parts;
     const stored = this.#cached.get(collection)?.value;
     if (stored === undefined) return false;
     this.#givenUp.add(collection);
-    for (const file of (isStored(stored) && stored.withdrawn) || [])
-      await sync.keeping.withdraw(collection, file, WITHOUT_WAITING, { cause: "takedown", unlessHeld: true });
+    for (const [hash, cause] of causesIn(isStored(stored) ? stored : {}))
+      await services.withdrawals.withdraw(collection, hash, WITHOUT_WAITING, { cause, unlessHeld: true });
     await services.edits.write(returningEdit(collection, null));
     return true;
   }
@@ -212,8 +247,8 @@ export class ReturningFiles implements MirrorSource {
     const hasProgress = isCopying !== before.isCopying || files.length !== (before.files?.length ?? 0);
     if ((!hasProgress && awaited.length === before.awaited.length) || this.#cached.get(collection) !== stored) return;
     const areBack = !isCopying && files.length === 0;
-    const withdrawn = files.filter((hash) => before.withdrawn?.includes(hash));
-    const after = areBack && awaited.length === 0 ? null : { ...before, awaited, isCopying, files, withdrawn };
+    const withdrawn = storedCauses(new Map(causesIn(before).filter(([hash]) => files.includes(hash))));
+    const after = areBack && awaited.length === 0 ? null : { ...before, awaited, isCopying, files, ...withdrawn };
     await this.#saveProgress(collection, after);
     if (hasProgress && areBack) await this.#recordEnd(collection, before);
   }
@@ -283,13 +318,10 @@ export class ReturningFiles implements MirrorSource {
     progress: Progress,
     signal: AbortSignal,
   ): Promise<boolean> {
-    const { store, services, sync } = this.#parts;
-    const feed = await store.feed(ownRef(collection), signal);
+    const feed = await this.#parts.store.feed(ownRef(collection), signal);
     let block = progress.complete?.feed === feed ? progress.complete.blocks : 0;
     for await (const absent of absentFiles(this.#parts, collection, feed, signal, block)) {
-      const gone = await services.holdings.withdrawnOf(collection, absent, signal);
-      const wanted = isUndeleted === true ? await sync.keeping.freedAmong(collection, [...gone]) : undefined;
-      const missing = absent.find((file) => !gone.has(file) || wanted?.has(file));
+      const missing = absent.find(({ cause, mayCopyHere }) => (isUndeleted ? mayCopyHere : cause === undefined))?.hash;
       if (missing !== undefined) {
         await this.#noteMissing(collection, missing, progress);
         return false;

@@ -63,7 +63,7 @@ export class RollbackCheck implements Component {
       this.#lostBeforeMs = Date.now();
       const names = records.flatMap((record) => (knownHolders(record).length > 0 ? record.collection : []));
       await services.collectionList.overrides.awaitHolders(names, cause);
-      if (records.length > 0) await services.edits.write(...records.map(unconfirmedEdit));
+      if (records.length > 0) await services.edits.write(...records.map((record) => unconfirmedEdit(record)));
     }
     this.#unsaved = origin;
     store.onChange(() => void this.#saveOrigin());
@@ -79,7 +79,7 @@ export class RollbackCheck implements Component {
     return this.#parts.store.allOwn().flatMap(({ ref }) => (this.isWaiting(ref.collection) ? ref.collection : []));
   }
 
-  /** An erased collection keeps its mark until it is recovered: a repeated deletion may replace what its holders know. */
+  /** An erased collection keeps its mark, and waits when it is recovered. */
   isWaiting(collection: string): boolean {
     const { collectionList } = this.#parts.services;
     return collectionList.overrides.rollbackOf(collection) !== undefined && !collectionList.isErased(collection);
@@ -90,7 +90,7 @@ export class RollbackCheck implements Component {
     const { store, peers } = this.#parts;
     const record = store.own(collection);
     if (record === undefined || !this.isWaiting(collection)) return [];
-    return knownHolders(record)
+    return knownHolders(beforeDeletion(record))
       .map(peers.current)
       .filter((id) => !peers.isBlocked(id) && this.#responded.get(collection)?.has(id) !== true);
   }
