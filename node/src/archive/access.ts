@@ -15,8 +15,8 @@ import { ALL_ARCHIVES, isViewOfArchives, PEER_ARCHIVES, WAYBACK } from "../contr
 import type { CollectionConfig } from "../contract/settings/collections.ts";
 import { type AddressTest, inNetworks } from "../platform/config/networks.ts";
 import { type Caller, type ClientAddress, hasRole, hasRoleInAnyCollection, type Role } from "./caller.ts";
-import { quarantineOf } from "./collections/mirror-states.ts";
 import { AccessError } from "./errors.ts";
+import { storedName } from "./history/stored-names.ts";
 import type { Audience, View } from "./services/view.ts";
 
 interface KnownCollections {
@@ -124,7 +124,7 @@ export class AccessPolicy {
   quarantinesOf(caller: Caller): readonly string[] {
     if (!isTrustedIn(caller, undefined, this.#presentId)) return [];
     const isOwned = ({ mirror }: CollectionConfig) => isAmong(caller, mirror && [mirror.owner], this.#presentId);
-    return this.#list().flatMap((one) => (hasFiles(one) && isOwned(one) ? quarantineOf(one.name) : []));
+    return this.#list().flatMap((one) => (hasFiles(one) && isOwned(one) ? storedName(one.name, "quarantine") : []));
   }
 
   /** Whether the caller may hold a copy of the collection, even if it gets no files from this archive. */

@@ -20,6 +20,7 @@ import type { SiteNoteService } from "./collections/site-notes.ts";
 import type { EditService } from "./edits/edits.ts";
 import type { Tags } from "./edits/tags.ts";
 import type { FileHistory } from "./history/file-history.ts";
+import type { Shelf } from "./history/file-state.ts";
 import type { InPlaceReceipt, InPlaceRequest } from "./ingest/ingest-in-place.ts";
 import type { FinishedFile, IngestReceipt, IngestRequest } from "./ingest/ingest-service.ts";
 import type { SmallFile, SmallFilesRequest, SmallOutcome } from "./ingest/ingest-small-files.ts";
@@ -149,7 +150,7 @@ export interface BlobQueries {
     query: FilesInput,
     signal: AbortSignal,
   ): Promise<{ readonly count: number; readonly files: readonly ListedFile[] }>;
-  blob(collection: string, hash: string, signal: AbortSignal): Promise<BlobInfo | undefined>;
+  blob(collection: string, hash: string, signal: AbortSignal, onShelf?: Shelf): Promise<BlobInfo | undefined>;
   /**
    * Newest first; `after` is the `next` of the previous page: a hash, since sequences differ between members.
    *

@@ -8,8 +8,8 @@ import { createReadStream, existsSync } from "node:fs";
 import { access, rename, rm } from "node:fs/promises";
 import { finalState } from "../archive/catalog/journal-state.ts";
 import { deletedEdits, PreviousCatalog } from "../archive/catalog/previous-catalog.ts";
+import { collectionOf } from "../archive/history/listed-names.ts";
 import { lockDataFolder } from "../archive/storage/data-lock.ts";
-import { withoutTrash } from "../archive/trash/trashed-files.ts";
 import { isDeletedCollection } from "../contract/collection-rules.ts";
 import { EXIT_CODES } from "../contract/exit-codes.ts";
 import { acceptEntries } from "../contract/settings/accept-entries.ts";
@@ -110,7 +110,7 @@ async function checkCollection({ config, entries }: LoadedConfig, adopt: string 
   const { journal } = dataFiles(config.dataDir);
   if (existsSync(journal)) {
     const { files, edits } = await finalState(createReadStream(journal), new Set([COLLECTIONS.editKind]));
-    for (const { collection } of files.values()) names.add(withoutTrash(collection));
+    for (const { collection } of files.values()) names.add(collectionOf(collection));
     const stored = [...edits.values()];
     for (const { key } of stored) names.add(key);
     for (const { key } of stored.filter(({ value }) => isDeletedCollection(value))) names.delete(key);

@@ -15,7 +15,7 @@ import { matches, planTargets, suspendedTargets } from "../federation/sync/polic
 import { dataFiles } from "../platform/config/data-files.ts";
 import { COPY_LISTS } from "../protocol/copy-lists.ts";
 
-interface Parts extends Pick<CopyMapParts, "loop" | "nodeId" | "indexOf" | "leftToPeers" | "audit" | "logger"> {
+interface Parts extends Pick<CopyMapParts, "loop" | "nodeId" | "indexOf" | "history" | "audit" | "logger"> {
   readonly dataDir: string;
   readonly services: ArchiveServices;
   readonly peers: Peering;

@@ -7,7 +7,6 @@ import type { CaptureRange, CaptureReader } from "../archive/catalog/stored-capt
 import type { CdxService } from "../archive/services/cdx-service.ts";
 import type { DividedCollection, DividedOf, HolderCapture } from "../archive/services/divided-collections.ts";
 import { type MirrorLimit, periodOf, showsOfHolder } from "../archive/withdrawals/shown-of-holders.ts";
-import type { LeftToPeers } from "../archive/withdrawals/withheld.ts";
 import type { FederationDocument } from "../contract/documents.ts";
 import type { CollectionConfig } from "../contract/settings/collections.ts";
 import { dividedIn } from "../federation/captures/divided-view.ts";
@@ -17,12 +16,11 @@ import { mergeCaptures, openScope } from "../replay/cdx/joined-captures.ts";
 import { cdxService } from "./archive/capture-services.ts";
 
 interface DividedParts {
-  readonly services: Pick<ArchiveServices, "withdrawnPages" | "holdings"> & {
+  readonly services: Pick<ArchiveServices, "withdrawnPages" | "holdings" | "history"> & {
     readonly collectionList: Pick<ArchiveServices["collectionList"], "all">;
   };
   readonly mirrors: Pick<FollowedMirrors, "get" | "withdrawnOf">;
   readonly federation: () => Pick<FederationDocument, "peers" | "policies"> | undefined;
-  readonly leftToPeers: LeftToPeers;
   readonly nodeId: () => string;
 }
 
@@ -81,10 +79,10 @@ async function shownIn<C extends HolderCapture>(
   captures: readonly C[],
   signal: AbortSignal,
 ): Promise<readonly C[]> {
-  const { services, mirrors, leftToPeers } = parts;
+  const { services, mirrors } = parts;
   const files = [...new Set(captures.flatMap(({ file }) => file ?? []))];
   const removed = files.length === 0 ? [] : [...(await services.holdings.withdrawnOf(name, files, signal))];
-  const freed = removed.length === 0 ? new Set() : await leftToPeers(name, removed);
+  const freed = await services.history.freedOf(name, removed);
   const ofOwner = kind === "mirror" && files.length > 0 ? await mirrors.withdrawnOf(name, files, signal) : [];
   const withdrawn = new Set([...removed.filter((file) => !freed.has(file)), ...ofOwner]);
   const collection = services.collectionList.all().find((one) => one.name === name);

@@ -135,18 +135,16 @@ async function reader({ features = ["read"], limit = {}, holders = [PEER] }: Rea
     holders: holders.map((nodeID) => ({ nodeID, collection: "theirs" })),
   } as unknown as FollowedMirror;
   const replication = { minCopies: 1, targetCopies: 1, maxCopies: 1 };
-  const leftToPeers = async () => new Set<string>();
+
   const dividedOf = dividedCollections({
     services: { ...services, collectionList: { all: () => all } },
     mirrors: { get: () => followed, withdrawnOf: async () => new Set([sha256Of(OF_OWNER)]) },
     federation: () => ({ peers: [], policies: [{ name: "copies", peers: [PEER], include: ["town"], replication }] }),
-    leftToPeers,
     nodeId: () => "self",
   });
   const withheld = createWithheld({
     ...services,
     collections: async () => all,
-    leftToPeers,
     signedOf: async () => new Set(),
   });
   const directory = { known: () => known };

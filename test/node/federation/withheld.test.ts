@@ -22,17 +22,16 @@ test("a withdrawn file's capture is withheld, even from another file of a peer, 
   try {
     const record = warcRecord({ uri: "https://gone.example/", date: DATE, block: httpResponse({ body: "gone" }) });
     const file = gzipEach([record]);
-    const { holdings, withdrawals } = archive.services;
+    const { holdings, history, withdrawals } = archive.services;
     const captures = [
       { ...PAGE, file: "f".repeat(64) },
       { ...PAGE, timestamp: "20210102030405" },
       { urlkey: "example,other)/", file: sha256Of(file) },
     ];
-    const left = new Set<string>();
     const search = createWithheld({
       collections: async () => config.collections,
       holdings,
-      leftToPeers: async () => left,
+      history,
       withdrawnPages: { hidden: [], hiddenIn: () => undefined },
       signedOf: async () => new Set(),
     });
@@ -44,16 +43,17 @@ test("a withdrawn file's capture is withheld, even from another file of a peer, 
     const whenPrivate = createWithheld({
       collections: async () => closed,
       holdings,
-      leftToPeers: async () => left,
+      history,
       withdrawnPages: { hidden: [], hiddenIn: () => undefined },
       signedOf: async () => new Set(),
     });
     expect([...(await whenPrivate([...captures, PAGE], signal))]).toEqual([captures[2], PAGE]);
     await withdrawals.withdraw("default", sha256Of(file), signal, { cause: "takedown" });
     expect(await withheld()).toEqual([captures[0], captures[2]]);
-    left.add(sha256Of(file));
+    await history.readmit("default", [sha256Of(file)]);
     expect(await withheld()).toEqual([]);
-    left.clear();
+    await withdrawals.withdraw("default", sha256Of(file), signal, { cause: "deleted" });
+    expect(await withheld()).toEqual([captures[0], captures[2]]);
     await storeFile(archive, "default", file, undefined, { again: true });
     expect(await withheld()).toEqual([]);
   } finally {

@@ -197,7 +197,7 @@ export class MappedArchive {
           return isIntact;
         },
       },
-      leftToPeers: async () => this.freed,
+      history: { freedOf: async () => this.freed },
       nowMs: network.nowMs,
       monotonicMs: () => performance.now() + network.skippedMs,
       logger: { debug: () => {}, warn: () => {}, error: () => {} },

@@ -1,6 +1,7 @@
 /** The interfaces of the catalog's threads. They use only plain data, which can be sent between threads. */
 
 import { dataFiles } from "../../platform/config/data-files.ts";
+import type { Shelf } from "../history/file-state.ts";
 import type { HistoryReads } from "../history/history-table.ts";
 import type { CaptureRow, Compression, DamagedRange } from "../warc/record.ts";
 import type { CatalogBlob, DigestCounts } from "./blob-row.ts";
@@ -126,6 +127,8 @@ export interface WithdrawnFile {
   readonly hash: string;
   /** RFC 3339. */
   readonly withdrawnAt: string;
+  /** `withdrawnAt` is only the latest possible time. */
+  readonly isDateUnknown?: boolean;
 }
 
 /** A page of a collection's files in the order of their commits. */
@@ -237,7 +240,11 @@ export type CatalogReads = JournalReads &
     readonly filesOnVolume: (input: FilesOnVolumeInput) => FilesOnVolume;
     readonly allTimes: (input: AllTimesInput) => Float64Array;
     readonly captureTimes: (input: CaptureTimesInput) => readonly (readonly number[])[];
-    readonly blob: (input: { readonly collection: string; readonly hash: string }) => CatalogBlob | undefined;
+    readonly blob: (input: {
+      readonly onShelf?: Shelf | undefined;
+      readonly collection: string;
+      readonly hash: string;
+    }) => CatalogBlob | undefined;
     /** Newest first, before a sequence. */
     readonly blobs: (input: {
       readonly collection: string;
@@ -277,10 +284,10 @@ export type CatalogReads = JournalReads &
     readonly heldAmong: (captures: readonly CaptureOfPeer[]) => readonly LocalCapture[];
     readonly withdrawnAmong: (captures: readonly CaptureOfPeer[]) => readonly LocalCapture[];
     /** When a file with a capture of this key was last withdrawn from one of these collections, RFC 3339. */
-    readonly keyWithdrawnAt: (query: {
+    readonly keyWithdrawn: (query: {
       readonly collections: readonly string[];
       readonly urlkey: string;
-    }) => string | undefined;
+    }) => WithdrawnFile | undefined;
     /** Whether a file that was withdrawn from the collection had a capture in this range. Times have 14 digits. */
     readonly hadCapture: (
       range: Readonly<Record<"collection" | "keyFrom" | "keyTo" | "timeFrom" | "timeTo", string>>,

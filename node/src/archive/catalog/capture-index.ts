@@ -8,9 +8,9 @@ import { statSync } from "node:fs";
 import { withReserve } from "../../platform/files/space-reserve.ts";
 import { timeoutWithoutPauses } from "../../platform/lifecycle/pauses.ts";
 import { THREAD_IDLE_MS, WorkerCalls } from "../../platform/threads/worker-calls.ts";
+import { isIndexed } from "../history/listed-names.ts";
 import { holdOpen } from "../storage/database.ts";
 import { StorageError } from "../storage/errors.ts";
-import { isTrash } from "../trash/trashed-files.ts";
 import type {
   CatalogFiles,
   CatalogReads,
@@ -120,7 +120,7 @@ export class CaptureIndex implements CaptureReader {
 
   /** An entry in the trash is the first step of a withdrawal. */
   #withReserveForTrash<T>(commits: readonly Commit[], write: () => Promise<T>): Promise<T> {
-    return commits.every(({ entry }) => isTrash(entry.collection)) ? withReserve(this.#file, write) : write();
+    return commits.every(({ entry }) => !isIndexed(entry.collection)) ? withReserve(this.#file, write) : write();
   }
 
   /**

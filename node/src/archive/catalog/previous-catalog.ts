@@ -3,8 +3,8 @@
  * list, and the values that users set. The old catalog may be damaged; unreadable data is treated as unknown.
  */
 import type { DatabaseSync, SQLOutputValue } from "node:sqlite";
+import { collectionOf } from "../history/listed-names.ts";
 import { openForReading } from "../storage/database.ts";
-import { withoutTrash } from "../trash/trashed-files.ts";
 import { originIn, textOf } from "./blob-row.ts";
 import { editsOf } from "./edits.ts";
 import { type Edit, Journal, type JournalEntry } from "./journal.ts";
@@ -44,7 +44,7 @@ export class PreviousCatalog implements Disposable {
   entriesOf(hash: string): readonly JournalEntry[] {
     try {
       const rows = this.#database?.prepare(ENTRIES).all(hash);
-      return (rows ?? []).map(toEntry).filter(({ collection }) => COLLECTION.test(withoutTrash(collection)));
+      return (rows ?? []).map(toEntry).filter(({ collection }) => COLLECTION.test(collectionOf(collection)));
     } catch {
       return [];
     }

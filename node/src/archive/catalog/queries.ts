@@ -3,9 +3,9 @@
 import type { DatabaseSync, SQLInputValue, SQLOutputValue } from "node:sqlite";
 import { fileName, type StoredForm } from "../../contract/file-name.ts";
 import { timestampText } from "../../contract/timestamp.ts";
-import { historyQueries } from "../history/history-table.ts";
+import { historyQueries, IS_DATE_UNKNOWN } from "../history/history-table.ts";
+import { storedName, TRASH_GLOB } from "../history/stored-names.ts";
 import { prepared } from "../storage/database.ts";
-import { TRASH_PREFIX } from "../trash/trashed-files.ts";
 import { BLOB_COLUMNS, IS_UNFINISHED, LISTED_COLUMNS, textOf, toBlob } from "./blob-row.ts";
 import type {
   CatalogReads,
@@ -180,7 +180,8 @@ function lastAssigned(database: DatabaseSync): number {
 
 /** Withdrawn files, without those that were uploaded again afterwards. */
 const IS_GONE = "NOT EXISTS (SELECT 1 FROM blobs b WHERE b.collection = w.collection AND b.hash = w.hash)";
-const WITHDRAWN = `SELECT w.sequence, c.name AS collection_name, w.hash, w.withdrawn_at FROM withdrawn w
+const WITHDRAWN = `SELECT w.sequence, c.name AS collection_name, w.hash, w.withdrawn_at,
+  ${IS_DATE_UNKNOWN} AS is_date_unknown FROM withdrawn w
   JOIN collections c ON c.id = w.collection WHERE ${IS_GONE}`;
 
 /**
@@ -210,7 +211,7 @@ const WITHDRAWN_CAPTURES = `
   UNION
   SELECT asked.key, n.name, w.hash FROM json_each(?1) asked CROSS JOIN withdrawn w INDEXED BY withdrawn_by_hash
     ON w.hash = asked.value ->> 2 JOIN collections n ON n.id = w.collection
-    WHERE ${IS_GONE} AND n.name NOT GLOB '${TRASH_PREFIX}*'`;
+    WHERE ${IS_GONE} AND n.name NOT GLOB '${TRASH_GLOB}'`;
 
 /** The same input. Finds those whose file is held. Without a file, key and time count; without a time, key and digest. */
 const HELD_CAPTURES = `
@@ -255,7 +256,8 @@ function among(database: DatabaseSync, which: keyof typeof AMONG): CatalogReads[
       .map(({ hash }) => String(hash));
 }
 
-const LAST_WITHDRAWN = `SELECT w.sequence, c.name AS collection_name, w.hash, w.withdrawn_at FROM withdrawn w
+const LAST_WITHDRAWN = `SELECT w.sequence, c.name AS collection_name, w.hash, w.withdrawn_at,
+  ${IS_DATE_UNKNOWN} AS is_date_unknown FROM withdrawn w
   JOIN collections c ON c.id = w.collection WHERE c.name = :collection ORDER BY w.sequence DESC LIMIT 1`;
 
 function toWithdrawn(row: Record<string, SQLOutputValue>): WithdrawnFile {
@@ -264,6 +266,7 @@ function toWithdrawn(row: Record<string, SQLOutputValue>): WithdrawnFile {
     collection: String(row["collection_name"]),
     hash: String(row["hash"]),
     withdrawnAt: String(row["withdrawn_at"]),
+    ...(row["is_date_unknown"] === 1 && { isDateUnknown: true }),
   };
 }
 
@@ -273,7 +276,7 @@ function withdrawals(database: DatabaseSync): Pick<
   | "withdrawnOf"
   | "withdrawnAmong"
   | "heldAmong"
-  | "keyWithdrawnAt"
+  | "keyWithdrawn"
   | "hadCapture"
   | "lastWithdrawn"
   | "wasWithdrawn"
@@ -289,8 +292,8 @@ function withdrawals(database: DatabaseSync): Pick<
     withdrawnOf: among(database, "withdrawn"),
     withdrawnAmong: localCaptures(database, WITHDRAWN_CAPTURES),
     heldAmong: localCaptures(database, HELD_CAPTURES),
-    keyWithdrawnAt: ({ collections, urlkey }) =>
-      found(WITH_KEY, { collections: JSON.stringify(collections), urlkey })[0]?.withdrawnAt,
+    keyWithdrawn: ({ collections, urlkey }) =>
+      found(WITH_KEY, { collections: JSON.stringify(collections), urlkey })[0],
     hadCapture: (range) =>
       found(IN_RANGE, range).length > 0 || found(NEVER_INDEXED, { collection: range.collection }).length > 0,
     lastWithdrawn: (collection) => prepared(database, LAST_WITHDRAWN).all({ collection }).map(toWithdrawn)[0],
@@ -363,8 +366,11 @@ export function catalogQueries(
     revisits: revisits(database, passedPerCall),
     allTimes: (input) => allTimes(database, input),
     captureTimes: (input) => captureTimes(database, input),
-    blob: ({ collection, hash }) =>
-      blobs(BLOB_COLUMNS, "c.name = :collection AND b.hash = :hash", { collection, hash })[0],
+    blob: ({ collection, hash, onShelf }) =>
+      blobs(BLOB_COLUMNS, "c.name = :collection AND b.hash = :hash", {
+        collection: storedName(collection, onShelf),
+        hash,
+      })[0],
     blobs: ({ collection, before, limit }) =>
       blobs(LISTED_COLUMNS, "c.name = :collection AND b.sequence < :before ORDER BY b.sequence DESC LIMIT :limit + 0", {
         collection,

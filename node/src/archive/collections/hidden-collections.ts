@@ -5,8 +5,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { CLOSED_RULES, type CollectionRules, stricterRules } from "../../contract/collection-rules.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
-import { isTrash } from "../trash/trashed-files.ts";
-import { withoutQuarantine } from "./mirror-states.ts";
+import { isShelf } from "../history/listed-names.ts";
 
 interface HiddenParts {
   /** With those in the trash. */
@@ -67,5 +66,5 @@ export class HiddenCollections {
 /** Files in the trash or in quarantine were withdrawn from their collection, which decides about them. */
 function hiddenAmong(names: readonly string[], known: readonly CollectionConfig[]): readonly string[] {
   const listed = new Set(known.map(({ name }) => name));
-  return names.filter((name) => !listed.has(name) && !isTrash(name) && withoutQuarantine(name) === name);
+  return names.filter((name) => !listed.has(name) && !isShelf(name));
 }

@@ -1,6 +1,6 @@
 /** Reports files in collections that the configuration does not list. They are stored but not visible. Pure. */
 import type { FileCount } from "../catalog/calls.ts";
-import { isTrash } from "../trash/trashed-files.ts";
+import { isShelf } from "../history/listed-names.ts";
 
 const MAX_LISTED = 10;
 
@@ -21,5 +21,5 @@ export function undeclaredOf(
   declared: readonly { readonly name: string }[],
 ): readonly FileCount[] {
   const names = new Set(declared.map(({ name }) => name));
-  return counts.filter(({ collection, files }) => files > 0 && !names.has(collection) && !isTrash(collection));
+  return counts.filter(({ collection, files }) => files > 0 && !names.has(collection) && !isShelf(collection));
 }

@@ -150,6 +150,10 @@ function statesOf(database: DatabaseSync, files: readonly FileName[]): readonly 
   });
 }
 
+/** An SQL expression for the withdrawal `w` from the collection `c`. */
+export const IS_DATE_UNKNOWN = `(SELECT memory ->> '$.withdrawal.isDateUnknown' FROM file_history h
+  WHERE h.hash = w.hash AND h.collection = c.name)`;
+
 const NAMES_OF_HASHES = `
   SELECT n.name, b.hash FROM json_each(?1) asked CROSS JOIN blobs b INDEXED BY blobs_by_hash ON b.hash = asked.value
     JOIN collections n ON n.id = b.collection

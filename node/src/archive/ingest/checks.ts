@@ -24,7 +24,12 @@ export async function checkWithdrawn(
 ): Promise<void> {
   const withdrawn = await index.read("withdrawn", { collection, hash });
   if (withdrawn === undefined) return;
-  throw new IngestError("WITHDRAWN", { hash, collection, withdrawnAt: withdrawn.withdrawnAt });
+  throw new IngestError("WITHDRAWN", {
+    hash,
+    collection,
+    withdrawnAt: withdrawn.withdrawnAt,
+    isDateUnknown: withdrawn.isDateUnknown,
+  });
 }
 
 /**

@@ -5,6 +5,7 @@ type WithdrawnDetails = {
   hash: string;
   collection: string;
   withdrawnAt: string;
+  isDateUnknown?: boolean | undefined;
   /** The rejected file of a source is a longer one, which begins with this file. */
   isStart?: true;
 };
@@ -13,8 +14,8 @@ export const IngestError = errorKind("IngestError", {
   DIGEST_MISMATCH: ({ expected, actual }: { expected: string; actual: string }) =>
     `expected SHA-256 ${expected}, received ${actual}: send the file again`,
   /** The file was withdrawn from the collection. */
-  WITHDRAWN: ({ hash, collection, withdrawnAt }: WithdrawnDetails) =>
-    `${hash} was withdrawn from collection "${collection}" at ${withdrawnAt}: upload it with ?again=true to restore it`,
+  WITHDRAWN: ({ hash, collection, withdrawnAt, isDateUnknown }: WithdrawnDetails) =>
+    `${hash} was withdrawn from collection "${collection}" at ${isDateUnknown ? "an unknown time" : withdrawnAt}: upload it with ?again=true to restore it`,
   /** The file cannot be withdrawn by itself. */
   REPLACED: ({ hash, collection, longer }: { hash: string; collection: string; longer: string }) =>
     `nothing was withdrawn: ${hash} has grown, and collection "${collection}" has its captures in a longer file: withdraw single pages, or withdraw ${longer}. That also removes the captures that were added later: with --trash, the trash keeps them, and you can restore the file`,

@@ -12,12 +12,12 @@ import type { CatalogBlob } from "../catalog/blob-row.ts";
 import type { Commit, ParseResult, SameName } from "../catalog/calls.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
 import { readSpool } from "../catalog/capture-spool.ts";
+import { isIndexed } from "../history/listed-names.ts";
 import type { FileIntegrity } from "../integrity/file-integrity.ts";
 import type { Place } from "../locations/in-place/place.ts";
 import type { OffloadMark } from "../locations/offload-mark.ts";
 import type { FileCopy } from "../services/withdrawal-service.ts";
 import type { BlobStore, ReceivedBlob } from "../storage/blob-store.ts";
-import { isTrash } from "../trash/trashed-files.ts";
 import type { CaptureRow, DamagedRange } from "../warc/record.ts";
 import type { ArchiveParser, ParseOutcome } from "./archive-parser.ts";
 import { checkAnnounced, checkSound, checkWithdrawn } from "./checks.ts";
@@ -239,7 +239,7 @@ export function createIngestService(deps: IngestDeps): IngestService {
   };
 }
 
-/** A file in the trash is not indexed, so moving it there takes neither time nor space, wherever its bytes are. */
+/** Of a file that is not indexed. */
 const UNREAD: ParseOutcome = {
   reading: { format: "unknown", compression: "none", records: 0, damaged: [], digests: undefined, reason: undefined },
   captures: 0,
@@ -283,9 +283,9 @@ async function readStored(
   { spool, journalEnd }: Pick<Commit, "journalEnd"> & { readonly spool: string },
 ): Promise<ReadFile> {
   const isIndexFile = origin?.original !== undefined;
-  const { reading, captures, isLost } = isTrash(collection)
-    ? UNREAD
-    : await deps.parser.parse({ hash, spool, isIndexFile }, size);
+  const { reading, captures, isLost } = isIndexed(collection)
+    ? await deps.parser.parse({ hash, spool, isIndexFile }, size)
+    : UNREAD;
   const entry = { collection, hash, filename, size, origin, receivedAt };
   return { commit: { entry, reading, captures, spool: spoolIfNotEmpty(spool, captures), journalEnd }, isLost };
 }
@@ -502,7 +502,7 @@ async function store(
   const isExempt = request.isExempt === true || held !== undefined;
   return received.withCaptures(async (parsed, spool) => {
     const { reading, advice } = parsed;
-    const { captures } = isTrash(request.collection) ? UNREAD : parsed;
+    const { captures } = isIndexed(request.collection) ? parsed : UNREAD;
     const isEmpty = reading.reason === undefined && reading.records === 0;
     if (held !== undefined && (isEmpty || reading.reason !== undefined)) return handleDuplicate(received, held);
     if (isEmpty) throw new IngestError("NOT_AN_ARCHIVE", { size, advice });

@@ -77,7 +77,12 @@ async function refuseUnlessHeld({ index }: OutgrownDeps, file: FileName, shorter
   await checkWithdrawn(index, file);
   const withdrawn = await index.read("withdrawn", shorter);
   if (withdrawn !== undefined)
-    throw new IngestError("WITHDRAWN", { ...shorter, withdrawnAt: withdrawn.withdrawnAt, isStart: true });
+    throw new IngestError("WITHDRAWN", {
+      ...shorter,
+      withdrawnAt: withdrawn.withdrawnAt,
+      isDateUnknown: withdrawn.isDateUnknown,
+      isStart: true,
+    });
 }
 
 /** Whether the file is withdrawn, and so are the longer ones that have replaced it. */

@@ -4,7 +4,8 @@ import type { NodeConfig } from "../../contract/config-schema.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { CountedBytes } from "../catalog/calls.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
-import { quarantineOf } from "../collections/mirror-states.ts";
+import type { Shelf } from "../history/file-state.ts";
+import { storedName } from "../history/stored-names.ts";
 import type { SettingsView } from "../settings/settings.ts";
 import { StorageError } from "../storage/errors.ts";
 import type { NewFile } from "./new-file.ts";
@@ -38,11 +39,12 @@ export class Room {
   async quotaLeft(collection: string): Promise<number> {
     const quota = this.quotaOf(collection);
     if (!Number.isFinite(quota)) return quota;
-    return quota - (await this.bytesOf(collection)) - (await this.bytesOf(quarantineOf(collection)));
+    return quota - (await this.bytesOf(collection)) - (await this.bytesOf(collection, "quarantine"));
   }
 
   /** Unlike the totals of collections, this is never out of date. Only the first call reads the list of its files. */
-  async bytesOf(collection: string): Promise<number> {
+  async bytesOf(name: string, onShelf?: Shelf): Promise<number> {
+    const collection = storedName(name, onShelf);
     const before = this.#counted.get(collection);
     const counted = await this.#parts.index.read("bytes", { collections: [collection], before });
     this.#counted.set(collection, counted);

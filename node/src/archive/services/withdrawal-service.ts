@@ -3,6 +3,7 @@
 import type { AddressInTime } from "../../contract/address-in-time.ts";
 import type { CollectionRules } from "../../contract/collection-rules.ts";
 import type { HiddenPreview } from "../../contract/page-withdrawal.ts";
+import type { WithdrawnFile } from "../catalog/calls.ts";
 import type { Decision } from "../history/file-history.ts";
 import type { Loss } from "../withdrawals/hidden-preview.ts";
 import type { FileName } from "../withdrawals/known-versions.ts";
@@ -64,8 +65,8 @@ export interface Version {
 export interface WithdrawalService {
   /** RFC 3339; `undefined` when it was not withdrawn, or is held again. */
   withdrawnAt(collection: string, hash: string, signal: AbortSignal): Promise<string | undefined>;
-  /** The same for the last file of these collections that had a capture of the URL. */
-  urlWithdrawnAt(collections: readonly string[], url: string, signal: AbortSignal): Promise<string | undefined>;
+  /** The last withdrawn file of these collections that had a capture of the URL. */
+  ofUrl(collections: readonly string[], url: string, signal: AbortSignal): Promise<WithdrawnFile | undefined>;
   /** Whether a file that was withdrawn from the collection had a capture of the page. */
   hadPage(collection: string, page: AddressInTime, signal: AbortSignal): Promise<boolean>;
   /** Identifies the last withdrawal of a file from the collection, also after a restart; `undefined` if there was none. */
@@ -129,9 +130,7 @@ export interface WithdrawalService {
   textRemovedUpTo(): number;
 }
 
-export interface WithdrawnBlob {
-  /** RFC 3339. */
-  readonly withdrawnAt: string;
+export interface WithdrawnBlob extends Pick<WithdrawnFile, "withdrawnAt" | "isDateUnknown"> {
   /** False if the wait for the indexer ended early. Searches find the text until the indexer removes it. */
   readonly isTextOut: boolean;
   /** The source that still has the bytes of a file that stayed in place. Absent when the withdrawal is repeated. */

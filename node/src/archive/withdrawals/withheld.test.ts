@@ -1,9 +1,41 @@
 import { expect, test } from "vitest";
 import type { CaptureOfPeer } from "../archive.ts";
+import type { KnownFile } from "../history/file-history.ts";
+import { type Cause, fileState } from "../history/file-state.ts";
 import { hiddenCaptures, hidingOf } from "./hidden-captures.ts";
 import { createWithheld } from "./withheld.ts";
 
 const signal = new AbortController().signal;
+
+const historyOf = (...files: [collection: string, hash: string, cause: Cause][]) => ({
+  everywhere: async () =>
+    files.map(
+      ([collection, hash, cause]): KnownFile => ({
+        ...fileState([{ type: "withdrawn", collection, hash, cause, by: "archive", at: "" }]),
+        ...{ collection, hash, hiddenBy: cause === "freed" ? undefined : cause, isCauseUnknown: false },
+      }),
+    ),
+});
+
+test.each([
+  ["trashed", "Public", 0],
+  ["deleted", "Public", 0],
+  ["trashed", "Private", 1],
+  ["quarantined", "Public", 1],
+] as const)("a file that is %s in one collection, and belongs to a %s one", async (cause, access, hidden) => {
+  const open = { access: "Public", embargoSeconds: 0, exclude: [] } as const;
+  const withheld = createWithheld({
+    collections: async () => [
+      { ...open, name: "wrong" },
+      { ...open, name: "right", access },
+    ],
+    holdings: { withdrawnAmong: async () => [{ place: 0, collection: "wrong", hash: "a" }], heldAmong: async () => [] },
+    history: historyOf(["wrong", "a", cause], ["right", "a", "freed"]),
+    withdrawnPages: { hidden: [], hiddenIn: () => undefined },
+    signedOf: async () => new Set(),
+  });
+  expect((await withheld([{ urlkey: "example)/", file: "a" }], signal)).size).toBe(hidden);
+});
 
 test("captures of peers are hidden if any collection excludes or withdrew them", async () => {
   const open = { access: "Public", embargoSeconds: 0 } as const;
@@ -18,7 +50,7 @@ test("captures of peers are hidden if any collection excludes or withdrew them",
   const withheld = createWithheld({
     collections: async () => collections,
     holdings: { withdrawnAmong, heldAmong: async () => [] },
-    leftToPeers: async () => new Set(),
+    history: historyOf(),
     withdrawnPages: { hidden, hiddenIn: () => undefined },
     signedOf: async () => new Set(),
   });
@@ -50,8 +82,7 @@ test("captures of a freed copy are shown, unless they were withdrawn with anothe
   const withheld = createWithheld({
     collections: async () => [],
     holdings: { withdrawnAmong: async () => found, heldAmong: async () => [] },
-    leftToPeers: async (collection, hashes) =>
-      new Set(collection === "web" ? hashes.filter((hash) => hash === left) : []),
+    history: historyOf(["web", left, "freed"], ["news", left, "takedown"], ["news", withdrawn, "takedown"]),
     withdrawnPages: { hidden: [], hiddenIn: () => undefined },
     signedOf: async () => new Set(),
   });
@@ -68,7 +99,7 @@ test("a freed copy keeps the access level and the embargo of its collection", as
   const withheld = createWithheld({
     collections: async () => collections,
     holdings: { withdrawnAmong: async () => freed, heldAmong: async () => [] },
-    leftToPeers: async (_collection, hashes) => new Set(hashes),
+    history: historyOf(["closed", "a", "freed"], ["late", "a", "freed"]),
     withdrawnPages: { hidden: [], hiddenIn: () => undefined },
     signedOf: async () => new Set(),
   });
@@ -85,7 +116,7 @@ test("an allow list hides the copies of its own files, and not what else peers h
       withdrawnAmong: async () => [],
       heldAmong: async () => [0, 2].map((place) => ({ place, collection: "web", hash: "a" })),
     },
-    leftToPeers: async () => new Set(),
+    history: historyOf(),
     withdrawnPages: { hidden: [], hiddenIn: () => undefined },
     signedOf: async () => new Set(),
   });
@@ -104,7 +135,7 @@ test("a hit with only the address of a withdrawn capture is withheld if the same
         ),
       heldAmong: async () => [],
     },
-    leftToPeers: async () => new Set(),
+    history: historyOf(),
     withdrawnPages: { hidden: [], hiddenIn: () => undefined },
     signedOf: async () => new Set(),
   });

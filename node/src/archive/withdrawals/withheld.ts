@@ -11,36 +11,10 @@ import type { CaptureOfPeer, HoldingQueries } from "../archive.ts";
 import { type AccessScope, isVisible, keysOf, scopeOf } from "../catalog/access.ts";
 import type { LocalCapture } from "../catalog/calls.ts";
 import { ruleSetOf } from "../catalog/rule-set.ts";
-import { quarantineOf } from "../collections/mirror-states.ts";
+import type { FileHistory } from "../history/file-history.ts";
+import { collectionOf } from "../history/listed-names.ts";
 import type { Audience } from "../services/view.ts";
-import type { WithdrawalService } from "../services/withdrawal-service.ts";
 import type { Hiding } from "./hidden-captures.ts";
-import { latestVersions } from "./replacements.ts";
-
-/**
- * Returns those of a collection's withdrawn files that were only freed because peers keep them. Their content is not
- * hidden.
- */
-export type LeftToPeers = (collection: string, hashes: readonly string[]) => Promise<ReadonlySet<string>>;
-
-/** Adds the files that a longer one has replaced. Their captures belong to the collection like those of a freed file. */
-export function withReplacedFiles(
-  services: {
-    readonly holdings: Pick<HoldingQueries, "withdrawnOf">;
-    readonly withdrawals: Pick<WithdrawalService, "replacementsIn">;
-  },
-  leftToPeers: LeftToPeers,
-): LeftToPeers {
-  return async (collection, hashes) => {
-    const latest = latestVersions(await services.withdrawals.replacementsIn(collection), hashes);
-    if (latest.size === 0) return leftToPeers(collection, hashes);
-    const versionOf = (hash: string): string => latest.get(hash) ?? hash;
-    const versions = [...new Set(hashes.map(versionOf))];
-    const gone = await services.holdings.withdrawnOf(collection, versions, new AbortController().signal);
-    const freed = await leftToPeers(collection, [...gone]);
-    return new Set(hashes.filter((hash) => !gone.has(versionOf(hash)) || freed.has(versionOf(hash))));
-  };
-}
 
 export interface CheckedCapture extends CaptureOfPeer {
   /** A peer offers it for display without naming its file, so it may be a copy from any mirrored collection. */
@@ -58,7 +32,7 @@ export interface WithheldParts {
   /** Also those that are hidden. */
   readonly collections: () => Promise<readonly CollectionConfig[]>;
   readonly holdings: Pick<HoldingQueries, "withdrawnAmong" | "heldAmong">;
-  readonly leftToPeers: LeftToPeers;
+  readonly history: Pick<FileHistory, "everywhere">;
   readonly withdrawnPages: {
     readonly hiddenIn: (collection: string) => Hiding | undefined;
     readonly hidden: readonly Hiding[];
@@ -68,7 +42,7 @@ export interface WithheldParts {
 }
 
 export function createWithheld(parts: WithheldParts): Withheld {
-  const { collections, holdings, leftToPeers, withdrawnPages } = parts;
+  const { collections, holdings, history, withdrawnPages } = parts;
   return async (captures, signal, audience = "public") => {
     if (captures.length === 0) return new Set();
     const all = await collections();
@@ -76,7 +50,7 @@ export function createWithheld(parts: WithheldParts): Withheld {
     const found = (await withdrawnAmong(holdings, captures, isIdentified, signal)).filter((one) =>
       withdrawalApplies(one, captures, mirrors),
     );
-    const { withdrawn, freed } = await withoutFreed(found, leftToPeers);
+    const { withdrawn, freed } = await byState(history, found, signal);
     const copied = found.filter(({ place, collection }) => withdrawn.has(place) && !isOfMirror(collection, mirrors));
     const suspected = await suspectedPlaces(parts, captures, copied, signal);
     const restricting = mirrors.filter(
@@ -119,7 +93,7 @@ function withdrawalApplies(
 }
 
 function isOfMirror(collection: string, mirrors: readonly CollectionConfig[]): boolean {
-  return mirrors.some(({ name }) => collection === name || collection === quarantineOf(name));
+  return mirrors.some(({ name }) => collection === name);
 }
 
 /**
@@ -130,7 +104,7 @@ function isOfMirror(collection: string, mirrors: readonly CollectionConfig[]): b
  * @param copied - the withdrawn captures that were identified in the answer
  */
 async function suspectedPlaces(
-  { holdings, leftToPeers }: WithheldParts,
+  { holdings, history }: WithheldParts,
   captures: readonly CaptureOfPeer[],
   copied: readonly LocalCapture[],
   signal: AbortSignal,
@@ -139,7 +113,7 @@ async function suspectedPlaces(
   const names = new Set(copied.map(({ collection }) => collection));
   const byAddress = await withdrawnAmong(holdings, captures, (one) => !isIdentified(one), signal);
   const found = byAddress.filter(({ collection }) => names.has(collection));
-  return (await withoutFreed(found, leftToPeers)).withdrawn;
+  return (await byState(history, found, signal)).withdrawn;
 }
 
 /** A mirror lacks the files with hidden captures unless it is a custodian, and may hold only a part of the others. */
@@ -183,7 +157,11 @@ async function withdrawnAmong(
     asked.map(([, capture]) => identityOf(capture)),
     signal,
   );
-  return found.map((one) => ({ ...one, place: asked[one.place]?.[0] ?? one.place }));
+  return found.map((one) => ({
+    ...one,
+    collection: collectionOf(one.collection),
+    place: asked[one.place]?.[0] ?? one.place,
+  }));
 }
 
 /** Whether any rule or page withdrawal can hide captures of peers from the audience. Withdrawn files do not count. */
@@ -196,19 +174,25 @@ export function hasRestrictions(
   return withdrawnPages.length > 0 || !collections.every(isOpen);
 }
 
-/** Separates the captures of withdrawn files from those of files that were only freed. */
-export async function withoutFreed(
+/**
+ * Separates the captures that a withdrawal hides from those that still belong to their collection: of freed and replaced
+ * files. A file that was only trashed or deleted follows the rules of the other collections that have it, if there are any.
+ */
+async function byState(
+  history: WithheldParts["history"],
   found: readonly LocalCapture[],
-  leftToPeers: LeftToPeers,
+  signal: AbortSignal,
 ): Promise<{ readonly withdrawn: ReadonlySet<number>; readonly freed: readonly LocalCapture[] }> {
+  const hashes = [...new Set(found.map(({ hash }) => hash))];
+  const states = Map.groupBy(await history.everywhere(hashes, signal), ({ hash }) => hash);
   const withdrawn = new Set<number>();
   const freed: LocalCapture[] = [];
-  for (const [collection, ofCollection] of Map.groupBy(found, (one) => one.collection)) {
-    const left = await leftToPeers(collection, [...new Set(ofCollection.map(({ hash }) => hash))]);
-    for (const one of ofCollection) {
-      if (left.has(one.hash)) freed.push(one);
-      else withdrawn.add(one.place);
-    }
+  for (const one of found) {
+    const all = states.get(one.hash) ?? [];
+    const own = all.find(({ collection }) => collection === one.collection);
+    const homes = own?.hiddenBy === undefined ? [one] : all.filter(({ isShown }) => isShown);
+    if (own?.mayCopyElsewhere !== true || homes.length === 0) withdrawn.add(one.place);
+    else freed.push(...homes.map(({ collection }) => ({ ...one, collection })));
   }
   return { withdrawn, freed };
 }

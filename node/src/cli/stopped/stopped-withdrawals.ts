@@ -1,6 +1,6 @@
 /** Opens what the withdrawals of files and pages need of a stopped node. */
 
-import { withoutTrash } from "../../archive/trash/trashed-files.ts";
+import { collectionOf } from "../../archive/history/listed-names.ts";
 import type { FileWithdrawalNeeds } from "../../features/files/operations.ts";
 import type { PageWithdrawalNeeds } from "../../features/withdrawn-pages/operations.ts";
 import { WantedStore } from "../../federation/sync/wanted/store.ts";
@@ -16,7 +16,7 @@ export async function openStoppedWithdrawals(
   const { blobs, collections, collectionList, withdrawals, withdrawnPages } = archive.services;
   const known = new Map(collectionList.all().map((collection) => [collection.name, collection]));
   // The exclusions of the collections in a configuration file are unknown here.
-  const withFiles = [...new Set([...(await collections.totals()).keys()].map(withoutTrash))].map(
+  const withFiles = [...new Set([...(await collections.totals()).keys()].map(collectionOf))].map(
     (name) => known.get(name) ?? { name, exclude: [] },
   );
   return {

@@ -235,10 +235,11 @@ async function findBlob(
   const hash = params.hash.toLowerCase();
   const blob = await options.blobs.blob(name, hash, requestSignal(request));
   if (blob !== undefined) return blob;
-  const withdrawnAt = await options.withdrawals.withdrawnAt(name, hash, requestSignal(request));
-  if (withdrawnAt === undefined)
+  const { withdrawal } = await options.history.state({ collection: name, hash }, requestSignal(request));
+  if (withdrawal === undefined)
     throw new HttpProblem("blob-unknown", `collection "${name}" holds no file with this hash`);
-  throw new HttpProblem("blob-withdrawn", `it was withdrawn from collection "${name}" at ${withdrawnAt}`);
+  const time = withdrawal.isDateUnknown ? "an unknown time" : withdrawal.at;
+  throw new HttpProblem("blob-withdrawn", `it was withdrawn from collection "${name}" at ${time}`);
 }
 
 function blobReply(

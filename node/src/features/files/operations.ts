@@ -92,6 +92,11 @@ export const FILE_OPERATIONS = {
     }),
     output: Type.Object({
       withdrawnAt: Type.String({ description: "When it was withdrawn" }),
+      isDateUnknown: Type.Optional(
+        Type.Boolean({
+          description: "Set if it was restored from a mirror: `withdrawnAt` is then the latest possible time",
+        }),
+      ),
       isTextOut: Type.Boolean({ description: "If not, searches may still find its text: repeat it to wait for that" }),
       remainsAt: Type.Optional(Type.String({ description: "The source that keeps the bytes of a file in place" })),
       stillIn: Type.Array(Type.String(), {

@@ -29,9 +29,11 @@ export async function sendNotArchived(
     return sendPage(reply.code(403), (language) => excludedNotice(view.name, url, language));
   }
   const notifying = view.collections.filter((name) => services.collectionList.descriptionOf(name).isSilent !== true);
-  const removedAt = await services.withdrawals.urlWithdrawnAt(notifying, url, signal);
-  if (removedAt !== undefined)
-    return sendPage(reply.code(410), (language) => withdrawnNotice(url, removedAt, language));
+  const removed = await services.withdrawals.ofUrl(notifying, url, signal);
+  if (removed !== undefined)
+    return sendPage(reply.code(410), (language) =>
+      withdrawnNotice(url, removed.isDateUnknown ? undefined : removed.withdrawnAt, language),
+    );
   const embargoDays = restriction && Math.ceil(restriction.seconds / DAY_SECONDS);
   const others = access.allReadable(callerOf(reply.request)).filter(({ name }) => !view.collections.includes(name));
   const query = { url, matchType: "exact", fields: "timestamp", limit: "1" } as const;

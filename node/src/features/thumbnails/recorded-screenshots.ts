@@ -49,7 +49,7 @@ export async function readScreenshot(
     // A crawl fetches a resource once for all its pages, so the time of its capture is not known.
     const isHidden = (key: string) => rules.excludes(key, undefined) || withdrawn?.hides(key, undefined) === true;
     for (const url of urls) {
-      const isWithdrawn = (await services.withdrawals.urlWithdrawnAt([page.collection], url, signal)) !== undefined;
+      const isWithdrawn = (await services.withdrawals.ofUrl([page.collection], url, signal)) !== undefined;
       if (isWithdrawn || (url !== page.url && isHidden(surt(url)))) return undefined;
     }
   }

@@ -1,6 +1,5 @@
 /** What the operations that delete files and collections need to offer the trash. */
 import Type from "typebox";
-import { trashOf } from "../../archive/trash/trashed-files.ts";
 import type { EffectNote } from "../../contract/effects.ts";
 import type { Call, Previewed } from "../../operations/operation.ts";
 import { bytesNote, type ContentNeeds } from "../previews/content-effects.ts";
@@ -31,6 +30,6 @@ export async function erasureEffects(
   call: Call,
 ): Promise<Previewed | undefined> {
   const file =
-    (await blobs.blob(trashOf(collection), hash, call.signal)) ?? (await blobs.blob(collection, hash, call.signal));
+    (await blobs.blob(collection, hash, call.signal, "trash")) ?? (await blobs.blob(collection, hash, call.signal));
   return file && { notes: [{ code: "erased-from-trash" }, bytesNote(file, call)], canUndo: false };
 }

@@ -123,7 +123,7 @@ export class OwnCopies {
   async #removed(collection: string, files: readonly { readonly hash: string }[]): Promise<readonly OwnChange[]> {
     if (files.length === 0) return [];
     const hashes = files.map(({ hash }) => hash);
-    const freed = await this.#parts.leftToPeers(collection, hashes);
+    const freed = await this.#parts.history.freedOf(collection, hashes);
     return hashes.map((hash) => ({ hash, size: 0, state: freed.has(hash) ? "gone" : "withdrawn" }));
   }
 

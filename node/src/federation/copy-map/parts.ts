@@ -1,7 +1,7 @@
 /** What the copy map needs from the rest of the node. */
 
 import type { HoldingQueries, StoredFiles } from "../../archive/archive.ts";
-import type { LeftToPeers } from "../../archive/withdrawals/withheld.ts";
+import type { FileHistory } from "../../archive/history/file-history.ts";
 import type { IndexProgress } from "../../contract/copy-map.ts";
 import type { Placement } from "../../contract/placement.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
@@ -69,7 +69,7 @@ export interface CopyMapParts {
   readonly stored: Pick<StoredFiles, "check" | "onVerified"> & {
     readonly damaged: Pick<StoredFiles["damaged"], "snapshot">;
   };
-  readonly leftToPeers: LeftToPeers;
+  readonly history: Pick<FileHistory, "freedOf">;
   /** Epoch milliseconds. */
   readonly nowMs: () => number;
   readonly monotonicMs: () => number;

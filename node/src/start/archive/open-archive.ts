@@ -16,7 +16,7 @@ import { CollectionList } from "../../archive/collections/collection-list.ts";
 import { polledSizes } from "../../archive/collections/collection-sizes.ts";
 import { HiddenCollections } from "../../archive/collections/hidden-collections.ts";
 import { createCollectionMetrics } from "../../archive/collections/metrics.ts";
-import { MirrorStates, quarantineOf } from "../../archive/collections/mirror-states.ts";
+import { MirrorStates } from "../../archive/collections/mirror-states.ts";
 import { undeclaredMessage, undeclaredOf } from "../../archive/collections/undeclared.ts";
 import { Edits } from "../../archive/edits/edits.ts";
 import { Tags } from "../../archive/edits/tags.ts";
@@ -243,7 +243,7 @@ export function openArchive(parts: ArchiveParts): Archive {
   const missing = new Set<string>();
   const report = (event: RecoveryEvent) => reportRecovery(parts, missing, event);
   const knownCollections = (): readonly { readonly name: string }[] => {
-    const hidden = [...collectionList.deleted(), ...[...mirrorStates.all.keys()].map(quarantineOf)];
+    const hidden = collectionList.deleted();
     return [...collectionList.all(), ...hidden.map((name) => ({ name }))];
   };
   const fileCounts = (signal?: AbortSignal) => index.read("fileCounts", undefined as never, signal);

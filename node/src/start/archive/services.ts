@@ -211,8 +211,7 @@ function withdrawalService(
   return {
     withdrawnAt: async (collection, hash, signal) =>
       (await index.read("withdrawn", { collection, hash }, signal))?.withdrawnAt,
-    urlWithdrawnAt: (collections, url, signal) =>
-      index.read("keyWithdrawnAt", { collections, urlkey: surt(url) }, signal),
+    ofUrl: (collections, url, signal) => index.read("keyWithdrawn", { collections, urlkey: surt(url) }, signal),
     hadPage: (collection, page, signal) => hadPage(index, collection, page, signal),
     lastIn: async (collection, signal) => {
       const last = await index.read("lastWithdrawn", collection, signal);
@@ -223,8 +222,13 @@ function withdrawalService(
         const remainsAt = await sourceOf(engines, hash);
         const withdrawn = await takeDown(engines, { collection, hash }, options);
         if (withdrawn === undefined) return undefined;
-        const { sequence, withdrawnAt } = withdrawn;
-        return { withdrawnAt, isTextOut: await isTextOut(fullText, sequence, signal), ...(remainsAt && { remainsAt }) };
+        const { sequence, withdrawnAt, isDateUnknown } = withdrawn;
+        return {
+          withdrawnAt,
+          ...(isDateUnknown && { isDateUnknown }),
+          isTextOut: await isTextOut(fullText, sequence, signal),
+          ...(remainsAt && { remainsAt }),
+        };
       }),
     checkLongest: (collection, hash, isForGood) => checkLongest(versionsIn(engines, collection), hash, isForGood),
     heldVersions: (collection, hashes) => heldVersions(versionsIn(engines, collection), hashes),
@@ -373,8 +377,8 @@ function blobQueries(engines: Engines): BlobQueries {
         files: files.map((blob) => ({ ...blob, createdAt: createdAt(blob), fault: faultOf(blob.hash) })),
       };
     },
-    blob: async (collection, hash, signal) => {
-      const blob = await index.read("blob", { collection, hash }, signal);
+    blob: async (collection, hash, signal, onShelf) => {
+      const blob = await index.read("blob", { collection, hash, onShelf }, signal);
       return blob === undefined ? undefined : locatedInfoOf(engines, blob);
     },
     blobs: async (collection, { limit, after }, signal) => {

@@ -1,6 +1,6 @@
 /** The third stage of a primary: copies of files in buckets, at peers and in mirrors, and the search across them. */
 import { exceptIntoMirrors } from "../../archive/ingest/except-into-mirrors.ts";
-import { createWithheld, withReplacedFiles } from "../../archive/withdrawals/withheld.ts";
+import { createWithheld } from "../../archive/withdrawals/withheld.ts";
 import { createBuckets } from "../../buckets/create-buckets.ts";
 import type { IndexProgress } from "../../contract/copy-map.ts";
 import { createCopyReporting } from "../../features/copies/create-copy-reporting.ts";
@@ -56,11 +56,11 @@ export function addCopies(node: WithPeers) {
     fromBucket: buckets.recover,
     metrics: syncMetrics,
   });
-  const { leftToPeers, withdraw, audit } = sync.keeping;
+  const { withdraw, audit } = sync.keeping;
   const loop = new CollectionLoop(logger);
   const copyMap = connectCopyMap({
     loop,
-    ...{ services, peers, gossip, nodeId, leftToPeers, audit, logger },
+    ...{ services, peers, gossip, nodeId, history: services.history, audit, logger },
     dataDir: config.dataDir,
     settings: peerSettings,
     records: () => records,
@@ -109,12 +109,12 @@ export function addCopies(node: WithPeers) {
 
   const { followed } = mirrors.service;
   const { holdings, withdrawnPages } = services;
-  const dividedOf = dividedCollections({ services, mirrors: followed, federation, leftToPeers, nodeId });
+  const dividedOf = dividedCollections({ services, mirrors: followed, federation, nodeId });
   const withheld = createWithheld({
     collections: services.hiddenCollections.withKnown,
     holdings,
     withdrawnPages,
-    leftToPeers: withReplacedFiles(services, leftToPeers),
+    history: services.history,
     signedOf: followed.signedOf,
   });
   const search = createSearch({

@@ -10,9 +10,8 @@ import type {
   WithdrawalService,
 } from "../../../archive/archive.ts";
 import type { FileHistory } from "../../../archive/history/file-history.ts";
+import { isIndexed } from "../../../archive/history/listed-names.ts";
 import type { IngestReceipt } from "../../../archive/ingest/ingest-service.ts";
-import { isTrash } from "../../../archive/trash/trashed-files.ts";
-import type { LeftToPeers } from "../../../archive/withdrawals/withheld.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { unlessAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
@@ -37,7 +36,7 @@ export interface CopyKeepingParts {
     readonly contents: BlobContents;
     readonly stored: Pick<StoredFiles, "check" | "sourceOf">;
     readonly withdrawals: Pick<WithdrawalService, "withdraw">;
-    readonly history: Pick<FileHistory, "freedOf" | "states" | "readmit">;
+    readonly history: Pick<FileHistory, "states" | "readmit">;
     readonly edits: Pick<ArchiveServices["edits"], "get" | "write">;
   };
   readonly store: Pick<WantedStore, "call" | "exists">;
@@ -83,7 +82,7 @@ export class CopyKeeping {
     const { archive, store, nowMs } = parts;
     const holds = async (hash: string) =>
       (await archive.holdings.holders(hash, AbortSignal.timeout(CALL_MS))).some(
-        ({ collection, blob }) => blob.fault === undefined && !isTrash(collection),
+        ({ collection, blob }) => blob.fault === undefined && isIndexed(collection),
       );
     this.#promises = new Promises({ edits: archive.edits, store, nowMs, holds });
     // Picked individually: at run time `archive` has more properties than this type, including a different
@@ -225,9 +224,6 @@ export class CopyKeeping {
     return archive.withdrawals.withdraw(collection, hash, signal, options);
   };
 
-  /** Filters the hashes to freed copies. @throws {StorageError} */
-  readonly freedAmong: LeftToPeers = (collection, hashes) => this.#parts.archive.history.freedOf(collection, hashes);
-
   /** Early releases listed freed copies only on the volume. Call it before anything reports withdrawals to peers. */
   async journalEarlyFreed(): Promise<void> {
     const { archive, store, logger } = this.#parts;
@@ -251,16 +247,6 @@ export class CopyKeeping {
       logger.warn({ err: error }, "cannot record the copies that an early release freed, so they count as withdrawn");
     }
   }
-
-  /** Like `freedAmong`, but returns none if the store cannot be read, since a user may have withdrawn them. */
-  readonly leftToPeers: LeftToPeers = async (collection, hashes) => {
-    try {
-      return await this.freedAmong(collection, hashes);
-    } catch (error) {
-      this.#parts.logger.warn({ err: error }, "cannot read the list of freed copies, so their pages are not shown");
-      return new Set();
-    }
-  };
 
   /** Freed copies that have not been copied back, newest first. @throws {StorageError} */
   async freed(signal: AbortSignal): Promise<readonly FreedCopy[]> {
