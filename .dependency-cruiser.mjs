@@ -108,6 +108,24 @@ export default {
       { path: "node_modules/(@?fastify)" },
     ),
     forbid(
+      "history-encoding",
+      "only the history, the catalog, the quota and the owner's access know the names of the trash and the quarantine",
+      {
+        path: "^node/src/(?!archive/(history/|catalog/(queries|sites/restricted-sites)\\.ts$|ingest/room\\.ts$|access\\.ts$))",
+        pathNot: TESTS,
+      },
+      { path: "^node/src/archive/history/stored-names\\.ts$" },
+    ),
+    forbid(
+      "history-by-its-service",
+      "what does not read or write journals knows files by their state, and not by their lines",
+      { path: "^node/src/(?!archive/|buckets/backup/|cli/rebuild\\.ts$)", pathNot: TESTS },
+      {
+        path: "^node/src/archive/history/(encode|decode|history-table|page-decider)\\.ts$",
+        dependencyTypesNot: ["type-only"],
+      },
+    ),
+    forbid(
       "federation-services",
       "gossip, sync, search and captures meet in start/ only",
       { path: "^node/src/federation/(gossip|sync|search|captures)/", pathNot: TESTS },
@@ -167,7 +185,7 @@ export default {
       "sqlite-in-storage",
       "only storage, the indexes and the stores that have a database of their own may import SQLite",
       {
-        path: "^node/src/(?!archive/(storage|catalog)|search/(index|query|sites)|federation/(sync/wanted|copy-map/store)|collect/crawl/frontier|features/watches/watch-store)",
+        path: "^node/src/(?!archive/(storage|catalog|history/history-table)|search/(index|query|sites)|federation/(sync/wanted|copy-map/store)|collect/crawl/frontier|features/watches/watch-store)",
         pathNot: TESTS,
       },
       { path: "^node:sqlite$" },

@@ -32,6 +32,8 @@ const PLANTED: Record<string, Record<string, string>> = {
   "index-for-the-composition": { "node/src/cli/planted.ts": 'import "../features/citations/index.ts";\n' },
   "feature-services-without-http": { "node/src/features/watches/planted.ts": 'import "fastify";\n' },
   "peers-answer-locally": { "node/src/search/local-search.ts": 'import "../federation/search/peer-client.ts";\n' },
+  "history-encoding": { "node/src/archive/trash/planted.ts": 'import "../history/stored-names.ts";\n' },
+  "history-by-its-service": { "node/src/federation/planted.ts": 'import "../archive/history/encode.ts";\n' },
   "sqlite-in-storage": { "node/src/archive/warc/planted-sql.ts": 'import "node:sqlite";\n' },
 };
 

@@ -42,7 +42,7 @@ export interface WithheldParts {
 }
 
 export function createWithheld(parts: WithheldParts): Withheld {
-  const { collections, holdings, history, withdrawnPages } = parts;
+  const { collections, holdings, withdrawnPages } = parts;
   return async (captures, signal, audience = "public") => {
     if (captures.length === 0) return new Set();
     const all = await collections();
@@ -50,7 +50,7 @@ export function createWithheld(parts: WithheldParts): Withheld {
     const found = (await withdrawnAmong(holdings, captures, isIdentified, signal)).filter((one) =>
       withdrawalApplies(one, captures, mirrors),
     );
-    const { withdrawn, freed } = await byState(history, found, signal);
+    const { withdrawn, freed } = await byState(parts, found, signal);
     const copied = found.filter(({ place, collection }) => withdrawn.has(place) && !isOfMirror(collection, mirrors));
     const suspected = await suspectedPlaces(parts, captures, copied, signal);
     const restricting = mirrors.filter(
@@ -104,16 +104,16 @@ function isOfMirror(collection: string, mirrors: readonly CollectionConfig[]): b
  * @param copied - the withdrawn captures that were identified in the answer
  */
 async function suspectedPlaces(
-  { holdings, history }: WithheldParts,
+  parts: WithheldParts,
   captures: readonly CaptureOfPeer[],
   copied: readonly LocalCapture[],
   signal: AbortSignal,
 ): Promise<ReadonlySet<number>> {
   if (copied.length === 0 || captures.every(isIdentified)) return new Set();
   const names = new Set(copied.map(({ collection }) => collection));
-  const byAddress = await withdrawnAmong(holdings, captures, (one) => !isIdentified(one), signal);
+  const byAddress = await withdrawnAmong(parts.holdings, captures, (one) => !isIdentified(one), signal);
   const found = byAddress.filter(({ collection }) => names.has(collection));
-  return (await byState(history, found, signal)).withdrawn;
+  return (await byState(parts, found, signal)).withdrawn;
 }
 
 /** A mirror lacks the files with hidden captures unless it is a custodian, and may hold only a part of the others. */
@@ -179,10 +179,11 @@ export function hasRestrictions(
  * files. A file that was only trashed or deleted follows the rules of the other collections that have it, if there are any.
  */
 async function byState(
-  history: WithheldParts["history"],
+  { history, collections }: WithheldParts,
   found: readonly LocalCapture[],
   signal: AbortSignal,
 ): Promise<{ readonly withdrawn: ReadonlySet<number>; readonly freed: readonly LocalCapture[] }> {
+  const known = new Set(found.length === 0 ? [] : (await collections()).map(({ name }) => name));
   const hashes = [...new Set(found.map(({ hash }) => hash))];
   const states = Map.groupBy(await history.everywhere(hashes, signal), ({ hash }) => hash);
   const withdrawn = new Set<number>();
@@ -190,7 +191,8 @@ async function byState(
   for (const one of found) {
     const all = states.get(one.hash) ?? [];
     const own = all.find(({ collection }) => collection === one.collection);
-    const homes = own?.hiddenBy === undefined ? [one] : all.filter(({ isShown }) => isShown);
+    const homes =
+      own?.hiddenBy === undefined ? [one] : all.filter((other) => other.isShown && known.has(other.collection));
     if (own?.mayCopyElsewhere !== true || homes.length === 0) withdrawn.add(one.place);
     else freed.push(...homes.map(({ collection }) => ({ ...one, collection })));
   }
