@@ -145,8 +145,6 @@ const UNREADABLE: MirrorState = { owner: "0".repeat(64), collection: "", rules: 
  */
 export const quarantineOf = (mirror: string): string => `withdrawn.${mirror}`;
 
-export const withoutQuarantine = (name: string): string => name.replace(/^withdrawn\./, "");
-
 /** The state of an adopted mirror stays, but its collection belongs to this archive. */
 export function isMirror(
   state: MirrorState | undefined,

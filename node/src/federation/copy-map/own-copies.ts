@@ -9,7 +9,7 @@ import type { StoreCall } from "./store/store.ts";
 
 const PAGE = 2_000;
 const EXPIRY_MS = 60_000;
-/** Freed copies that are checked at a time for a later withdrawal, which the catalog's changes do not show. */
+/** Freed copies that are checked at a time for a withdrawal by an earlier release, which the catalog's changes lack. */
 const RECHECKED = 100;
 const RECHECK_MS = 2_000;
 

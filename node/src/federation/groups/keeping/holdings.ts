@@ -1,6 +1,7 @@
 /** Adds to each request what this archive stores of the collection, and finds names for new mirrors. */
 import type { ArchiveServices } from "../../../archive/archive.ts";
-import { type MirrorState, quarantineOf } from "../../../archive/collections/mirror-states.ts";
+import type { MirrorState } from "../../../archive/collections/mirror-states.ts";
+import type { Shelf } from "../../../archive/history/file-state.ts";
 import { NAME } from "../../../contract/settings/fields.ts";
 import type { MirrorSetting } from "../../../contract/settings/mirrors.ts";
 import { freeName } from "../../mirrors/follow/binding.ts";
@@ -58,14 +59,14 @@ export async function holdingsOf(
   const holdingOf = async (request: Request): Promise<Holding> => {
     const [existing, entry] = [states.get(request.key), entries.get(request.key)];
     const local = request.local ?? entry?.name ?? existing?.name;
-    const sizeOf = async (name: string) => (existing === undefined ? 0 : copies.bytesOf(name));
-    const stored = await sizeOf(local ?? "");
+    const sizeOf = async (shelf?: Shelf) => (existing === undefined ? 0 : copies.bytesOf(local ?? "", shelf));
+    const stored = await sizeOf();
     return {
       ...{ ...request, local, stored },
       ...(await progressOf(request, local ?? "", stored)),
       agreedCopies: existing?.state.copies?.targetCopies ?? 0,
       isClosed: request.isClosed || isKeptForOther(parts, local ?? "", group),
-      withdrawn: await sizeOf(quarantineOf(local ?? "")),
+      withdrawn: await sizeOf("quarantine"),
       otherEntry: fitnessOf(existing?.state, entry, services.settings.reserved("collections").has(local ?? "")),
       isHandingOver: existing?.state.transition?.type === "handing-over",
       ...roomOf(parts, local),

@@ -1,5 +1,6 @@
 /** Reads what this archive stores of its mirrors, and remembers that until it can have changed. */
 import type { ArchiveServices } from "../../../archive/archive.ts";
+import type { Shelf } from "../../../archive/history/file-state.ts";
 import type { CollectionRef } from "../../../protocol/collection-record.ts";
 import { refOf } from "../../mirrors/follow/apply-record.ts";
 import { RecordError } from "../../mirrors/records/errors.ts";
@@ -27,13 +28,14 @@ export class StoredCopies {
     this.#parts = parts;
   }
 
-  async bytesOf(collection: string): Promise<number> {
+  async bytesOf(collection: string, shelf?: Shelf): Promise<number> {
     const { holdings, intake } = this.#parts.services;
     const until = holdings.nextChange();
     if (this.#sizes?.until !== until) this.#sizes = { until, bytes: new Map() };
     const { bytes } = this.#sizes;
-    const size = bytes.get(collection) ?? (await intake.room.bytesOf(collection));
-    bytes.set(collection, size);
+    const key = `${collection} ${shelf}`;
+    const size = bytes.get(key) ?? (await intake.room.bytesOf(collection, shelf));
+    bytes.set(key, size);
     return size;
   }
 

@@ -6,7 +6,7 @@ import type { FeedCause } from "../../../protocol/collection-feed.ts";
 import { type FileParts, filesOf, WITHOUT_WAITING } from "../follow/stored-files.ts";
 
 export interface IndexFilesParts extends FileParts {
-  readonly services: Pick<ArchiveServices, "blobs" | "intake" | "edits" | "withdrawals">;
+  readonly services: Pick<ArchiveServices, "blobs" | "intake" | "withdrawals">;
 }
 
 export interface FetchedIndex extends IndexFileName, FinishedFile {

@@ -3,7 +3,6 @@ import { randomUUID } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { ArchiveServices } from "../../../archive/archive.ts";
-import { isFreed } from "../../../archive/withdrawals/freed-copies.ts";
 import type { IndexProgress } from "../../../contract/copy-map.ts";
 import { type MissingReason, shortageIn } from "../../../contract/federation-reports.ts";
 import { DAY_MS } from "../../../contract/time-units.ts";
@@ -22,7 +21,7 @@ import { fetchIndex, type IndexSource } from "./fetch-index.ts";
 import type { IndexFiles } from "./index-files.ts";
 
 export interface IndexRunParts {
-  readonly services: Pick<ArchiveServices, "intake" | "withdrawals" | "edits" | "withdrawnPages" | "stored">;
+  readonly services: Pick<ArchiveServices, "intake" | "history" | "withdrawnPages" | "stored">;
   readonly records: Pick<CollectionRecords, "get" | "listedFiles" | "signedFiles">;
   readonly followed: Pick<FollowedMirrors, "get" | "noteShortage">;
   readonly loop: CollectionLoop;
@@ -235,8 +234,7 @@ export class IndexRun {
   async #isAccepted(hash: string, signal: AbortSignal): Promise<boolean> {
     const { records, services } = this.#parts;
     if (!(await records.signedFiles(this.#ref, [hash], signal)).has(hash)) return false;
-    if ((await services.withdrawals.withdrawnAt(this.#name, hash, signal)) === undefined) return true;
-    return (await isFreed(services.edits, { collection: this.#name, hash })) === true;
+    return (await services.history.state({ collection: this.#name, hash }, signal)).mayCopyHere;
   }
 }
 
