@@ -401,7 +401,7 @@ export type Operations = {
   /** One watch, with its status. */
   "watch-show": { input: { name: string }; result: { name: string; url?: string; query?: string; collections?: ReadonlyArray<string>; destinations?: ReadonlyArray<string>; pauseMinutes?: number; owner: "operator" | "file" | "peer" | "user" | "group"; checkedMs?: number; sentMs?: number; isWaiting: boolean; problems: ReadonlyArray<string> } };
   /** Withdraw a file from a collection. */
-  "withdraw": { input: { collection: string; hash: string; reason?: string; trash?: boolean; askPeers?: boolean }; result: { withdrawnAt: string; isTextOut: boolean; remainsAt?: string; stillIn: ReadonlyArray<string>; otherFiles?: ReadonlyArray<{ collection: string; hash: string }>; areOtherFilesCut?: boolean } };
+  "withdraw": { input: { collection: string; hash: string; reason?: string; trash?: boolean; askPeers?: boolean }; result: { withdrawnAt: string; isDateUnknown?: boolean; isTextOut: boolean; remainsAt?: string; stillIn: ReadonlyArray<string>; otherFiles?: ReadonlyArray<{ collection: string; hash: string }>; areOtherFilesCut?: boolean } };
   /** Withdraw a page. */
   "withdraw-page": { input: { collection: string; address: string; from?: string; to?: string; reason: string; tellReaders?: boolean; askPeers?: boolean }; result: { id: string; address: string; from?: string; to?: string; reason: string; tellReaders: boolean; author: string; withdrawnAt: string; isDateUnknown?: boolean; problem?: string; captures: number; isCut: boolean; stillIn: ReadonlyArray<string> } };
   /** Accept or reject the withdrawal request of a peer. */

@@ -23,7 +23,7 @@ test.each([
   ["trashed", "Private", 1],
   ["quarantined", "Public", 1],
 ] as const)("a file that is %s in one collection, and belongs to a %s one", async (cause, access, hidden) => {
-  const open = { access: "Public", embargoSeconds: 0, exclude: [] } as const;
+  const open = { access: "Public", embargoSeconds: 0, exclude: [] as string[] } as const;
   const withheld = createWithheld({
     collections: async () => [
       { ...open, name: "wrong" },
