@@ -45,7 +45,7 @@ export interface PublishingParts
 }
 
 export function createPublishing(parts: PublishingParts) {
-  const { services, store, identity, peers, sync, changes, state, logger } = parts;
+  const { services, store, identity, peers, changes, state, logger } = parts;
   const nodeId = () => identity.keys().nodeId;
   const current = (id: string) => peers.successions.current(id);
   const isTrusted = (id: string) => peers.trust.isNamed(id);

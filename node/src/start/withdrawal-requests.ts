@@ -13,7 +13,10 @@ import { SentRequests } from "../federation/withdrawals/sent-requests.ts";
 import type { Logger } from "../platform/observability/logging.ts";
 
 export interface WithdrawalRequestParts {
-  readonly services: Pick<ArchiveServices, "edits" | "holdings" | "withdrawnPages" | "trash" | "withdrawals">;
+  readonly services: Pick<
+    ArchiveServices,
+    "edits" | "history" | "holdings" | "withdrawnPages" | "trash" | "withdrawals"
+  >;
   readonly withdraw: WithdrawalService["withdraw"];
   readonly collections: () => readonly CollectionConfig[];
   readonly identity: NodeIdentity;

@@ -181,7 +181,7 @@ export function historyQueries(database: DatabaseSync): HistoryReads {
         ({ hasBytes, cause }) => hasBytes || cause !== undefined,
       ),
     formerFiles: (page) =>
-      prepared(database, "SELECT * FROM former_files WHERE position > :after ORDER BY position LIMIT :limit")
+      prepared(database, "SELECT * FROM former_files WHERE position > :after ORDER BY position LIMIT :limit + 0")
         .all(page)
         .map(({ position, collection, hash, size, filename, cause, successor }) => ({
           position: Number(position),
