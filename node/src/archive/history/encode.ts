@@ -64,3 +64,5 @@ export function freedNote(
 ): Edit {
   return { kind: FREED_COPY, key: `${collection}/${hash}`, value, collection, author: "", editedAt: at };
 }
+
+export const isFreeingNote = ({ kind, value }: Edit): boolean => kind === FREED_COPY && value === true;

@@ -5,6 +5,13 @@ import { expect, test } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { type HandOverParts, handOver } from "./hand-over.ts";
 
+const textOf = (lines: readonly object[]) => lines.map((line) => `${JSON.stringify(line)}\n`).join("");
+
+function primaryWith(...own: readonly object[]): HandOverParts["primary"] {
+  const lines = Buffer.from(textOf(own));
+  return { page: async () => ({ lines, end: lines.length }) };
+}
+
 test("a copy that was only freed is not withdrawn at the promoted primary", async () => {
   const freed = "a".repeat(64);
   const withdrawn = "b".repeat(64);
@@ -16,7 +23,7 @@ test("a copy that was only freed is not withdrawn at the promoted primary", asyn
   const dir = await tempDir("hand-over");
   await using _removed = { [Symbol.asyncDispose]: () => dir.remove() };
   const journal = join(dir.path, "journal.ndjson");
-  await writeFile(journal, lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
+  await writeFile(journal, textOf(lines));
   const sent: string[] = [];
   const connection: HandOverParts["connection"] = {
     request: async ({ method, path }) => {
@@ -25,7 +32,11 @@ test("a copy that was only freed is not withdrawn at the promoted primary", asyn
     },
   };
   const stored = {} as HandOverParts["stored"];
-  await handOver({ journal, connection, stored, credentials: async () => ({}) }, 0, AbortSignal.timeout(20_000));
+  await handOver(
+    { journal, connection, stored, primary: primaryWith(), credentials: async () => ({}) },
+    0,
+    AbortSignal.timeout(20_000),
+  );
   expect(sent).toEqual([`DELETE /api/v1/collections/web/warcs/${withdrawn}`]);
 });
 
@@ -41,7 +52,7 @@ test("the lines of a mirror do not keep a former primary from rejoining, and del
   ];
   await using dir = await tempDir("hand-over");
   const journal = join(dir.path, "journal.ndjson");
-  await writeFile(journal, lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
+  await writeFile(journal, textOf(lines));
   const sent: string[] = [];
   const connection: HandOverParts["connection"] = {
     request: async ({ method, path, headers }) => {
@@ -51,11 +62,11 @@ test("the lines of a mirror do not keep a former primary from rejoining, and del
     },
   };
   const stored = { sizeOf: async () => 1, read: async () => Readable.from([Buffer.alloc(1)]) };
-  const parts = { journal, connection, stored, credentials: async () => ({}) };
+  const parts = { journal, connection, stored, primary: primaryWith(), credentials: async () => ({}) };
   expect((await handOver(parts, 0, AbortSignal.timeout(20_000))).skipped).toEqual([copied]);
   expect(sent).toEqual([
     `DELETE /api/v1/collections/news/warcs/${withdrawn}`,
-    `PUT /api/v1/members/withdrawals/news/${withdrawn}`,
+    `PUT /api/v1/members/withdrawals/news/${withdrawn}?cause=takedown&by=archive`,
     `POST /api/v1/collections/news/warcs ${JSON.stringify(origin)}`,
   ]);
 });
@@ -66,13 +77,21 @@ const GROWN = [
   { collection: "web", hash: SHORT, replacedBy: LONG, withdrawnAt: AT },
 ];
 const WITHDRAWAL = "PUT /api/v1/members/withdrawals/web";
-const BOTH = ["POST /api/v1/collections/web/warcs", `${WITHDRAWAL}/${SHORT}?replacedBy=${LONG}`];
+const BOTH = [
+  "POST /api/v1/collections/web/warcs",
+  `${WITHDRAWAL}/${SHORT}?replacedBy=${LONG}&cause=replaced&by=archive`,
+];
 
 /** @param ofShorter - what the primary says of that file @returns the requests that change something */
-async function changesFor(lines: readonly object[], size: number | undefined, ofShorter: object) {
+async function changesFor(
+  lines: readonly object[],
+  size: number | undefined,
+  ofShorter: object,
+  atPrimary: readonly object[] = [],
+) {
   await using dir = await tempDir("hand-over");
   const journal = join(dir.path, "journal.ndjson");
-  await writeFile(journal, lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
+  await writeFile(journal, textOf(lines));
   const sent: string[] = [];
   const connection: HandOverParts["connection"] = {
     request: async ({ method, path }) => {
@@ -82,7 +101,11 @@ async function changesFor(lines: readonly object[], size: number | undefined, of
     },
   };
   const stored = { sizeOf: async () => size, read: async () => Readable.from([Buffer.alloc(1)]) };
-  await handOver({ journal, connection, stored, credentials: async () => ({}) }, 0, AbortSignal.timeout(20_000));
+  await handOver(
+    { journal, connection, stored, primary: primaryWith(...atPrimary), credentials: async () => ({}) },
+    0,
+    AbortSignal.timeout(20_000),
+  );
   return sent;
 }
 
@@ -91,13 +114,15 @@ test.each([1, undefined])("a replaced file is withdrawn after the longer one was
 });
 
 test.each([
-  [{ withdrawnAt: AT, isTakenDown: true }, [`POST /api/v1/members/trash/web/${LONG}`]],
-  [{ withdrawnAt: AT }, ["POST /api/v1/members/edits"]],
-  [{ withdrawnAt: AT, isTakenDown: false }, BOTH],
+  [{ withdrawnAt: AT, isTakenDown: true }, "takedown", [`POST /api/v1/members/trash/web/${LONG}`]],
+  [{ withdrawnAt: AT }, undefined, ["POST /api/v1/members/edits"]],
+  [{ withdrawnAt: AT, isTakenDown: false }, "freed", BOTH],
 ])(
   "a longer file is only trashed or logged if the primary took down the shorter one: %j",
-  async (ofShorter, expected) => {
-    expect(await changesFor(GROWN, 1, ofShorter)).toEqual(expected);
+  async (ofShorter, cause, expected) => {
+    expect(await changesFor(GROWN, 1, ofShorter, [{ collection: "web", hash: SHORT, cause, withdrawnAt: AT }])).toEqual(
+      expected,
+    );
   },
 );
 
@@ -106,6 +131,13 @@ test("the primary's shorter file goes into the trash, and is not erased, if the 
     { collection: "trash.web", hash: LONG, size: 1, receivedAt: AT },
     { collection: "web", hash: LONG, withdrawnAt: AT },
   ];
-  const expected = [SHORT, LONG].map((hash) => `${WITHDRAWAL}/${hash}?trashedAt=${AT}`);
+  const expected = [LONG, SHORT].map(
+    (hash) => `${WITHDRAWAL}/${hash}?trashedAt=${encodeURIComponent(AT)}&cause=trashed&by=archive`,
+  );
   expect(await changesFor([...GROWN, ...trashed], 1, {})).toEqual(expected);
+});
+
+test("an upload does not end a takedown that the primary has made in the same second as the former one", async () => {
+  const takedown = { collection: "web", hash: LONG, withdrawnAt: AT };
+  expect(await changesFor([takedown, ...GROWN.slice(0, 1)], 1, takedown, [takedown])).toEqual([]);
 });

@@ -1,6 +1,5 @@
-/** Finds where a member's journal diverged from that of a promoted primary, and sends the primary what came after that point. */
+/** Finds where a member's journal diverged from that of a promoted primary, merges the two, and sends the primary the difference. */
 
-import { createReadStream } from "node:fs";
 import { open } from "node:fs/promises";
 import { Readable } from "node:stream";
 import { json } from "node:stream/consumers";
@@ -13,25 +12,26 @@ import {
 import { PeerError } from "../../platform/outgoing/errors.ts";
 import type { MemberConnection, MemberRequest } from "../../platform/outgoing/member-connection.ts";
 import type { StoredFiles } from "../archive.ts";
-import type { Edit, JournalEntry, Withdrawal } from "../catalog/journal.ts";
-import { journalPosition } from "../catalog/journal-page.ts";
-import { finalState, journalPart, parsedLines } from "../catalog/journal-state.ts";
-import { ONLY_FILES } from "../catalog/selected-lines.ts";
-import { keyOf } from "../catalog/superseded-lines.ts";
-import { quarantineOf } from "../collections/mirror-states.ts";
+import type { Edit } from "../catalog/journal.ts";
+import { JournalCursor, journalPosition } from "../catalog/journal-page.ts";
+import { finalState, journalPart } from "../catalog/journal-state.ts";
 import { changeEdit } from "../edits/audit-log.ts";
 import { identitiesFirst } from "../edits/identity-edits.ts";
+import type { Added, FileName } from "../history/file-state.ts";
+import { mergeHistory, subjectKey } from "../history/merge.ts";
+import { decisionFor, marksFor, type Removal, removalsFor, withoutOtherVersions } from "../history/merge-difference.ts";
+import { type JournalHistory, readJournal } from "../history/merge-journal.ts";
+import { isOtherVersion, type Outcome, outcomesOf } from "../history/merge-outcome.ts";
+import { standingValues } from "../history/merge-values.ts";
+import { returnedQuery } from "../history/returned-withdrawal.ts";
 import type { Primary } from "../replica/primary.ts";
-import { isTrash } from "../trash/trashed-files.ts";
-import { withoutFreeing } from "../withdrawals/freed-copies.ts";
-import { type FileName, grownFromTakedowns } from "../withdrawals/known-versions.ts";
-import { applicable, takedownsAmong } from "../withdrawals/replacements.ts";
 
 export interface HandOverParts {
   /** Path of this member's journal. */
   readonly journal: string;
   readonly stored: Pick<StoredFiles, "read" | "sizeOf">;
   readonly connection: Pick<MemberConnection, "request">;
+  readonly primary: Pick<Primary, "page">;
   readonly credentials: MemberCredentials;
 }
 
@@ -84,34 +84,50 @@ async function lineStart(journal: string, position: number): Promise<number> {
  * @throws {PeerError} the primary cannot be reached, or refuses something
  */
 export async function handOver(parts: HandOverParts, start: number, signal: AbortSignal): Promise<HandedOver> {
-  const tail = await finalState(createReadStream(parts.journal, { start }));
-  // The primary keeps its copy of a file that this member only freed.
-  const { files, withdrawals, edits } = withoutFreeing(tail);
+  const tail = await readJournal(journalPart(parts.journal, start));
+  const read = (journal: Readable, branch: string) =>
+    readJournal(journal, { hashes: tail.hashes(), fork: { bytes: start, branch } });
+  const ours = await read(journalPart(parts.journal), "former");
+  const theirs = await read(Readable.from(primaryJournal(parts, start, signal)), "promoted");
+  const files = tail.copies().filter((copy) => copy.type === "added");
+  const stored = new Set<string>();
+  for (const file of files)
+    if ((await parts.stored.sizeOf(file.hash, signal)) !== undefined) stored.add(subjectKey(file));
+  const merged = mergeHistory(theirs.history(), { ...ours.history(), stored });
+  const outcomes = outcomesOf(merged);
+  // The primary applies an owner's withdrawal itself. Sending it would erase what a mirror keeps until its holder consents.
+  const removals = withoutOtherVersions(removalsFor(theirs, outcomes)).filter(
+    (file) => !ours.stateOf(file).kept.quarantine,
+  );
+  const edits = standingValues(merged, [...(await finalState(journalPart(parts.journal, start))).edits.values()]);
+  const marks = removals.flatMap((removal) => marksFor(removal, new Date().toISOString()));
   // First: they create collections for the files, and hide pages in them.
-  await sendEdits(parts, identitiesFirst([...edits.values()]), signal);
-  // Sending these would delete what a mirror keeps until its holder consents. The primary applies the record itself.
-  const held = new Set(Array.from(files.values(), ({ collection, hash }) => `${collection}/${hash}`));
-  const isKept = ({ collection, hash }: Withdrawal) => held.has(`${quarantineOf(collection)}/${hash}`);
-  const offered = [...withdrawals.values()].filter((one) => !isKept(one));
-  const takedowns = takedownsAmong(offered, files);
-  for (const [withdrawal, trashedAt] of takedowns) await sendWithdrawal(parts, withdrawal, trashedAt, signal);
-  const grown = await grownFromTakedowns({ files, withdrawals, edits }, (file) => isTakenDown(parts, file, signal));
-  const keptOut = [...files.values()].filter((entry) => grown.has(keyOf(entry)));
-  for (const entry of keptOut) await sendToTrash(parts, entry, signal);
-  const refused: JournalEntry[] = [];
-  for (const entry of [...files.values()].filter((one) => isInCollection(one) && !grown.has(keyOf(one))))
-    if (!(await sendFile(parts, entry, signal))) refused.push(entry);
-  const skipped = [...keptOut.map(({ hash }) => hash), ...(await sendAgain(parts, refused, start, signal))];
-  // A replaced file goes last, and stays if the primary has not got the longer one.
-  const lacking = new Set([...withdrawals.keys(), ...grown]);
-  for (const entry of refused)
-    if ((await parts.stored.sizeOf(entry.hash, signal)) === undefined) lacking.add(keyOf(entry));
-  for (const withdrawal of applicable(offered, { holds: (key) => !lacking.has(key) })) {
-    if (takedowns.has(withdrawal)) continue;
-    const path = `${withdrawalPath(withdrawal)}?replacedBy=${withdrawal.replacedBy}`;
-    await send(parts, { method: "PUT", path, headers: {} }, [204, 400, 404], signal);
+  await sendEdits(parts, identitiesFirst([...edits, ...marks]), signal);
+  for (const removal of removals.filter(({ state }) => state !== "replaced"))
+    await sendWithdrawal(parts, removal, signal);
+  const skipped: string[] = [];
+  for (const file of files)
+    if (!(await sendFile(parts, file, { theirs, outcome: outcomes.get(subjectKey(file)) }, signal)))
+      skipped.push(file.hash);
+  // Last, when the primary has the longer files.
+  for (const removal of removals.filter(({ state }) => state === "replaced"))
+    await sendWithdrawal(parts, removal, signal);
+  return { files: files.length - skipped.length, skipped, withdrawals: removals.length, edits: edits.length };
+}
+
+async function* primaryJournal(
+  { journal, primary }: HandOverParts,
+  common: number,
+  signal: AbortSignal,
+): AsyncGenerator<Buffer, void> {
+  yield* journalPart(journal, 0, common) as AsyncIterable<Buffer>;
+  for (const cursor = new JournalCursor(journal, common); ; ) {
+    const page = await primary.page({ ...cursor.position, isProbe: true }, false, signal);
+    if (page === undefined) throw new PeerError("BAD_ANSWER", { reason: "its journal has changed" });
+    yield Buffer.from(page.lines);
+    cursor.advance(page.lines);
+    if (page.lines.length === 0 || cursor.bytes >= page.end) return;
   }
-  return { files: files.size - skipped.length, skipped, withdrawals: withdrawals.size, edits: edits.size };
 }
 
 async function sendEdits(parts: HandOverParts, edits: Iterable<Edit>, signal: AbortSignal): Promise<void> {
@@ -123,7 +139,7 @@ async function sendEdits(parts: HandOverParts, edits: Iterable<Edit>, signal: Ab
 }
 
 /** Nobody has asked to remove the further captures of a longer file, and this member may have the last copy. */
-async function sendToTrash(parts: HandOverParts, entry: JournalEntry, signal: AbortSignal): Promise<void> {
+async function sendToTrash(parts: HandOverParts, entry: Added, signal: AbortSignal): Promise<void> {
   const { collection, hash, filename = hash } = entry;
   const path = `${RETURNED_TRASH_PATH}/${encodeURIComponent(collection)}/${hash}`;
   const isEarlierRelease = (await withdrawalAtPrimary(parts, entry, signal)).isTakenDown === undefined;
@@ -138,64 +154,22 @@ async function sendToTrash(parts: HandOverParts, entry: JournalEntry, signal: Ab
   );
 }
 
-/** @param trashedAt - set if the file went into the trash */
-async function sendWithdrawal(
-  parts: HandOverParts,
-  withdrawal: Withdrawal,
-  trashedAt: string | undefined,
-  signal: AbortSignal,
-): Promise<void> {
-  const put = (query: string, accepted: readonly number[]) =>
-    send(parts, { method: "PUT", path: `${withdrawalPath(withdrawal)}${query}`, headers: {} }, accepted, signal);
-  // A primary of an earlier release has no trash, and refuses or ignores what concerns it.
-  if (isTrash(withdrawal.collection)) await put("", [204, 400, 404]);
-  if (!isInCollection(withdrawal)) return;
-  if (trashedAt !== undefined && (await put(`?trashedAt=${trashedAt}`, [204, 404])) === 204) return;
-  const request = { method: "DELETE", path: `${filesPath(withdrawal)}/${withdrawal.hash}`, headers: {} };
+/** A primary of an earlier release ignores the cause. It may have no trash and no replacements, and refuse these. */
+async function sendWithdrawal(parts: HandOverParts, removal: Removal, signal: AbortSignal): Promise<void> {
+  // Such a primary would not follow a replacement to the takedown of the longer file.
+  const decision = decisionFor({
+    ...removal,
+    decision: { ...removal.decision, hash: removal.hash },
+    replacement: undefined,
+  });
+  const path = `${withdrawalPath(removal)}?${returnedQuery(decision)}`;
+  const put = (accepted: readonly number[]) => send(parts, { method: "PUT", path, headers: {} }, accepted, signal);
+  if (decision.cause === "replaced") return void (await put([204, 400, 404]));
+  const isPlain = decision.cause === "takedown" && decision.keepIn === undefined;
+  if (!isPlain && (await put([204, 404])) === 204) return;
+  const request = { method: "DELETE", path: `${filesPath(removal)}/${removal.hash}`, headers: {} };
   // 403: the collection is a mirror. 404: the primary never had the file, or a longer one has replaced it there.
-  if ((await send(parts, request, [202, 204, 403, 404], signal)) >= 400) await put("", [204]);
-}
-
-/**
- * A file that came after a withdrawal in the common lines was uploaded again on purpose. A withdrawal that only the primary
- * has still applies.
- *
- * @returns hashes of the files that the primary still lacks
- */
-async function sendAgain(
-  parts: HandOverParts,
-  refused: readonly JournalEntry[],
-  start: number,
-  signal: AbortSignal,
-): Promise<readonly string[]> {
-  const common = await withdrawalTimes(parts.journal, start, new Set(refused.map(keyOf)));
-  const skipped: string[] = [];
-  for (const entry of refused) {
-    const undone = common.get(keyOf(entry));
-    const isUndone = undone !== undefined && undone === (await withdrawalAtPrimary(parts, entry, signal)).withdrawnAt;
-    if (!(isUndone && (await sendFile(parts, entry, signal, { again: "true" })))) skipped.push(entry.hash);
-  }
-  return skipped;
-}
-
-/** @returns by `keyOf`, when each of these files was last withdrawn before the position `end` */
-async function withdrawalTimes(
-  journal: string,
-  end: number,
-  keys: ReadonlySet<string>,
-): Promise<ReadonlyMap<string, string>> {
-  const times = new Map<string, string>();
-  if (keys.size === 0) return times;
-  for await (const { withdrawal } of parsedLines(journalPart(journal, 0, end), ONLY_FILES)) {
-    if (withdrawal !== undefined && keys.has(keyOf(withdrawal))) times.set(keyOf(withdrawal), withdrawal.withdrawnAt);
-  }
-  return times;
-}
-
-async function isTakenDown(parts: HandOverParts, file: FileName, signal: AbortSignal): Promise<boolean> {
-  if (!isInCollection(file)) return false;
-  const atPrimary = await withdrawalAtPrimary(parts, file, signal);
-  return atPrimary.isTakenDown ?? atPrimary.withdrawnAt !== undefined;
+  if ((await send(parts, request, [202, 204, 403, 404], signal)) >= 400) await put([204]);
 }
 
 interface WithdrawalAtPrimary {
@@ -220,15 +194,23 @@ async function withdrawalAtPrimary(
 /** @returns whether the primary holds the file now */
 async function sendFile(
   parts: HandOverParts,
-  entry: JournalEntry,
+  file: Added,
+  { theirs, outcome }: { readonly theirs: JournalHistory; readonly outcome: Outcome | undefined },
   signal: AbortSignal,
-  options: { readonly again?: "true" } = {},
 ): Promise<boolean> {
+  if (outcome !== undefined) {
+    if (isOtherVersion(file, outcome)) await sendToTrash(parts, file, signal);
+    return false;
+  }
+  const ended = theirs.eventsOf(file).filter(({ type }) => type === "withdrawn");
+  // A withdrawal that the primary has made since the merge still applies.
+  const { withdrawnAt } = ended.length === 0 ? {} : await withdrawalAtPrimary(parts, file, signal);
+  const again = ended.some(({ at }) => at === withdrawnAt) && ({ again: "true" } as const);
   // 403: the collection is a mirror, which copies the file from its other holders.
   const status = await postFile(
     parts,
-    entry,
-    { path: filesPath(entry), accepted: [200, 201, 403, 409], ...options },
+    file,
+    { path: filesPath(file), accepted: [200, 201, 403, 409], ...again },
     signal,
   );
   return status !== undefined && status < 400;
@@ -237,7 +219,7 @@ async function sendFile(
 /** @returns the status; `undefined` if this member has lost the file */
 async function postFile(
   parts: HandOverParts,
-  entry: JournalEntry,
+  entry: Added,
   {
     path,
     accepted,
@@ -261,11 +243,6 @@ async function postFile(
   } finally {
     body.destroy();
   }
-}
-
-/** The trash, and mirrors, keep withdrawn files under a name with a dot, which no route of collections accepts. */
-function isInCollection({ collection }: FileName): boolean {
-  return !collection.includes(".");
 }
 
 function filesPath({ collection }: FileName): string {

@@ -15,19 +15,17 @@ import type { Logger } from "../../platform/observability/logging.ts";
 import { background } from "../../platform/scheduling/background.ts";
 import { backoffMs } from "../../platform/scheduling/backoff.ts";
 import type { ArchiveServices } from "../archive.ts";
-import type { Primary } from "../replica/primary.ts";
 import { ReplicaProgress } from "../replica/progress.ts";
 import { commonLength, type HandOverParts, handOver } from "./hand-over.ts";
 import { isJoined } from "./roles.ts";
 import { readTerm, saveDivergedLines, writeTerm } from "./term-file.ts";
 
-export interface RejoinParts extends Pick<HandOverParts, "connection" | "credentials"> {
+export interface RejoinParts extends Pick<HandOverParts, "connection" | "credentials" | "primary"> {
   readonly dataDir: string;
   readonly assignment: PrimaryAssignment;
   /** Whether this member is the former primary, which has stepped down. */
   readonly isReleased: boolean;
   readonly services: Pick<ArchiveServices, "journal" | "stored">;
-  readonly primary: Pick<Primary, "page">;
   readonly state: NodeState;
   readonly logger: Pick<Logger, "warn">;
   /** Closes and reopens the archive. Aborts the signal of `start`. */

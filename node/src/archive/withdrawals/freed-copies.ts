@@ -1,10 +1,4 @@
-/**
- * Records in the journal which withdrawals only freed a copy that peers keep, so that a promoted replica knows it, too. The
- * value is `true` for a freed copy, and `false` once the file was withdrawn for good.
- */
-import type { JournalState } from "../catalog/journal-state.ts";
 import type { Edit, EditService, NewEdit } from "../edits/edits.ts";
-import { isRestoration } from "../trash/trashed-files.ts";
 import { FREED_COPY } from "./freed-copy-edit.ts";
 
 type Edits = Pick<EditService, "get" | "write">;
@@ -17,20 +11,6 @@ interface FileName {
 export const freedKey = ({ collection, hash }: FileName): string => `${collection}/${hash}`;
 
 export const isFreeing = ({ kind, value }: Edit): boolean => kind === FREED_COPY && value === true;
-
-/** Leaves out the withdrawals that only freed a copy, or restored a file from the trash. Another journal would erase the file. */
-export function withoutFreeing({ files, withdrawals, edits }: JournalState): JournalState {
-  const freed = new Set([...edits.values()].filter(isFreeing).map(({ key }) => key));
-  return {
-    files,
-    withdrawals: new Map(
-      [...withdrawals].filter(
-        ([, withdrawal]) => !freed.has(freedKey(withdrawal)) && !isRestoration(withdrawal, files),
-      ),
-    ),
-    edits: new Map([...edits].filter(([, edit]) => !isFreeing(edit))),
-  };
-}
 
 /** @returns `undefined` if the journal does not say, as for copies that an earlier version freed */
 export async function isFreed(edits: Edits, file: FileName): Promise<boolean | undefined> {

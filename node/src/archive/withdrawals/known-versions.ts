@@ -3,11 +3,9 @@
  * stays, or only the collection's record had the replacement, an edit does: its value is the hash of the longer file.
  */
 import type { JournalEntry } from "../catalog/journal.ts";
-import type { JournalState } from "../catalog/journal-state.ts";
-import { keyOf } from "../catalog/superseded-lines.ts";
 import type { EditService, NewEdit } from "../edits/edits.ts";
 import type { WithdrawnFiles } from "../ingest/withdrawn-files.ts";
-import { longerVersions, type Replacements } from "./replacements.ts";
+import type { Replacements } from "./replacements.ts";
 
 export type FileName = Pick<JournalEntry, "collection" | "hash">;
 
@@ -49,38 +47,4 @@ async function notedVersions(edits: KnownVersionParts["edits"], collection: stri
     if (page.length < PAGE) return noted;
     after = page.at(-1)?.key;
   }
-}
-
-/**
- * The files of another history, such as a backup, that have grown from one which was taken down where they are to go. One
- * that came after a takedown in its own history was added on purpose, and is not among them.
- *
- * @returns by `keyOf`
- */
-export async function grownFromTakedowns(
-  state: JournalState,
-  isTakenDown: (file: FileName) => Promise<boolean>,
-): Promise<ReadonlySet<string>> {
-  const starts = startsIn(state);
-  const versions = new Map(starts.map(({ file, longer }) => [keyOf(file), keyOf({ ...file, hash: longer })]));
-  const grown = new Set<string>();
-  for (const { file } of starts) {
-    const held = longerVersions(versions, keyOf(file)).filter((key) => state.files.has(key));
-    if (held.length > 0 && (await isTakenDown(file))) for (const key of held) grown.add(key);
-  }
-  return grown;
-}
-
-/** The files that have a longer version, and were not taken down. */
-function startsIn({ withdrawals, edits }: JournalState): readonly { file: FileName; longer: string }[] {
-  const replaced = [...withdrawals.values()].flatMap(({ collection, hash, replacedBy: longer }) =>
-    longer === undefined ? [] : { file: { collection, hash }, longer },
-  );
-  const noted = [...edits.values()].flatMap(({ kind, key, value: longer, collection = "" }) => {
-    const file = { collection, hash: key.slice(collection.length + 1) };
-    return kind === LONGER_VERSION && typeof longer === "string" && !withdrawals.has(keyOf(file))
-      ? { file, longer }
-      : [];
-  });
-  return [...replaced, ...noted];
 }

@@ -1,12 +1,3 @@
-/**
- * Follows files to the longer ones that replaced them. Such a withdrawal hides nothing, so in another journal or archive it
- * must not remove the only copy of the captures. Pure.
- */
-import type { Withdrawal } from "../catalog/journal.ts";
-import type { JournalState } from "../catalog/journal-state.ts";
-import { keyOf } from "../catalog/superseded-lines.ts";
-import { trashOf } from "../trash/trashed-files.ts";
-
 /** The hash of the longer file, by that of the file that it replaced. */
 export type Replacements = ReadonlyMap<string, string>;
 
@@ -49,50 +40,4 @@ export function shorterVersionsIn(replacements: Replacements): (files: Files) =>
     for (const one of found) for (const shorter of replaced.get(one) ?? []) found.add(shorter);
     return [...found].slice(given).reverse();
   };
-}
-
-export const isReplacement = ({ replacedBy }: Withdrawal): boolean => replacedBy !== undefined;
-
-interface Target {
-  /** By `keyOf`. */
-  readonly holds: (key: string) => boolean;
-  /** Those that are in effect there already. */
-  readonly withdrawals?: Iterable<Withdrawal>;
-}
-
-/** All takedowns, and the replacements whose captures are in a longer file that the target holds or that was taken down. */
-export function applicable(offered: readonly Withdrawal[], { holds, withdrawals = [] }: Target): readonly Withdrawal[] {
-  if (!offered.some(isReplacement)) return offered;
-  const all = [...withdrawals, ...offered];
-  const takenDown = new Set(all.filter((one) => !isReplacement(one)).map(keyOf));
-  const replaced = Map.groupBy(all.filter(isReplacement), keyOf);
-  const longerKey = (one: Withdrawal): string => keyOf({ ...one, hash: one.replacedBy ?? one.hash });
-  const hasSuccessor = (withdrawal: Withdrawal): boolean => {
-    const longer = new Set([longerKey(withdrawal)]);
-    for (const key of longer) {
-      if (takenDown.has(key) || holds(key)) return true;
-      for (const next of replaced.get(key) ?? []) longer.add(longerKey(next));
-    }
-    return false;
-  };
-  // A replacement that followed a takedown in the journal would end it.
-  return offered.filter((one) => !isReplacement(one) || (!takenDown.has(keyOf(one)) && hasSuccessor(one)));
-}
-
-/**
- * The withdrawals that hide captures: takedowns, and the replacements by a file that was taken down.
- *
- * @param files - of the same journal
- * @returns for each, when its captures went into the trash; `undefined` if they were erased
- */
-export function takedownsAmong(
-  offered: readonly Withdrawal[],
-  files: JournalState["files"],
-): ReadonlyMap<Withdrawal, string | undefined> {
-  const takedowns = applicable(offered, { holds: () => false });
-  const inTrash = ({ collection, hash }: Withdrawal, version = hash) =>
-    keyOf({ collection: trashOf(collection), hash: version });
-  const longer = new Map(takedowns.filter(isReplacement).map((one) => [inTrash(one), inTrash(one, one.replacedBy)]));
-  const latest = latestVersions(longer, longer.keys());
-  return new Map(takedowns.map((one) => [one, files.get(latest.get(inTrash(one)) ?? inTrash(one))?.receivedAt]));
 }

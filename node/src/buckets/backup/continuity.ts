@@ -4,14 +4,14 @@
  */
 
 import type { Readable } from "node:stream";
-import type { Edit, JournalEntry } from "../../archive/catalog/journal.ts";
-import { editKey, finalState, type JournalState, parsedLines } from "../../archive/catalog/journal-state.ts";
+import type { Edit } from "../../archive/catalog/journal.ts";
+import { editKey } from "../../archive/catalog/journal-state.ts";
 import { keyOf } from "../../archive/catalog/superseded-lines.ts";
 import { editStateOf, kindsWhere } from "../../archive/edits/edit-states.ts";
-import { withoutTrash } from "../../archive/trash/trashed-files.ts";
-import { withoutFreeing } from "../../archive/withdrawals/freed-copies.ts";
-import { FREED_COPY } from "../../archive/withdrawals/freed-copy-edit.ts";
-import { isReplacement } from "../../archive/withdrawals/replacements.ts";
+import { decodedLines } from "../../archive/history/decode.ts";
+import type { FileEvent } from "../../archive/history/file-state.ts";
+import { isFileEvent } from "../../archive/history/merge.ts";
+import { type JournalHistory, readJournal } from "../../archive/history/merge-journal.ts";
 import { type BackupReader, withRestrictions } from "./backup-reader.ts";
 import type { StoredBackup } from "./bucket-layout.ts";
 
@@ -19,46 +19,42 @@ import type { StoredBackup } from "./bucket-layout.ts";
 export type KnownFacts = ReadonlySet<string>;
 
 /** The kinds of values on which facts depend. */
-const KINDS = kindsWhere(({ kind, mustContinue }) => mustContinue !== undefined || kind === FREED_COPY);
+const KINDS = kindsWhere(({ mustContinue }) => mustContinue !== undefined);
 
 const isFact = ({ kind, value }: Edit): boolean => editStateOf(kind)?.mustContinue?.(value) === true;
 
-export const withdrawalFact = (key: string): string => `withdrawn ${key}`;
-
-export const replacementFact = (key: string): string => `replaced ${key}`;
+const withdrawalFact = (file: FileEvent): string => `withdrawn ${keyOf(file)}`;
 
 export async function knownFacts(journal: Readable): Promise<KnownFacts> {
   const facts = new Set<string>();
-  for await (const { entry, withdrawal, edit } of parsedLines(journal, KINDS)) {
-    if (entry !== undefined) facts.add(keyOf(entry));
-    if (withdrawal !== undefined) {
-      const key = keyOf(withdrawal);
-      facts.add(key).add(isReplacement(withdrawal) ? replacementFact(key) : withdrawalFact(key));
-    }
+  for await (const { event, edit } of decodedLines(journal, KINDS)) {
     if (edit !== undefined && isFact(edit)) facts.add(editKey(edit));
+    if (event === undefined) continue;
+    if (!leavesBytesInTrash(event)) facts.add(keyOf(event));
+    if (event.type === "withdrawn" && event.cause !== "replaced") facts.add(withdrawalFact(event));
   }
   return facts;
 }
 
+/** A journal that has only such a withdrawal still lacks the file. */
+function leavesBytesInTrash(event: FileEvent): boolean {
+  return event.type === "withdrawn" && event.by === "archive" && ["trashed", "quarantined"].includes(event.cause);
+}
+
 /** The files of a backup, and the withdrawals and blocks that are in effect at its end or were added to it. */
 export async function finalFacts(reader: BackupReader, backup: StoredBackup): Promise<readonly string[]> {
-  const state = await finalState(reader.journal(backup), KINDS);
-  const facts = [...state.files.keys(), ...restrictionFacts(state)];
+  const journal = await readJournal(reader.journal(backup), { kinds: KINDS });
+  const facts = [...journal.copies().map(keyOf), ...restrictionFacts(journal)];
   if (backup.restrictions === undefined) return facts;
   // Not the files that these lines name: the backup may lack their bytes.
-  return [...facts, ...restrictionFacts(await finalState(withRestrictions(reader, backup), KINDS))];
+  return [...facts, ...restrictionFacts(await readJournal(withRestrictions(reader, backup), { kinds: KINDS }))];
 }
 
-function restrictionFacts(state: JournalState): readonly string[] {
-  const { withdrawals, edits } = withoutFreeing(state);
-  const values = [...edits.values()].filter((edit) => isFact(edit) && edit.value !== null);
-  const takedowns = [...withdrawals.values()].filter((withdrawal) => !isReplacement(withdrawal));
-  return [...takedowns.map(keyOf).map(withdrawalFact), ...values.map(editKey)];
-}
-
-/** The collections of those files that a journal never had. Whoever deleted one there did not mean these files. */
-export function collectionsOfUnknown(files: ReadonlyMap<string, JournalEntry>, known: KnownFacts): ReadonlySet<string> {
-  return new Set([...files].flatMap(([key, { collection }]) => (known.has(key) ? [] : withoutTrash(collection))));
+function restrictionFacts({ events, values, stateOf }: JournalHistory): readonly string[] {
+  const hides = (event: FileEvent) =>
+    event.type === "withdrawn" && !stateOf(event).isShown && stateOf(event).cause !== "replaced";
+  const blocks = values.filter((edit) => isFact(edit) && edit.value !== null);
+  return [...events.filter(isFileEvent).filter(hides).map(withdrawalFact), ...blocks.map(editKey)];
 }
 
 export function continues(known: KnownFacts, earlier: readonly string[]): boolean {

@@ -1,17 +1,20 @@
 /**
  * Reads the journal of the archive or of a backup: which files are stored, and which were withdrawn or moved during a backup.
  */
-import { createReadStream } from "node:fs";
+
 import { open, stat } from "node:fs/promises";
 import type { Readable } from "node:stream";
 import { inParts, PART_BYTES } from "../../archive/bucket/send-file.ts";
 import type { Edit, JournalEntry } from "../../archive/catalog/journal.ts";
-import { finalState, journalPart, lineText, parsedLines } from "../../archive/catalog/journal-state.ts";
+import { journalPart, lineText, parsedLines } from "../../archive/catalog/journal-state.ts";
 import { ONLY_FILES } from "../../archive/catalog/selected-lines.ts";
 import { keyOf } from "../../archive/catalog/superseded-lines.ts";
-import { quarantineOf } from "../../archive/collections/mirror-states.ts";
-import { trashOf, withoutTrash } from "../../archive/trash/trashed-files.ts";
-import { applicable, latestVersions } from "../../archive/withdrawals/replacements.ts";
+import { decodedLines } from "../../archive/history/decode.ts";
+import { type Added, type FileEvent, type FileState, fileState } from "../../archive/history/file-state.ts";
+import { historyOf, isFileEvent, mergeHistory, onlyRestrictions, subjectKey } from "../../archive/history/merge.ts";
+import { readJournal } from "../../archive/history/merge-journal.ts";
+import { outcomesOf } from "../../archive/history/merge-outcome.ts";
+import { latestVersions } from "../../archive/withdrawals/replacements.ts";
 
 /** Sizes of the files that some collection holds, by hash. */
 export async function heldFiles(journal: Readable): Promise<Map<string, number>> {
@@ -61,14 +64,17 @@ export async function replacingFiles(
   journal: string,
   end: number,
   gone: ReadonlySet<string>,
-): Promise<readonly JournalEntry[]> {
+): Promise<readonly Added[]> {
   if (gone.size === 0) return [];
-  const { files, withdrawals } = await finalState(createReadStream(journal, { start: end }));
+  const { events, stateOf, copies } = await readJournal(journalPart(journal, end));
+  const files = events.filter(isFileEvent);
   const replacements = new Map<string, string>();
-  for (const [key, one] of withdrawals)
-    if (one.replacedBy !== undefined) replacements.set(key, keyOf({ ...one, hash: one.replacedBy }));
-  const lost = [...withdrawals].flatMap(([key, { hash }]) => (gone.has(hash) ? key : []));
-  return [...new Set(latestVersions(replacements, lost).values())].flatMap((key) => files.get(key) ?? []);
+  for (const file of files) {
+    const hash = stateOf(file).withdrawal?.successor;
+    if (hash !== undefined) replacements.set(keyOf(file), keyOf({ ...file, hash }));
+  }
+  const latest = new Set(latestVersions(replacements, files.filter(({ hash }) => gone.has(hash)).map(keyOf)).values());
+  return copies().flatMap((copy) => (copy.type === "added" && latest.has(keyOf(copy)) ? copy : []));
 }
 
 interface ChangedFiles {
@@ -116,39 +122,25 @@ async function* linesAfter(journal: string, end: number, { gone, added }: Change
   // The journal still grows, and all passes must see the same lines.
   const { size } = await stat(journal);
   const laterLines = (): Readable => journalPart(journal, end, size);
-  const { files, withdrawals } = await finalState(laterLines(), ONLY_FILES);
-  const later = [...withdrawals.values()];
-  const named = [...files.values(), ...later].map(({ hash }) => hash);
-  if (named.length === 0) return;
-  const hashes = new Set([...named, ...later.flatMap(({ replacedBy }) => replacedBy ?? [])]);
-  const held = await heldKeys(journalPart(journal, 0, end), hashes);
-  const applied = new Set(applicable(later, { holds: (key) => held.has(key) || added.has(key) }));
-  const spared = new Set(later.filter((one) => !applied.has(one) && !gone.has(one.hash)).map(keyOf));
-  const belongs = (entry: JournalEntry): boolean =>
-    added.has(keyOf(entry)) ||
-    placesOf(entry.collection).some((collection) => held.has(keyOf({ ...entry, collection })));
-  for await (const line of parsedLines(laterLines(), ONLY_FILES)) {
-    const { entry, withdrawal } = line;
-    if (entry !== undefined && belongs(entry)) held.add(keyOf(entry));
-    else if (withdrawal === undefined) continue;
-    else if (withdrawal.replacedBy !== undefined && spared.has(keyOf(withdrawal))) continue;
-    else held.delete(keyOf(withdrawal));
+  const later = await readJournal(laterLines());
+  const hashes = later.hashes();
+  if (hashes.size === 0) return;
+  const copied = await readJournal(journalPart(journal, 0, end), { hashes });
+  const longer = later.events.filter((event) => event.type === "added" && added.has(keyOf(event)));
+  const outcomes = outcomesOf(
+    mergeHistory(historyOf([...copied.events, ...longer]), onlyRestrictions(later.history())),
+  );
+  const belongs = (event: FileEvent, { hasBytes }: FileState): boolean => {
+    if (event.type === "added" || event.type === "kept") return hasBytes || added.has(keyOf(event));
+    const isReplacement = event.type === "withdrawn" && event.cause === "replaced";
+    return !isReplacement || gone.has(event.hash) || outcomes.has(subjectKey(event));
+  };
+  const states = new Map<string, FileState>();
+  for await (const { event, ...line } of decodedLines(laterLines())) {
+    if (event === undefined || line.edit !== undefined) continue;
+    const before = states.get(keyOf(event)) ?? copied.stateOf(event);
+    if (!belongs(event, before)) continue;
+    states.set(keyOf(event), fileState([event], before));
     yield Buffer.from(lineText(line));
   }
-}
-
-/** By `keyOf`: where the files with these hashes are held. */
-async function heldKeys(journal: Readable, hashes: ReadonlySet<string>): Promise<Set<string>> {
-  const keys = new Set<string>();
-  for await (const { entry, withdrawal } of parsedLines(journal, ONLY_FILES)) {
-    if (entry !== undefined && hashes.has(entry.hash)) keys.add(keyOf(entry));
-    if (withdrawal !== undefined) keys.delete(keyOf(withdrawal));
-  }
-  return keys;
-}
-
-/** The names under which a collection holds files, given one of them. */
-function placesOf(name: string): readonly string[] {
-  const collection = name.startsWith(quarantineOf("")) ? name.slice(quarantineOf("").length) : withoutTrash(name);
-  return [collection, trashOf(collection), quarantineOf(collection)];
 }

@@ -2,10 +2,8 @@
 import type { Edit } from "../../archive/catalog/journal.ts";
 import {
   areAsStrict,
-  CLOSED_RULES,
   type CollectionRules,
   fromStoredRules,
-  isDeletedCollection,
   stricterRules,
   trashedIn,
 } from "../../contract/collection-rules.ts";
@@ -18,12 +16,6 @@ import type { SelectedBackup } from "./select-backup.ts";
 /** The collections that users made with these edits. */
 export function madeCollections(edits: readonly Edit[]): readonly CollectionConfig[] {
   return edits.flatMap(({ kind, key, value }) => (kind === COLLECTIONS.editKind ? storedCollection(key, value) : []));
-}
-
-/** Keeps the files of these collections, and shows them to nobody. Other edits stay as they are. */
-export function closedInsteadOfDeleted(edit: Edit, collections: ReadonlySet<string>): Edit {
-  const isDeleted = isDeletedCollection(edit.value) || trashedIn(edit.value) !== undefined;
-  return isDeleted && collections.has(edit.key) ? { ...edit, value: CLOSED_RULES } : edit;
 }
 
 function storedCollection(name: string, stored: unknown): readonly CollectionConfig[] {

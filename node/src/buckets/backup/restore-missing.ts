@@ -4,37 +4,31 @@
  */
 
 import { createReadStream } from "node:fs";
-import { Readable } from "node:stream";
+import type { Readable } from "node:stream";
 import { READ_ONLY } from "../../archive/bucket/access.ts";
 import type { Bucket, StoredObject } from "../../archive/bucket/bucket.ts";
 import { copyConcurrently } from "../../archive/bucket/copy-concurrently.ts";
 import { openBucketOfSecret } from "../../archive/bucket/open-bucket.ts";
 import { optionalSetting } from "../../archive/bucket/secret-files.ts";
-import type { JournalEntry, Withdrawal } from "../../archive/catalog/journal.ts";
-import { finalState, type JournalState } from "../../archive/catalog/journal-state.ts";
-import { keyOf } from "../../archive/catalog/superseded-lines.ts";
 import { kindsWhere } from "../../archive/edits/edit-states.ts";
+import type { Added, FileName, Kept } from "../../archive/history/file-state.ts";
+import { mergeHistory, subjectKey } from "../../archive/history/merge.ts";
+import { removalsFor } from "../../archive/history/merge-difference.ts";
+import { type JournalHistory, readJournal } from "../../archive/history/merge-journal.ts";
+import { isOtherVersion, type Outcomes, outcomesOf } from "../../archive/history/merge-outcome.ts";
+import { standingValues } from "../../archive/history/merge-values.ts";
 import { IngestError } from "../../archive/ingest/errors.ts";
 import { lockedSecretsMessage } from "../../archive/secrets/locked-secrets.ts";
 import type { SecretStore } from "../../archive/secrets/secret-store.ts";
-import { isTrash, withoutTrash } from "../../archive/trash/trashed-files.ts";
-import { withoutFreeing } from "../../archive/withdrawals/freed-copies.ts";
-import { type FileName, grownFromTakedowns } from "../../archive/withdrawals/known-versions.ts";
 import type { RestoreReport, RestoreRequest } from "../../contract/backup-requests.ts";
 import { type BackupReader, readBackups } from "./backup-reader.ts";
 import { filesFolder, type StoredBackup } from "./bucket-layout.ts";
 import type { ArchiveIdentity } from "./history.ts";
-import { laterRestrictions } from "./later-restrictions.ts";
+import { type LaterRestrictions, laterRestrictions } from "./later-restrictions.ts";
 import { mismatchedCollections, mismatchMessage } from "./mismatched-mirrors.ts";
 import { reportedMessage } from "./requests.ts";
 import { requiredRules } from "./required-rules.ts";
-import {
-  batches,
-  prepareCollection,
-  type RestoreTarget,
-  restoreSettings,
-  restoreWithdrawals,
-} from "./restore-restrictions.ts";
+import { prepareCollection, type RestoreTarget, restoreSettings, restoreWithdrawals } from "./restore-restrictions.ts";
 import { restoredSecrets } from "./restored-secrets.ts";
 import { reportTakedowns } from "./restored-takedowns.ts";
 import { type SelectedBackup, selectBackup } from "./select-backup.ts";
@@ -53,15 +47,18 @@ export interface RestoreMissingParts extends Omit<RestoreRequest, "request">, Re
   readonly onProgress: (progress: RestoreProgress) => void;
 }
 
+type MissingFile = (Added | Kept) & {
+  /** It is a version of a file that was taken down, and goes into the trash. */
+  readonly isGrown?: boolean;
+};
+
 interface RestorePlan {
-  readonly missing: readonly JournalEntry[];
+  readonly missing: readonly MissingFile[];
   readonly withdrawn: number;
   /** The files that were withdrawn after the backup, here or in a later one. */
   readonly takedowns: readonly FileName[];
-  /** By `keyOf`: the files that have grown from one which was taken down here. They go into the trash. */
-  readonly grown: ReadonlySet<string>;
   /** Files that the archive has although its own backup records them as withdrawn. */
-  readonly kept: readonly Withdrawal[];
+  readonly kept: readonly FileName[];
   readonly secretsProblem: string | undefined;
   /** By collection: why no files may be added to it. */
   readonly refusals: ReadonlyMap<string, string | undefined>;
@@ -80,7 +77,6 @@ export async function restoreMissing(parts: RestoreMissingParts, signal: AbortSi
   const { backup } = selected;
   const {
     missing: lacking,
-    grown,
     withdrawn,
     takedowns,
     refusals,
@@ -104,10 +100,7 @@ export async function restoreMissing(parts: RestoreMissingParts, signal: AbortSi
     const object = objects.get(entry.hash);
     const problem = refusals.get(entry.collection);
     const open = object && (() => bucket.read(object, signal));
-    const outcome =
-      problem === undefined
-        ? await restoreFile(parts, { ...entry, isGrown: grown.has(keyOf(entry)) }, open, signal)
-        : { problem };
+    const outcome = problem === undefined ? await restoreFile(parts, entry, open, signal) : { problem };
     progress =
       typeof outcome === "string"
         ? { ...progress, [outcome]: progress[outcome] + 1 }
@@ -131,14 +124,11 @@ async function prepare(
 ): Promise<RestorePlan> {
   const { backup } = selected;
   const kinds = kindsWhere(({ liveRestore }) => liveRestore !== "skipped");
-  const state = withoutFreeing(await finalState(reader.journal(backup), kinds));
-  const {
-    withdrawals: lines,
-    edits: laterEdits,
-    files: takedowns,
-  } = await laterRestrictions(reader, selected, () => createReadStream(parts.journal));
-  const later = await finalState(Readable.from(lines, { objectMode: false }));
-  const edits = [...state.edits.values()];
+  const later = await laterRestrictions(reader, selected, kinds);
+  const live = await readJournal(createReadStream(parts.journal));
+  const merged = [later.merged, later.restored.history()].reduce(mergeHistory, live.history());
+  const outcomes = outcomesOf(merged);
+  const edits = later.restored.values;
   const mismatched = await mismatchedCollections(parts.services, edits);
   const isRestored = ({ collection = "" }: { readonly collection?: string | undefined }) => !mismatched.has(collection);
   const { name = parts.own.name, namespace } = (await reader.origin(backup)) ?? {};
@@ -149,72 +139,78 @@ async function prepare(
   const found = isOwn ? await restoredSecrets(reader, selected) : undefined;
   if (found !== undefined) await parts.secrets.merge(found.secrets);
   const made = await restoreSettings(parts, {
-    restored: edits.filter(isRestored),
-    later: laterEdits.filter(isRestored),
+    restored: standingValues(merged, edits).filter(isRestored),
+    later: standingValues(merged, later.edits).filter(isRestored),
     isOwn,
   });
-  const kept = await restoreWithdrawals(
-    parts,
-    [...new Map([...state.withdrawals, ...later.withdrawals]).values()].filter(isRestored),
-    signal,
-  );
-  const { missing, withdrawn } = await missingFiles(
-    parts,
-    new Map([...state.files, ...later.files]),
-    new Set(later.withdrawals.keys()),
-    signal,
-  );
+  const kept = await restoreWithdrawals(parts, live, removalsFor(live, outcomes).filter(isRestored), signal);
+  const { missing, withdrawn } = await missingFiles(parts, { live, later, outcomes }, signal);
   const required = await requiredRules(reader, selected, made);
   const refusals = new Map<string, string | undefined>();
-  for (const collection of new Set(missing.map((entry) => entry.collection))) {
-    const name = withoutTrash(collection);
+  for (const name of new Set(missing.map((entry) => entry.collection))) {
     const mismatch = mismatched.has(name) ? mismatchMessage(name) : undefined;
-    refusals.set(collection, mismatch ?? (await prepareCollection(parts, name, required, [...edits, ...laterEdits])));
+    refusals.set(name, mismatch ?? (await prepareCollection(parts, name, required, [...edits, ...later.edits])));
   }
   return {
     missing,
-    grown: await grownFromTakedowns(state, parts.services.withdrawals.isTakenDown),
     withdrawn: withdrawn.length,
-    takedowns: [...takedowns, ...withdrawn],
+    takedowns: [...later.files, ...withdrawn],
     refusals,
     kept: isOwn || isNamesake ? kept : [],
     secretsProblem: found?.damaged?.message,
   };
 }
 
-function keptFiles(kept: readonly Withdrawal[]): Pick<RestoreProgress, "failed" | "message"> {
+function keptFiles(kept: readonly FileName[]): Pick<RestoreProgress, "failed" | "message"> {
   const [first] = kept;
   if (first === undefined) return { failed: 0 };
   const message = `the archive has ${kept.length} files that the backup records as withdrawn, such as ${first.hash} in "${first.collection}": withdraw them, or supersede the backup to keep them`;
   return { failed: kept.length, message };
 }
 
-async function missingFiles(
-  { services: { holdings } }: RestoreMissingParts,
-  files: JournalState["files"],
-  keptOut: ReadonlySet<string>,
-  signal: AbortSignal,
-): Promise<Readonly<Record<"missing" | "withdrawn", readonly JournalEntry[]>>> {
-  const missing: JournalEntry[] = [];
-  const withdrawn: JournalEntry[] = [];
-  for (const [collection, entries] of Map.groupBy(files.values(), (entry) => entry.collection)) {
-    for (const batch of batches(entries)) {
-      const hashes = batch.map(({ hash }) => hash);
-      const held = await holdings.heldOf(collection, hashes, signal);
-      const withdrawnHere = await holdings.withdrawnOf(collection, hashes, signal);
-      for (const entry of batch.filter(({ hash }) => !held.has(hash))) {
-        if (withdrawnHere.has(entry.hash) || keptOut.has(keyOf(entry))) withdrawn.push(entry);
-        else missing.push(entry);
-      }
+interface Merged {
+  readonly live: JournalHistory;
+  readonly later: LaterRestrictions;
+  readonly outcomes: Outcomes;
+}
+
+/** Asks the catalog, because the journal also lists lost files. */
+async function missingFiles({ services }: RestoreMissingParts, merged: Merged, signal: AbortSignal) {
+  const { live, later } = merged;
+  const missing: MissingFile[] = [];
+  const withdrawn = later.removed.filter((file) => !live.stateOf(file).isHeld);
+  for (const [collection, copies] of Map.groupBy(later.restored.copies(), (copy) => copy.collection)) {
+    const states = await services.history.states(
+      collection,
+      copies.map(({ hash }) => hash),
+      signal,
+    );
+    const isHere = ({ hash, type }: Added | Kept) => states.get(hash)?.[type === "kept" ? "hasBytes" : "isHeld"];
+    for (const copy of copies.filter((one) => !isHere(one))) {
+      const file = restorable(copy, merged);
+      if (file === undefined) withdrawn.push(copy);
+      else missing.push(file);
     }
   }
   return { missing, withdrawn };
 }
 
+/** A restore ends no withdrawal of the running archive, and brings back nothing that has left its trash. */
+function restorable(copy: Added | Kept, { live, outcomes }: Merged): MissingFile | undefined {
+  const outcome = outcomes.get(subjectKey(copy));
+  const isWithdrawn = live.stateOf(copy).cause !== undefined;
+  if (outcome !== undefined && isOtherVersion(copy, outcome))
+    return isWithdrawn ? undefined : { ...copy, isGrown: true };
+  if (copy.type === "added") return isWithdrawn || outcome !== undefined ? undefined : copy;
+  return outcome?.state === "hidden" && !live.eventsOf(copy).some(({ type }) => type === "discarded")
+    ? copy
+    : undefined;
+}
+
 async function objectsOf(
   bucket: Bucket,
   { archive }: StoredBackup,
-  entries: readonly JournalEntry[],
+  entries: readonly MissingFile[],
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, StoredObject>> {
   const wanted = new Set(entries.map(({ hash }) => hash));
@@ -230,10 +226,11 @@ async function objectsOf(
 /** @param open - `undefined` when the bucket lacks the file */
 async function restoreFile(
   { services }: RestoreMissingParts,
-  { collection, hash, filename, size, origin, receivedAt, isGrown }: JournalEntry & { readonly isGrown: boolean },
+  file: MissingFile,
   open: (() => Readable) | undefined,
   signal: AbortSignal,
 ): Promise<"added" | "withdrawn" | { readonly problem: string }> {
+  const { collection, hash, filename, size, origin, at, isGrown } = file;
   const remedy = "upload it again, or restore it from a peer";
   if (open === undefined) return { problem: `file ${hash} is not in the bucket: ${remedy}` };
   const body = open();
@@ -245,7 +242,11 @@ async function restoreFile(
       );
       return "withdrawn";
     }
-    await services.uploads.upload(body, isTrash(collection) ? { ...options, receivedAt } : options, signal);
+    if (file.type === "added") await services.uploads.upload(body, options, signal);
+    else
+      await services.history.keepNew(file, file.shelf, (name) =>
+        services.uploads.upload(body, { ...options, collection: name, receivedAt: at }, signal),
+      );
     return "added";
   } catch (error) {
     if (!(error instanceof IngestError)) throw error;

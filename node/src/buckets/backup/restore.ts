@@ -16,6 +16,10 @@ import { type Edit, parseLine } from "../../archive/catalog/journal.ts";
 import { type JournalPosition, journalPosition } from "../../archive/catalog/journal-page.ts";
 import { editKey, finalState } from "../../archive/catalog/journal-state.ts";
 import { RESTRICTING_KINDS, restrictedEdits } from "../../archive/edits/merge-edits.ts";
+import { type History, mergeHistory } from "../../archive/history/merge.ts";
+import { readJournal } from "../../archive/history/merge-journal.ts";
+import { outcomesOf } from "../../archive/history/merge-outcome.ts";
+import { closedIfDisputed } from "../../archive/history/merge-values.ts";
 import { isNameUnknown, type ReplicaSource } from "../../archive/replica/primary-recovery.ts";
 import type { SecretStore } from "../../archive/secrets/secret-store.ts";
 import type { BlobStore } from "../../archive/storage/blob-store.ts";
@@ -31,12 +35,11 @@ import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { type BackupReader, readBackups } from "./backup-reader.ts";
 import { filesFolder } from "./bucket-layout.ts";
-import { collectionsOfUnknown } from "./continuity.ts";
 import { BackupError } from "./errors.ts";
 import { editsIn, heldFiles, namesFiles } from "./journal-lines.ts";
 import { laterBackups, laterRestrictions } from "./later-restrictions.ts";
 import { recordMissingFiles } from "./missing-files.ts";
-import { closedInsteadOfDeleted, madeCollections, neededRules, requiredRules } from "./required-rules.ts";
+import { madeCollections, neededRules, requiredRules } from "./required-rules.ts";
 import { recordRestoredBackup } from "./restored-backup.ts";
 import { restoredSecrets } from "./restored-secrets.ts";
 import type { RestoredTakedowns } from "./restored-takedowns.ts";
@@ -85,12 +88,17 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
     laterBackups(selected).length === 0 &&
     (await mayBeContinuedByReplica(parts, journalPosition(draft, backup.journal.sizeBytes), signal));
   const deferred = isReplicated ? await reader.restrictions(backup) : "";
-  const source = isReplicated ? { ...reader, restrictions: async () => "" } : reader;
-  const { withdrawals, edits: later, files: withdrawn } = await laterRestrictions(source, selected);
+  const source: BackupReader = {
+    ...reader,
+    journal: (one) => (one === backup ? createReadStream(draft) : reader.journal(one)),
+    ...(isReplicated && { restrictions: async () => "" }),
+  };
+  const { withdrawals, edits: later, files: withdrawn, restored, merged } = await laterRestrictions(source, selected);
   await appendFile(draft, withdrawals, { flush: true });
-  const { files, edits } = await finalState(createReadStream(draft), new Set([COLLECTIONS.editKind]));
+  const collections = await editsIn(createReadStream(draft), new Set([COLLECTIONS.editKind]));
+  const edits = new Map(collections.map((edit) => [editKey(edit), edit]));
   const required = await requiredRules(reader, selected, madeCollections([...edits.values(), ...later]));
-  const filled = new Set([...files.values()].map(({ collection }) => collection));
+  const filled = new Set(restored.copies().flatMap(({ type, collection }) => (type === "added" ? collection : [])));
   const { edits: deferredEdits } = await finalState(Readable.from(deferred, { objectMode: false }));
   const deferredRules = await requiredRules(reader, selected, madeCollections([...deferredEdits.values()]));
   checkConfigured(declared, filled, [...required, ...deferredRules]);
@@ -109,7 +117,7 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
   await blobs.stop();
   await recordMissingFiles(dataDir, [...missing.keys()]);
   await appendFile(draft, defaultRulesLine(edits, required));
-  await keepOwnValues(dataDir, draft, [...later, ...required.map(rulesEdit)], collectionsOfUnknown(files, new Set()));
+  await keepOwnValues(dataDir, draft, [...later, ...required.map(rulesEdit)], merged);
   await restoreSecrets(parts, reader, selected);
   await writeDurably(dataFiles(dataDir).restoredRestrictions, deferred);
   const takedowns: RestoredTakedowns = { from, archive: backup.archive, files: withdrawn };
@@ -189,22 +197,18 @@ function rulesEdit({ name, ...rules }: CollectionConfig): Edit {
  * Settings made before the restore take precedence over those in the backup, unless they are less strict.
  *
  * @param later - of later backups, and of the former configuration
- * @param spared - collections that the archive cannot have meant to delete, because it never had a file
  */
-async function keepOwnValues(
-  dataDir: string,
-  draft: string,
-  later: readonly Edit[],
-  spared: ReadonlySet<string>,
-): Promise<void> {
+async function keepOwnValues(dataDir: string, draft: string, later: readonly Edit[], backedUp: History): Promise<void> {
   const { journal, catalog } = dataFiles(dataDir);
   const edits = () => editsIn(createReadStream(draft), RESTRICTING_KINDS);
   const restored = new Map((await edits()).map((edit) => [editKey(edit), edit]));
   // Without a line that a crash left incomplete.
   const own = ((await readIfExists(journal)) ?? "").split("\n").slice(0, -1);
+  const { history } = await readJournal(Readable.from([own.join("\n")]));
+  const outcomes = outcomesOf(mergeHistory(backedUp, history()));
   const withoutDeletion = (line: string): string => {
     const { edit } = parseLine(line);
-    const kept = edit && closedInsteadOfDeleted(edit, spared);
+    const kept = edit && closedIfDisputed(edit, outcomes);
     return `${kept === edit ? line : JSON.stringify(kept)}\n`;
   };
   await appendFile(draft, own.map(withoutDeletion).join(""));

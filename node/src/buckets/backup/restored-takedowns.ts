@@ -5,7 +5,6 @@ import { READ_ONLY } from "../../archive/bucket/access.ts";
 import { openBucketOfSecret } from "../../archive/bucket/open-bucket.ts";
 import { isMirror } from "../../archive/collections/mirror-states.ts";
 import { StorageError } from "../../archive/storage/errors.ts";
-import { isTrash } from "../../archive/trash/trashed-files.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
 import { filesFolder } from "./bucket-layout.ts";
 
@@ -49,7 +48,7 @@ export async function reportTakedowns(
   const endMs = performance.now() + LIMIT_MS;
   const reported = new Set<string>();
   for (const { collection, hash } of files) {
-    if (reported.has(hash) || isTrash(collection) || isMirror(mirrorStates.all.get(collection))) continue;
+    if (reported.has(hash) || isMirror(mirrorStates.all.get(collection))) continue;
     if (!(await withdrawals.isTakenDown({ collection, hash }))) continue;
     if (reported.size === MAX_FILES || performance.now() > endMs)
       return withdrawals.reportOtherFiles(`${hash} and any further withdrawn files`, AT_LIMIT);

@@ -10,27 +10,21 @@ import { FULL_ACCESS } from "../../archive/bucket/access.ts";
 import { openBucketOfSecret } from "../../archive/bucket/open-bucket.ts";
 import { inParts, PART_BYTES } from "../../archive/bucket/send-file.ts";
 import type { JournalLine } from "../../archive/catalog/journal.ts";
-import {
-  editKey,
-  finalState,
-  journalPart,
-  lineText,
-  type ParsedLine,
-  parsedLines,
-} from "../../archive/catalog/journal-state.ts";
-import { lineSelector, ONLY_FILES } from "../../archive/catalog/selected-lines.ts";
+import { editKey, journalPart, lineText, type ParsedLine, parsedLines } from "../../archive/catalog/journal-state.ts";
+import { lineSelector } from "../../archive/catalog/selected-lines.ts";
 import { keyOf } from "../../archive/catalog/superseded-lines.ts";
-import { quarantineOf } from "../../archive/collections/mirror-states.ts";
 import { editStateOf } from "../../archive/edits/edit-states.ts";
 import { RESTRICTING_KINDS } from "../../archive/edits/merge-edits.ts";
-import { isTrash } from "../../archive/trash/trashed-files.ts";
+import { eventDecoder } from "../../archive/history/decode.ts";
+import { mergeHistory } from "../../archive/history/merge.ts";
+import { readJournal } from "../../archive/history/merge-journal.ts";
+import { outcomesOf } from "../../archive/history/merge-outcome.ts";
+import { closedIfDisputed } from "../../archive/history/merge-values.ts";
 import { COLLECTIONS } from "../../contract/settings/collections.ts";
 import { readBackups, readCurrent } from "./backup-reader.ts";
 import { restrictionsKey, type StoredBackup, storedBackups } from "./bucket-layout.ts";
-import { collectionsOfUnknown, knownFacts } from "./continuity.ts";
 import { namesFiles } from "./journal-lines.ts";
 import { OwnJournal } from "./own-journal.ts";
-import { closedInsteadOfDeleted } from "./required-rules.ts";
 
 interface Parts {
   /** Path of the journal. */
@@ -74,6 +68,7 @@ export class RestrictionBackup {
   /** `null` if the archive has none. */
   #backup: StoredBackup | null | undefined;
   #readBytes = 0;
+  readonly #decode = eventDecoder();
   #unsent: JournalLine[] = [];
   /** By `keyOf`: the files that the journal has withdrawn so far, and those that a mirror keeps in spite of that. */
   readonly #withdrawn = new Set<string>();
@@ -129,10 +124,10 @@ export class RestrictionBackup {
    */
   async #sparingUnknownFiles(lines: readonly ParsedLine[], backedUp: () => Readable): Promise<readonly ParsedLine[]> {
     if (!lines.some(({ edit }) => COLLECTIONS.tombstone?.is(edit?.value))) return lines;
-    const known = await knownFacts(createReadStream(this.#parts.journal));
-    const spared = collectionsOfUnknown((await finalState(backedUp(), ONLY_FILES)).files, known);
+    const ours = await readJournal(createReadStream(this.#parts.journal));
+    const outcomes = outcomesOf(mergeHistory(ours.history(), (await readJournal(backedUp())).history()));
     return lines.flatMap((line) => {
-      const edit = line.edit && closedInsteadOfDeleted(line.edit, spared);
+      const edit = line.edit && closedIfDisputed(line.edit, outcomes);
       return edit === line.edit ? line : [line, { ...line, edit }];
     });
   }
@@ -153,20 +148,23 @@ export class RestrictionBackup {
   }
 
   /** Must see each line once, in order. */
-  #isWanted({ entry, withdrawal, edit }: ParsedLine): boolean {
-    if (edit !== undefined) return editStateOf(edit.kind)?.waitsForBackup !== true;
-    const file = entry ?? withdrawal;
-    if (file === undefined) return false;
-    if (file.collection.startsWith(quarantineOf(""))) {
-      if (file === entry) this.#quarantined.add(keyOf(file));
-      else this.#quarantined.delete(keyOf(file));
+  #isWanted(line: ParsedLine): boolean {
+    const event = this.#decode(line);
+    if (line.edit !== undefined) return editStateOf(line.edit.kind)?.waitsForBackup !== true;
+    if (event === undefined) return false;
+    const key = keyOf(event);
+    if ("shelf" in event) {
+      // An entry in the trash keeps a restore from erasing the file.
+      if (event.shelf === "trash") return true;
+      if (event.type === "kept") this.#quarantined.add(key);
+      else this.#quarantined.delete(key);
       return false;
     }
-    // An upload ends the withdrawal of its file. An entry in the trash keeps a restore from erasing it.
-    if (file === entry) return this.#withdrawn.delete(keyOf(file)) || isTrash(file.collection);
+    // An upload ends the withdrawal of its file.
+    if (event.type === "added") return this.#withdrawn.delete(key);
     // Without the holder's consent, an owner must not be able to remove files from its backup.
-    if (this.#quarantined.has(keyOf({ ...file, collection: quarantineOf(file.collection) }))) return false;
-    this.#withdrawn.add(keyOf(file));
+    if (this.#quarantined.has(key)) return false;
+    this.#withdrawn.add(key);
     return true;
   }
 

@@ -89,7 +89,7 @@ export class RestrictionRecovery implements Component {
   async #apply(lines: string): Promise<void> {
     if (lines === "") return;
     const { config, services, logger } = this.#parts;
-    const { applyRestrictions } = await import("./restore-restrictions.ts");
+    const { applyRestrictions } = await import("./lost-restrictions.ts");
     const withdrawn = await applyRestrictions({ journal: dataFiles(config.dataDir).journal, services }, lines);
     for (const file of withdrawn) logger.warn(file, "repeated a withdrawal that only the backup had");
   }

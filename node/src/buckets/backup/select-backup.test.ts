@@ -16,6 +16,8 @@ const streamOf = (text: string) => Readable.from([Buffer.from(text)], { objectMo
 const files = (digits: string, day = 1) =>
   Array.from(digits, (digit) => line({ collection: "web", hash: id(digit), size: 1, receivedAt: time(day) })).join("");
 const withdrawn = (digit: string) => line({ collection: "web", hash: id(digit), withdrawnAt: time(2) });
+/** The backups here state no causes, like those of released versions. */
+const withoutCauses = (lines: string) => lines.replace(/"cause":"(takedown|replaced)","by":"archive",/g, "");
 const edit = (kind: string, key: string, value: unknown) => line({ kind, key, value, author: "", editedAt: time(2) });
 
 /** Without a name, it is a backup of a version that wrote no summaries. */
@@ -249,7 +251,7 @@ test.each([
 ])("the withdrawals to add to a backup of an archive that later %s", async (_name, later, expected) => {
   const reader = await bucketWith(...["", ...later].map((lines): Made => ["a", files("1") + lines, L]));
   const oldest = await selectBackup(reader, { ...as("a"), at: time(1) }, "bucket");
-  expect(oldest && (await laterRestrictions(reader, oldest)).withdrawals).toBe(expected);
+  expect(oldest && withoutCauses((await laterRestrictions(reader, oldest)).withdrawals)).toBe(expected);
 });
 
 test("two archives of the same name that both make backups end up apart", async () => {
@@ -351,15 +353,14 @@ const replaced = (digit: string, by: string) =>
 const GROWN = files("2") + replaced("1", "2");
 
 test.each([
-  ["stays if the backup lacks the longer one", "1", GROWN + files("3") + replaced("2", "3"), "", ""],
-  ["goes if the backup has the longer one", "12", replaced("1", "2"), "", replaced("1", "2")],
-  ["goes if it was taken down later", "1", GROWN + withdrawn("1"), "", withdrawn("1")],
-  ["goes with the longer one", "1", GROWN + withdrawn("2"), "", replaced("1", "2") + withdrawn("2")],
-  ["goes if the running archive took the longer one down", "1", GROWN, withdrawn("2"), replaced("1", "2")],
-])("in a restore, a replaced file %s", async (_, held, later, live, expected) => {
+  ["stays if the backup lacks the longer one", "1", GROWN + files("3") + replaced("2", "3"), ""],
+  ["goes if the backup has the longer one", "12", replaced("1", "2"), replaced("1", "2")],
+  ["goes if it was taken down later", "1", GROWN + withdrawn("1"), withdrawn("1")],
+  ["goes with the longer one", "1", GROWN + withdrawn("2"), withdrawn("2") + replaced("1", "2")],
+])("in a restore, a replaced file %s", async (_, held, later, expected) => {
   const reader = await bucketWith(["a", files(held), L], ["a", files(held) + later, L]);
   const chosen = (await selectBackup(reader, { ...as("a"), at: time(1) }, "bucket")) ?? expect.unreachable();
-  expect((await laterRestrictions(reader, chosen, () => streamOf(live))).withdrawals).toBe(expected);
+  expect(withoutCauses((await laterRestrictions(reader, chosen)).withdrawals)).toBe(expected);
 });
 
 const COPIED = line({ collection: "web", hash: id("2"), size: 1, receivedAt: time(1), origin: { kind: "peer" } });
@@ -397,4 +398,12 @@ test("a file that a later backup has in the trash as unreviewed is restored with
   const restored = await finalState(streamOf(files("1") + withdrawals));
   expect([...restored.files.values()]).toMatchObject([{ collection: "trash.web" }]);
   expect([...restored.edits.values()]).toMatchObject([mark]);
+});
+
+test("a takedown of a page stands although each of two later backups has replaced the other's wording", async () => {
+  const [one, other] = ["a", "b"].map((reason) => edit("withdrawn-page", "web/1", { address: "example.org", reason }));
+  const later = [`${one}${other}${files("2")}`, `${other}${one}${files("3")}`];
+  const reader = await bucketWith(...["", ...later].map((lines): Made => ["a", files("1") + lines, L]));
+  const chosen = (await selectBackup(reader, { ...as("a"), at: time(1) }, "bucket")) ?? expect.unreachable();
+  expect((await laterRestrictions(reader, chosen)).withdrawals).toContain("example.org");
 });

@@ -1,7 +1,10 @@
 /** Lets a former primary look up withdrawals, and record those of files that the promoted one never had (`archive/promotion/hand-over.ts`). */
+
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import type { WithdrawalService } from "../../archive/archive.ts";
+import { isMirror, type MirrorStates } from "../../archive/collections/mirror-states.ts";
+import { ReturnedQuery, ReturnedShelf, returnedDecision } from "../../archive/history/returned-withdrawal.ts";
 import { RETURNED_WITHDRAWALS_PATH } from "../../contract/primary-assignment.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { CollectionName, Hash } from "../../web/responses/schemas.ts";
@@ -9,20 +12,16 @@ import { MEMBERS } from "./api.ts";
 
 interface ReturnedWithdrawalsOptions {
   readonly withdrawals: Pick<WithdrawalService, "withdrawnAt" | "isTakenDown" | "withdraw">;
+  readonly mirrorStates: Pick<MirrorStates, "all">;
 }
 
 const PATH = `${RETURNED_WITHDRAWALS_PATH}/:name/:hash`;
 const HIDDEN = { hide: true } as object;
-const TrashName = Type.String({ pattern: "^trash\\.[-_a-z0-9]{1,63}$" });
-const Params = Type.Object({ name: Type.Union([CollectionName, TrashName]), hash: Hash });
-const Query = Type.Object({
-  trashedAt: Type.Optional(Type.String({ format: "date-time" })),
-  replacedBy: Type.Optional(Hash),
-});
+const Params = Type.Object({ name: Type.Union([CollectionName, ReturnedShelf]), hash: Hash });
 
 export const returnedWithdrawalRoutes: FastifyPluginAsyncTypebox<ReturnedWithdrawalsOptions> = async (
   app,
-  { withdrawals },
+  { withdrawals, mirrorStates },
 ) => {
   const schema = { ...HIDDEN, params: Params };
 
@@ -34,15 +33,13 @@ export const returnedWithdrawalRoutes: FastifyPluginAsyncTypebox<ReturnedWithdra
     };
   });
 
-  app.put(PATH, { config: MEMBERS, schema: { ...schema, querystring: Query } }, async (request, reply) => {
+  app.put(PATH, { config: MEMBERS, schema: { ...schema, querystring: ReturnedQuery } }, async (request, reply) => {
     const { name, hash } = request.params;
+    const decision = returnedDecision(request.query, isMirror(mirrorStates.all.get(name)));
     await withdrawals.withdraw(name, hash, requestSignal(request), {
+      ...decision,
       evenIfUnknown: true,
-      cause: request.query.replacedBy ? "replaced" : "takedown",
-      keepIn: request.query.trashedAt ? "trash" : undefined,
-      keptAt: request.query.trashedAt,
-      successor: request.query.replacedBy,
-      withVersions: request.query.replacedBy === undefined ? "returned" : undefined,
+      withVersions: decision.cause === "replaced" ? undefined : "returned",
     });
     return reply.code(204).send();
   });

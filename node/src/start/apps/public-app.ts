@@ -238,7 +238,10 @@ async function replicaRoutes(app: FastifyInstance, options: PublicAppOptions): P
   if (options.secrets !== undefined) await app.register(secretRoutes, { secrets: options.secrets, isMemberProof });
   await app.register(returnedTrashRoutes, { services, body: options.body, isMemberProof });
   await app.register(returnedEditRoutes, { edits: services.edits });
-  await app.register(returnedWithdrawalRoutes, { withdrawals: services.withdrawals });
+  await app.register(returnedWithdrawalRoutes, {
+    withdrawals: services.withdrawals,
+    mirrorStates: services.mirrorStates,
+  });
 }
 
 /** What the routes and operations of features are given. */

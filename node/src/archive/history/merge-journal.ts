@@ -1,0 +1,98 @@
+/** Reads a journal as a history that can be merged. */
+import type { Readable } from "node:stream";
+import type { Edit } from "../catalog/journal.ts";
+import { editKey } from "../catalog/journal-state.ts";
+import { mirrorsAmong } from "../collections/mirror-states.ts";
+import { LONGER_VERSION } from "../withdrawals/known-versions.ts";
+import { WITHDRAWN_PAGE } from "../withdrawals/withdrawn-pages.ts";
+import { decodedLines } from "./decode.ts";
+import { type Added, type FileEvent, type FileName, type FileState, fileState, type Kept } from "./file-state.ts";
+import { type Growth, type History, type HistoryEvent, historyOf, isFileEvent, subjectKey } from "./merge.ts";
+import { eventOfValue } from "./merge-values.ts";
+
+interface Selection {
+  /** Of the values to read besides those on which events depend. */
+  readonly kinds?: Iterable<string>;
+  /** Leaves out all other files, to save memory. */
+  readonly hashes?: ReadonlySet<string>;
+  /** The length of the beginning that it has in common with another journal, and a name for the rest. */
+  readonly fork?: { readonly bytes: number; readonly branch: string };
+  /** Is called with each value that a later one replaces. */
+  readonly onReplaced?: (edit: Edit) => void;
+}
+
+export interface JournalHistory {
+  readonly events: readonly HistoryEvent[];
+  /** The last one of each key. */
+  readonly values: readonly Edit[];
+  readonly history: () => History;
+  readonly eventsOf: (file: FileName) => readonly FileEvent[];
+  readonly stateOf: (file: FileName) => FileState;
+  /** The event that has put the bytes where they are; `undefined` if they are gone. */
+  readonly copyOf: (file: FileName) => Added | Kept | undefined;
+  readonly copies: () => readonly (Added | Kept)[];
+  /** Of all files that it names. */
+  readonly hashes: () => ReadonlySet<string>;
+}
+
+export async function readJournal(journal: Readable, selection: Selection = {}): Promise<JournalHistory> {
+  const { kinds = [], onReplaced } = selection;
+  const events: HistoryEvent[] = [];
+  const values = new Map<string, Edit>();
+  for await (const { event, edit, end } of decodedLines(journal, [...kinds, WITHDRAWN_PAGE, LONGER_VERSION])) {
+    const found = event ? selected(event, end, selection) : edit && eventOfValue(edit);
+    if (found !== undefined) events.push(found);
+    if (edit === undefined) continue;
+    const before = values.get(editKey(edit));
+    if (before !== undefined) onReplaced?.(before);
+    values.set(editKey(edit), edit);
+  }
+  return journalHistory(events, [...values.values()]);
+}
+
+function selected(event: FileEvent, end: number, { hashes, fork }: Selection): HistoryEvent | undefined {
+  if (hashes?.has(event.hash) === false) return undefined;
+  return fork !== undefined && end > fork.bytes ? { ...event, branch: fork.branch } : event;
+}
+
+export function journalHistory(events: readonly HistoryEvent[], values: readonly Edit[]): JournalHistory {
+  const ofFiles = events.filter(isFileEvent);
+  const files = Map.groupBy(ofFiles, subjectKey);
+  const eventsOf = (file: FileName) => files.get(subjectKey(file)) ?? [];
+  return {
+    events,
+    values,
+    eventsOf,
+    history: () => {
+      const mirrors = new Set(mirrorsAmong(values));
+      return historyOf(
+        events,
+        growthsIn(ofFiles, values).filter(({ collection }) => !mirrors.has(collection)),
+      );
+    },
+    stateOf: (file) => fileState(eventsOf(file)),
+    copyOf: (file) => copyAfter(eventsOf(file)),
+    copies: () => [...files.values()].flatMap((sequence) => copyAfter(sequence) ?? []),
+    hashes: () =>
+      new Set([
+        ...ofFiles.map(({ hash }) => hash),
+        ...growthsIn(ofFiles, values).flatMap(({ hash, longer }) => [hash, longer]),
+      ]),
+  };
+}
+
+function copyAfter(events: readonly FileEvent[]): Added | Kept | undefined {
+  const { isHeld, kept } = fileState(events);
+  return isHeld ? events.findLast((event) => event.type === "added") : (kept.trash ?? kept.quarantine);
+}
+
+function growthsIn(events: readonly FileEvent[], values: readonly Edit[]): readonly Growth[] {
+  const replaced = events.flatMap((event) =>
+    event.type === "withdrawn" && event.successor !== undefined ? { ...event, longer: event.successor } : [],
+  );
+  const noted = values.flatMap(({ kind, key, value: longer }) => {
+    const [collection = "", hash = ""] = key.split("/");
+    return kind === LONGER_VERSION && typeof longer === "string" ? { collection, hash, longer } : [];
+  });
+  return [...replaced, ...noted];
+}
