@@ -40,6 +40,12 @@ test.each<[string, Lines, Lines, string]>([
   ["a takedown erases", [], [remove("a")], ""],
   ["an upload ends the takedown that it follows, whatever its date", [remove("a", 5), BACK], [remove("a", 5)], "a"],
   ["but not another takedown", [remove("a"), BACK], [remove("a", 1)], ""],
+  [
+    "a takedown from a signed record erases nothing",
+    [],
+    [{ ...remove("a"), cause: "takedown", by: "owner" }],
+    "a trash 2, review",
+  ],
   ["a file goes into the trash with its date", [], trash("a"), "a trash 2"],
   ["a second deletion renews that date", trash("a"), [...trash("a"), BACK, EXPIRY, ...trash("a", 4)], "a trash 4"],
   ["an expired file is erased", trash("a"), [...trash("a"), EXPIRY], ""],

@@ -9,12 +9,17 @@ import { reviewEdit } from "./review-mark.ts";
 /** A file of which the journal shows or keeps more than the merged history, or whose withdrawal it lacks. */
 export interface Removal extends FileName, Outcome {
   readonly before: FileState;
+  readonly isInMirror: boolean;
 }
 
 export function removalsFor(ours: JournalHistory, outcomes: Outcomes): readonly Removal[] {
-  const removals = Array.from(outcomes, ([key, outcome]) => {
+  const removals = Array.from(outcomes, ([key, outcome]): Removal => {
     const [collection = "", hash = ""] = key.split("/");
-    return { ...outcome, collection, hash, before: ours.stateOf({ collection, hash }) };
+    const [before, isInMirror] = [ours.stateOf({ collection, hash }), ours.mirrors.has(collection)];
+    const removal = { ...outcome, collection, hash, before, isInMirror };
+    // Outside of mirrors, an owner's decision came from a record, which may be signed with a stolen key.
+    const isUnproven = outcome.decision.by === "owner" && !isInMirror && outcome.state !== "replaced";
+    return isUnproven ? { ...removal, state: "hidden", isDisputed: true } : removal;
   });
   return removals.filter((removal) => removal.hash !== "" && isNeeded(removal));
 }
@@ -33,9 +38,9 @@ function isNeeded(removal: Removal): boolean {
 export const withoutOtherVersions = (removals: readonly Removal[]): readonly Removal[] =>
   removals.filter((removal) => !isOtherVersion(removal, removal));
 
-function shelfFor({ state, kept, decision }: Removal): Shelf | undefined {
+function shelfFor({ state, kept, decision, isInMirror }: Removal): Shelf | undefined {
   if (state !== "hidden") return undefined;
-  return kept?.shelf ?? (decision.by === "owner" ? "quarantine" : "trash");
+  return kept?.shelf ?? (isInMirror && decision.by === "owner" ? "quarantine" : "trash");
 }
 
 const needsReview = (removal: Removal): boolean =>
@@ -50,7 +55,9 @@ function withdrawalFor(removal: Removal): Withdrawn {
   const { collection, hash, state, decision, replacement = decision, before } = removal;
   // The trash cannot give back a file that counts as replaced.
   const event = { ...(state === "hidden" && before.isHeld ? decision : replacement), collection, hash };
-  const isInDoubt = (needsReview(removal) || isOtherVersion(removal, removal)) && event.cause !== "trashed";
+  // A takedown by the staff would erase the file in the next merge.
+  const isFinal = event.by === "archive" && event.cause !== "trashed";
+  const isInDoubt = isFinal && (needsReview(removal) || isOtherVersion(removal, removal));
   return isInDoubt ? { ...event, cause: "quarantined" } : event;
 }
 

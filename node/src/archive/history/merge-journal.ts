@@ -25,6 +25,7 @@ export interface JournalHistory {
   readonly events: readonly HistoryEvent[];
   /** The last one of each key. */
   readonly values: readonly Edit[];
+  readonly mirrors: ReadonlySet<string>;
   readonly history: () => History;
   readonly eventsOf: (file: FileName) => readonly FileEvent[];
   readonly stateOf: (file: FileName) => FileState;
@@ -58,18 +59,18 @@ function selected(event: FileEvent, end: number, { hashes, fork }: Selection): H
 export function journalHistory(events: readonly HistoryEvent[], values: readonly Edit[]): JournalHistory {
   const ofFiles = events.filter(isFileEvent);
   const files = Map.groupBy(ofFiles, subjectKey);
+  const mirrors = new Set(mirrorsAmong(values));
   const eventsOf = (file: FileName) => files.get(subjectKey(file)) ?? [];
   return {
     events,
     values,
     eventsOf,
-    history: () => {
-      const mirrors = new Set(mirrorsAmong(values));
-      return historyOf(
+    mirrors,
+    history: () =>
+      historyOf(
         events,
         growthsIn(ofFiles, values).filter(({ collection }) => !mirrors.has(collection)),
-      );
-    },
+      ),
     stateOf: (file) => fileState(eventsOf(file)),
     copyOf: (file) => copyAfter(eventsOf(file)),
     copies: () => [...files.values()].flatMap((sequence) => copyAfter(sequence) ?? []),
