@@ -7,7 +7,15 @@ import { LONGER_VERSION } from "../withdrawals/known-versions.ts";
 import { WITHDRAWN_PAGE } from "../withdrawals/withdrawn-pages.ts";
 import { decodedLines } from "./decode.ts";
 import { type Added, type FileEvent, type FileName, type FileState, fileState, type Kept } from "./file-state.ts";
-import { type Growth, type History, type HistoryEvent, historyOf, isFileEvent, subjectKey } from "./merge.ts";
+import {
+  bySubject,
+  type Growth,
+  type History,
+  type HistoryEvent,
+  historyOf,
+  isFileEvent,
+  subjectKey,
+} from "./merge.ts";
 import { eventOfValue } from "./merge-values.ts";
 
 interface Selection {
@@ -58,9 +66,10 @@ function selected(event: FileEvent, end: number, { hashes, fork }: Selection): H
 
 export function journalHistory(events: readonly HistoryEvent[], values: readonly Edit[]): JournalHistory {
   const ofFiles = events.filter(isFileEvent);
-  const files = Map.groupBy(ofFiles, subjectKey);
+  let grouped: ReadonlyMap<string, readonly FileEvent[]> | undefined;
+  const files = () => (grouped ??= bySubject(ofFiles));
   const mirrors = new Set(mirrorsAmong(values));
-  const eventsOf = (file: FileName) => files.get(subjectKey(file)) ?? [];
+  const eventsOf = (file: FileName) => files().get(subjectKey(file)) ?? [];
   return {
     events,
     values,
@@ -73,7 +82,7 @@ export function journalHistory(events: readonly HistoryEvent[], values: readonly
       ),
     stateOf: (file) => fileState(eventsOf(file)),
     copyOf: (file) => copyAfter(eventsOf(file)),
-    copies: () => [...files.values()].flatMap((sequence) => copyAfter(sequence) ?? []),
+    copies: () => [...files().values()].flatMap((sequence) => copyAfter(sequence) ?? []),
     hashes: () =>
       new Set([
         ...ofFiles.map(({ hash }) => hash),

@@ -61,7 +61,7 @@ export interface History {
   readonly deletedWith: ReadonlySet<string>;
 }
 
-export const subjectKey = ({ collection, hash = "", page = "" }: Subject): string => `${collection}/${hash}/${page}`;
+export const subjectKey = ({ collection, hash = "", page = "" }: Subject): string => [collection, hash, page].join("/");
 
 export const deletionKey = ({ id }: KnownEvent, file: string): string => `${id} ${file}`;
 
@@ -104,12 +104,22 @@ const byId = (one: KnownEvent, other: KnownEvent): number => (one.id < other.id 
 export function historyOf(events: Iterable<HistoryEvent>, growths: Iterable<Growth> = []): History {
   const known = new Map<string, readonly KnownEvent[]>();
   const stored = new Set<string>();
-  for (const [key, sequence] of Map.groupBy(events, subjectKey)) {
+  for (const [key, sequence] of bySubject(events)) {
     const { hasBytes, kept } = fileState(sequence.filter(isFileEvent));
     known.set(key, knownEvents(sequence, kept.trash ?? kept.quarantine));
     if (hasBytes) stored.add(key);
   }
   return { events: known, stored, versions: openVersions(known, growths), deletedWith: deletedFiles(known) };
+}
+
+/** Most files have one event, for which `Map.groupBy` would reserve room for 17. */
+export function bySubject<E extends Subject>(events: Iterable<E>): ReadonlyMap<string, readonly E[]> {
+  const groups = new Map<string, E[]>();
+  for (const event of events) {
+    const key = subjectKey(event);
+    if (groups.get(key)?.push(event) === undefined) groups.set(key, [event]);
+  }
+  return groups;
 }
 
 export const isFileEvent = (event: HistoryEvent): event is FileEvent => event.hash !== undefined;
@@ -126,9 +136,11 @@ function knownEvents(sequence: readonly HistoryEvent[], kept: Kept | undefined):
       for (const one of open.splice(0)) known.set(one.id, { ...one, isEnded: true });
     open.push({ id: idOf(event, known), event, isEnded: false });
   }
-  for (const one of open) known.set(one.id, { ...one, kept });
+  for (const one of open) known.set(one.id, withKept(one, kept));
   return [...known.values()].sort(byId);
 }
+
+const withKept = (known: KnownEvent, kept: Kept | undefined): KnownEvent => (kept ? { ...known, kept } : known);
 
 /** Where an archive keeps the bytes, or that it has freed them, decides nothing about the content. */
 function isDecisive(event: HistoryEvent): boolean {
