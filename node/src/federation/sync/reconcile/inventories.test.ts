@@ -37,3 +37,12 @@ test("a set that was lost with its thread is loaded again, and is never taken fo
   expect(await size()).toBe(1);
   await inventories.close();
 }, 120_000);
+
+test("a request during the shutdown leaves no thread", async () => {
+  const nothing = { times: new Float64Array(0), ids: new Uint8Array(0), withdrawn: [] };
+  const inventories = new Inventories({ inventory: async () => ({ ...nothing, epoch: "e", through: 0, more: false }) });
+  await inventories.close();
+  const thread = new Promise<Worker>((resolve) => process.once("worker", resolve));
+  await inventories.ask("size", "default", "default", new AbortController().signal);
+  expect((await thread).threadId).toBe(-1);
+}, 120_000);

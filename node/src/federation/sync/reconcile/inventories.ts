@@ -50,6 +50,7 @@ export class Inventories {
   /** Calls are serialised, because each update must be applied to the set that its position refers to. */
   #last: Promise<unknown> = Promise.resolve();
   #idle: NodeJS.Timeout | undefined;
+  #isClosed = false;
 
   constructor(holdings: Pick<HoldingQueries, "inventory">) {
     this.#holdings = holdings;
@@ -79,6 +80,9 @@ export class Inventories {
         // If the thread died, its sets are lost and must be rebuilt.
         this.#places.clear();
         throw error;
+      } finally {
+        // Peers can ask until the listeners close, and a thread would keep the process running.
+        if (this.#isClosed) await this.#end();
       }
     });
     this.#last = work.catch(() => undefined);
@@ -86,6 +90,7 @@ export class Inventories {
   }
 
   async close(): Promise<void> {
+    this.#isClosed = true;
     clearTimeout(this.#idle);
     await this.#last;
     await this.#end();
