@@ -3,21 +3,30 @@
  *
  * @module-tag system
  */
-import { expect, test } from "vitest";
-import { chosenSeed } from "../../testkit/seeded-random.ts";
+import { afterEach, expect, test } from "vitest";
+import { useDroppedWakeups } from "../../../node/src/platform/scheduling/reconcile-queue.ts";
+import { chosenSeed, randomFrom } from "../../testkit/seeded-random.ts";
 import { world } from "../../testkit/simulation/world.ts";
 import type { Size } from "./consortium.ts";
 import { LONG, runScenario, SHORT } from "./scenario.ts";
 import { SIMULATED_SURROUNDINGS } from "./surroundings.ts";
 
 const SEED = chosenSeed();
-const FURTHER_SEEDS = Array.from({ length: 19 }, (_, at) => SEED + 1 + at);
+const seeds = (usualCount: number): readonly number[] =>
+  Array.from({ length: Number(process.env["ARCHIVE_TEST_SEEDS"] ?? usualCount) }, (_, at) => SEED + at);
+
+/** Every third seed loses events. The periodic runs that make up for them are frequent, because idle minutes are expensive. */
+const DROPS = { everySeeds: 3, share: 0.2, resyncMs: 10_000 };
 
 /** The frames depend on what the engine has optimized. */
 const STACK = /"stack":"(?:[^"\\]|\\.)*"/g;
 
+afterEach(() => useDroppedWakeups(() => false));
+
 async function run(seed: number, size: Size) {
   world.reset(seed);
+  const random = randomFrom(seed);
+  if (seed % DROPS.everySeeds === 0) useDroppedWakeups(() => random() < DROPS.share, DROPS.resyncMs);
   const logs = await runScenario(seed, size, SIMULATED_SURROUNDINGS);
   return { trace: world.trace(), logs: logs.map((line) => line.replace(STACK, "")) };
 }
@@ -30,8 +39,14 @@ test("short: every claim agrees with the model and the disks, and two runs have 
   expect(second.logs).toEqual(first.logs);
 });
 
-test.for(FURTHER_SEEDS)("short, with seed %i", { tags: "full" }, async (seed) => void (await run(seed, SHORT)));
+test.for(seeds(20))(
+  "short, with seed %i",
+  { tags: "full", timeout: 900_000 },
+  async (seed) => void (await run(seed, SHORT)),
+);
 
-test("long: every claim agrees with the model and the disks", { tags: "full", timeout: 3_600_000 }, () =>
-  run(SEED, LONG),
+test.for(seeds(1))(
+  "long, with seed %i",
+  { tags: "full", timeout: 3_600_000 },
+  async (seed) => void (await run(seed, LONG)),
 );

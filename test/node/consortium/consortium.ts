@@ -8,11 +8,14 @@ import { gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-b
 import { MACHINE_TMPDIR } from "../../testkit/simulation/core/simulation.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { CAMPAIGN, type CampaignStep, isCampaignStep, SharedCampaign } from "./campaign-steps.ts";
+import { type ClockStep, isClockStep, runClockStep } from "./clock-steps.ts";
 import { ConsortiumGroup, type GroupStep, isGroupStep } from "./group-steps.ts";
 import { isLifeStep, LaterLife, type LifeStep } from "./later-life.ts";
 import { harm, Member, WITHOUT_SOCKETS } from "./member.ts";
 import { isMirrorStep, keptName, type MirrorStep, OWNER, runMirrorStep } from "./mirror-steps.ts";
 import { Model, PAGES, type Page } from "./model.ts";
+import { MOVE_HOLDERS, MOVER, MoveModel } from "./move-model.ts";
+import { isMoveStep, type MoveStep, runMoveStep } from "./move-steps.ts";
 import { RuleModel } from "./rule-model.ts";
 import { isRuleStep, type RuleStep, runRuleStep } from "./rule-steps.ts";
 import type { Place, Step } from "./steps.ts";
@@ -63,6 +66,7 @@ export class Consortium implements AsyncDisposable {
   readonly campaign: SharedCampaign;
   readonly rules = new RuleModel();
   readonly undo = new UndoModel();
+  readonly moves = new MoveModel();
   readonly #size: Size;
   readonly #cleanUp = new AsyncDisposableStack();
   readonly #life: LaterLife;
@@ -118,25 +122,36 @@ export class Consortium implements AsyncDisposable {
   }
 
   /** Runs the step, and records it in the model if it took effect. */
-  async run(step: Step | MirrorStep | CampaignStep | LifeStep | RuleStep | UndoStep | GroupStep): Promise<void> {
+  async run(
+    step: Step | MirrorStep | CampaignStep | LifeStep | RuleStep | UndoStep | GroupStep | MoveStep | ClockStep,
+  ): Promise<void> {
     if (isMirrorStep(step)) await runMirrorStep(step, this.members, this.keptFiles);
     else if (isCampaignStep(step)) await this.campaign.run(step);
     else if (isRuleStep(step)) await runRuleStep(step, this.members, this.rules);
     else if (isUndoStep(step)) await runUndoStep(step, this.members, this.undo);
     else if (isGroupStep(step)) await this.group.run(step);
+    else if (isMoveStep(step)) await runMoveStep(step, this.members, this.moves);
+    else if (isClockStep(step)) await runClockStep(step, this.member(step.at), this.#surroundings);
     else if (isLifeStep(step)) await this.#live(step);
     else if (await this.#perform(step)) this.model.apply(step);
+    this.#noteBlocks();
     this.#noteFaults(step);
   }
 
-  #noteFaults(step: Parameters<Consortium["run"]>[0]): void {
+  #noteBlocks(): void {
     for (const at of this.members.keys()) this.campaign.model.distrust(this.model.of(at).blocked);
     for (const at of this.model.of(OWNER).blocked) {
       this.rules.disturb(at);
       this.campaign.model.blockAtOwner(at);
     }
+    for (const at of MOVE_HOLDERS) if (!this.model.arePeers(MOVER, at)) this.moves.disturbed.add(at);
+  }
+
+  #noteFaults(step: Parameters<Consortium["run"]>[0]): void {
+    if (step.kind === "snapshot") this.moves.snapshot(step.at);
     if (step.kind === "roll-back" || step.kind === "restore") {
       this.rules.disturb(step.at);
+      this.moves.goBack(step.at, step.kind);
       this.group.model.goBack(step.at, step.kind);
     }
     if (!("at" in step) || step.at !== OWNER) return;

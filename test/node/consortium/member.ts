@@ -179,6 +179,11 @@ export class Member {
     return this.#person;
   }
 
+  /** A session can expire when the clock is set. */
+  forgetLogin(): void {
+    this.#person = undefined;
+  }
+
   /** `own` is created or changed in the browser, `news` in the configuration file. */
   async setAccess(collection: Collection, access: Access): Promise<void> {
     if (collection === "news") {

@@ -12,7 +12,7 @@ export const RULED = "ruled";
 const SITE = "ruled.example.com";
 const CUSTODIAN = 1;
 /** Withdrawals are not reverted, so they are limited to the first pages. */
-const WITHDRAWABLE = 3;
+export const WITHDRAWABLE = 3;
 
 export type RuleStep =
   | { readonly kind: "ruled-create" }

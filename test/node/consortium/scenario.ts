@@ -1,8 +1,8 @@
 /**
  * Archives go through a seeded random sequence of changes and faults. Every claim of their API must agree with an
  * independent model and with their disks: what is held is readable and correct, what is restricted is served nowhere, what
- * is missing is reported, what is deleted returns only on request, the copy maps count only copies that exist,
- * the members of a campaign agree on its results, and a group keeps its copies.
+ * is missing is reported, what is deleted returns only on request, copies follow a moved file, the copy maps count
+ * only copies that exist, the members of a campaign agree on its results, and a group keeps its copies.
  */
 
 import { tmpdir } from "node:os";
@@ -11,6 +11,7 @@ import { randomFrom } from "../../testkit/seeded-random.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { noteFinishedSites, refetchedSites, unsettledCampaign } from "./campaign-claims.ts";
 import { withCampaignSteps } from "./campaign-steps.ts";
+import { withClockSteps } from "./clock-steps.ts";
 import { Consortium, type Size } from "./consortium.ts";
 import { falseOwnCopies, unsettledMaps } from "./copy-maps.ts";
 import { groupLeaks, unsettledGroup, wrongGroupDisks } from "./group-claims.ts";
@@ -18,6 +19,9 @@ import { withGroupSteps } from "./group-steps.ts";
 import { type Holdings, holdingsOf, unservedFiles, unsettledHoldings, wrongHoldings } from "./holdings.ts";
 import { withLifeSteps } from "./later-life.ts";
 import { keptName, OWNER, withMirrorSteps } from "./mirror-steps.ts";
+import { moveLeaks, unsettledMoves, unsettledMovesAfterConsent } from "./move-claims.ts";
+import { MOVER } from "./move-model.ts";
+import { withMoveSteps } from "./move-steps.ts";
 import { leaks, unsettledResults } from "./readers.ts";
 import { unsettledAfterConsent, unsettledRules } from "./rule-claims.ts";
 import { withRuleSteps } from "./rule-steps.ts";
@@ -51,7 +55,12 @@ async function violationsAt(consortium: Consortium, at: number): Promise<readonl
   const holdings = await holdingsOf(consortium, at);
   const wrong = await wrongHoldings(consortium, at, holdings);
   noteListed(consortium, at, holdings);
-  return [...wrong, ...(await leaks(consortium, at, "own")), ...(await undoLeaks(consortium, at))];
+  return [
+    ...wrong,
+    ...(await leaks(consortium, at, "own")),
+    ...(await undoLeaks(consortium, at)),
+    ...(await moveLeaks(consortium, at)),
+  ];
 }
 
 async function violationsAfter(
@@ -59,6 +68,7 @@ async function violationsAfter(
   step: Parameters<Consortium["run"]>[0],
 ): Promise<readonly string[]> {
   if (isUndoStep(step)) return undoLeaks(consortium, OWNER);
+  if (step.kind === "move-out") return moveLeaks(consortium, MOVER);
   if (step.kind === "kept-verify") return falseOwnCopies(consortium, step.at);
   return CHECKED_AT_ONCE.has(step.kind) && "at" in step ? violationsAt(consortium, step.at) : [];
 }
@@ -121,8 +131,8 @@ export async function runScenario(seed: number, size: Size, surroundings: Surrou
   const withCampaign = withCampaignSteps(withMirrors, random, archives);
   const withLife = withLifeSteps(withRuleSteps(withCampaign, random, archives), random, archives);
   // With numbers of their own, the steps of the group can change without changing the others of a seed.
-  const all = withGroupSteps(withUndoSteps(withLife, random, archives), randomFrom(~seed), archives);
-  for (const round of all) {
+  const withGroup = withGroupSteps(withUndoSteps(withLife, random, archives), randomFrom(~seed), archives);
+  for (const round of withClockSteps(withMoveSteps(withGroup, random), random)) {
     for (const step of round) {
       history.push(`${new Date().toISOString()} ${JSON.stringify(step)}`);
       await consortium.run(step).catch((error: unknown) => expectNone([String(error)]));
@@ -137,6 +147,8 @@ export async function runScenario(seed: number, size: Size, surroundings: Surrou
     for (const check of [
       unsettledRules,
       unsettledDeletions,
+      unsettledMoves,
+      unsettledMovesAfterConsent,
       unsettledAfterConsent,
       unsettledRecovery,
       unsettledGroup,

@@ -17,7 +17,7 @@ import { beginSimulation, endSimulation, type Simulation, simulation } from "./c
 import { poll } from "./poll.ts";
 
 /** Besides the seed, these decide what happens. */
-const SETTINGS = ["ARCHIVE_TEST_FULL", "ARCHIVE_TEST_STALLS"];
+const SETTINGS = ["ARCHIVE_TEST_FULL", "ARCHIVE_TEST_SEEDS", "ARCHIVE_TEST_STALLS"];
 
 Object.assign(expect, { poll });
 refuse(vi, ["waitFor", "waitUntil", "useFakeTimers"]);
@@ -73,7 +73,7 @@ export default class SimulationRunner extends TestRunner {
     const pattern = isIndependent ? `${name.replace(/[^\w ,:]/g, ".")}$` : testNamePattern?.source;
     const command = shellLine(
       `ARCHIVE_TEST_SEED=${chosenSeed()}`,
-      ...SETTINGS.filter((one) => process.env[one] === "1").map((one) => `${one}=1`),
+      ...SETTINGS.filter((one) => process.env[one] !== undefined).map((one) => `${one}=${process.env[one]}`),
       ...["npx", "vitest", "run", "--project", "simulation", relative(process.cwd(), file.filepath)],
       ...tagsFilter.flatMap((filter) => ["--tags-filter", filter]),
       ...(pattern === undefined ? [] : ["-t", pattern]),

@@ -58,9 +58,18 @@ export function delayUntil(timesMs: readonly number[], nowMs: number): number | 
 }
 
 let isDropped = (): boolean => false;
+let periodMs = RESYNC_MS;
 
-/** For the simulation: `add` does nothing whenever the function returns true. */
-export function useDroppedWakeups(replacement: () => boolean): void {
+/** The period of the queues that have none of their own. */
+export const defaultResyncMs = (): number => periodMs;
+
+/**
+ * For the simulation: `add` does nothing whenever the function returns true.
+ *
+ * @param resyncMs - the default period of the queues that are created afterwards
+ */
+export function useDroppedWakeups(replacement: () => boolean, resyncMs = RESYNC_MS): void {
+  periodMs = resyncMs;
   isDropped = replacement;
 }
 
@@ -74,7 +83,7 @@ export class ReconcileQueue {
   #resync: Timer | undefined;
 
   constructor(options: ReconcileOptions) {
-    this.#options = { retry: RETRY, resyncMs: RESYNC_MS, ...options };
+    this.#options = { retry: RETRY, resyncMs: periodMs, ...options };
   }
 
   /** Aborts when the queue stops. */

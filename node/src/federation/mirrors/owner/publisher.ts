@@ -11,7 +11,7 @@ import { messageOf } from "../../../contract/coded-error.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import type { Permit } from "../../../platform/limits/semaphore.ts";
-import { RESYNC_MS, type Requeue } from "../../../platform/scheduling/reconcile-queue.ts";
+import { defaultResyncMs, type Requeue } from "../../../platform/scheduling/reconcile-queue.ts";
 import { blocksOf, type FeedBlock, type FeedEntry, mergedEntries } from "../../../protocol/collection-feed.ts";
 import {
   beforeDeletion,
@@ -358,7 +358,7 @@ export class Publisher implements Component {
 
 /** Without events, all collections are compared at the same time, so that the catalog's thread starts only once. */
 function nextComparisonMs({ atMs, isOutdated }: Comparison): number {
-  return isOutdated ? atMs + PAUSE_MS : (Math.floor(atMs / RESYNC_MS) + 1) * RESYNC_MS;
+  return isOutdated ? atMs + PAUSE_MS : (Math.floor(atMs / defaultResyncMs()) + 1) * defaultResyncMs();
 }
 
 /** A restricted collection gets a new enforcer only from an administrator. One that was downgraded loses its place. */
