@@ -1,5 +1,5 @@
 /**
- * An owner gets back what it deleted from a mirror that runs a released program.
+ * What an owner has deleted, at a mirror that runs a released program.
  *
  * @module-tag system
  */
@@ -26,4 +26,25 @@ test("a holder of a release gives a collection back, and a file after its consen
   expect(await refusal(current, "recover", "old", "--file", file.sha256)).toContain("accepted the opening");
   await released.consent("old", await released.untilPending("old", { kind: "opening" }));
   await current.untilShown("old", file.urls[0]);
+});
+
+test("a holder of a release applies withdrawals with causes, and passes the causes on", {
+  timeout: 600_000,
+}, async () => {
+  await using stack = new AsyncDisposableStack();
+  const program = await releasedProgram("9619e632");
+  const { owner, released, late } = await MirrorArchive.startAll(stack, "owner", killable("released", program), "late");
+  const [trashed, takenDown] = [sample("trashed"), sample("libel")];
+  await mirrored(owner, released, "wrong", trashed, takenDown);
+  await mirrored(owner, released, "right", trashed, takenDown);
+  await owner.api.withdraw(`${trashed.sha256}?trash=true`, "wrong");
+  await owner.api.withdraw(takenDown.sha256, "wrong");
+  await released.untilPending("wrong", { kind: "deletions", files: 2 });
+  await owner.stop();
+
+  await late.addMirror("wrong", owner);
+  await late.untilMirror("wrong", { state: "OwnerUnreachable" });
+  await late.addMirror("right", owner);
+  await late.untilShown("right", trashed.urls[0]);
+  await late.untilPending("right", { kind: "opening", examples: [`${takenDown.sha256} (wrong)`] });
 });

@@ -46,7 +46,8 @@ export function createExposedFiles(archive: ExposureSources, checked?: MirrorSou
 
 /** The last rules of a deleted or undeclared collection can hold a file back, but they show nothing. */
 async function isInUse({ settings, edits }: ExposureSources, name: string): Promise<boolean> {
-  return settings.get("collections", name) !== undefined && (await lastMirrorRules(edits, name)) === undefined;
+  const entry = settings.get("collections", name)?.value;
+  return entry !== undefined && (entry.mirror === undefined || (await lastMirrorRules(edits, name)) === undefined);
 }
 
 /** Those files of `source` of which the collection `name` would show more. */
@@ -77,11 +78,13 @@ function asTarget(archive: ExposureSources, entry: CollectionConfig): Restrictio
 }
 
 async function asSource(archive: ExposureSources, name: string, { mirror }: CollectionConfig): Promise<Restrictions> {
-  const { edits, mirrorStates } = archive;
+  const { edits, mirrorStates, settings } = archive;
   const [others, state] = [withoutRules(archive, name), mirrorStates.all.get(name)];
   const last = state === undefined || isMirror(state) ? await lastMirrorRules(edits, name) : undefined;
   if (last === undefined) return { ...others, rules: rulesOf(archive, name) };
-  const localRules = [(state ?? last).localRules ?? []].flat();
+  // A configuration file can declare the name of a deleted mirror.
+  const declared = state === undefined ? settings.get("collections", name)?.value : undefined;
+  const localRules = [(state ?? last).localRules ?? [], declared ?? []].flat();
   // A new mirror of the same collection gets the owner's present restrictions from its record.
   if (mirror?.collection === last.collection && edits.presentId(mirror.owner) === edits.presentId(last.owner))
     return holdersPart(others, localRules);
