@@ -109,8 +109,7 @@ describe("a holder that missed a recovery keeps the file, in spite of its consen
     expect(await absent.stores(fern)).toBe(true);
     await absent.restart();
     await absent.untilPending("news", { kind: "deletions" });
-    await stale.stop();
-    await recover(owner, ...named);
+    await stale.restart(() => recover(owner, ...named));
     await owner.api.withdraw(fern.sha256, "news");
     await untilStored(absent, fern, false);
   });

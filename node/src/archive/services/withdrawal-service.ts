@@ -67,7 +67,7 @@ export interface WithdrawalService {
   withdrawnAt(collection: string, hash: string, signal: AbortSignal): Promise<string | undefined>;
   /** The last withdrawn file of these collections that had a capture of the URL. */
   ofUrl(collections: readonly string[], url: string, signal: AbortSignal): Promise<WithdrawnFile | undefined>;
-  /** Whether a file that was withdrawn from the collection had a capture of the page. */
+  /** Whether a file that was withdrawn from the collection had a capture of the page, or has unknown captures. */
   hadPage(collection: string, page: AddressInTime, signal: AbortSignal): Promise<boolean>;
   /** Identifies the last withdrawal of a file from the collection, also after a restart; `undefined` if there was none. */
   lastIn(collection: string, signal: AbortSignal): Promise<string | undefined>;
