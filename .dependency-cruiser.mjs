@@ -119,7 +119,7 @@ export default {
     forbid(
       "history-by-its-service",
       "what does not read or write journals knows files by their state, and not by their lines",
-      { path: "^node/src/(?!archive/|buckets/backup/|cli/rebuild\\.ts$)", pathNot: TESTS },
+      { path: "^node/src/(?!archive/|buckets/backup/)", pathNot: TESTS },
       {
         path: "^node/src/archive/history/(encode|decode|history-table|page-decider)\\.ts$",
         dependencyTypesNot: ["type-only"],

@@ -139,12 +139,6 @@ const isState = lazyValidator(MirrorStateSchema);
 /** Stands for a state that a newer version has written. */
 const UNREADABLE: MirrorState = { owner: "0".repeat(64), collection: "", rules: CLOSED_RULES };
 
-/**
- * Holds the files that the owner has withdrawn, until the holder consents to their deletion. No collection can have
- * this name, so nothing shows them. Only the owner can download one, by its hash.
- */
-export const quarantineOf = (mirror: string): string => `withdrawn.${mirror}`;
-
 /** The state of an adopted mirror stays, but its collection belongs to this archive. */
 export function isMirror(
   state: MirrorState | undefined,

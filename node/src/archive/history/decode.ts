@@ -3,7 +3,6 @@
  * copy, an entry on a shelf, or the deletion of its collection. Otherwise it is a takedown.
  */
 import type { Readable } from "node:stream";
-import { isDeletedCollection } from "../../contract/collection-rules.ts";
 import type { Edit, JournalEntry, JournalLine, Withdrawal } from "../catalog/journal.ts";
 import { type ParsedLine, parsedLines } from "../catalog/journal-state.ts";
 import { keyOf } from "../catalog/superseded-lines.ts";
@@ -156,12 +155,14 @@ function decodeNote(memory: DecoderMemory, { kind, key, value, editedAt: at }: E
 
 function noteCollection({ collections }: DecoderMemory, { kind, key, value, editedAt }: Edit): void {
   const known = collections.get(key) ?? {};
+  // Without their schemas, which the threads of the catalog would have to load.
+  const { isDeleted, isAdopted } = (value ?? {}) as Readonly<Record<string, unknown>>;
   if (kind === COLLECTION) {
-    collections.set(key, { ...known, deletedAt: isDeletedCollection(value) ? editedAt : undefined });
+    collections.set(key, { ...known, deletedAt: isDeleted === true ? editedAt : undefined });
     return;
   }
-  const isMirror = value !== null && (value as { readonly isAdopted?: unknown }).isAdopted !== true;
-  const deletedByOwnerAt = isMirror && isDeletedCollection(value) ? (known.deletedByOwnerAt ?? editedAt) : undefined;
+  const isMirror = value !== null && isAdopted !== true;
+  const deletedByOwnerAt = isMirror && isDeleted === true ? (known.deletedByOwnerAt ?? editedAt) : undefined;
   if (isMirror !== known.isMirror || deletedByOwnerAt !== known.deletedByOwnerAt)
     collections.set(key, { ...known, isMirror, deletedByOwnerAt });
 }
