@@ -6,6 +6,7 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { MirrorSetting } from "../../../node/src/contract/settings/mirrors.ts";
 import { nodeClient } from "../../testkit/clients/node-client.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 
@@ -87,6 +88,8 @@ test("a takedown of a file in the trash reaches the holder, whose question survi
   await remove("wrong", file, "takedown");
   const change = await expectHeldBack("right", file);
   expect(change).toMatchObject({ examples: [`${file.word}.warc.gz (wrong)`] });
+  const { stdout } = await runCommandInProcess("mirror", "show", "right", "--data", holder.place.dataDir);
+  expect(stdout).toContain(`${file.word}.warc.gz (wrong)`);
   await holder.restart();
   await holder.consent("right", change);
   await expectReadable("right", file);
@@ -123,6 +126,18 @@ test("an index-only mirror follows the same rules, and replays a moved file from
   await expectReadable("index", secret);
   await remove("index", open, "trash");
   await expectCopied("right", open);
+});
+
+test("a joint search finds a moved file that the second mirror does not copy, unless it was restricted", async () => {
+  await mirrored("limited", { sites: ["elsewhere.example"] });
+  const [open, secret] = [await copied("wrong", "timetable"), await copied("dark", "verdict")];
+  await remove("dark", secret, "trash");
+  await remove("wrong", open, "trash");
+  await owner.upload("limited", secret, open);
+  const isFound = async ({ word, urls }: SampleFile) =>
+    (await holder.api.get(`/api/v1/search?q=${word}`)).text.includes(`"${urls[0]}"`);
+  await holder.until("the owner's hit", () => isFound(open));
+  expect(await isFound(secret)).toBe(false);
 });
 
 test("a collection that its owner has deleted counts with its last rules", async () => {

@@ -5,7 +5,7 @@
  * Copies are recognised by the hash of their file, because a peer can keep it in a collection of any name. The rules of
  * a mirror apply only to the files of its collection: its owner does not decide about the captures of other archives.
  */
-import { hidesCaptures } from "../../contract/collection-rules.ts";
+import { hidesCaptures, isRestricted } from "../../contract/collection-rules.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { CaptureOfPeer, HoldingQueries } from "../archive.ts";
 import { type AccessScope, isVisible, keysOf, scopeOf } from "../catalog/access.ts";
@@ -179,24 +179,55 @@ export function hasRestrictions(
  * files. A file that was only trashed or deleted follows the rules of the other collections that have it, if there are any.
  */
 async function byState(
-  { history, collections }: WithheldParts,
+  parts: WithheldParts,
   found: readonly LocalCapture[],
   signal: AbortSignal,
 ): Promise<{ readonly withdrawn: ReadonlySet<number>; readonly freed: readonly LocalCapture[] }> {
-  const known = new Set(found.length === 0 ? [] : (await collections()).map(({ name }) => name));
+  const collections = found.length === 0 ? [] : await parts.collections();
+  const known = new Set(collections.map(({ name }) => name));
   const hashes = [...new Set(found.map(({ hash }) => hash))];
-  const states = Map.groupBy(await history.everywhere(hashes, signal), ({ hash }) => hash);
+  const states = Map.groupBy(await parts.history.everywhere(hashes, signal), ({ hash }) => hash);
   const withdrawn = new Set<number>();
   const freed: LocalCapture[] = [];
+  const removed: LocalCapture[] = [];
   for (const one of found) {
     const all = states.get(one.hash) ?? [];
     const own = all.find(({ collection }) => collection === one.collection);
     const homes =
       own?.hiddenBy === undefined ? [one] : all.filter((other) => other.isShown && known.has(other.collection));
-    if (own?.mayCopyElsewhere !== true || homes.length === 0) withdrawn.add(one.place);
+    if (own?.mayCopyElsewhere !== true) withdrawn.add(one.place);
+    else if (homes.length === 0) removed.push(one);
     else freed.push(...homes.map(({ collection }) => ({ ...one, collection })));
   }
+  for (const { place } of await withoutMoved(parts, collections, removed, signal)) withdrawn.add(place);
   return { withdrawn, freed };
+}
+
+/**
+ * Leaves out the files that an owner has moved between two unrestricted collections. The second mirror may never get them,
+ * because it is divided, limited or a substitute.
+ */
+async function withoutMoved(
+  { signedOf, withdrawnPages }: WithheldParts,
+  collections: readonly CollectionConfig[],
+  removed: readonly LocalCapture[],
+  signal: AbortSignal,
+): Promise<readonly LocalCapture[]> {
+  if (removed.length === 0) return removed;
+  const open = collections.filter((one) => !isRestricted(one) && withdrawnPages.hiddenIn(one.name) === undefined);
+  const owners = new Map(open.flatMap(({ name, mirror }) => (mirror ? [[name, mirror.owner] as const] : [])));
+  const left = new Set(removed);
+  for (const [name, owner] of owners) {
+    const asked = [...left].filter(({ collection }) => collection !== name && owners.get(collection) === owner);
+    if (asked.length === 0) continue;
+    const signed = await signedOf(
+      name,
+      asked.map(({ hash }) => hash),
+      signal,
+    );
+    for (const one of asked) if (signed.has(one.hash)) left.delete(one);
+  }
+  return [...left];
 }
 
 /** Whether nothing is withheld from the audience merely because it is in a file of this collection. */

@@ -131,8 +131,9 @@ export const COMMANDS: Commands = {
         `managed by:  ${entry?.owner ?? "-"}`,
         ...(status.ownFilesIn === undefined ? [] : [`own files:   moved to the collection ${status.ownFilesIn}`]),
         ...options,
-        ...status.pending.flatMap(({ id, summary }) => [
+        ...status.pending.flatMap(({ id, summary, ...change }) => [
           `waits for consent: ${summary}`,
+          ...("restrictedFiles" in change ? change.examples.map((example) => `  - ${example}`) : []),
           `  archive-node mirror consent ${name} ${id}`,
           `  archive-node mirror decline ${name} ${id}`,
         ]),

@@ -33,7 +33,7 @@ export const SyncError = errorKind("SyncError", {
     `the peer sent the wrong content, and peers list this file with ${sizes.join(" or ")} bytes: ask their operators to check it`,
   /** This archive restricts or withdrew the file in another collection. */
   RESTRICTED_HERE: ({ collection }: { collection: string }) =>
-    `another collection of this archive restricts or withdrew the file: upload it to "${collection}" if it belongs there`,
+    `another collection of this archive restricts or withdrew the file: upload it to "${collection}" if it belongs there, or consent to the opening if that is a mirror`,
 });
 export type SyncError = typeof SyncError.prototype;
 
