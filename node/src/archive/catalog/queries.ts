@@ -292,8 +292,7 @@ function withdrawals(database: DatabaseSync): Pick<
     withdrawnOf: among(database, "withdrawn"),
     withdrawnAmong: localCaptures(database, WITHDRAWN_CAPTURES),
     heldAmong: localCaptures(database, HELD_CAPTURES),
-    keyWithdrawn: ({ collections, urlkey }) =>
-      found(WITH_KEY, { collections: JSON.stringify(collections), urlkey })[0],
+    keyWithdrawn: ({ collections, urlkey }) => found(WITH_KEY, { collections: JSON.stringify(collections), urlkey })[0],
     hadCapture: (range) =>
       found(IN_RANGE, range).length > 0 || found(NEVER_INDEXED, { collection: range.collection }).length > 0,
     lastWithdrawn: (collection) => prepared(database, LAST_WITHDRAWN).all({ collection }).map(toWithdrawn)[0],

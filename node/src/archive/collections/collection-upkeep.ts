@@ -105,9 +105,10 @@ export class CollectionUpkeep implements Component {
     const files = await this.#filesOf(name, signal);
     for (const hash of files) await this.#withdraw(name, hash, signal);
     if (files.length > 0) return true;
-    const { value: trashed = [] } = await history.keptFiles(name, "trash", signal).next();
-    for (const file of trashed.slice(0, PAGE)) await history.discard(file, "trash");
-    return trashed.length > 0;
+    const page = await history.keptFiles(name, "trash", signal).next();
+    if (page.done) return false;
+    for (const file of page.value.slice(0, PAGE)) await history.discard(file, "trash");
+    return true;
   }
 
   async #clear(name: string, signal: AbortSignal): Promise<void> {

@@ -98,12 +98,12 @@ function noteFormer(database: DatabaseSync, { files }: DecoderMemory, event: Fil
   const row = listed(database, event);
   const isEntry = "size" in event;
   if (isEntry && row !== undefined) return;
-  const { size = null, filename = null } = isEntry ? event : (row ?? {});
+  const { size, filename } = isEntry ? event : (row ?? {});
   const { cause = null, successor = null } = (isEntry ? undefined : files.get(event)?.withdrawal) ?? {};
   prepared(
     database,
     "REPLACE INTO former_files VALUES (:position, :collection, :hash, :size, :filename, :cause, :successor)",
-  ).run({ position, collection, hash, size, filename, cause, successor });
+  ).run({ position, collection, hash, size: size ?? null, filename: filename ?? null, cause, successor });
 }
 
 const LAST_WITHDRAWAL = `SELECT withdrawn_at FROM withdrawn INDEXED BY withdrawn_by_hash WHERE ${OF_FILE}
