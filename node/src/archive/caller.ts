@@ -2,6 +2,7 @@
  * Who sent a request, and in which role. A request is authenticated once, and all code behind the HTTP routes uses this
  * value.
  */
+import { type PresentNodeId } from "../contract/present-id.ts";
 export type Caller =
   | ({ readonly kind: "anonymous" } & ClientAddress)
   | TokenCaller
@@ -40,7 +41,7 @@ export interface TokenCaller extends ClientAddress {
 /** Proved its key in a handshake. */
 export interface PeerCaller {
   readonly kind: "peer";
-  readonly nodeId: string;
+  readonly nodeId: PresentNodeId;
   /** The trust document names it now. */
   readonly isTrusted: boolean;
   /** It is admitted only because it takes part in a campaign with this archive. */

@@ -4,11 +4,12 @@ import Value from "typebox/value";
 import { isAmong, type PresentId, sameId } from "./present-id.ts";
 import { NAME } from "./settings/fields.ts";
 import { Sha256Hex } from "./sha256.ts";
+import { recordedId } from "./recorded-id.ts";
 
 export const MAX_HOLDERS = 100;
 
 const nodeIds = (description: string, absent: string) =>
-  Type.Optional(Type.Array(Sha256Hex, { maxItems: MAX_HOLDERS, description, "x-absent": absent }));
+  Type.Optional(Type.Array(recordedId<"setting">(), { maxItems: MAX_HOLDERS, description, "x-absent": absent }));
 const count = (description: string, absent: string) =>
   Type.Optional(Type.Integer({ minimum: 1, maximum: 100, description, "x-absent": absent }));
 

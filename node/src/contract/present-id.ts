@@ -1,7 +1,21 @@
 /** Compares node ids across changes of keys. Pure. */
 
-/** The node id that a peer has now. Settings and records may name it by one that it had before. */
-export type PresentId = (nodeId: string) => string;
+/** The node id that an archive has now. */
+export type PresentNodeId = string & { readonly "~source"?: "present" };
+
+/** Who wrote a node id down: a user, this archive, or a peer. */
+export type IdSource = "setting" | "state" | "document";
+
+/**
+ * A node id that the archive may have replaced since. The type checker refuses to compare it with a present one, or with
+ * one from another source, until `presentId` has translated it. Both types accept a plain string.
+ */
+export type RecordedId<Source extends IdSource> = string & { readonly "~source"?: Source };
+
+export type PresentId = (nodeId: string) => PresentNodeId;
+
+/** For writing an id down, and for a comparison that means one key and not its archive. */
+export const literalId = (nodeId: string): string => nodeId;
 
 /** Where no moves are known. */
 export const sameId: PresentId = (nodeId) => nodeId;

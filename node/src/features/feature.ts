@@ -27,6 +27,7 @@ import type { Logger } from "../platform/observability/logging.ts";
 import type { LeafSearchRoutesOptions } from "./federation/search.ts";
 import type { FeatureOptions } from "./options.ts";
 import type { ProblemSource } from "./status/problems.ts";
+import { type PresentNodeId } from "../contract/present-id.ts";
 
 export type Routes = FastifyPluginAsyncTypebox<FeatureOptions>;
 /** Only the listeners that peers call on the primary have these. */
@@ -60,7 +61,7 @@ export interface Core {
   readonly withheld: Withheld;
 
   readonly identity: NodeIdentity;
-  readonly nodeId: () => string;
+  readonly nodeId: () => PresentNodeId;
   /** Also those of earlier identities. */
   readonly ownIds: () => readonly string[];
   readonly peers: Peering;

@@ -6,7 +6,6 @@
 import type { KeyObject } from "node:crypto";
 import Type, { type Static } from "typebox";
 import { DelegationSchema } from "../contract/delegation.ts";
-import { NodeIdSchema } from "../contract/documents.ts";
 import { DOMAINS } from "../contract/domains.ts";
 import { CAMPAIGN_LIMITS, SITE } from "../contract/settings/campaign.ts";
 import { CrawlConfigSchema } from "../contract/settings/crawls.ts";
@@ -17,6 +16,7 @@ import { TIME_ZONE } from "../contract/time-zone.ts";
 import { admissionTag } from "./collection-record.ts";
 import { ASFP_LIMITS } from "./limits.ts";
 import { ownerStatementFlaw } from "./owner-statement.ts";
+import { recordedId } from "../contract/recorded-id.ts";
 
 export const DEFINITION_LIMITS = { bytes: 2 * 1024 ** 2, ancestors: 64, blocks: 8_192 } as const;
 
@@ -36,7 +36,7 @@ const Signature = Type.String({ maxLength: 128 });
 const { steps, exclude, hostLimits, depth } = CrawlConfigSchema.properties;
 
 const STATEMENT = {
-  owner: NodeIdSchema,
+  owner: recordedId<"document">(),
   campaign: Type.String(NAME),
   /** Increases with every definition: the time of signing, or one more than the last version. */
   version: Time,
@@ -68,7 +68,7 @@ const TermsSchema = Type.Object({
 export type CampaignTerms = Static<typeof TermsSchema>;
 
 const ArchiveSchema = Type.Object({
-  node_id: NodeIdSchema,
+  node_id: recordedId<"document">(),
   /** As the owner calls it. */
   name: Type.Optional(Type.String({ maxLength: ASFP_LIMITS.peerTextChars })),
   addresses: Type.Array(Type.String({ maxLength: ASFP_LIMITS.urlChars }), { maxItems: 8 }),
@@ -95,7 +95,7 @@ const DefinitionSchema = Type.Object({
   browser: Type.Boolean(),
   browser_sites: Type.Array(Type.Object({ site: Site, since: Time }), { maxItems: CAMPAIGN_LIMITS.listedSites }),
   /** Set by a person. `since`: the version in which the site was last assigned. */
-  assigned: Type.Array(Type.Object({ site: Site, node_id: NodeIdSchema, since: Time }), {
+  assigned: Type.Array(Type.Object({ site: Site, node_id: recordedId<"document">(), since: Time }), {
     maxItems: CAMPAIGN_LIMITS.listedSites,
   }),
   lease_seconds: Type.Integer({ minimum: 5, maximum: 7 * 86_400 }),

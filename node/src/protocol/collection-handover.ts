@@ -5,20 +5,20 @@
 import type { KeyObject } from "node:crypto";
 import Type, { type Static } from "typebox";
 import { DelegationSchema } from "../contract/delegation.ts";
-import { NodeIdSchema } from "../contract/documents.ts";
 import { DOMAINS } from "../contract/domains.ts";
 import type { PresentId } from "../contract/present-id.ts";
 import { NAME } from "../contract/settings/fields.ts";
 import { signValue } from "../contract/signature.ts";
 import { ownerStatementFlaw } from "./owner-statement.ts";
+import { recordedId } from "../contract/recorded-id.ts";
 
 /** An owner leaves out earlier ones. Those of all its collections must fit into its status. */
 export const MAX_HANDOVERS = 4;
 const HANDOVER_BYTES = 4 * 1024;
 
 const Time = Type.Integer({ minimum: 0, maximum: 8.64e15 });
-const RefSchema = Type.Object({ owner: NodeIdSchema, collection: Type.String(NAME) });
-type Ref = Readonly<Static<typeof RefSchema>>;
+const RefSchema = Type.Object({ owner: recordedId<"document">(), collection: Type.String(NAME) });
+type Ref = Readonly<Record<"owner" | "collection", string>>;
 
 export const SignedHandoverSchema = Type.Object({
   handover: Type.Object({
@@ -37,7 +37,7 @@ export type SignedHandover = Static<typeof SignedHandoverSchema>;
 export const HandoversSchema = Type.Array(SignedHandoverSchema, { maxItems: MAX_HANDOVERS });
 
 export const OfferSchema = Type.Object({
-  to: NodeIdSchema,
+  to: recordedId<"document">(),
   /** When it was made, epoch milliseconds. It tells this offer from others. */
   since: Time,
   /** Present once the offer was accepted. Until then it can be cancelled, and grants nothing. */

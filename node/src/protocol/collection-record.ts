@@ -10,7 +10,6 @@ import { type CollectionRules, CollectionRulesSchema, hidesCaptures, rulesOf } f
 import type { CollectionDescription } from "../contract/collection-settings.ts";
 import { type Custody, custodyOf, MAX_HOLDERS } from "../contract/custody.ts";
 import { DelegationSchema } from "../contract/delegation.ts";
-import { NodeIdSchema } from "../contract/documents.ts";
 import { DOMAINS, type Domain } from "../contract/domains.ts";
 import { exclusionProblem } from "../contract/exclusions.ts";
 import { PlacementSchema } from "../contract/placement.ts";
@@ -24,6 +23,7 @@ import { FEED_LIMITS } from "./collection-feed.ts";
 import { HandoversSchema, OfferSchema } from "./collection-handover.ts";
 import { ASFP_LIMITS } from "./limits.ts";
 import { ownerStatementFlaw } from "./owner-statement.ts";
+import { recordedId } from "../contract/recorded-id.ts";
 
 /** The longest lists of exclusions and visibility rules fit. */
 export const RECORD_BYTES = 6 * 1024 * 1024;
@@ -41,12 +41,12 @@ export interface CollectionRef {
 
 const Time = Type.Integer({ minimum: 0, maximum: 8.64e15 });
 const Name = Type.String(NAME);
-const NodeIds = Type.Array(NodeIdSchema, { maxItems: MAX_HOLDERS });
+const NodeIds = Type.Array(recordedId<"document">(), { maxItems: MAX_HOLDERS });
 const Copies = Type.Integer({ minimum: 1, maximum: 100 });
 const Signature = Type.String({ maxLength: 128 });
 
 const STATEMENT = {
-  owner: NodeIdSchema,
+  owner: recordedId<"document">(),
   collection: Name,
   /** Increases with every record: the time of signing in epoch milliseconds, or one more than the last version. */
   version: Time,
@@ -55,7 +55,7 @@ const STATEMENT = {
 };
 
 const KnownMirrorSchema = Type.Object({
-  node_id: NodeIdSchema,
+  node_id: recordedId<"document">(),
   /** Its local name for the collection. */
   collection: Name,
   addresses: Type.Array(Type.String({ maxLength: ASFP_LIMITS.urlChars }), { maxItems: 8 }),

@@ -5,7 +5,6 @@
 import { hash, type KeyObject } from "node:crypto";
 import Type, { type Static } from "typebox";
 import { type Delegation, DelegationSchema } from "../contract/delegation.ts";
-import { NodeIdSchema } from "../contract/documents.ts";
 import { DOMAINS, type Domain } from "../contract/domains.ts";
 import { isAmong, type PresentId } from "../contract/present-id.ts";
 import { NAME } from "../contract/settings/fields.ts";
@@ -17,6 +16,7 @@ import { GroupIdSchema } from "./group-status.ts";
 import { ASFP_LIMITS } from "./limits.ts";
 import { ownerStatementFlaw } from "./owner-statement.ts";
 import { isAhead, nextVersion } from "./signed-versions.ts";
+import { recordedId } from "../contract/recorded-id.ts";
 
 export const LIST_LIMITS = { bytes: 512 * 1024, terms: 64, addresses: 8 } as const;
 
@@ -34,7 +34,7 @@ const STATEMENT = {
  * or a successor's offer.
  */
 const SignedTermSchema = Type.Object({
-  term: Type.Object({ ...STATEMENT, from: NodeIdSchema, to: NodeIdSchema }),
+  term: Type.Object({ ...STATEMENT, from: recordedId<"document">(), to: recordedId<"document">() }),
   sig: Signature,
 });
 type SignedTerm = Static<typeof SignedTermSchema>;
@@ -43,7 +43,7 @@ type SignedTerm = Static<typeof SignedTermSchema>;
 const HeadSchema = Type.Object({
   ...STATEMENT,
   /** These three never change, and `id` is their hash. `name` is the founder's name for the group. */
-  founder: NodeIdSchema,
+  founder: recordedId<"document">(),
   nonce: GroupIdSchema,
   name: Type.String(NAME),
   /** The latest changes of the coordinator, oldest first. */
@@ -52,7 +52,7 @@ const HeadSchema = Type.Object({
 type Head = Static<typeof HeadSchema>;
 
 const ListedMemberSchema = Type.Object({
-  node_id: NodeIdSchema,
+  node_id: recordedId<"document">(),
   /** As the coordinator calls it. */
   name: Type.String({ maxLength: ASFP_LIMITS.peerTextChars }),
   addresses: Type.Array(Type.String({ maxLength: ASFP_LIMITS.urlChars }), { maxItems: LIST_LIMITS.addresses }),

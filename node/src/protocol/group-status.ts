@@ -1,11 +1,11 @@
 /** What a member tells another member of a group about itself. It is not signed, and never passed on. */
 import Type, { type Static } from "typebox";
-import { NodeIdSchema } from "../contract/documents.ts";
 import { KeptStateSchema } from "../contract/group-view.ts";
 import { PlacementSchema } from "../contract/placement.ts";
 import { NAME } from "../contract/settings/fields.ts";
 import { GROUP_LIMITS } from "../contract/settings/groups.ts";
 import { HandoversSchema } from "./collection-handover.ts";
+import { recordedId } from "../contract/recorded-id.ts";
 
 const Count = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
 /** The owner's name for it. A restricted collection is named only to its owner, its holders and its substitutes. */
@@ -31,7 +31,7 @@ const OwnCollectionSchema = Type.Object({
 export type OwnCollection = Static<typeof OwnCollectionSchema>;
 
 const KeptCollectionSchema = Type.Object({
-  owner: NodeIdSchema,
+  owner: recordedId<"document">(),
   collection: CollectionName,
   state: KeptStateSchema,
   /** What the member stores of it. */
@@ -55,7 +55,7 @@ export const MemberStatusSchema = Type.Object({
   /** Bytes that it would still accept from the caller. */
   available: Count,
   site: Type.Optional(Type.String({ maxLength: 63 })),
-  approved: Type.Array(NodeIdSchema, { maxItems: GROUP_LIMITS.members }),
+  approved: Type.Array(recordedId<"document">(), { maxItems: GROUP_LIMITS.members }),
   /** `left`: its copies are verified elsewhere, and it asks the coordinator to remove it. */
   departure: Type.Optional(Type.Enum(["leaving", "left"])),
   collections: Type.Array(OwnCollectionSchema, { maxItems: GROUP_LIMITS.collections }),

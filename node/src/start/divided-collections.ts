@@ -14,6 +14,7 @@ import type { FollowedMirrors } from "../federation/mirrors/follow/mirrors.ts";
 import { matches, planTargets } from "../federation/sync/policies/plan.ts";
 import { mergeCaptures, openScope } from "../replay/cdx/joined-captures.ts";
 import { cdxService } from "./archive/capture-services.ts";
+import { type PresentNodeId } from "../contract/present-id.ts";
 
 interface DividedParts {
   readonly services: Pick<ArchiveServices, "withdrawnPages" | "holdings" | "history"> & {
@@ -21,7 +22,7 @@ interface DividedParts {
   };
   readonly mirrors: Pick<FollowedMirrors, "get" | "withdrawnOf">;
   readonly federation: () => Pick<FederationDocument, "peers" | "policies"> | undefined;
-  readonly nodeId: () => string;
+  readonly nodeId: () => PresentNodeId;
 }
 
 export function dividedCollections(parts: DividedParts): DividedOf {

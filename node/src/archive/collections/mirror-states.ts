@@ -16,10 +16,13 @@ import type { Edit } from "../catalog/journal.ts";
 import type { CachedEdits, EditService, NewEdit } from "../edits/edits.ts";
 import type { Settings } from "../settings/settings.ts";
 import { joinRules, RULE_CHUNK, splitRules } from "./long-mirror-rules.ts";
+import { type RecordedId } from "../../contract/present-id.ts";
+
+const NodeId = Type.Unsafe<RecordedId<"state">>(Type.String());
 
 const MirrorStateSchema = Type.Object({
   /** The owner's node id when the mirror was added. */
-  owner: Type.String(),
+  owner: NodeId,
   /** Its node id since it changed its identity. */
   movedTo: Type.Optional(Type.String()),
   collection: Type.String(),
@@ -38,13 +41,13 @@ const MirrorStateSchema = Type.Object({
   layers: Type.Optional(Type.Array(CollectionRulesSchema)),
   /** Those of the entry. They still apply when it is gone, or has not reached a starting pod yet. */
   localRules: Type.Optional(CollectionRulesSchema),
-  custodians: Type.Optional(Type.Array(Type.String())),
-  holders: Type.Optional(Type.Array(Type.String())),
+  custodians: Type.Optional(Type.Array(NodeId)),
+  holders: Type.Optional(Type.Array(NodeId)),
   enforcers: Type.Optional(Type.Array(Type.String())),
   /** The ids of the pending changes that the holder has declined. */
   declined: Type.Optional(Type.Array(Type.String())),
   /** See `MirrorOrigin`. */
-  contributors: Type.Optional(Type.Array(Type.String())),
+  contributors: Type.Optional(Type.Array(NodeId)),
   copies: MirrorStatusSchema.properties.copies,
   /** As in the entry. */
   isDivided: Type.Optional(Type.Boolean()),

@@ -1,8 +1,9 @@
 /** Entries of the kind `groups`: what this archive has decided about a group that it founds or joins. */
 import Type, { type Static } from "typebox";
-import { FederationPeerEntrySchema, NodeIdSchema } from "../documents.ts";
+import { FederationPeerEntrySchema } from "../documents.ts";
 import type { EntryKind, FieldProblem } from "./entry-kind.ts";
 import { NAME } from "./fields.ts";
+import { recordedId } from "../recorded-id.ts";
 
 export const GROUP_LIMITS = {
   /** That one archive is in. */
@@ -21,7 +22,7 @@ const described = (description: string, absent: string) => ({ description, "x-ab
 const flag = (description: string) => Type.Optional(Type.Boolean(described(description, "false")));
 
 const ArchiveSchema = Type.Object({
-  nodeID: NodeIdSchema,
+  nodeID: recordedId<"setting">(),
   endpoints: Type.Optional(FederationPeerEntrySchema.properties.endpoints),
 });
 
@@ -72,14 +73,14 @@ export const GroupSettingSchema = Type.Object({
     }),
   ),
   approve: Type.Optional(
-    Type.Array(NodeIdSchema, {
+    Type.Array(recordedId<"setting">(), {
       maxItems: GROUP_LIMITS.members,
       ...described("Members to approve, besides those that were listed when this archive joined.", "none"),
     }),
   ),
   approveAll: flag("Approves every member that the coordinator adds later."),
   confirmRemovals: Type.Optional(
-    Type.Array(NodeIdSchema, {
+    Type.Array(recordedId<"setting">(), {
       maxItems: GROUP_LIMITS.members,
       ...described("Members that lose their access as soon as the coordinator has removed them.", "none"),
     }),
@@ -106,7 +107,7 @@ export const GroupSettingSchema = Type.Object({
         collections: Type.Enum(["Keep", "Withdraw", "HandOver"], {
           description: "Whether its own collections stay with their holders, are taken back, or get a new owner.",
         }),
-        to: Type.Optional(Type.String({ ...NodeIdSchema, description: "With `HandOver`: the new owner." })),
+        to: Type.Optional(recordedId<"setting">({ description: "With `HandOver`: the new owner." })),
         deleteCopies: flag("Deletes the copies that it kept for others, once they are verified elsewhere."),
       },
       described("Leaves the group, after the copies that it keeps are verified elsewhere.", "it stays"),

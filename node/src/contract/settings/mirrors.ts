@@ -8,10 +8,10 @@ import {
   rulesOf,
   stricterRules,
 } from "../collection-rules.ts";
-import { NodeIdSchema } from "../documents.ts";
 import { COLLECTIONS, DEFAULT_COLLECTION, type MirrorShow } from "./collections.ts";
 import type { EntryKind, FieldProblem, Members } from "./entry-kind.ts";
 import { NAME } from "./fields.ts";
+import { recordedId } from "../recorded-id.ts";
 
 /** Changes of the owner that wait for the holder's consent. */
 export const CONSENT_KINDS = ["deletions", "fewerCopies", "opening", "custodians"] as const;
@@ -29,7 +29,7 @@ const LocalRulesSchema = Type.Partial(Type.Object(RULES), {
 
 export const MirrorSettingSchema = Type.Object({
   name: Type.String({ ...NAME, description: "Name of the local collection." }),
-  peer: Type.String({ ...NodeIdSchema, description: "Node id of the owner." }),
+  peer: recordedId<"setting">({ description: "Node id of the owner." }),
   collection: Type.String({ ...NAME, description: "Name of the collection at the owner." }),
   sites: Type.Optional(
     Type.Array(Type.String({ pattern: "^[^\\s/*?#@]+$", maxLength: 253 }), {

@@ -15,6 +15,7 @@ import { CRAWL_TEXTS } from "../crawls/pages.ts";
 import { CAMPAIGN_TEXTS, factRows, invitationPath, termRows } from "./campaign-items.ts";
 import type { ListedSeed } from "./campaign-service.ts";
 import { type CampaignForm, INVITE_PREFIX, MULTIPART, optionFields, ownTermFields, seedFields } from "./forms.ts";
+import { type PresentNodeId } from "../../contract/present-id.ts";
 
 export function newCampaignPage(form: CampaignForm, collections: readonly string[], language: Language): string {
   const t = CAMPAIGN_TEXTS[language].form;
@@ -41,7 +42,7 @@ function inviteFields({ isAdministrator, peers, values }: CampaignForm, language
 export interface InvitationPage extends CampaignForm, Pick<Offers, "names"> {
   readonly offer: Offer;
   /** The node id of this archive. */
-  readonly self: string;
+  readonly self: PresentNodeId;
   /** The first ones. */
   readonly seeds: readonly ListedSeed[];
 }

@@ -2,10 +2,11 @@
 import { takesCopies } from "../../contract/group-figures.ts";
 import type { GroupMember, GroupView, KeptState } from "../../contract/group-view.ts";
 import type { HeldGroup, KeptCopy } from "../../federation/groups/interfaces.ts";
+import { type PresentNodeId } from "../../contract/present-id.ts";
 
 interface Departure {
   readonly held: HeldGroup;
-  readonly self: string;
+  readonly self: PresentNodeId;
   readonly kept: readonly KeptCopy[];
   readonly leaving: GroupView["leaving"];
   readonly approves: (by: string, of: string) => boolean | undefined;

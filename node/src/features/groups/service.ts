@@ -12,6 +12,7 @@ import type {
 } from "../../federation/groups/interfaces.ts";
 import { approvalsOf, type GroupFacts, groupViewOf, keptStatesOf } from "./view.ts";
 import { whatIfOf } from "./what-if.ts";
+import { type PresentNodeId } from "../../contract/present-id.ts";
 
 export interface GroupService {
   readonly editor: () => Promise<GroupEditor>;
@@ -43,7 +44,7 @@ export interface LoadedGroups {
 }
 
 interface Surroundings extends Pick<GroupFacts, "nameOf" | "presentId"> {
-  readonly nodeId: () => string;
+  readonly nodeId: () => PresentNodeId;
   readonly summaries: () => readonly CopySummary[];
 }
 

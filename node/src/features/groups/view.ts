@@ -5,13 +5,14 @@ import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import type { HeldGroup, KeptCopy, Member, Presence } from "../../federation/groups/interfaces.ts";
 import type { KeptCollection, MemberStatus, OwnCollection } from "../../protocol/group-status.ts";
 import { departureMessageOf } from "./departure.ts";
+import { type PresentId, type PresentNodeId } from "../../contract/present-id.ts";
 
 export interface GroupFacts {
   readonly held: HeldGroup;
-  readonly self: string;
+  readonly self: PresentNodeId;
   readonly nameOf: (nodeId: string) => string;
   /** Members may still know each other by earlier ids. */
-  readonly presentId: (nodeId: string) => string;
+  readonly presentId: PresentId;
   readonly statusOf: (member: string) => MemberStatus | undefined;
   readonly presenceOf: (member: string) => Presence;
   /** The collections that this archive has put into the group. */

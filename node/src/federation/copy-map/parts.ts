@@ -10,6 +10,7 @@ import type { CollectionLoop } from "../mirrors/loop/collection-loop.ts";
 import type { PeerCalls } from "../peers/peer-calls.ts";
 import type { AuditOutcome } from "../sync/replication/audit-peer.ts";
 import type { SizedFile } from "./store/calls.ts";
+import { type PresentId, type PresentNodeId } from "../../contract/present-id.ts";
 
 export interface PeerFacts {
   /** The settings have an entry for it, even if that is suspended or blocked. */
@@ -48,9 +49,9 @@ export interface CopyMapParts {
   readonly isWithheld: (collection: CollectionConfig, hash: string, signal: AbortSignal) => Promise<boolean>;
   /** Of an index-only mirror whose record is current. */
   readonly indexOf?: (collection: string) => IndexProgress | undefined;
-  readonly nodeId: () => string;
+  readonly nodeId: () => PresentNodeId;
   /** Follows the moves of this node and of peers to other identities. */
-  readonly currentId: (nodeId: string) => string;
+  readonly currentId: PresentId;
   /** Of this node too. */
   readonly nameOf: (nodeId: string) => string;
   readonly peerOf: (nodeId: string) => PeerFacts;

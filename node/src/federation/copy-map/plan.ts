@@ -6,6 +6,7 @@ import { copyCountsOf } from "../../contract/settings/policies.ts";
 import { DAY_MS } from "../../contract/time-units.ts";
 import type { CollectionRef } from "../../protocol/copy-lists.ts";
 import type { CopyPolicy } from "./parts.ts";
+import { type PresentId, type PresentNodeId } from "../../contract/present-id.ts";
 
 export const VALID_MS = VERIFICATION_VALID_DAYS * DAY_MS;
 
@@ -44,8 +45,8 @@ function wantedOf(copies: CollectionConfig["copies"]): WantedCopies | undefined 
 }
 
 export interface Identities {
-  readonly nodeId: () => string;
-  readonly currentId: (nodeId: string) => string;
+  readonly nodeId: () => PresentNodeId;
+  readonly currentId: PresentId;
 }
 
 /** Finds the local collection that a peer refers to. A mirror never responds for its local name. */

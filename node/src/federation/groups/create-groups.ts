@@ -7,6 +7,7 @@ import { GroupHandovers, type HandoverParts } from "./handover/handovers.ts";
 import { GroupKeeping, type KeepingParts } from "./keeping/keeping.ts";
 import { createMembership, type MembershipParts } from "./membership/create-membership.ts";
 import { Placer, type PlacerParts } from "./placement/placer.ts";
+import { literalId } from "../../contract/present-id.ts";
 
 export interface GroupsParts
   extends Pick<ExchangeParts, "config" | "documents" | "presentId">,
@@ -56,6 +57,7 @@ export function createGroups(parts: GroupsParts) {
     placed: parts.mirrors.placed,
     lostHandovers: parts.publishing.lostHandovers,
     nameOf: parts.peers.names.of,
+    links: parts.peers.links,
     statusChanged: exchange.statusChanged,
     report: parts.state.reporter("handover-failed"),
   });
@@ -68,7 +70,7 @@ export function createGroups(parts: GroupsParts) {
     const accepts = handovers.report(group, member);
     const departure = DEPARTURES[held.state];
     const approved = held.members.flatMap(({ nodeId, isApproved, isRemoved }) =>
-      isApproved && !isRemoved ? nodeId : [],
+      isApproved && !isRemoved ? literalId(nodeId) : [],
     );
     return {
       space,

@@ -7,6 +7,7 @@ import type { GroupHandover, GroupState, GroupView, KeptState } from "../../cont
 import type { GroupSetting } from "../../contract/settings/groups.ts";
 import type { GroupNotice, SignedGroupList } from "../../protocol/group-list.ts";
 import type { KeptCollection, MemberStatus, OwnCollection } from "../../protocol/group-status.ts";
+import { type PresentNodeId } from "../../contract/present-id.ts";
 
 interface Changing {
   /** @returns a function that ends the subscription */
@@ -14,7 +15,7 @@ interface Changing {
 }
 
 export interface Member {
-  readonly nodeId: string;
+  readonly nodeId: PresentNodeId;
   /** From the list. They pass the address filter. */
   readonly addresses: readonly string[];
   /** It is a trusted peer of this archive. */

@@ -162,9 +162,14 @@ export class OutgoingPeers implements PeerLinks {
     return [...this.#links].flatMap(([nodeId, link]) => (nodeId === except ? [] : (link.clockAheadMs ?? [])));
   }
 
+  /** The time by the clock of a connected peer, in epoch milliseconds. */
+  timeOf(nodeId: string): number | undefined {
+    return this.#links.get(nodeId)?.peerTimeMs;
+  }
+
   /** The latest time by the clocks of this node and these peers; `undefined` if none of them is connected. */
   latestTimeMs(nodeIds: readonly string[]): number | undefined {
-    const times = nodeIds.flatMap((nodeId) => this.#links.get(nodeId)?.peerTimeMs ?? []);
+    const times = nodeIds.flatMap((nodeId) => this.timeOf(nodeId) ?? []);
     return times.length === 0 ? undefined : Math.max(Date.now(), ...times);
   }
 

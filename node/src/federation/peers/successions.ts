@@ -9,6 +9,7 @@ import { endsOf, type SignedMove } from "../../contract/moves.ts";
 import type { PeerRecord } from "../../protocol/peer-record.ts";
 import { Moves, type MovesParts, type SavedMoves } from "./moves.ts";
 import type { PeerTable } from "./peer-table.ts";
+import { type PresentNodeId } from "../../contract/present-id.ts";
 
 export interface SuccessionsParts extends MovesParts {
   readonly table: Pick<PeerTable, "all" | "onChange">;
@@ -75,7 +76,7 @@ export class Successions {
   }
 
   /** The current id of a node that may have moved. */
-  current(nodeId: string): string {
+  current(nodeId: string): PresentNodeId {
     return this.#moves.current(nodeId);
   }
 

@@ -19,6 +19,7 @@ import type { Trust } from "../peers/trust.ts";
 import { peersIn, policiesIn } from "./document-entries.ts";
 import { byPrecedence, effectiveDocuments, type FederationEntries } from "./effective-documents.ts";
 import { migrateDocuments } from "./migrate-documents.ts";
+import { type PresentNodeId } from "../../contract/present-id.ts";
 
 export interface FederationSettingsParts {
   readonly services: Pick<ArchiveServices, "settings" | "peerMarks">;
@@ -81,7 +82,7 @@ export class FederationSettings implements Component {
   }
 
   /** The id that a peer has now, after any changes of its key. */
-  currentId(nodeId: string): string {
+  currentId(nodeId: string): PresentNodeId {
     return this.#moves.current(nodeId);
   }
 

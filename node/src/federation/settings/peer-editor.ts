@@ -15,11 +15,12 @@ import { checkUserEntry } from "./entry-owner.ts";
 import { PeerSettingsError } from "./errors.ts";
 import type { FederationSettings } from "./federation-settings.ts";
 import { type PeerRow, peerRows, type SeenPeer } from "./peer-rows.ts";
+import { type PresentNodeId } from "../../contract/present-id.ts";
 
 export interface PeerEditorParts {
   readonly services: Pick<ArchiveServices, "settings" | "peerMarks">;
   readonly federation: FederationSettings;
-  readonly nodeId: () => string;
+  readonly nodeId: () => PresentNodeId;
   readonly names: Pick<PeerNames, "of" | "own" | "announced" | "inText">;
   readonly seen: () => readonly SeenPeer[];
   /** Deletes what the node has learned about a removed peer, including on disk. */

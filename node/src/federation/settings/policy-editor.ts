@@ -9,11 +9,12 @@ import { scheduleProblem } from "../../platform/scheduling/schedule.ts";
 import { checkUserEntry } from "./entry-owner.ts";
 import { PeerSettingsError } from "./errors.ts";
 import type { FederationSettings } from "./federation-settings.ts";
+import { type PresentNodeId } from "../../contract/present-id.ts";
 
 export interface PolicyEditorParts {
   readonly settings: Settings;
   readonly federation: FederationSettings;
-  readonly nodeId: () => string;
+  readonly nodeId: () => PresentNodeId;
 }
 
 export class PolicyEditor {

@@ -6,13 +6,14 @@ import { CAMPAIGN_DEFAULTS, CAMPAIGN_LIMITS } from "../../../contract/settings/c
 import type { CampaignStatus, Offers } from "../../../protocol/campaign-status.ts";
 import type { CampaignOffer, ListedCampaign } from "../campaign-service.ts";
 import type { HeldCampaign } from "../definitions/interfaces.ts";
+import { type PresentNodeId } from "../../../contract/present-id.ts";
 
 /** @returns `undefined` for an archive that is not known here */
 type KnownName = (nodeId: string) => string | undefined;
 
 export interface StatusParts {
   readonly knownName: KnownName;
-  readonly nodeId: () => string;
+  readonly nodeId: () => PresentNodeId;
   /** Node ids of the other members of a group. */
   readonly membersOf: (group: string) => readonly string[];
   readonly isTrusted: (nodeId: string) => boolean;

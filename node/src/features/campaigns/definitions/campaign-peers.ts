@@ -1,8 +1,9 @@
 /** What campaigns need to know of other archives. */
 import type { GroupMembers } from "../../../contract/settings/campaign.ts";
+import { type PresentNodeId } from "../../../contract/present-id.ts";
 
 export interface CampaignPeers extends GroupMembers {
-  readonly nodeId: () => string;
+  readonly nodeId: () => PresentNodeId;
   /** The present id of a node that may have moved to another identity. */
   readonly current: (nodeId: string) => string;
   readonly isTrusted: (nodeId: string) => boolean;

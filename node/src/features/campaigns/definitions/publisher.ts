@@ -45,6 +45,7 @@ import {
 } from "./definition-content.ts";
 import { type DefinitionStore, isOwn, type LocalState, ownRef, type StoredCampaign } from "./definition-store.ts";
 import { buildSeeds, type SeedEdit } from "./seed-builder.ts";
+import { literalId } from "../../../contract/present-id.ts";
 
 export interface PublisherParts {
   readonly settings: SettingsView;
@@ -192,7 +193,7 @@ export class Publisher {
     const id = before?.id ?? randomBytes(16).toString("hex");
     const invited = this.#invited(crawl, before);
     const parts = { crawl, before, version, id, invited, seeds, declared, isPaused, command, reassigned };
-    const content = contentOf({ ...parts, owner: peers.nodeId() });
+    const content = contentOf({ ...parts, owner: literalId(peers.nodeId()) });
     if (
       live === undefined ||
       this.#isMisdated(live.definition) ||
@@ -274,7 +275,7 @@ export class Publisher {
       !hasAllEntries() || settings.problems().some(({ kind, key }) => kind === "crawls" && key === name);
     if (before === undefined || (before.deleted === true ? !this.#isMisdated(before) : isAwaited && edits.length === 0))
       return;
-    const content = { ...contentIn(before), owner: this.#parts.peers.nodeId(), seeds: NO_SEEDS, deleted: true };
+    const content = { ...contentIn(before), owner: literalId(this.#parts.peers.nodeId()), seeds: NO_SEEDS, deleted: true };
     await this.#save(this.#signed(content, this.#nextVersion([before]), [before]), {}, edits);
   }
 
@@ -295,7 +296,7 @@ export class Publisher {
   async #definitionAt(peer: string, campaign: string, signal: AbortSignal): Promise<SignedDefinition | undefined> {
     const { calls, peers, store } = this.#parts;
     const after = store.get(ownRef(campaign))?.definition.version ?? 0;
-    return (await calls.definition(peer, { owner: peers.nodeId(), campaign, after }, signal))?.signed;
+    return (await calls.definition(peer, { owner: literalId(peers.nodeId()), campaign, after }, signal))?.signed;
   }
 
   async #restore(peer: string, signed: SignedDefinition): Promise<void> {
@@ -326,7 +327,7 @@ export class Publisher {
     const invited = theirs.invited.filter(({ node_id }) => stillInvited.has(current(node_id)));
     const content = {
       ...contentIn(theirs),
-      ...{ owner: this.#parts.peers.nodeId(), paused: own.paused || theirs.paused },
+      ...{ owner: literalId(this.#parts.peers.nodeId()), paused: own.paused || theirs.paused },
       ...(own.deleted === true ? { deleted: true, seeds: NO_SEEDS } : { invited }),
     };
     return this.#signed(content, this.#nextVersion([own, theirs]), [own, theirs]);

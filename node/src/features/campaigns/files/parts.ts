@@ -7,6 +7,7 @@ import type { Sync } from "../../../federation/sync/sync.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import type { HeldCampaigns } from "../definitions/held-campaigns.ts";
 import type { CampaignFiles } from "../progress/campaign-files.ts";
+import { type PresentId, type PresentNodeId } from "../../../contract/present-id.ts";
 
 export interface ContributionParts {
   readonly services: Pick<
@@ -20,9 +21,9 @@ export interface ContributionParts {
   readonly fetchFile: Sync["fetchReported"];
   /** Without the capability `store`, an archive neither serves nor copies files. */
   readonly hasStore: boolean;
-  readonly nodeId: () => string;
+  readonly nodeId: () => PresentNodeId;
   /** Follows changes of identity. */
-  readonly presentId: (nodeId: string) => string;
+  readonly presentId: PresentId;
   readonly peerName: (nodeId: string) => string;
   /** Gets what needs an administrator, and `undefined` when nothing does. */
   readonly note: (problem: string | undefined) => void;

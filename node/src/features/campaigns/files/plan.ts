@@ -1,9 +1,10 @@
 /** Decides which of the reported files of a campaign this archive fetches, and from whom. Pure. */
 import type { HeldCampaign } from "../definitions/interfaces.ts";
 import type { CampaignFile } from "../progress/campaign-files.ts";
+import { type PresentNodeId } from "../../../contract/present-id.ts";
 
 export interface Division {
-  readonly self: string;
+  readonly self: PresentNodeId;
   readonly owner: string;
   /** The owner and the invited archives. */
   readonly members: readonly string[];

@@ -15,12 +15,13 @@ import { RunLedger } from "./run-ledger.ts";
 import { type BegunRun, isCalledFor, isStopped, latestRun, mayBeginRun, nextDueMs } from "./runs.ts";
 import { type BoardFacts, SiteBoard } from "./site-board.ts";
 import { campaignResult, campaignState, participantState } from "./summary.ts";
+import { type PresentId, type PresentNodeId, literalId } from "../../../contract/present-id.ts";
 
 export interface MergedParts {
   readonly reports: Pick<HeldReports, "statuses" | "runs" | "logs">;
-  readonly nodeId: () => string;
+  readonly nodeId: () => PresentNodeId;
   /** Follows changes of identity. */
-  readonly presentId: (nodeId: string) => string;
+  readonly presentId: PresentId;
   readonly nowMs: () => number;
 }
 
@@ -157,7 +158,7 @@ export class MergedCampaign {
   }
 
   #factsOf({ definition, sites, ref }: HeldCampaign): BoardFacts {
-    const assigned = definition.assigned.map((one) => ({ ...one, node_id: this.#parts.presentId(one.node_id) }));
+    const assigned = definition.assigned.map((one) => ({ ...one, node_id: literalId(this.#parts.presentId(one.node_id)) }));
     return {
       sites,
       demands: { ...definition, assigned },

@@ -8,12 +8,13 @@ import { type Batch, BatchLog, type EntryList, type PackedBatch, packBatch } fro
 import { type LogBudget, nearest, type Room, roomInLog, roomOfAuthor } from "./log-shares.ts";
 import { PackedEntries } from "./packed-entries.ts";
 import type { ReportStore } from "./report-store.ts";
+import { type PresentNodeId } from "../../../contract/present-id.ts";
 
 interface LogsParts {
   readonly store: Pick<ReportStore, "load" | "batches" | "saveBatches" | "deleteBatches" | "deleteRun">;
   /** The present id of a node that may have moved to another identity. */
   readonly current: (nodeId: string) => string;
-  readonly nodeId: () => string;
+  readonly nodeId: () => PresentNodeId;
   readonly budget: () => LogBudget;
   readonly sites: () => SiteIndex;
   /** @returns the revision of the change */

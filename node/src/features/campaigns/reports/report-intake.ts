@@ -19,11 +19,12 @@ import type { CampaignLogs } from "./campaign-logs.ts";
 import type { CampaignStatuses } from "./campaign-statuses.ts";
 import type { ReportCalls } from "./report-calls.ts";
 import { isSignedBatch, isSignedStatus } from "./report-store.ts";
+import { type PresentNodeId } from "../../../contract/present-id.ts";
 
 export interface IntakeParts {
   readonly held: () => HeldCampaign;
   readonly current: (nodeId: string) => string;
-  readonly nodeId: () => string;
+  readonly nodeId: () => PresentNodeId;
   readonly calls: Pick<ReportCalls, "summary" | "page">;
   readonly logs: CampaignLogs;
   readonly statuses: CampaignStatuses;

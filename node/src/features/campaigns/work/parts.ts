@@ -6,6 +6,7 @@ import type { HeldCampaigns } from "../definitions/held-campaigns.ts";
 import type { Contributions } from "../files/contributions.ts";
 import type { MergedCampaigns } from "../progress/merged-campaigns.ts";
 import type { HeldReports } from "../reports/held-reports.ts";
+import { type PresentNodeId } from "../../../contract/present-id.ts";
 
 export interface WorkParts {
   readonly definitions: Pick<HeldCampaigns, "all" | "get" | "seedsOf">;
@@ -15,7 +16,7 @@ export interface WorkParts {
   readonly browsers: Pick<BrowserLimit, "canGetBrowser" | "onChange">;
   /** Resolves when the archive next gains or loses a file. */
   readonly nextFileChange: () => Promise<void>;
-  readonly nodeId: () => string;
+  readonly nodeId: () => PresentNodeId;
   readonly nowMs: () => number;
   /** 0 to 1. */
   readonly random: () => number;

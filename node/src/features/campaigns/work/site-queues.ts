@@ -2,9 +2,10 @@
 import type { SiteIndex } from "../definitions/site-index.ts";
 import type { Member } from "../progress/facts.ts";
 import type { Assignment } from "./assignment.ts";
+import { type PresentNodeId } from "../../../contract/present-id.ts";
 
 export interface Choice {
-  readonly self: string;
+  readonly self: PresentNodeId;
   readonly count: number;
   readonly members: readonly Member[];
   /** Sites that are not chosen. */

@@ -1,6 +1,6 @@
 /** Gives the members of a group its list and this archive's status. A former member learns only that it was removed. */
 import type { PeerCaller } from "../../../archive/caller.ts";
-import type { PresentId } from "../../../contract/present-id.ts";
+import { type PresentId, type PresentNodeId } from "../../../contract/present-id.ts";
 import { coordinatorOf, type GroupNotice, isListed } from "../../../protocol/group-list.ts";
 import type { ListQuery, ListResponse, StatusResponse } from "../../../protocol/group-messages.ts";
 import { DocumentTags } from "../../documents/document-tags.ts";
@@ -11,7 +11,7 @@ import type { OwnStatuses } from "./own-statuses.ts";
 interface ServerParts {
   readonly lists: Pick<ListStore, "all">;
   readonly own: Pick<OwnStatuses, "revisionOf" | "statusFor">;
-  readonly nodeId: () => string;
+  readonly nodeId: () => PresentNodeId;
   readonly presentId: PresentId;
 }
 

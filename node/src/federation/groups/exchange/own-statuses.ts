@@ -7,6 +7,7 @@ import { hash } from "node:crypto";
 import { ReconcileQueue } from "../../../platform/scheduling/reconcile-queue.ts";
 import type { MemberStatus } from "../../../protocol/group-status.ts";
 import type { Memberships } from "../interfaces.ts";
+import { type PresentNodeId } from "../../../contract/present-id.ts";
 
 export interface StatusSource {
   readonly memberships: Memberships;
@@ -15,7 +16,7 @@ export interface StatusSource {
 }
 
 interface OwnStatusParts {
-  readonly nodeId: () => string;
+  readonly nodeId: () => PresentNodeId;
   /** Called when a revision has changed. */
   readonly announce: () => void;
   readonly failed: (error: unknown) => void;

@@ -6,7 +6,7 @@ import { placementEdit } from "../../../archive/collections/collection-overrides
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import { rulesOf, stricterRules } from "../../../contract/collection-rules.ts";
 import type { GroupHandover } from "../../../contract/group-view.ts";
-import type { PresentId } from "../../../contract/present-id.ts";
+import { type PresentId, type PresentNodeId, literalId } from "../../../contract/present-id.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import { copyCountsOf } from "../../../contract/settings/policies.ts";
 import { type Offer, type SignedHandover, signHandover } from "../../../protocol/collection-handover.ts";
@@ -19,6 +19,8 @@ import type { CollectionRecords } from "../../mirrors/records/interfaces.ts";
 import type { LostHandovers } from "../../mirrors/recovery/lost-handovers.ts";
 import { GroupError } from "../errors.ts";
 import type { HeldGroup, MemberStatuses } from "../interfaces.ts";
+import { isAhead } from "../../../protocol/signed-versions.ts";
+import { type OutgoingPeers } from "../../peers/outgoing-peers.ts";
 
 export interface GivingParts {
   readonly services: Pick<ArchiveServices, "settings" | "edits" | "collectionList" | "mirrorStates">;
@@ -26,8 +28,9 @@ export interface GivingParts {
   readonly statuses: MemberStatuses;
   readonly lostHandovers: Pick<LostHandovers, "repeat" | "close">;
   readonly identity: Pick<NodeIdentity, "keys">;
+  readonly links: Pick<OutgoingPeers, "timeOf">;
   readonly changes: Pick<AuditLogService, "record">;
-  readonly nodeId: () => string;
+  readonly nodeId: () => PresentNodeId;
   readonly presentId: PresentId;
   readonly nameOf: (nodeId: string) => string;
 }
@@ -127,7 +130,7 @@ export class Giving {
     const { statuses, nodeId: self } = this.#parts;
     return members.flatMap(({ nodeId, isApproved, isBlocked }) => {
       const reported = statuses.of(setting.name, nodeId)?.collections.flatMap(({ handovers = [] }) => handovers) ?? [];
-      const ofSelf = reported.filter(({ handover }) => handover.owner === self() && this.#isOwn(handover.collection));
+      const ofSelf = reported.filter(({ handover }) => literalId(handover.owner) === self() && this.#isOwn(handover.collection));
       // One for each collection, however many a member makes up.
       const byName = new Map(ofSelf.map((signed) => [signed.handover.collection, { signed, isApproved }]));
       return isBlocked ? [] : [...byName.values()];
@@ -181,19 +184,21 @@ export class Giving {
 
   /** In one write, so the collection takes no file from the moment that the new owner can learn of the signature. */
   async #sign(group: HeldGroup, offer: Offer, { collection: name, as }: Acceptance, author: string): Promise<void> {
-    const { services, records, identity, presentId } = this.#parts;
+    const { services, records, identity, links, presentId } = this.#parts;
     const { settings, collectionList, mirrorStates } = services;
     const [entry, record] = [settings.get("collections", name)?.value, records.own(name)];
     // After a restore, its rules may be outdated.
     if (entry === undefined || record === undefined || collectionList.overrides.isClosed(name)) return;
     const { received } = collectionList.handovers.of(name);
     const { nodeId: owner, delegation, serviceKey } = identity.keys();
-    const to = { owner: presentId(offer.to), collection: as };
+    const to = { owner: literalId(presentId(offer.to)), collection: as };
     const version = Math.max(Date.now(), record.version + 1, (received?.at(-1)?.handover.version ?? 0) + 1);
+    // A handover cannot be signed again, so it waits until the clock is right.
+    if (isAhead(version, links.timeOf(to.owner) ?? Date.now())) return;
     const signed = signHandover({ owner, collection: name, version, delegation, to }, serviceKey);
     const { custodians = [], holders, enforcers, copies } = entry;
     const rules = rulesOf({ ...entry, networks: [] });
-    const custody = { custodians, ...(holders && { holders }), ...(enforcers && { enforcers: [...enforcers] }) };
+    const custody = { custodians: custodians.map(literalId), ...(holders && { holders: holders.map(literalId) }), ...(enforcers && { enforcers: [...enforcers] }) };
     await mirrorStates.save(
       name,
       {

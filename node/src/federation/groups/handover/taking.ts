@@ -9,7 +9,7 @@ import { CLOSED_RULES } from "../../../contract/collection-rules.ts";
 import { custodyOf, MAX_HOLDERS } from "../../../contract/custody.ts";
 import type { GroupHandover } from "../../../contract/group-view.ts";
 import type { Placement } from "../../../contract/placement.ts";
-import type { PresentId } from "../../../contract/present-id.ts";
+import { type PresentId, type PresentNodeId, isAmong } from "../../../contract/present-id.ts";
 import { entryProblem } from "../../../contract/settings/accept-entries.ts";
 import { handoverBetween, MAX_HANDOVERS, type Offer } from "../../../protocol/collection-handover.ts";
 import { type CollectionRecord, isDeletion, ownerCustody, recordRules } from "../../../protocol/collection-record.ts";
@@ -31,7 +31,7 @@ export interface TakingParts {
   readonly mirrors: Pick<Mirrors, "inherit" | "checkInheritance">;
   readonly placed: Pick<PlacedMirrors, "all">;
   readonly changes: Pick<AuditLogService, "record">;
-  readonly nodeId: () => string;
+  readonly nodeId: () => PresentNodeId;
   readonly presentId: PresentId;
   readonly nameOf: (nodeId: string) => string;
 }
@@ -172,13 +172,13 @@ export class Taking {
     const reserved = services.settings.get("collections", as);
     if (as !== local && (reserved?.owner !== "user" || reserved.value.access !== "Private"))
       throw new GroupError("RESERVATION_CHANGED", { as });
-    const others = (nodeIds: readonly string[] = []) =>
+    const others = (nodeIds: readonly string[] = []): string[] =>
       [...new Set(nodeIds.map(presentId))].filter((one) => one !== nodeId()).slice(0, MAX_HOLDERS);
     const { custodians, holders, copies } = ownerCustody(record);
     const custody = custodyOf({
       group: group.setting.name,
       // Only those to which this archive has consented.
-      custodians: others(custodians).filter((one) => state.custodians?.includes(one)),
+      custodians: others(custodians).filter(isAmong(state.custodians ?? [], presentId)),
       ...(holders && { holders: others([owner, ...holders]) }),
       ...(copies && { copies }),
     });

@@ -10,14 +10,15 @@ import type { CollectionRecords, StoredRecord } from "../../mirrors/records/inte
 import type { HeldGroup, Member, MemberStatuses } from "../interfaces.ts";
 import { keyOf, type NewOwner, NewOwners, ownedSince } from "./new-owners.ts";
 import type { OtherMember, RoleFacts } from "./roles.ts";
+import { type PresentId, type PresentNodeId } from "../../../contract/present-id.ts";
 
 export interface RequestParts {
   readonly services: Pick<ArchiveServices, "mirrorStates" | "collectionList">;
   readonly placed: PlacedMirrors;
   readonly records: Pick<CollectionRecords, "get">;
   readonly statuses: MemberStatuses;
-  readonly nodeId: () => string;
-  readonly presentId: (nodeId: string) => string;
+  readonly nodeId: () => PresentNodeId;
+  readonly presentId: PresentId;
 }
 
 /** A collection that this archive is asked to keep, or has a copy of. All node ids are present ones. */

@@ -2,6 +2,7 @@
 import type { KeptState } from "../../../contract/group-view.ts";
 import type { OwnCollection } from "../../../protocol/group-status.ts";
 import type { PlacedCopy } from "../../mirrors/follow/placed-mirrors.ts";
+import { type PresentNodeId } from "../../../contract/present-id.ts";
 
 /** A member, as far as one collection is concerned. */
 export interface OtherMember {
@@ -16,7 +17,7 @@ export interface OtherMember {
 }
 
 export interface RoleFacts {
-  readonly self: string;
+  readonly self: PresentNodeId;
   /** With present node ids. */
   readonly placement: Pick<OwnCollection, "copies" | "holders" | "substitutes" | "restricted">;
   readonly before: Pick<PlacedCopy, "role" | "hasSteppedIn"> | undefined;

@@ -23,6 +23,7 @@ import type { FetchList, ReceiveList } from "../interfaces.ts";
 import { confirmed, type MemberRecord, SELF } from "./member-records.ts";
 import type { Roster } from "./roster.ts";
 import type { Rosters } from "./rosters.ts";
+import { type PresentNodeId } from "../../../contract/present-id.ts";
 
 interface CoordinatorParts {
   readonly services: Pick<ArchiveServices, "invitationStore">;
@@ -30,7 +31,7 @@ interface CoordinatorParts {
   readonly peers: Pick<Peering, "table" | "links">;
   readonly invitations: Pick<Invitations, "inviter" | "issued">;
   readonly keys: () => Omit<ListSigner, "nowMs">;
-  readonly nodeId: () => string;
+  readonly nodeId: () => PresentNodeId;
   readonly fetchList: FetchList;
   readonly receive: ReceiveList;
 }

@@ -18,6 +18,7 @@ import { Joining } from "./joining.ts";
 import { ReceivedLists } from "./received-lists.ts";
 import { Rosters } from "./rosters.ts";
 import { Upkeep } from "./upkeep.ts";
+import { type PresentNodeId } from "../../../contract/present-id.ts";
 
 export interface MembershipParts {
   readonly services: ArchiveServices;
@@ -26,7 +27,7 @@ export interface MembershipParts {
   readonly peerSettings: FederationSettings;
   readonly invitations: Invitations;
   readonly records: Pick<CollectionRecords, "get">;
-  readonly nodeId: () => string;
+  readonly nodeId: () => PresentNodeId;
   readonly ownIds: () => readonly string[];
   readonly changes: Pick<AuditLogService, "record">;
   readonly logger: Logger;

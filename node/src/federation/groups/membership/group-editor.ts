@@ -6,7 +6,7 @@ import { SettingsError } from "../../../archive/errors.ts";
 import { editOf } from "../../../archive/settings/user-entries.ts";
 import { formatInvitation, invitationId } from "../../../contract/invitation.ts";
 import { cleanName } from "../../../contract/peer-name.ts";
-import { isAmong } from "../../../contract/present-id.ts";
+import { isAmong, type PresentNodeId } from "../../../contract/present-id.ts";
 import { entryProblem } from "../../../contract/settings/accept-entries.ts";
 import { GROUP_LIMITS, type GroupSetting } from "../../../contract/settings/groups.ts";
 import { coordinatorOf, type GroupList, isListed } from "../../../protocol/group-list.ts";
@@ -28,7 +28,7 @@ interface EditorParts {
   readonly peerSettings: Pick<FederationSettings, "allowsUserEntries" | "peers">;
   readonly invitations: Pick<Invitations, "inviter" | "issued">;
   readonly changes: Pick<AuditLogService, "record">;
-  readonly nodeId: () => string;
+  readonly nodeId: () => PresentNodeId;
   readonly rosters: Rosters;
   readonly received: ReceivedLists;
   readonly coordinator: Coordinator;

@@ -16,6 +16,7 @@ import type { HeldGroups, Setback } from "./held-groups.ts";
 import { type MemberRecord, SELF } from "./member-records.ts";
 import { joinsMark, type Roster } from "./roster.ts";
 import type { RosterChange, Rosters } from "./rosters.ts";
+import { type PresentNodeId } from "../../../contract/present-id.ts";
 
 interface JoiningParts {
   readonly rosters: Rosters;
@@ -25,7 +26,7 @@ interface JoiningParts {
   readonly changes: Pick<AuditLogService, "record">;
   readonly fetchList: FetchList;
   readonly receive: ReceiveList;
-  readonly nodeId: () => string;
+  readonly nodeId: () => PresentNodeId;
 }
 
 export type GroupInvitationText = Invitation & Required<Pick<Invitation, "group">>;

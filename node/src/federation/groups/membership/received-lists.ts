@@ -13,12 +13,13 @@ import type { HeldGroups } from "./held-groups.ts";
 import { recordEdits, SELF } from "./member-records.ts";
 import type { Roster } from "./roster.ts";
 import type { Rosters } from "./rosters.ts";
+import { type PresentNodeId } from "../../../contract/present-id.ts";
 
 interface ReceivedListsParts {
   readonly rosters: Rosters;
   readonly lists: GroupLists;
   readonly groups: () => Pick<HeldGroups, "get" | "refresh" | "report">;
-  readonly nodeId: () => string;
+  readonly nodeId: () => PresentNodeId;
   readonly ownIds: () => readonly string[];
 }
 

@@ -1,7 +1,7 @@
 /** Decides who is in a group, from its entry, its list and this archive's records, and which peers that yields. Pure. */
 import type { TrustDocument } from "../../../contract/documents.ts";
 import { INVITATION_LIMITS } from "../../../contract/invitation.ts";
-import { isAmong, type PresentId } from "../../../contract/present-id.ts";
+import { isAmong, type PresentId, type PresentNodeId } from "../../../contract/present-id.ts";
 import { GROUP_LIMITS, type GroupSetting } from "../../../contract/settings/groups.ts";
 import type { PeerSetting } from "../../../contract/settings/peers.ts";
 import { coordinatorOf, type GroupList } from "../../../protocol/group-list.ts";
@@ -10,7 +10,7 @@ import type { HeldList } from "../interfaces.ts";
 import { type MemberRecord, type MemberRecords, SELF } from "./member-records.ts";
 
 export interface RosterMember {
-  readonly nodeId: string;
+  readonly nodeId: PresentNodeId;
   /** From the list. */
   readonly addresses: readonly string[];
   /** From the entry or an invitation. */
@@ -39,7 +39,7 @@ export interface Roster {
 }
 
 export interface Identities {
-  readonly nodeId: string;
+  readonly nodeId: PresentNodeId;
   /** Also for the former ids of this archive. */
   readonly presentId: PresentId;
 }

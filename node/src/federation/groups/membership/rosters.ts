@@ -11,13 +11,14 @@ import { GroupError } from "../errors.ts";
 import type { GroupLists } from "../interfaces.ts";
 import { type MemberRecord, recordEdits, recordRemovals, recordsOf } from "./member-records.ts";
 import { type Roster, rosterOf } from "./roster.ts";
+import { type PresentNodeId, type PresentId } from "../../../contract/present-id.ts";
 
 interface RostersParts {
   readonly services: Pick<ArchiveServices, "edits" | "settings">;
   readonly peers: Pick<Peering, "successions" | "trust">;
   readonly peerSettings: Pick<FederationSettings, "groups" | "peers">;
   readonly lists: GroupLists;
-  readonly nodeId: () => string;
+  readonly nodeId: () => PresentNodeId;
   readonly ownIds: () => readonly string[];
 }
 
@@ -39,7 +40,7 @@ export class Rosters {
   }
 
   /** Also for the former ids of this archive. */
-  readonly presentId = (nodeId: string): string => {
+  readonly presentId: PresentId = (nodeId) => {
     const { peers, ownIds } = this.#parts;
     return ownIds().includes(nodeId) ? this.#parts.nodeId() : peers.successions.current(nodeId);
   };

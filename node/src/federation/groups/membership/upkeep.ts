@@ -1,7 +1,7 @@
 /** What a member does about a group's list without an administrator. */
 import { isDeepStrictEqual } from "node:util";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
-import { isAmong } from "../../../contract/present-id.ts";
+import { isAmong, type PresentNodeId } from "../../../contract/present-id.ts";
 import { GROUP_LIMITS } from "../../../contract/settings/groups.ts";
 import { TokenBuckets } from "../../../platform/limits/token-buckets.ts";
 import { coordinatorOf, type ListedMember } from "../../../protocol/group-list.ts";
@@ -24,7 +24,7 @@ interface UpkeepParts {
   readonly statuses: MemberStatuses;
   readonly peers: Pick<Peering, "names">;
   readonly changes: Pick<AuditLogService, "record">;
-  readonly nodeId: () => string;
+  readonly nodeId: () => PresentNodeId;
 }
 
 const CATCH_UP_MS = 30_000;

@@ -1,6 +1,7 @@
 /** What an owner knows when it places its collections, and what follows from that for one member. Pure. */
 import type { KeptState } from "../../../contract/group-view.ts";
 import type { Placement } from "../../../contract/placement.ts";
+import { type PresentNodeId } from "../../../contract/present-id.ts";
 
 export interface MemberFacts {
   /**
@@ -18,7 +19,7 @@ export interface MemberFacts {
 
 export interface GroupFacts {
   /** Node id. */
-  readonly self: string;
+  readonly self: PresentNodeId;
   readonly site: string | undefined;
   /** By node id, without this archive. */
   readonly members: ReadonlyMap<string, MemberFacts>;

@@ -2,7 +2,7 @@
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { isRestricted } from "../../../contract/collection-rules.ts";
 import type { Placement } from "../../../contract/placement.ts";
-import type { PresentId } from "../../../contract/present-id.ts";
+import { type PresentId, type PresentNodeId } from "../../../contract/present-id.ts";
 import { type CollectionConfig, groupCopiesOf } from "../../../contract/settings/collections.ts";
 import type { KeptCollection, MemberStatus } from "../../../protocol/group-status.ts";
 import type { CopyMapService } from "../../copy-map/copy-map-service.ts";
@@ -16,7 +16,7 @@ export interface FactParts {
   readonly statuses: MemberStatuses;
   readonly holders: Pick<Holders, "known">;
   readonly copyMap: Pick<CopyMapService, "verifiedAmong">;
-  readonly nodeId: () => string;
+  readonly nodeId: () => PresentNodeId;
   readonly presentId: PresentId;
 }
 

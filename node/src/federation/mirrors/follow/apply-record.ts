@@ -21,6 +21,7 @@ import type { PlacedMirrors } from "./placed-mirrors.ts";
 import type { Reopenings } from "./reopenings.ts";
 import type { ReplacedFiles } from "./replaced-files.ts";
 import { moveOwnFiles, type TakeOverParts } from "./take-over.ts";
+import { type PresentId, type PresentNodeId, literalId } from "../../../contract/present-id.ts";
 
 export interface ApplyParts extends TakeOverParts {
   readonly records: CollectionRecords;
@@ -28,9 +29,9 @@ export interface ApplyParts extends TakeOverParts {
   readonly reopenings: Reopenings;
   readonly replaced: ReplacedFiles;
   readonly placed: Pick<PlacedMirrors, "all" | "showOf">;
-  readonly nodeId: () => string;
+  readonly nodeId: () => PresentNodeId;
   /** Follows changes of identity. */
-  readonly presentId: (nodeId: string) => string;
+  readonly presentId: PresentId;
 }
 
 /** Withdrawing more would take seconds, because files are parsed again. The collection is closed meanwhile. */
@@ -100,7 +101,7 @@ export async function applyRecord(
     version: record.version,
     feedHead: record.feed?.head,
     ...ofFiles,
-    signer: record.owner === before.owner ? undefined : record.owner,
+    signer: literalId(record.owner) === before.owner ? undefined : record.owner,
     isDeleted: record.deleted || undefined,
     liveVersion: isDeletion(record) ? before.liveVersion : record.version,
     isHiding: undefined,
@@ -139,7 +140,7 @@ export async function applyContent(
 
 /** The owner's new identity supersedes the former one, whose key may have signed a version in the future. */
 function isOutdated(record: CollectionRecord, state: MirrorState, presentId: ApplyParts["presentId"]): boolean {
-  const isOfSuccessor = record.owner !== (state.signer ?? state.owner) && record.owner === presentId(record.owner);
+  const isOfSuccessor = record.owner !== (state.signer ?? state.owner) && literalId(record.owner) === presentId(record.owner);
   return !isOfSuccessor && record.version < (state.version ?? 0);
 }
 

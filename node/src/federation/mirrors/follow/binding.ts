@@ -5,13 +5,14 @@ import { otherArchiveIn } from "../../../contract/replay-path.ts";
 import { NAME } from "../../../contract/settings/fields.ts";
 import type { MirrorSetting } from "../../../contract/settings/mirrors.ts";
 import { MirrorError } from "./errors.ts";
+import { type PresentId } from "../../../contract/present-id.ts";
 
 export interface Surroundings {
   readonly states: ReadonlyMap<string, MirrorState>;
   /** All entries, in their order. */
   readonly entries: () => readonly MirrorSetting[];
   /** Follows changes of identity. */
-  readonly presentId: (nodeId: string) => string;
+  readonly presentId: PresentId;
   /** Whether a collection that is not a mirror has the name, or files are stored under it. */
   readonly isLocal: boolean;
   readonly isReserved: boolean;
@@ -36,8 +37,8 @@ export function bindingOf(setting: MirrorSetting, surroundings: Surroundings): B
 }
 
 export function follows(
-  { peer, collection }: Pick<MirrorSetting, "peer" | "collection">,
-  state: Pick<MirrorState, "owner" | "collection">,
+  { peer, collection }: Readonly<Record<"peer" | "collection", string>>,
+  state: Readonly<Record<"owner" | "collection", string>>,
   presentId: Surroundings["presentId"],
 ): boolean {
   return state.collection === collection && presentId(state.owner) === presentId(peer);

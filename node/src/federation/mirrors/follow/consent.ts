@@ -19,6 +19,7 @@ import {
   recordRules,
 } from "../../../protocol/collection-record.ts";
 import type { StoredRecord } from "../records/interfaces.ts";
+import { type PresentId } from "../../../contract/present-id.ts";
 
 type Copies = NonNullable<MirrorState["copies"]>;
 
@@ -72,7 +73,7 @@ const DEFAULT_COPIES = copyCountsOf({});
 const COUNTS = ["minCopies", "targetCopies", "maxCopies"] as const;
 
 /** What the owner asks for. @param presentId - follows changes of identity */
-export function termsOf({ record, isRevoked }: StoredRecord, presentId: (nodeId: string) => string): Terms {
+export function termsOf({ record, isRevoked }: StoredRecord, presentId: PresentId): Terms {
   const { custodians = [], holders, copies } = recordCustody(record);
   const counts = copies && copyCountsOf(copies);
   if (isRevoked) return { rules: PRIVATE, custodians: [], holders: [], copies: counts };

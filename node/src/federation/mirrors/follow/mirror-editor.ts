@@ -26,6 +26,7 @@ import { KIND_IS_FIXED, offersOf, type ReportParts } from "./mirror-reports.ts";
 import type { Inheritance, Mirrors } from "./mirrors.ts";
 import { filesOf, hasFiles } from "./stored-files.ts";
 import { createWithdrawnCollection } from "./withdrawn-collection.ts";
+import { literalId } from "../../../contract/present-id.ts";
 
 export interface MirrorEditorParts
   extends ReportParts,
@@ -147,7 +148,7 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
   };
 
   readonly adopt: Mirrors["adopt"] = async (name, author, signal) => {
-    const { services, keeper, records, nodeId } = this.#parts;
+    const { services, keeper, records, nodeId, presentId } = this.#parts;
     const contact = await this.#askOwner(this.#adoptable(name), signal);
     await keeper.update(name, signal);
     using _turn = await keeper.turn(name, signal);
@@ -159,7 +160,12 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
       isRestricted: isRestricted(rules) || services.withdrawnPages.hiddenIn(name) !== undefined,
     });
     if (refusal !== undefined) throw refusal;
-    const custody = custodyOf({ ...state, custodians: (state.custodians ?? []).filter((id) => id !== nodeId()) });
+    const { custodians = [], holders, copies } = state;
+    const custody = custodyOf({
+      custodians: custodians.filter((id) => presentId(id) !== nodeId()).map(literalId),
+      ...(holders && { holders: holders.map(literalId) }),
+      ...(copies && { copies }),
+    });
     await this.#own(name, state, { as: name, custody, edits: [handoverEdit(name, {})] }, author);
     const note = contact === "distrusted" ? ", without asking it, because it is not trusted here" : "";
     await this.#record(author, "adopt-collection", name, this.#origin(state.owner, state.collection) + note);

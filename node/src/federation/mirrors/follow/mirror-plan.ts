@@ -1,6 +1,6 @@
 /** Decides what the holder of a mirror does next, and which records it watches. Pure. */
 import { isMirror, type MirrorState, type OwnerTie } from "../../../archive/collections/mirror-states.ts";
-import type { PresentId } from "../../../contract/present-id.ts";
+import { type PresentId, type PresentNodeId, literalId } from "../../../contract/present-id.ts";
 import type { MirrorShow } from "../../../contract/settings/collections.ts";
 import {
   CONSENT_KINDS,
@@ -27,7 +27,7 @@ export interface ObservedMirror {
   /** Present if a group has placed a copy under this name. */
   readonly placed: { readonly owner: string; readonly show: MirrorShow | undefined } | undefined;
   readonly newOwner: CollectionRef | undefined;
-  readonly self: string;
+  readonly self: PresentNodeId;
   readonly presentId: PresentId;
 }
 
@@ -81,8 +81,8 @@ function watchesOf(
   return { entry: binding === "take-over" ? named : undefined, kept, newOwner };
 }
 
-function firstStateOf({ peer: owner, collection, indexOnly, placed }: MirrorSetting): MirrorState {
-  return { owner, collection, ...(indexOnly && { isIndexOnly: true }), ...(placed && { show: placed.show }) };
+function firstStateOf({ peer, collection, indexOnly, placed }: MirrorSetting): MirrorState {
+  return { owner: literalId(peer), collection, ...(indexOnly && { isIndexOnly: true }), ...(placed && { show: placed.show }) };
 }
 
 function actionFor(state: MirrorState, entered: MirrorSetting | undefined, observed: ObservedMirror): MirrorAction {
@@ -91,9 +91,9 @@ function actionFor(state: MirrorState, entered: MirrorSetting | undefined, obser
   // It has no files before its first record.
   const isEmpty = state.rules === undefined && state.transition?.type !== "taking-over";
   if (isEmpty && setting === undefined) return { type: "forget", ref: refOf(state) };
-  const owner: string = presentId(state.owner);
+  const owner = literalId(presentId(state.owner));
   const change = {
-    custodians: state.custodians?.map(presentId),
+    custodians: state.custodians?.map(presentId).map(literalId),
     contributors: contributorsOf(observed),
     movedTo: owner === state.owner ? undefined : owner,
     ownerTie: tieOf(state, observed),

@@ -13,6 +13,7 @@ import { termsOf } from "./consent.ts";
 import { MirrorError } from "./errors.ts";
 import { placedEdit } from "./placed-mirrors.ts";
 import { changeOwner } from "./take-over.ts";
+import { literalId } from "../../../contract/present-id.ts";
 
 export interface NewOwner {
   readonly ref: CollectionRef;
@@ -81,7 +82,7 @@ export async function followNewOwner(
     throw new MirrorError("FOLLOWS_BY_DECLARATION", { name, peer, collection });
   // The former owner has all files, so naming it as a custodian gives it nothing.
   const { owner = "", custodians = [] } = services.mirrorStates.all.get(name) ?? {};
-  await updateState(services, name, { custodians: [...new Set([...custodians, parts.presentId(owner)])] });
+  await updateState(services, name, { custodians: [...new Set([...custodians, literalId(parts.presentId(owner))])] });
   await changeOwner(parts, name, ref, signal, (): readonly NewEdit[] => {
     const copies = [placed.all.get(name) ?? []].flat();
     return [

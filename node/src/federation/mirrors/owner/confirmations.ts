@@ -8,6 +8,7 @@ import { CONSENT_KINDS, type ConsentKind } from "../../../contract/settings/mirr
 import { lazyValidator } from "../../../platform/lazy-validator.ts";
 import type { RecordQuery } from "../../../protocol/collection-messages.ts";
 import { type CollectionRecord, knownHolders, rulesVersionOf } from "../../../protocol/collection-record.ts";
+import { type PresentId, isAmong } from "../../../contract/present-id.ts";
 
 const Kinds = Type.Array(Type.Enum(CONSENT_KINDS));
 const ConfirmationSchema = Type.Object({
@@ -29,10 +30,10 @@ export class Confirmations {
   readonly #edits: Pick<EditService, "write">;
   /** By collection, and by the node id with which the holder reported. */
   readonly #stored = new Map<string, Map<string, Confirmation>>();
-  readonly #current: (nodeId: string) => string;
+  readonly #current: PresentId;
 
   /** @param edits - of an archive that has not started @param current - follows changes of identity */
-  constructor(edits: Pick<EditService, "write" | "cached">, current: (nodeId: string) => string) {
+  constructor(edits: Pick<EditService, "write" | "cached">, current: PresentId) {
     this.#edits = edits;
     this.#current = current;
     edits.cached(KIND).onChange((changed) => {
@@ -59,8 +60,8 @@ export class Confirmations {
   /** Writes only if the report changes what is shown. Anyone can become an untrusted peer, so only placed ones are listed. */
   async note({ nodeId, isTrusted }: PeerCaller, query: RecordQuery, record: CollectionRecord): Promise<void> {
     const { follows, local, applied = 0, closed } = query;
-    const isHolder = query.id === record.id || knownHolders(record).includes(nodeId);
-    const isListed = isTrusted || record.mirrors.some(({ node_id }) => node_id === nodeId);
+    const isHolder = query.id === record.id || isAmong(knownHolders(record), this.#current)(nodeId);
+    const isListed = isTrusted || record.mirrors.some(({ node_id }) => this.#current(node_id) === nodeId);
     if (!isListed || !isHolder || (follows ?? local) === undefined) return;
     const before = this.of(record.collection).get(nodeId);
     // A holder that was restored from an older state takes its confirmation back.

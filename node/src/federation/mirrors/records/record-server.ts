@@ -26,12 +26,13 @@ import {
 import { DocumentTags } from "../../documents/document-tags.ts";
 import type { HeldRecord } from "./record-edits.ts";
 import { ownRef, type RecordStore } from "./record-store.ts";
+import { type PresentNodeId } from "../../../contract/present-id.ts";
 
 export interface RecordServerParts {
   readonly services: Pick<ArchiveServices, "collectionList" | "collections" | "withdrawnPages">;
   readonly access: Pick<AccessPolicy, "isMirrorable" | "allMirrorable">;
   readonly store: RecordStore;
-  readonly nodeId: () => string;
+  readonly nodeId: () => PresentNodeId;
   /** The present id of a node that may have moved to another identity. */
   readonly current: (nodeId: string) => string;
   /**

@@ -95,7 +95,7 @@ class Archive {
       closureFor: (record, holder) => closureFor(keys, record, holder),
       excerptOf: (held) => signedExcerpt({ store, keys }, held, NEVER),
       prepare: async (caller, { collection, local = "" }, mayHave) => {
-        const mirror = local === "" ? undefined : { node_id: caller.nodeId, collection: local };
+        const mirror = local === "" ? undefined : { node_id: literalId(caller.nodeId), collection: local };
         if (mayHave()) await this.publisher.publish(collection, { mirror });
       },
     });

@@ -13,6 +13,7 @@ import type { Logger } from "../../../platform/observability/logging.ts";
 import { isValidHandover, type SignedHandover } from "../../../protocol/collection-handover.ts";
 import { formerOwnEdit } from "../follow/placed-mirrors.ts";
 import { isKnownVersion, versionEdit } from "../owner/known-versions.ts";
+import { literalId } from "../../../contract/present-id.ts";
 
 interface LostHandoversParts {
   readonly services: Pick<ArchiveServices, "edits" | "settings" | "collectionList" | "mirrorStates">;
@@ -62,7 +63,7 @@ export class LostHandovers implements Component {
     await mirrorStates.save(
       name,
       {
-        owner,
+        owner: literalId(owner),
         collection,
         ...(rules && { rules }),
         version: 0,

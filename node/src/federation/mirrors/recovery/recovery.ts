@@ -291,7 +291,7 @@ export class Recovery implements Component {
   #optionsFor({ nodeId }: PeerCaller, { local, follows }: RecordQuery): PublishOptions {
     // A holder also asks without a report, for example before an adoption.
     if ((follows ?? local) === undefined && this.#parts.canEnforce(nodeId)) return {};
-    const mirror = local === undefined ? undefined : { node_id: nodeId, collection: local };
+    const mirror = local === undefined ? undefined : { node_id: literalId(nodeId), collection: local };
     return { mirror, follower: { nodeId, enforces: follows !== undefined } };
   }
 

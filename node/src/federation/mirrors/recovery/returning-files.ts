@@ -7,7 +7,7 @@ import type { KnownFile } from "../../../archive/history/file-history.ts";
 import { latestVersions } from "../../../archive/withdrawals/replacements.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
 import { MISSING_REASONS } from "../../../contract/federation-reports.ts";
-import { isAmong, type PresentId } from "../../../contract/present-id.ts";
+import { isAmong, type PresentId, type PresentNodeId } from "../../../contract/present-id.ts";
 import { type Cause, readCause } from "../../../contract/withdrawal-cause.ts";
 import { lazyValidator } from "../../../platform/lazy-validator.ts";
 import { ReconcileQueue } from "../../../platform/scheduling/reconcile-queue.ts";
@@ -62,7 +62,7 @@ export interface ReturningParts {
   readonly sync: Pick<Sync, "mirrors" | "fetchReported">;
   readonly nameOf: (nodeId: string) => string;
   readonly store: RecordStore;
-  readonly nodeId: () => string;
+  readonly nodeId: () => PresentNodeId;
   readonly current: PresentId;
   readonly isTrusted: (nodeId: string) => boolean;
   readonly changes: Pick<AuditLogService, "record">;

@@ -7,6 +7,7 @@ import type { Logger } from "../../../platform/observability/logging.ts";
 import { ReconcileQueue } from "../../../platform/scheduling/reconcile-queue.ts";
 import type { MirrorPlan } from "../mirrors/mirror-source.ts";
 import type { PlanInput } from "./plan.ts";
+import { type PresentNodeId } from "../../../contract/present-id.ts";
 
 /** The lists of policies in the federation settings. */
 const SECTIONS = ["policies", "announcements", "dryRuns"] as const;
@@ -31,7 +32,7 @@ export interface FederationSource {
 }
 
 export interface PlanSource extends FederationSource {
-  readonly nodeId: () => string;
+  readonly nodeId: () => PresentNodeId;
   readonly collections: () => readonly CollectionConfig[];
   readonly mirrors?: () => readonly MirrorPlan[];
   readonly logger: Pick<Logger, "error">;
