@@ -1,7 +1,7 @@
 /** Reads the backups that one listing of a bucket found. Each summary is read at most once. */
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
-import type { Bucket } from "../../archive/bucket/bucket.ts";
+import type { Bucket, StoredObject } from "../../archive/bucket/bucket.ts";
 import { BucketError } from "../../archive/bucket/errors.ts";
 import { type StoredBackup, storedBackups } from "./bucket-layout.ts";
 import { firstFileAt, heldFiles } from "./journal-lines.ts";
@@ -31,11 +31,15 @@ export async function readBackups(bucket: Pick<Bucket, "list" | "read">, signal:
     const first = await firstFileAt(journal(backup));
     return { files: (await heldFiles(journal(backup))).size, ...(first === undefined ? {} : { firstFileAt: first }) };
   });
+  const backups = await storedBackups(bucket, signal);
+  const linesOf = async (object: StoredObject | undefined) => (object ? readCurrent(bucket, object.key, signal) : "");
+  // An archive that has made another backup was copied, not replaced.
+  const isLast = ({ archive, at }: StoredBackup) => backups.findLast((one) => one.archive === archive)?.at === at;
   return {
-    backups: await storedBackups(bucket, signal),
+    backups,
     journal,
-    restrictions: async ({ restrictions }) =>
-      restrictions === undefined ? "" : readCurrent(bucket, restrictions.key, signal),
+    restrictions: async (backup) =>
+      (await linesOf(backup.restrictions)) + (isLast(backup) ? await linesOf(backup.successor) : ""),
     secrets: async ({ secrets }) => (secrets === undefined ? "[]" : text(bucket.read(secrets, signal))),
     summary: async (backup) => (await stored(backup)) ?? computed(backup),
     origin: async (backup) => (await stored(backup))?.origin,

@@ -181,7 +181,10 @@ class ScheduledBackups implements Backups {
 
   readonly status = (): AdminBackup => ({ ...this.#last, ...this.#bucket.report });
   readonly idle = async (): Promise<void> => void (await this.#running?.recorded);
-  readonly checkAgain = (): void => this.#bucket.expire();
+  readonly checkAgain = (): void => {
+    this.#bucket.expire();
+    this.#followNewestBackup();
+  };
 
   readonly onDemand: BackupsOnDemand = {
     begin: (supersede) => {
@@ -292,9 +295,10 @@ class ScheduledBackups implements Backups {
     if (this.#bucket.report.check === "Rejected") return;
     if (!(await this.#parts.recoverRestrictions(signal))) return;
     const { RestrictionBackup } = await import("./restriction-backup.ts");
-    const { journal, place } = this.#inspected;
+    const { journal, place, own } = this.#inspected;
     this.#restrictions ??= new RestrictionBackup({
       journal,
+      own,
       destination: place.destination,
       ownIds: this.#parts.ownIds,
     });
@@ -305,7 +309,7 @@ class ScheduledBackups implements Backups {
     else this.#noteRestrictions(undefined);
   }
 
-  /** The restored backup is not changed: its archive may still run, and would apply the deletions of a trial copy. */
+  /** For an archive that was restored under another name, or from another bucket. */
   #needFirstBackup(): void {
     this.#noteRestrictions(
       "restrictions made since the restore are not in the bucket until this archive's first backup is complete",

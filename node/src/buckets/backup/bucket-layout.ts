@@ -22,7 +22,12 @@ export interface StoredBackup extends BackupId {
   readonly secrets?: StoredObject | undefined;
   /** Journal lines with the restrictions that were made after it. */
   readonly restrictions?: StoredObject | undefined;
+  /** The same from an archive that was restored under another node id, until its own first backup. */
+  readonly successor?: StoredObject | undefined;
 }
+
+export const hasRestrictions = (backup: StoredBackup): boolean =>
+  (backup.restrictions ?? backup.successor) !== undefined;
 
 export const filesFolder = (archive: string): string => `files/${archive}/`;
 export const fileKey = (archive: string, hash: string): string => `${filesFolder(archive)}${hash}`;
@@ -30,6 +35,7 @@ export const journalKey = (archive: string, at: string): string => `backups/${ar
 export const summaryKey = (archive: string, at: string): string => `backups/${archive}/${at}/summary.json`;
 export const secretsKey = (archive: string, at: string): string => `backups/${archive}/${at}/secrets.json`;
 export const restrictionsKey = (archive: string, at: string): string => `backups/${archive}/${at}/restrictions.ndjson`;
+export const successorKey = (archive: string, at: string): string => `backups/${archive}/${at}/successor.ndjson`;
 /** The journal of an archive that never had a file. The object at `journalKey` is empty then. */
 export const settingsKey = (archive: string, at: string): string => `backups/${archive}/${at}/settings.ndjson`;
 /** Written and deleted again to check the permissions. */
@@ -50,6 +56,7 @@ export async function storedBackups(
       at,
       journal: objects.get(settingsKey(archive, at)) ?? journal,
       restrictions: objects.get(restrictionsKey(archive, at)),
+      successor: objects.get(successorKey(archive, at)),
       summary: objects.get(summaryKey(archive, at)),
       secrets: objects.get(secretsKey(archive, at)),
     };

@@ -13,7 +13,7 @@ import type { FileEvent } from "../../archive/history/file-state.ts";
 import { isFileEvent } from "../../archive/history/merge.ts";
 import { type JournalHistory, readJournal } from "../../archive/history/merge-journal.ts";
 import { type BackupReader, withRestrictions } from "./backup-reader.ts";
-import type { StoredBackup } from "./bucket-layout.ts";
+import { hasRestrictions, type StoredBackup } from "./bucket-layout.ts";
 
 /** All files and withdrawals that a journal ever had. */
 export type KnownFacts = ReadonlySet<string>;
@@ -45,7 +45,7 @@ function leavesBytesInTrash(event: FileEvent): boolean {
 export async function finalFacts(reader: BackupReader, backup: StoredBackup): Promise<readonly string[]> {
   const journal = await readJournal(reader.journal(backup), { kinds: KINDS });
   const facts = [...journal.copies().map(keyOf), ...restrictionFacts(journal)];
-  if (backup.restrictions === undefined) return facts;
+  if (!hasRestrictions(backup)) return facts;
   // Not the files that these lines name: the backup may lack their bytes.
   return [...facts, ...restrictionFacts(await readJournal(withRestrictions(reader, backup), { kinds: KINDS }))];
 }

@@ -13,7 +13,7 @@ export interface ArchiveIdentity {
   readonly namespace?: string | undefined;
 }
 
-type ArchiveName = Omit<ArchiveIdentity, "nodeId">;
+export type ArchiveName = Omit<ArchiveIdentity, "nodeId">;
 
 export interface History {
   /** Oldest first. */

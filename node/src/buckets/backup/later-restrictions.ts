@@ -15,7 +15,7 @@ import { outcomesOf } from "../../archive/history/merge-outcome.ts";
 import { closedIfDisputed, standingValues } from "../../archive/history/merge-values.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import { type BackupReader, withRestrictions } from "./backup-reader.ts";
-import type { StoredBackup } from "./bucket-layout.ts";
+import { hasRestrictions, type StoredBackup } from "./bucket-layout.ts";
 import type { SelectedBackup } from "./select-backup.ts";
 
 export interface LaterRestrictions {
@@ -43,7 +43,7 @@ export async function laterRestrictions(
   selected: SelectedBackup,
   kinds: Iterable<string> = [],
 ): Promise<LaterRestrictions> {
-  const others = [...(selected.backup.restrictions === undefined ? [] : [selected.backup]), ...laterBackups(selected)];
+  const others = [...[selected.backup].filter(hasRestrictions), ...laterBackups(selected)];
   const replaced = new Set<string>();
   const own = await readNotingReplaced(reader.journal(selected.backup), replaced, kinds);
   const offered = new Map<string, Edit>();

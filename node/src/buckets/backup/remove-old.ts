@@ -77,8 +77,8 @@ async function unneeded(
 }
 
 /** The first key is the one that marks the backup as complete. */
-function keysOf({ archive, at, journal, restrictions, secrets, summary }: StoredBackup): readonly string[] {
-  const keys = [journal, restrictions, secrets, summary].flatMap((object) => object?.key ?? []);
+function keysOf({ archive, at, journal, restrictions, successor, secrets, summary }: StoredBackup): readonly string[] {
+  const keys = [journal, restrictions, successor, secrets, summary].flatMap((object) => object?.key ?? []);
   return [...new Set([journalKey(archive, at), ...keys])];
 }
 

@@ -34,7 +34,7 @@ import { syncFolder } from "../../platform/files/folder-sync.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { type BackupReader, readBackups } from "./backup-reader.ts";
-import { filesFolder } from "./bucket-layout.ts";
+import { filesFolder, hasRestrictions } from "./bucket-layout.ts";
 import { BackupError } from "./errors.ts";
 import { editsIn, heldFiles, namesFiles } from "./journal-lines.ts";
 import { laterBackups, laterRestrictions } from "./later-restrictions.ts";
@@ -84,7 +84,7 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
   // The primary recovers the later lines from such a replica, which it cannot do once their journals differ.
   // `RestrictionRecovery` then applies those that the replica lacked.
   const isReplicated =
-    backup.restrictions !== undefined &&
+    hasRestrictions(backup) &&
     laterBackups(selected).length === 0 &&
     (await mayBeContinuedByReplica(parts, journalPosition(draft, backup.journal.sizeBytes), signal));
   const deferred = isReplicated ? await reader.restrictions(backup) : "";

@@ -11,7 +11,7 @@ import { openBucketOfSecret } from "../../archive/bucket/open-bucket.ts";
 import { inParts, PART_BYTES } from "../../archive/bucket/send-file.ts";
 import type { JournalLine } from "../../archive/catalog/journal.ts";
 import { editKey, journalPart, lineText, type ParsedLine, parsedLines } from "../../archive/catalog/journal-state.ts";
-import { lineSelector } from "../../archive/catalog/selected-lines.ts";
+import { lineSelector, ONLY_FILES } from "../../archive/catalog/selected-lines.ts";
 import { keyOf } from "../../archive/catalog/superseded-lines.ts";
 import { editStateOf } from "../../archive/edits/edit-states.ts";
 import { RESTRICTING_KINDS } from "../../archive/edits/merge-edits.ts";
@@ -21,8 +21,10 @@ import { readJournal } from "../../archive/history/merge-journal.ts";
 import { outcomesOf } from "../../archive/history/merge-outcome.ts";
 import { closedIfDisputed } from "../../archive/history/merge-values.ts";
 import { COLLECTIONS } from "../../contract/settings/collections.ts";
-import { readBackups, readCurrent } from "./backup-reader.ts";
-import { restrictionsKey, type StoredBackup, storedBackups } from "./bucket-layout.ts";
+import { type BackupReader, readBackups, readCurrent } from "./backup-reader.ts";
+import { restrictionsKey, type StoredBackup, storedBackups, successorKey } from "./bucket-layout.ts";
+import { knownFacts } from "./continuity.ts";
+import { type ArchiveName, readHistory } from "./history.ts";
 import { namesFiles } from "./journal-lines.ts";
 import { OwnJournal } from "./own-journal.ts";
 
@@ -33,6 +35,7 @@ interface Parts {
   readonly destination: string;
   /** The node id of the archive, and its former ones. */
   readonly ownIds: () => readonly string[];
+  readonly own: ArchiveName;
 }
 
 /**
@@ -41,14 +44,15 @@ interface Parts {
  *
  * @throws {BucketError} {PeerError}
  */
-export async function storedRestrictions(
-  { journal, destination, ownIds }: Parts,
-  signal: AbortSignal,
-): Promise<string | undefined> {
+export async function storedRestrictions(parts: Parts, signal: AbortSignal): Promise<string | undefined> {
+  const { journal, destination, ownIds } = parts;
   await using bucket = await openBucketOfSecret(destination, FULL_ACCESS);
   const reader = await readBackups(bucket, signal);
   const newest = newestOwnBackup(reader.backups, ownIds());
-  if (newest === undefined) return "";
+  if (newest === undefined) {
+    const inherited = await inheritedBackup(reader, parts);
+    return inherited === undefined ? "" : await reader.restrictions({ ...inherited, restrictions: undefined });
+  }
   const lost = (await namesFiles(reader.journal(newest))) ? [] : ((await reader.origin(newest))?.uncontinued ?? []);
   const isLost = ({ archive, at }: StoredBackup) =>
     ownIds().includes(archive) && lost.some((one) => one.archive === archive && one.at === at);
@@ -57,7 +61,8 @@ export async function storedRestrictions(
   for (const backup of [...reader.backups.filter(isLost), newest]) {
     // A lost volume has to stay empty, or neither a restore nor a read replica could fill it.
     if (isEmpty && (await namesFiles(reader.journal(backup)))) return undefined;
-    lines += await reader.restrictions(backup);
+    // A trial copy must not erase the files of a running archive.
+    lines += await reader.restrictions({ ...backup, successor: undefined });
   }
   return lines;
 }
@@ -94,13 +99,14 @@ export class RestrictionBackup {
     if (backup === null || waiting.size === this.#unsent.length) return true;
     await using bucket = await openBucketOfSecret(this.#parts.destination, FULL_ACCESS);
     // The bucket may complete a backup after the archive has given it up.
-    const newest = newestOwnBackup(await storedBackups(bucket, signal), this.#parts.ownIds());
+    const ownIds = this.#parts.ownIds();
+    const newest = newestOwnBackup(await storedBackups(bucket, signal), [...ownIds, backup.archive]);
     if (newest?.journal.key !== backup.journal.key) return false;
     const due = await this.#sparingUnknownFiles(
       this.#unsent.filter((line) => !waiting.has(line)),
       () => bucket.read(backup.journal, signal),
     );
-    const key = restrictionsKey(backup.archive, backup.at);
+    const key = (ownIds.includes(backup.archive) ? restrictionsKey : successorKey)(backup.archive, backup.at);
     // Read each time, because a former primary may have added lines.
     const text = (await readCurrent(bucket, key, signal)) + due.map(lineText).join("");
     await bucket.write(key, inParts(Readable.from([Buffer.from(text)]), PART_BYTES), signal);
@@ -173,7 +179,7 @@ export class RestrictionBackup {
     const { journal, destination, ownIds } = this.#parts;
     await using bucket = await openBucketOfSecret(destination, FULL_ACCESS);
     const reader = await readBackups(bucket, signal);
-    const backup = newestOwnBackup(reader.backups, ownIds());
+    const backup = newestOwnBackup(reader.backups, ownIds()) ?? (await inheritedBackup(reader, this.#parts));
     if (backup === undefined) return null;
     const text = await reader.restrictions(backup);
     const isBeginning = await new OwnJournal(journal).beginsWith(reader, backup);
@@ -188,6 +194,23 @@ export class RestrictionBackup {
 
 function newestOwnBackup(backups: readonly StoredBackup[], ownIds: readonly string[]): StoredBackup | undefined {
   return backups.findLast(({ archive }) => ownIds.includes(archive));
+}
+
+/** For a node id without backups: the last backup of the archive of the same name whose files it has restored. */
+async function inheritedBackup(reader: BackupReader, { journal, own }: Parts): Promise<StoredBackup | undefined> {
+  const { backups, unconfirmed, uncertain } = await readHistory(reader, {
+    name: own.name,
+    namespace: own.namespace,
+    nodeId: "",
+  });
+  const candidates = backups.filter(({ archive }) => ![...unconfirmed, ...uncertain].includes(archive));
+  const lastOfEach = [...new Map(candidates.map((backup) => [backup.archive, backup])).values()];
+  if (lastOfEach.length === 0) return undefined;
+  const known = await knownFacts(createReadStream(journal));
+  for (const backup of lastOfEach.toReversed())
+    for await (const { entry } of parsedLines(reader.journal(backup), ONLY_FILES))
+      if (entry !== undefined && known.has(keyOf(entry))) return backup;
+  return undefined;
 }
 
 /** The removals whose delay has not passed, and that no later value has replaced. */

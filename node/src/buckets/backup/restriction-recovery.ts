@@ -15,7 +15,7 @@ import { namesFiles } from "./journal-lines.ts";
 import type { RestoreTarget } from "./restore-restrictions.ts";
 
 interface Parts extends Pick<RestoreTarget, "services"> {
-  readonly config: Pick<NodeConfig, "dataDir" | "backup">;
+  readonly config: Pick<NodeConfig, "dataDir" | "backup" | "name" | "namespace">;
   readonly ownIds: () => readonly string[];
   readonly logger: Pick<Logger, "warn">;
 }
@@ -68,7 +68,10 @@ export class RestrictionRecovery implements Component {
     const { journal } = dataFiles(config.dataDir);
     if (this.#state === "volume-lost" && !(await namesFiles(createReadStream(journal)))) return false;
     const within = waitMs === undefined ? signal : anySignal([signal, AbortSignal.timeout(waitMs)]);
-    const lines = await storedRestrictions({ journal, destination: config.backup.destination, ownIds }, within);
+    const lines = await storedRestrictions(
+      { journal, destination: config.backup.destination, ownIds, own: config },
+      within,
+    );
     if (lines !== undefined) await this.#apply(lines);
     this.#state = lines === undefined ? "volume-lost" : "complete";
     return lines !== undefined;
