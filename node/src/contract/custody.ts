@@ -2,9 +2,9 @@
 import Type, { type Static } from "typebox";
 import Value from "typebox/value";
 import { isAmong, type PresentId, sameId } from "./present-id.ts";
+import { recordedId } from "./recorded-id.ts";
 import { NAME } from "./settings/fields.ts";
 import { Sha256Hex } from "./sha256.ts";
-import { recordedId } from "./recorded-id.ts";
 
 export const MAX_HOLDERS = 100;
 

@@ -14,6 +14,7 @@ import type { Withheld } from "../archive/withdrawals/withheld.ts";
 import type { BrowserLimit } from "../collect/browser/browser-limit.ts";
 import type { CrawlLifecycle } from "../collect/crawl/lifecycle/crawl-lifecycle.ts";
 import type { NodeConfig } from "../contract/config-schema.ts";
+import type { PresentNodeId } from "../contract/present-id.ts";
 import type { GossipComponents } from "../federation/create-gossip.ts";
 import type { Peering } from "../federation/create-peering.ts";
 import type { SearchComponents } from "../federation/create-search.ts";
@@ -27,7 +28,6 @@ import type { Logger } from "../platform/observability/logging.ts";
 import type { LeafSearchRoutesOptions } from "./federation/search.ts";
 import type { FeatureOptions } from "./options.ts";
 import type { ProblemSource } from "./status/problems.ts";
-import { type PresentNodeId } from "../contract/present-id.ts";
 
 export type Routes = FastifyPluginAsyncTypebox<FeatureOptions>;
 /** Only the listeners that peers call on the primary have these. */

@@ -7,6 +7,7 @@ import type { KeyObject } from "node:crypto";
 import Type, { type Static } from "typebox";
 import { DelegationSchema } from "../contract/delegation.ts";
 import { DOMAINS } from "../contract/domains.ts";
+import { recordedId } from "../contract/recorded-id.ts";
 import { CAMPAIGN_LIMITS, SITE } from "../contract/settings/campaign.ts";
 import { CrawlConfigSchema } from "../contract/settings/crawls.ts";
 import { NAME, SCHEDULE } from "../contract/settings/fields.ts";
@@ -16,7 +17,6 @@ import { TIME_ZONE } from "../contract/time-zone.ts";
 import { admissionTag } from "./collection-record.ts";
 import { ASFP_LIMITS } from "./limits.ts";
 import { ownerStatementFlaw } from "./owner-statement.ts";
-import { recordedId } from "../contract/recorded-id.ts";
 
 export const DEFINITION_LIMITS = { bytes: 2 * 1024 ** 2, ancestors: 64, blocks: 8_192 } as const;
 

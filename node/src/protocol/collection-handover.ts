@@ -7,10 +7,10 @@ import Type, { type Static } from "typebox";
 import { DelegationSchema } from "../contract/delegation.ts";
 import { DOMAINS } from "../contract/domains.ts";
 import type { PresentId } from "../contract/present-id.ts";
+import { recordedId } from "../contract/recorded-id.ts";
 import { NAME } from "../contract/settings/fields.ts";
 import { signValue } from "../contract/signature.ts";
 import { ownerStatementFlaw } from "./owner-statement.ts";
-import { recordedId } from "../contract/recorded-id.ts";
 
 /** An owner leaves out earlier ones. Those of all its collections must fit into its status. */
 export const MAX_HANDOVERS = 4;

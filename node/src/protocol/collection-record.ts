@@ -13,6 +13,8 @@ import { DelegationSchema } from "../contract/delegation.ts";
 import { DOMAINS, type Domain } from "../contract/domains.ts";
 import { exclusionProblem } from "../contract/exclusions.ts";
 import { PlacementSchema } from "../contract/placement.ts";
+import { literalId } from "../contract/present-id.ts";
+import { recordedId } from "../contract/recorded-id.ts";
 import { groupCopiesOf } from "../contract/settings/collections.ts";
 import { NAME } from "../contract/settings/fields.ts";
 import { SITE_HOST, SiteNoteSchema, type SiteSetting } from "../contract/settings/sites.ts";
@@ -23,7 +25,6 @@ import { FEED_LIMITS } from "./collection-feed.ts";
 import { HandoversSchema, OfferSchema } from "./collection-handover.ts";
 import { ASFP_LIMITS } from "./limits.ts";
 import { ownerStatementFlaw } from "./owner-statement.ts";
-import { recordedId } from "../contract/recorded-id.ts";
 
 /** The longest lists of exclusions and visibility rules fit. */
 export const RECORD_BYTES = 6 * 1024 * 1024;
@@ -197,8 +198,8 @@ export function recordRules(record: Pick<CollectionRecord, "rules" | "critical">
 
 export function recordCustody({ custodians, holders, copies }: CollectionRecord): Custody {
   return custodyOf({
-    custodians,
-    ...(holders && { holders }),
+    custodians: custodians.map(literalId),
+    ...(holders && { holders: holders.map(literalId) }),
     ...(copies && { copies: { minCopies: copies.min, targetCopies: copies.target, maxCopies: copies.max } }),
   });
 }

@@ -7,6 +7,7 @@ import Type, { type Static } from "typebox";
 import { type Delegation, DelegationSchema } from "../contract/delegation.ts";
 import { DOMAINS, type Domain } from "../contract/domains.ts";
 import { isAmong, type PresentId } from "../contract/present-id.ts";
+import { recordedId } from "../contract/recorded-id.ts";
 import { NAME } from "../contract/settings/fields.ts";
 import { GROUP_LIMITS } from "../contract/settings/groups.ts";
 import { Sha256Hex } from "../contract/sha256.ts";
@@ -16,7 +17,6 @@ import { GroupIdSchema } from "./group-status.ts";
 import { ASFP_LIMITS } from "./limits.ts";
 import { ownerStatementFlaw } from "./owner-statement.ts";
 import { isAhead, nextVersion } from "./signed-versions.ts";
-import { recordedId } from "../contract/recorded-id.ts";
 
 export const LIST_LIMITS = { bytes: 512 * 1024, terms: 64, addresses: 8 } as const;
 

@@ -2,10 +2,10 @@
 import Type, { type Static } from "typebox";
 import { KeptStateSchema } from "../contract/group-view.ts";
 import { PlacementSchema } from "../contract/placement.ts";
+import { recordedId } from "../contract/recorded-id.ts";
 import { NAME } from "../contract/settings/fields.ts";
 import { GROUP_LIMITS } from "../contract/settings/groups.ts";
 import { HandoversSchema } from "./collection-handover.ts";
-import { recordedId } from "../contract/recorded-id.ts";
 
 const Count = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
 /** The owner's name for it. A restricted collection is named only to its owner, its holders and its substitutes. */

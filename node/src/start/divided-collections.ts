@@ -8,13 +8,13 @@ import type { CdxService } from "../archive/services/cdx-service.ts";
 import type { DividedCollection, DividedOf, HolderCapture } from "../archive/services/divided-collections.ts";
 import { type MirrorLimit, periodOf, showsOfHolder } from "../archive/withdrawals/shown-of-holders.ts";
 import type { FederationDocument } from "../contract/documents.ts";
+import type { PresentNodeId } from "../contract/present-id.ts";
 import type { CollectionConfig } from "../contract/settings/collections.ts";
 import { dividedIn } from "../federation/captures/divided-view.ts";
 import type { FollowedMirrors } from "../federation/mirrors/follow/mirrors.ts";
 import { matches, planTargets } from "../federation/sync/policies/plan.ts";
 import { mergeCaptures, openScope } from "../replay/cdx/joined-captures.ts";
 import { cdxService } from "./archive/capture-services.ts";
-import { type PresentNodeId } from "../contract/present-id.ts";
 
 interface DividedParts {
   readonly services: Pick<ArchiveServices, "withdrawnPages" | "holdings" | "history"> & {

@@ -88,3 +88,21 @@ test.each(["10d", "-10d"] as const)("a campaign is changed with a clock that is 
   await partner.place.ask("campaign-approve", { name, digest });
   expect(await pending()).toBeUndefined();
 });
+
+test("a handover that is accepted while the owner's clock is ahead completes after the correction", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, heir } = await MirrorArchive.startApart(stack, ["owner", "heir"]);
+  await formGroup([heir, owner], { space: 2 ** 24 });
+  await owner.place.ask("collection-add", { name: "news", access: "Public" });
+  await owner.upload("news", file);
+  await owner.place.ask("collection-set", { name: "news", fields: { group: GROUP, minCopies: "2" } });
+  await owner.place.ask("group-hand-over", { name: GROUP, collection: "news", member: heir.id });
+  const mirror = `news-${owner.id.slice(0, 8)}`;
+  await untilGroup(heir, { handovers: [{ local: mirror, state: "offered" }] });
+  await heir.place.ask("group-accept", { name: GROUP, mirror });
+  world.setClockOffset(owner.place, "10d");
+  await world.pass("20s");
+  world.setClockOffset(owner.place, "0d");
+  await world.pass("11m");
+  await untilGroup(heir, { handovers: [], collections: [{ collection: "news", owner: heir.id }] });
+});

@@ -8,6 +8,7 @@ import { isDeepStrictEqual } from "node:util";
 import Type, { type Static } from "typebox";
 import { CLOSED_RULES, type CollectionRules, CollectionRulesSchema } from "../../contract/collection-rules.ts";
 import { MirrorStatusSchema } from "../../contract/mirror-status.ts";
+import type { RecordedId } from "../../contract/present-id.ts";
 import { type LayeredRules, validLayers, withLayer } from "../../contract/rule-layers.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { localRulesOf, type MirrorSetting } from "../../contract/settings/mirrors.ts";
@@ -16,7 +17,6 @@ import type { Edit } from "../catalog/journal.ts";
 import type { CachedEdits, EditService, NewEdit } from "../edits/edits.ts";
 import type { Settings } from "../settings/settings.ts";
 import { joinRules, RULE_CHUNK, splitRules } from "./long-mirror-rules.ts";
-import { type RecordedId } from "../../contract/present-id.ts";
 
 const NodeId = Type.Unsafe<RecordedId<"state">>(Type.String());
 

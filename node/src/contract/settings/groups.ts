@@ -1,9 +1,9 @@
 /** Entries of the kind `groups`: what this archive has decided about a group that it founds or joins. */
 import Type, { type Static } from "typebox";
 import { FederationPeerEntrySchema } from "../documents.ts";
+import { recordedId } from "../recorded-id.ts";
 import type { EntryKind, FieldProblem } from "./entry-kind.ts";
 import { NAME } from "./fields.ts";
-import { recordedId } from "../recorded-id.ts";
 
 export const GROUP_LIMITS = {
   /** That one archive is in. */

@@ -8,10 +8,10 @@ import {
   rulesOf,
   stricterRules,
 } from "../collection-rules.ts";
+import { recordedId } from "../recorded-id.ts";
 import { COLLECTIONS, DEFAULT_COLLECTION, type MirrorShow } from "./collections.ts";
 import type { EntryKind, FieldProblem, Members } from "./entry-kind.ts";
 import { NAME } from "./fields.ts";
-import { recordedId } from "../recorded-id.ts";
 
 /** Changes of the owner that wait for the holder's consent. */
 export const CONSENT_KINDS = ["deletions", "fewerCopies", "opening", "custodians"] as const;

@@ -1,6 +1,7 @@
 /** The forms with which an archive creates a campaign, or joins that of a peer. Pure. */
 
 import { nameIn, withOwnName } from "../../contract/campaign-names.ts";
+import type { PresentNodeId } from "../../contract/present-id.ts";
 import { CAMPAIGN_LIMITS } from "../../contract/settings/campaign.ts";
 import type { Offer, Offers } from "../../protocol/campaign-status.ts";
 import { formTokenField } from "../../web/ui/elements.ts";
@@ -15,7 +16,6 @@ import { CRAWL_TEXTS } from "../crawls/pages.ts";
 import { CAMPAIGN_TEXTS, factRows, invitationPath, termRows } from "./campaign-items.ts";
 import type { ListedSeed } from "./campaign-service.ts";
 import { type CampaignForm, INVITE_PREFIX, MULTIPART, optionFields, ownTermFields, seedFields } from "./forms.ts";
-import { type PresentNodeId } from "../../contract/present-id.ts";
 
 export function newCampaignPage(form: CampaignForm, collections: readonly string[], language: Language): string {
   const t = CAMPAIGN_TEXTS[language].form;

@@ -1,8 +1,8 @@
 /** Says what an archive that leaves a group waits for, and which files it could not delete. In English. Pure. */
 import { takesCopies } from "../../contract/group-figures.ts";
 import type { GroupMember, GroupView, KeptState } from "../../contract/group-view.ts";
+import type { PresentNodeId } from "../../contract/present-id.ts";
 import type { HeldGroup, KeptCopy } from "../../federation/groups/interfaces.ts";
-import { type PresentNodeId } from "../../contract/present-id.ts";
 
 interface Departure {
   readonly held: HeldGroup;

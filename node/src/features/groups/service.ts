@@ -1,6 +1,7 @@
 /** What pages, operations and reports are given of the groups of this archive. */
 import type { CopySummary } from "../../contract/copy-map.ts";
 import type { GroupView, WhatIf } from "../../contract/group-view.ts";
+import type { PresentNodeId } from "../../contract/present-id.ts";
 import type {
   GroupEditor,
   Handovers,
@@ -12,7 +13,6 @@ import type {
 } from "../../federation/groups/interfaces.ts";
 import { approvalsOf, type GroupFacts, groupViewOf, keptStatesOf } from "./view.ts";
 import { whatIfOf } from "./what-if.ts";
-import { type PresentNodeId } from "../../contract/present-id.ts";
 
 export interface GroupService {
   readonly editor: () => Promise<GroupEditor>;

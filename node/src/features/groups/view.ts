@@ -1,11 +1,11 @@
 /** Builds the view of a group from what this archive knows and what the other members have reported. Pure. */
 import { freeBytesOf, isGone, sum, takesCopies } from "../../contract/group-figures.ts";
 import type { GroupCollection, GroupMember, GroupView, KeptState } from "../../contract/group-view.ts";
+import type { PresentId, PresentNodeId } from "../../contract/present-id.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import type { HeldGroup, KeptCopy, Member, Presence } from "../../federation/groups/interfaces.ts";
 import type { KeptCollection, MemberStatus, OwnCollection } from "../../protocol/group-status.ts";
 import { departureMessageOf } from "./departure.ts";
-import { type PresentId, type PresentNodeId } from "../../contract/present-id.ts";
 
 export interface GroupFacts {
   readonly held: HeldGroup;

@@ -4,13 +4,13 @@ import type { HoldingQueries, StoredFiles } from "../../archive/archive.ts";
 import type { FileHistory } from "../../archive/history/file-history.ts";
 import type { IndexProgress } from "../../contract/copy-map.ts";
 import type { Placement } from "../../contract/placement.ts";
+import type { PresentId, PresentNodeId } from "../../contract/present-id.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { CollectionLoop } from "../mirrors/loop/collection-loop.ts";
 import type { PeerCalls } from "../peers/peer-calls.ts";
 import type { AuditOutcome } from "../sync/replication/audit-peer.ts";
 import type { SizedFile } from "./store/calls.ts";
-import { type PresentId, type PresentNodeId } from "../../contract/present-id.ts";
 
 export interface PeerFacts {
   /** The settings have an entry for it, even if that is suspended or blocked. */

@@ -1,12 +1,12 @@
 /** Decides how many copies a collection should have, and which archives may have some. Pure. */
 
 import { VERIFICATION_VALID_DAYS } from "../../contract/copy-map.ts";
+import type { PresentId, PresentNodeId } from "../../contract/present-id.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { copyCountsOf } from "../../contract/settings/policies.ts";
 import { DAY_MS } from "../../contract/time-units.ts";
 import type { CollectionRef } from "../../protocol/copy-lists.ts";
 import type { CopyPolicy } from "./parts.ts";
-import { type PresentId, type PresentNodeId } from "../../contract/present-id.ts";
 
 export const VALID_MS = VERIFICATION_VALID_DAYS * DAY_MS;
 

@@ -1,4 +1,6 @@
 /** Creates and connects the parts of groups. An archive without a group does not load this file: see `on-demand.ts`. */
+
+import { literalId } from "../../contract/present-id.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import type { MemberStatus } from "../../protocol/group-status.ts";
@@ -7,7 +9,6 @@ import { GroupHandovers, type HandoverParts } from "./handover/handovers.ts";
 import { GroupKeeping, type KeepingParts } from "./keeping/keeping.ts";
 import { createMembership, type MembershipParts } from "./membership/create-membership.ts";
 import { Placer, type PlacerParts } from "./placement/placer.ts";
-import { literalId } from "../../contract/present-id.ts";
 
 export interface GroupsParts
   extends Pick<ExchangeParts, "config" | "documents" | "presentId">,

@@ -4,10 +4,10 @@
  */
 import type { NewEdit } from "../../archive/edits/edits.ts";
 import type { GroupHandover, GroupState, GroupView, KeptState } from "../../contract/group-view.ts";
+import type { PresentNodeId } from "../../contract/present-id.ts";
 import type { GroupSetting } from "../../contract/settings/groups.ts";
 import type { GroupNotice, SignedGroupList } from "../../protocol/group-list.ts";
 import type { KeptCollection, MemberStatus, OwnCollection } from "../../protocol/group-status.ts";
-import { type PresentNodeId } from "../../contract/present-id.ts";
 
 interface Changing {
   /** @returns a function that ends the subscription */

@@ -6,10 +6,10 @@
 
 import type { FederationDocument, PolicyEntry, TrustDocument } from "../../contract/documents.ts";
 import { endsOf, type SignedMove } from "../../contract/moves.ts";
+import type { PresentNodeId } from "../../contract/present-id.ts";
 import type { PeerRecord } from "../../protocol/peer-record.ts";
 import { Moves, type MovesParts, type SavedMoves } from "./moves.ts";
 import type { PeerTable } from "./peer-table.ts";
-import { type PresentNodeId } from "../../contract/present-id.ts";
 
 export interface SuccessionsParts extends MovesParts {
   readonly table: Pick<PeerTable, "all" | "onChange">;

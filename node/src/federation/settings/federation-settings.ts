@@ -5,6 +5,7 @@
 import type { ArchiveServices } from "../../archive/archive.ts";
 import type { Entry } from "../../archive/settings/settings.ts";
 import type { FederationDocument, TrustDocument } from "../../contract/documents.ts";
+import type { PresentNodeId } from "../../contract/present-id.ts";
 import type { GroupSetting } from "../../contract/settings/groups.ts";
 import type { OtherArchiveSetting } from "../../contract/settings/other-archives.ts";
 import type { PeerSetting } from "../../contract/settings/peers.ts";
@@ -19,7 +20,6 @@ import type { Trust } from "../peers/trust.ts";
 import { peersIn, policiesIn } from "./document-entries.ts";
 import { byPrecedence, effectiveDocuments, type FederationEntries } from "./effective-documents.ts";
 import { migrateDocuments } from "./migrate-documents.ts";
-import { type PresentNodeId } from "../../contract/present-id.ts";
 
 export interface FederationSettingsParts {
   readonly services: Pick<ArchiveServices, "settings" | "peerMarks">;

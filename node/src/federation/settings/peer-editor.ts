@@ -9,13 +9,13 @@ import { PeerNameSchema } from "../../contract/documents.ts";
 import { typedAddress } from "../../contract/federation-url.ts";
 import { ANNOUNCED_NAME_CHARS, cleanName } from "../../contract/peer-name.ts";
 import { withIndexRole } from "../../contract/peer-roles.ts";
+import type { PresentNodeId } from "../../contract/present-id.ts";
 import type { PeerSetting } from "../../contract/settings/peers.ts";
 import type { PeerNames } from "../names/peer-names.ts";
 import { checkUserEntry } from "./entry-owner.ts";
 import { PeerSettingsError } from "./errors.ts";
 import type { FederationSettings } from "./federation-settings.ts";
 import { type PeerRow, peerRows, type SeenPeer } from "./peer-rows.ts";
-import { type PresentNodeId } from "../../contract/present-id.ts";
 
 export interface PeerEditorParts {
   readonly services: Pick<ArchiveServices, "settings" | "peerMarks">;

@@ -2,11 +2,11 @@
 import { OWN_TERMS, type OwnTerms } from "../../../contract/campaign-requests.ts";
 import type { CampaignProgress } from "../../../contract/campaign-view.ts";
 import { shortId } from "../../../contract/peer-name.ts";
+import type { PresentNodeId } from "../../../contract/present-id.ts";
 import { CAMPAIGN_DEFAULTS, CAMPAIGN_LIMITS } from "../../../contract/settings/campaign.ts";
 import type { CampaignStatus, Offers } from "../../../protocol/campaign-status.ts";
 import type { CampaignOffer, ListedCampaign } from "../campaign-service.ts";
 import type { HeldCampaign } from "../definitions/interfaces.ts";
-import { type PresentNodeId } from "../../../contract/present-id.ts";
 
 /** @returns `undefined` for an archive that is not known here */
 type KnownName = (nodeId: string) => string | undefined;

@@ -1,6 +1,7 @@
 /** What campaigns need to know of other archives. */
+
+import type { PresentNodeId } from "../../../contract/present-id.ts";
 import type { GroupMembers } from "../../../contract/settings/campaign.ts";
-import { type PresentNodeId } from "../../../contract/present-id.ts";
 
 export interface CampaignPeers extends GroupMembers {
   readonly nodeId: () => PresentNodeId;

@@ -12,6 +12,7 @@ import type { Entry, SettingsView } from "../../../archive/settings/settings.ts"
 import { editOf } from "../../../archive/settings/user-entries.ts";
 import { canonicalSize } from "../../../contract/canonical-json.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
+import { literalId } from "../../../contract/present-id.ts";
 import { CAMPAIGN_LIMITS, invitedBy } from "../../../contract/settings/campaign.ts";
 import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
 import type { NodeIdentity } from "../../../federation/identity/node-identity.ts";
@@ -45,7 +46,6 @@ import {
 } from "./definition-content.ts";
 import { type DefinitionStore, isOwn, type LocalState, ownRef, type StoredCampaign } from "./definition-store.ts";
 import { buildSeeds, type SeedEdit } from "./seed-builder.ts";
-import { literalId } from "../../../contract/present-id.ts";
 
 export interface PublisherParts {
   readonly settings: SettingsView;
@@ -275,7 +275,12 @@ export class Publisher {
       !hasAllEntries() || settings.problems().some(({ kind, key }) => kind === "crawls" && key === name);
     if (before === undefined || (before.deleted === true ? !this.#isMisdated(before) : isAwaited && edits.length === 0))
       return;
-    const content = { ...contentIn(before), owner: literalId(this.#parts.peers.nodeId()), seeds: NO_SEEDS, deleted: true };
+    const content = {
+      ...contentIn(before),
+      owner: literalId(this.#parts.peers.nodeId()),
+      seeds: NO_SEEDS,
+      deleted: true,
+    };
     await this.#save(this.#signed(content, this.#nextVersion([before]), [before]), {}, edits);
   }
 

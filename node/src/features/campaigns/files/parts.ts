@@ -1,13 +1,13 @@
 /** What the files of campaigns need from the rest of the node. */
 
 import type { ArchiveServices } from "../../../archive/archive.ts";
+import type { PresentId, PresentNodeId } from "../../../contract/present-id.ts";
 import type { FollowedMirrors } from "../../../federation/mirrors/follow/mirrors.ts";
 import type { CollectionRecords } from "../../../federation/mirrors/records/interfaces.ts";
 import type { Sync } from "../../../federation/sync/sync.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import type { HeldCampaigns } from "../definitions/held-campaigns.ts";
 import type { CampaignFiles } from "../progress/campaign-files.ts";
-import { type PresentId, type PresentNodeId } from "../../../contract/present-id.ts";
 
 export interface ContributionParts {
   readonly services: Pick<

@@ -1,6 +1,7 @@
 /** One campaign as its definition and the reports of all members describe it. It reads only what is new in them. */
 
 import type { CampaignProgress } from "../../../contract/campaign-view.ts";
+import { literalId, type PresentId, type PresentNodeId } from "../../../contract/present-id.ts";
 import { isApproved } from "../../../protocol/campaign.ts";
 import { keptRuns } from "../../../protocol/campaign-reports.ts";
 import type { HeldCampaign } from "../definitions/interfaces.ts";
@@ -15,7 +16,6 @@ import { RunLedger } from "./run-ledger.ts";
 import { type BegunRun, isCalledFor, isStopped, latestRun, mayBeginRun, nextDueMs } from "./runs.ts";
 import { type BoardFacts, SiteBoard } from "./site-board.ts";
 import { campaignResult, campaignState, participantState } from "./summary.ts";
-import { type PresentId, type PresentNodeId, literalId } from "../../../contract/present-id.ts";
 
 export interface MergedParts {
   readonly reports: Pick<HeldReports, "statuses" | "runs" | "logs">;
@@ -158,7 +158,10 @@ export class MergedCampaign {
   }
 
   #factsOf({ definition, sites, ref }: HeldCampaign): BoardFacts {
-    const assigned = definition.assigned.map((one) => ({ ...one, node_id: literalId(this.#parts.presentId(one.node_id)) }));
+    const assigned = definition.assigned.map((one) => ({
+      ...one,
+      node_id: literalId(this.#parts.presentId(one.node_id)),
+    }));
     return {
       sites,
       demands: { ...definition, assigned },

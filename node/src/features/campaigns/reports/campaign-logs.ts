@@ -1,4 +1,6 @@
 /** The logs of all members of one campaign, within their limits. A batch is stored before anyone sees it. */
+
+import type { PresentNodeId } from "../../../contract/present-id.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import type { LogHead, LogPage } from "../../../protocol/campaign-report-messages.ts";
 import type { ReportKey, SignedBatch, SignedStatus } from "../../../protocol/campaign-report-signatures.ts";
@@ -8,7 +10,6 @@ import { type Batch, BatchLog, type EntryList, type PackedBatch, packBatch } fro
 import { type LogBudget, nearest, type Room, roomInLog, roomOfAuthor } from "./log-shares.ts";
 import { PackedEntries } from "./packed-entries.ts";
 import type { ReportStore } from "./report-store.ts";
-import { type PresentNodeId } from "../../../contract/present-id.ts";
 
 interface LogsParts {
   readonly store: Pick<ReportStore, "load" | "batches" | "saveBatches" | "deleteBatches" | "deleteRun">;

@@ -1,5 +1,6 @@
 /** Fetches from one member what this archive lacks of a campaign's reports, and verifies it. */
 
+import type { PresentNodeId } from "../../../contract/present-id.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import { countOf, type LogHead, type Summary, tagOf } from "../../../protocol/campaign-report-messages.ts";
@@ -19,7 +20,6 @@ import type { CampaignLogs } from "./campaign-logs.ts";
 import type { CampaignStatuses } from "./campaign-statuses.ts";
 import type { ReportCalls } from "./report-calls.ts";
 import { isSignedBatch, isSignedStatus } from "./report-store.ts";
-import { type PresentNodeId } from "../../../contract/present-id.ts";
 
 export interface IntakeParts {
   readonly held: () => HeldCampaign;

@@ -1,12 +1,12 @@
 /** What the work on campaigns needs from the rest of the node. */
 
 import type { BrowserLimit } from "../../../collect/browser/browser-limit.ts";
+import type { PresentNodeId } from "../../../contract/present-id.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import type { HeldCampaigns } from "../definitions/held-campaigns.ts";
 import type { Contributions } from "../files/contributions.ts";
 import type { MergedCampaigns } from "../progress/merged-campaigns.ts";
 import type { HeldReports } from "../reports/held-reports.ts";
-import { type PresentNodeId } from "../../../contract/present-id.ts";
 
 export interface WorkParts {
   readonly definitions: Pick<HeldCampaigns, "all" | "get" | "seedsOf">;

@@ -5,7 +5,7 @@ import { tempDir } from "../../../../../test/testkit/temp-dir.ts";
 import { type Edit, Edits } from "../../../archive/edits/edits.ts";
 import { signDelegation } from "../../../contract/delegation.ts";
 import { nodeIdOf } from "../../../contract/node-id.ts";
-import { sameId, literalId } from "../../../contract/present-id.ts";
+import { literalId, sameId } from "../../../contract/present-id.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import { isRemovedBy, signGroupList, standingOf } from "../../../protocol/group-list.ts";
 import type { MemberStatus } from "../../../protocol/group-status.ts";
@@ -101,7 +101,9 @@ class Archive {
     if (this.held === undefined) return [];
     const { id, members, grace_seconds: graceSeconds } = this.held.signed.list;
     const flags = { addresses: [], isApproved: true, isBlocked: false, isRemoved: false };
-    const others = members.flatMap(({ node_id }) => (node_id === this.id ? [] : { nodeId: literalId(node_id), ...flags }));
+    const others = members.flatMap(({ node_id }) =>
+      node_id === this.id ? [] : { nodeId: literalId(node_id), ...flags },
+    );
     const state = this.held.removedBy ? "Removed" : "Member";
     return [{ setting: { name: GROUP, space: 100 }, state, id, graceSeconds, successors: [], members: others }];
   }

@@ -1,6 +1,6 @@
 /** Gives the members of a group its list and this archive's status. A former member learns only that it was removed. */
 import type { PeerCaller } from "../../../archive/caller.ts";
-import { type PresentId, type PresentNodeId } from "../../../contract/present-id.ts";
+import type { PresentId, PresentNodeId } from "../../../contract/present-id.ts";
 import { coordinatorOf, type GroupNotice, isListed } from "../../../protocol/group-list.ts";
 import type { ListQuery, ListResponse, StatusResponse } from "../../../protocol/group-messages.ts";
 import { DocumentTags } from "../../documents/document-tags.ts";

@@ -4,10 +4,10 @@
  */
 
 import { hash } from "node:crypto";
+import type { PresentNodeId } from "../../../contract/present-id.ts";
 import { ReconcileQueue } from "../../../platform/scheduling/reconcile-queue.ts";
 import type { MemberStatus } from "../../../protocol/group-status.ts";
 import type { Memberships } from "../interfaces.ts";
-import { type PresentNodeId } from "../../../contract/present-id.ts";
 
 export interface StatusSource {
   readonly memberships: Memberships;

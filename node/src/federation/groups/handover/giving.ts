@@ -6,21 +6,21 @@ import { placementEdit } from "../../../archive/collections/collection-overrides
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import { rulesOf, stricterRules } from "../../../contract/collection-rules.ts";
 import type { GroupHandover } from "../../../contract/group-view.ts";
-import { type PresentId, type PresentNodeId, literalId } from "../../../contract/present-id.ts";
+import { literalId, type PresentId, type PresentNodeId } from "../../../contract/present-id.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import { copyCountsOf } from "../../../contract/settings/policies.ts";
 import { type Offer, type SignedHandover, signHandover } from "../../../protocol/collection-handover.ts";
 import type { Acceptance } from "../../../protocol/group-status.ts";
+import { isAhead } from "../../../protocol/signed-versions.ts";
 import type { NodeIdentity } from "../../identity/node-identity.ts";
 import { updateState } from "../../mirrors/follow/apply-record.ts";
 import { formerOwnEdit } from "../../mirrors/follow/placed-mirrors.ts";
 import { versionEdit } from "../../mirrors/owner/known-versions.ts";
 import type { CollectionRecords } from "../../mirrors/records/interfaces.ts";
 import type { LostHandovers } from "../../mirrors/recovery/lost-handovers.ts";
+import type { OutgoingPeers } from "../../peers/outgoing-peers.ts";
 import { GroupError } from "../errors.ts";
 import type { HeldGroup, MemberStatuses } from "../interfaces.ts";
-import { isAhead } from "../../../protocol/signed-versions.ts";
-import { type OutgoingPeers } from "../../peers/outgoing-peers.ts";
 
 export interface GivingParts {
   readonly services: Pick<ArchiveServices, "settings" | "edits" | "collectionList" | "mirrorStates">;
@@ -130,7 +130,9 @@ export class Giving {
     const { statuses, nodeId: self } = this.#parts;
     return members.flatMap(({ nodeId, isApproved, isBlocked }) => {
       const reported = statuses.of(setting.name, nodeId)?.collections.flatMap(({ handovers = [] }) => handovers) ?? [];
-      const ofSelf = reported.filter(({ handover }) => literalId(handover.owner) === self() && this.#isOwn(handover.collection));
+      const ofSelf = reported.filter(
+        ({ handover }) => literalId(handover.owner) === self() && this.#isOwn(handover.collection),
+      );
       // One for each collection, however many a member makes up.
       const byName = new Map(ofSelf.map((signed) => [signed.handover.collection, { signed, isApproved }]));
       return isBlocked ? [] : [...byName.values()];
@@ -198,7 +200,11 @@ export class Giving {
     const signed = signHandover({ owner, collection: name, version, delegation, to }, serviceKey);
     const { custodians = [], holders, enforcers, copies } = entry;
     const rules = rulesOf({ ...entry, networks: [] });
-    const custody = { custodians: custodians.map(literalId), ...(holders && { holders: holders.map(literalId) }), ...(enforcers && { enforcers: [...enforcers] }) };
+    const custody = {
+      custodians: custodians.map(literalId),
+      ...(holders && { holders: holders.map(literalId) }),
+      ...(enforcers && { enforcers: [...enforcers] }),
+    };
     await mirrorStates.save(
       name,
       {

@@ -9,7 +9,7 @@ import { CLOSED_RULES } from "../../../contract/collection-rules.ts";
 import { custodyOf, MAX_HOLDERS } from "../../../contract/custody.ts";
 import type { GroupHandover } from "../../../contract/group-view.ts";
 import type { Placement } from "../../../contract/placement.ts";
-import { type PresentId, type PresentNodeId, isAmong } from "../../../contract/present-id.ts";
+import { isAmong, type PresentId, type PresentNodeId } from "../../../contract/present-id.ts";
 import { entryProblem } from "../../../contract/settings/accept-entries.ts";
 import { handoverBetween, MAX_HANDOVERS, type Offer } from "../../../protocol/collection-handover.ts";
 import { type CollectionRecord, isDeletion, ownerCustody, recordRules } from "../../../protocol/collection-record.ts";

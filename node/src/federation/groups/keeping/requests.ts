@@ -2,6 +2,7 @@
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { hasPartedOwner } from "../../../archive/collections/mirror-states.ts";
 import { placedMembers } from "../../../contract/placement.ts";
+import type { PresentId, PresentNodeId } from "../../../contract/present-id.ts";
 import { isStanding, type SignedHandover } from "../../../protocol/collection-handover.ts";
 import { beforeDeletion, isDeletion, needsCustody, recordRules } from "../../../protocol/collection-record.ts";
 import type { KeptCollection, MemberStatus, OwnCollection } from "../../../protocol/group-status.ts";
@@ -10,7 +11,6 @@ import type { CollectionRecords, StoredRecord } from "../../mirrors/records/inte
 import type { HeldGroup, Member, MemberStatuses } from "../interfaces.ts";
 import { keyOf, type NewOwner, NewOwners, ownedSince } from "./new-owners.ts";
 import type { OtherMember, RoleFacts } from "./roles.ts";
-import { type PresentId, type PresentNodeId } from "../../../contract/present-id.ts";
 
 export interface RequestParts {
   readonly services: Pick<ArchiveServices, "mirrorStates" | "collectionList">;

@@ -4,6 +4,7 @@ import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { NewEdit } from "../../../archive/edits/edits.ts";
 import { isLoopbackUrl } from "../../../contract/federation-url.ts";
 import { cleanName } from "../../../contract/peer-name.ts";
+import type { PresentNodeId } from "../../../contract/present-id.ts";
 import { GROUP_LIMITS } from "../../../contract/settings/groups.ts";
 import {
   LIST_LIMITS,
@@ -23,7 +24,6 @@ import type { FetchList, ReceiveList } from "../interfaces.ts";
 import { confirmed, type MemberRecord, SELF } from "./member-records.ts";
 import type { Roster } from "./roster.ts";
 import type { Rosters } from "./rosters.ts";
-import { type PresentNodeId } from "../../../contract/present-id.ts";
 
 interface CoordinatorParts {
   readonly services: Pick<ArchiveServices, "invitationStore">;

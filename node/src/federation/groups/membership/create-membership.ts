@@ -2,6 +2,7 @@
 
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
+import type { PresentNodeId } from "../../../contract/present-id.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import { ReconcileQueue } from "../../../platform/scheduling/reconcile-queue.ts";
@@ -18,7 +19,6 @@ import { Joining } from "./joining.ts";
 import { ReceivedLists } from "./received-lists.ts";
 import { Rosters } from "./rosters.ts";
 import { Upkeep } from "./upkeep.ts";
-import { type PresentNodeId } from "../../../contract/present-id.ts";
 
 export interface MembershipParts {
   readonly services: ArchiveServices;

@@ -3,6 +3,7 @@ import Value from "typebox/value";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
 import { type Invitation, invitationId } from "../../../contract/invitation.ts";
+import type { PresentNodeId } from "../../../contract/present-id.ts";
 import { isPeerError } from "../../../platform/outgoing/errors.ts";
 import { backoffMs } from "../../../platform/scheduling/backoff.ts";
 import { isListed, listFlaw, type SignedGroupList, SignedGroupListSchema } from "../../../protocol/group-list.ts";
@@ -16,7 +17,6 @@ import type { HeldGroups, Setback } from "./held-groups.ts";
 import { type MemberRecord, SELF } from "./member-records.ts";
 import { joinsMark, type Roster } from "./roster.ts";
 import type { RosterChange, Rosters } from "./rosters.ts";
-import { type PresentNodeId } from "../../../contract/present-id.ts";
 
 interface JoiningParts {
   readonly rosters: Rosters;

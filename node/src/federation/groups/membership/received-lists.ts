@@ -1,4 +1,6 @@
 /** Decides about the lists and notices that members pass on. */
+
+import type { PresentNodeId } from "../../../contract/present-id.ts";
 import { GROUP_LIMITS } from "../../../contract/settings/groups.ts";
 import {
   type GroupNotice,
@@ -13,7 +15,6 @@ import type { HeldGroups } from "./held-groups.ts";
 import { recordEdits, SELF } from "./member-records.ts";
 import type { Roster } from "./roster.ts";
 import type { Rosters } from "./rosters.ts";
-import { type PresentNodeId } from "../../../contract/present-id.ts";
 
 interface ReceivedListsParts {
   readonly rosters: Rosters;

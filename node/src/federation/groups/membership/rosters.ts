@@ -2,6 +2,7 @@
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { CachedEdits, NewEdit } from "../../../archive/edits/edits.ts";
 import { GROUP_MEMBER } from "../../../archive/settings/peer-marks.ts";
+import type { PresentId, PresentNodeId } from "../../../contract/present-id.ts";
 import type { GroupSetting } from "../../../contract/settings/groups.ts";
 import { type Permit, Semaphore } from "../../../platform/limits/semaphore.ts";
 import { isListed, type SignedGroupList } from "../../../protocol/group-list.ts";
@@ -11,7 +12,6 @@ import { GroupError } from "../errors.ts";
 import type { GroupLists } from "../interfaces.ts";
 import { type MemberRecord, recordEdits, recordRemovals, recordsOf } from "./member-records.ts";
 import { type Roster, rosterOf } from "./roster.ts";
-import { type PresentNodeId, type PresentId } from "../../../contract/present-id.ts";
 
 interface RostersParts {
   readonly services: Pick<ArchiveServices, "edits" | "settings">;

@@ -2,7 +2,7 @@
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { isRestricted } from "../../../contract/collection-rules.ts";
 import type { Placement } from "../../../contract/placement.ts";
-import { type PresentId, type PresentNodeId } from "../../../contract/present-id.ts";
+import type { PresentId, PresentNodeId } from "../../../contract/present-id.ts";
 import { type CollectionConfig, groupCopiesOf } from "../../../contract/settings/collections.ts";
 import type { KeptCollection, MemberStatus } from "../../../protocol/group-status.ts";
 import type { CopyMapService } from "../../copy-map/copy-map-service.ts";

@@ -5,6 +5,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { MirrorState } from "../../../archive/collections/mirror-states.ts";
+import { literalId, type PresentId, type PresentNodeId } from "../../../contract/present-id.ts";
 import type { ConsentKind } from "../../../contract/settings/mirrors.ts";
 import { type CollectionChange, subjectOf } from "../../../protocol/collection-feed.ts";
 import {
@@ -21,7 +22,6 @@ import type { PlacedMirrors } from "./placed-mirrors.ts";
 import type { Reopenings } from "./reopenings.ts";
 import type { ReplacedFiles } from "./replaced-files.ts";
 import { moveOwnFiles, type TakeOverParts } from "./take-over.ts";
-import { type PresentId, type PresentNodeId, literalId } from "../../../contract/present-id.ts";
 
 export interface ApplyParts extends TakeOverParts {
   readonly records: CollectionRecords;
@@ -140,7 +140,8 @@ export async function applyContent(
 
 /** The owner's new identity supersedes the former one, whose key may have signed a version in the future. */
 function isOutdated(record: CollectionRecord, state: MirrorState, presentId: ApplyParts["presentId"]): boolean {
-  const isOfSuccessor = record.owner !== (state.signer ?? state.owner) && literalId(record.owner) === presentId(record.owner);
+  const isOfSuccessor =
+    record.owner !== (state.signer ?? state.owner) && literalId(record.owner) === presentId(record.owner);
   return !isOfSuccessor && record.version < (state.version ?? 0);
 }
 

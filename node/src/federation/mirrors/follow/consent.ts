@@ -8,6 +8,7 @@ import type { MirrorState } from "../../../archive/collections/mirror-states.ts"
 import { canonicalJson } from "../../../contract/canonical-json.ts";
 import { areAsStrict, CLOSED_RULES, type CollectionRules } from "../../../contract/collection-rules.ts";
 import type { PendingConsent } from "../../../contract/mirror-status.ts";
+import type { PresentId } from "../../../contract/present-id.ts";
 import { type LayeredRules, validLayers, withLayer } from "../../../contract/rule-layers.ts";
 import type { ConsentKind } from "../../../contract/settings/mirrors.ts";
 import { copyCountsOf } from "../../../contract/settings/policies.ts";
@@ -19,7 +20,6 @@ import {
   recordRules,
 } from "../../../protocol/collection-record.ts";
 import type { StoredRecord } from "../records/interfaces.ts";
-import { type PresentId } from "../../../contract/present-id.ts";
 
 type Copies = NonNullable<MirrorState["copies"]>;
 

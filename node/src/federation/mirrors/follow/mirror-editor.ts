@@ -8,6 +8,7 @@ import { SettingsError } from "../../../archive/errors.ts";
 import { editOf } from "../../../archive/settings/user-entries.ts";
 import { areAsStrict, type CollectionRules, isRestricted } from "../../../contract/collection-rules.ts";
 import { custodyOf } from "../../../contract/custody.ts";
+import { literalId } from "../../../contract/present-id.ts";
 import { entryProblem } from "../../../contract/settings/accept-entries.ts";
 import { localRulesOf, type MirrorSetting } from "../../../contract/settings/mirrors.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
@@ -26,7 +27,6 @@ import { KIND_IS_FIXED, offersOf, type ReportParts } from "./mirror-reports.ts";
 import type { Inheritance, Mirrors } from "./mirrors.ts";
 import { filesOf, hasFiles } from "./stored-files.ts";
 import { createWithdrawnCollection } from "./withdrawn-collection.ts";
-import { literalId } from "../../../contract/present-id.ts";
 
 export interface MirrorEditorParts
   extends ReportParts,

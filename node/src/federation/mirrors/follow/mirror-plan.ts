@@ -1,6 +1,6 @@
 /** Decides what the holder of a mirror does next, and which records it watches. Pure. */
 import { isMirror, type MirrorState, type OwnerTie } from "../../../archive/collections/mirror-states.ts";
-import { type PresentId, type PresentNodeId, literalId } from "../../../contract/present-id.ts";
+import { literalId, type PresentId, type PresentNodeId } from "../../../contract/present-id.ts";
 import type { MirrorShow } from "../../../contract/settings/collections.ts";
 import {
   CONSENT_KINDS,
@@ -82,7 +82,12 @@ function watchesOf(
 }
 
 function firstStateOf({ peer, collection, indexOnly, placed }: MirrorSetting): MirrorState {
-  return { owner: literalId(peer), collection, ...(indexOnly && { isIndexOnly: true }), ...(placed && { show: placed.show }) };
+  return {
+    owner: literalId(peer),
+    collection,
+    ...(indexOnly && { isIndexOnly: true }),
+    ...(placed && { show: placed.show }),
+  };
 }
 
 function actionFor(state: MirrorState, entered: MirrorSetting | undefined, observed: ObservedMirror): MirrorAction {

@@ -3,6 +3,7 @@ import { isMirror, type MirrorState } from "../../../archive/collections/mirror-
 import type { NewEdit } from "../../../archive/edits/edits.ts";
 import { editOf } from "../../../archive/settings/user-entries.ts";
 import { areAsStrict } from "../../../contract/collection-rules.ts";
+import { literalId } from "../../../contract/present-id.ts";
 import { subjectOf } from "../../../protocol/collection-feed.ts";
 import { handoverBetween, isStanding } from "../../../protocol/collection-handover.ts";
 import type { CollectionRef } from "../../../protocol/collection-record.ts";
@@ -13,7 +14,6 @@ import { termsOf } from "./consent.ts";
 import { MirrorError } from "./errors.ts";
 import { placedEdit } from "./placed-mirrors.ts";
 import { changeOwner } from "./take-over.ts";
-import { literalId } from "../../../contract/present-id.ts";
 
 export interface NewOwner {
   readonly ref: CollectionRef;

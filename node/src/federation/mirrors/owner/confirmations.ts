@@ -4,11 +4,11 @@ import Type, { type Static } from "typebox";
 import type { PeerCaller } from "../../../archive/caller.ts";
 import { type EditService, internalEdit, type NewEdit } from "../../../archive/edits/edits.ts";
 import { SHORTAGES, shortageIn } from "../../../contract/federation-reports.ts";
+import { isAmong, type PresentId } from "../../../contract/present-id.ts";
 import { CONSENT_KINDS, type ConsentKind } from "../../../contract/settings/mirrors.ts";
 import { lazyValidator } from "../../../platform/lazy-validator.ts";
 import type { RecordQuery } from "../../../protocol/collection-messages.ts";
 import { type CollectionRecord, knownHolders, rulesVersionOf } from "../../../protocol/collection-record.ts";
-import { type PresentId, isAmong } from "../../../contract/present-id.ts";
 
 const Kinds = Type.Array(Type.Enum(CONSENT_KINDS));
 const ConfirmationSchema = Type.Object({

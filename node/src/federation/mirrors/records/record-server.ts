@@ -3,6 +3,7 @@ import type { AccessPolicy } from "../../../archive/access.ts";
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { PeerCaller } from "../../../archive/caller.ts";
 import type { CollectionTotals } from "../../../archive/collections/collection-totals.ts";
+import type { PresentNodeId } from "../../../contract/present-id.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import type { FeedBlock } from "../../../protocol/collection-feed.ts";
 import { isValidHandover, type SignedHandover } from "../../../protocol/collection-handover.ts";
@@ -26,7 +27,6 @@ import {
 import { DocumentTags } from "../../documents/document-tags.ts";
 import type { HeldRecord } from "./record-edits.ts";
 import { ownRef, type RecordStore } from "./record-store.ts";
-import { type PresentNodeId } from "../../../contract/present-id.ts";
 
 export interface RecordServerParts {
   readonly services: Pick<ArchiveServices, "collectionList" | "collections" | "withdrawnPages">;

@@ -11,6 +11,7 @@ import { Settings } from "../../../archive/settings/settings.ts";
 import { WithdrawnPages } from "../../../archive/withdrawals/withdrawn-pages.ts";
 import { signDelegation } from "../../../contract/delegation.ts";
 import { nodeIdOf } from "../../../contract/node-id.ts";
+import { literalId } from "../../../contract/present-id.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import { DEFAULT_CRAWL_LIMITS } from "../../../contract/settings/crawls.ts";
 import { type CollectionRef, closesCopyOf, recordRules } from "../../../protocol/collection-record.ts";

@@ -7,13 +7,13 @@ import { handoverEdit } from "../../../archive/collections/collection-handovers.
 import { placementEdit } from "../../../archive/collections/collection-overrides.ts";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import { CLOSED_RULES, rulesOf } from "../../../contract/collection-rules.ts";
+import { literalId } from "../../../contract/present-id.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import { isValidHandover, type SignedHandover } from "../../../protocol/collection-handover.ts";
 import { formerOwnEdit } from "../follow/placed-mirrors.ts";
 import { isKnownVersion, versionEdit } from "../owner/known-versions.ts";
-import { literalId } from "../../../contract/present-id.ts";
 
 interface LostHandoversParts {
   readonly services: Pick<ArchiveServices, "edits" | "settings" | "collectionList" | "mirrorStates">;

@@ -6,6 +6,7 @@
 import type { PeerCaller } from "../../../archive/caller.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
 import { typedAddress } from "../../../contract/federation-url.ts";
+import { literalId } from "../../../contract/present-id.ts";
 import type { Recoverable, RestoreStatus } from "../../../contract/restore-status.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";

@@ -1,13 +1,13 @@
 /** Gives pulls, announcements and dry runs their new plan when policies, mirrors, peers or collections change. */
 
 import type { FederationDocument } from "../../../contract/documents.ts";
+import type { PresentNodeId } from "../../../contract/present-id.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import { aborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import { ReconcileQueue } from "../../../platform/scheduling/reconcile-queue.ts";
 import type { MirrorPlan } from "../mirrors/mirror-source.ts";
 import type { PlanInput } from "./plan.ts";
-import { type PresentNodeId } from "../../../contract/present-id.ts";
 
 /** The lists of policies in the federation settings. */
 const SECTIONS = ["policies", "announcements", "dryRuns"] as const;
