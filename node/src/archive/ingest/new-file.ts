@@ -10,3 +10,9 @@ export interface NewFile {
   /** It is accepted beyond the quota, because it would be lost otherwise: it is restored, or was captured already. */
   readonly isExempt?: boolean | undefined;
 }
+
+/** The bytes of a file outside the archive. */
+export interface FileCopy {
+  readonly sizeBytes: number;
+  readonly read: () => AsyncIterable<Uint8Array>;
+}

@@ -5,6 +5,7 @@ import type { CollectionRules } from "../../contract/collection-rules.ts";
 import type { HiddenPreview } from "../../contract/page-withdrawal.ts";
 import type { WithdrawnFile } from "../catalog/calls.ts";
 import type { Decision } from "../history/file-history.ts";
+import type { FileCopy } from "../ingest/new-file.ts";
 import type { Loss } from "../withdrawals/hidden-preview.ts";
 import type { FileName } from "../withdrawals/known-versions.ts";
 import type { Candidate, OtherCollections } from "../withdrawals/other-collections.ts";
@@ -135,10 +136,4 @@ export interface WithdrawnBlob extends Pick<WithdrawnFile, "withdrawnAt" | "isDa
   readonly isTextOut: boolean;
   /** The source that still has the bytes of a file that stayed in place. Absent when the withdrawal is repeated. */
   readonly remainsAt?: string;
-}
-
-/** The bytes of a file outside the archive. */
-export interface FileCopy {
-  readonly sizeBytes: number;
-  readonly read: () => AsyncIterable<Uint8Array>;
 }
