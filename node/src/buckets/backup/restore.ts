@@ -3,17 +3,16 @@
  * folder whose journal lists a file is never touched, and an interrupted restore resumes with the missing files.
  */
 
-import { createReadStream, createWriteStream } from "node:fs";
+import { createReadStream } from "node:fs";
 import { appendFile, rename, rm } from "node:fs/promises";
 import { Readable } from "node:stream";
-import { pipeline } from "node:stream/promises";
 import { READ_ONLY } from "../../archive/bucket/access.ts";
 import type { Bucket, StoredObject } from "../../archive/bucket/bucket.ts";
 import { copyConcurrently } from "../../archive/bucket/copy-concurrently.ts";
 import { openBucketOfSecret } from "../../archive/bucket/open-bucket.ts";
 import { optionalSetting } from "../../archive/bucket/secret-files.ts";
 import { type Edit, parseLine } from "../../archive/catalog/journal.ts";
-import { type JournalPosition, journalPosition } from "../../archive/catalog/journal-page.ts";
+import type { JournalPosition } from "../../archive/catalog/journal-page.ts";
 import { editKey, finalState } from "../../archive/catalog/journal-state.ts";
 import { RESTRICTING_KINDS, restrictedEdits } from "../../archive/edits/merge-edits.ts";
 import { type History, mergeHistory } from "../../archive/history/merge.ts";
@@ -33,17 +32,16 @@ import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts
 import { syncFolder } from "../../platform/files/folder-sync.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
-import { type BackupReader, readBackups } from "./backup-reader.ts";
-import { filesFolder, hasRestrictions } from "./bucket-layout.ts";
+import { readBackups } from "./backup-reader.ts";
+import { draftRestore } from "./draft-restore.ts";
 import { BackupError } from "./errors.ts";
-import { editsIn, heldFiles, namesFiles } from "./journal-lines.ts";
-import { laterBackups, laterRestrictions } from "./later-restrictions.ts";
+import { editsIn, namesFiles } from "./journal-lines.ts";
 import { recordMissingFiles } from "./missing-files.ts";
 import { madeCollections, neededRules, requiredRules } from "./required-rules.ts";
 import { recordRestoredBackup } from "./restored-backup.ts";
-import { restoredSecrets } from "./restored-secrets.ts";
+import type { RestoredSecrets } from "./restored-secrets.ts";
 import type { RestoredTakedowns } from "./restored-takedowns.ts";
-import { type SelectedBackup, selectBackup } from "./select-backup.ts";
+import { selectBackup } from "./select-backup.ts";
 
 export interface RestoreParts {
   readonly config: NodeConfig;
@@ -80,21 +78,10 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
   if ((await readIfExists(journal)) && !(await namesFiles(reader.journal(backup)))) return;
   logger.info({ archive: backup.archive, backupOf: backup.at }, "restoring a backup");
   const draft = `${journal}.restored`;
-  await pipeline(bucket.read(backup.journal, signal), createWriteStream(draft, { flush: true }), { signal });
-  // The primary recovers the later lines from such a replica, which it cannot do once their journals differ.
-  // `RestrictionRecovery` then applies those that the replica lacked.
-  const isReplicated =
-    hasRestrictions(backup) &&
-    laterBackups(selected).length === 0 &&
-    (await mayBeContinuedByReplica(parts, journalPosition(draft, backup.journal.sizeBytes), signal));
-  const deferred = isReplicated ? await reader.restrictions(backup) : "";
-  const source: BackupReader = {
-    ...reader,
-    journal: (one) => (one === backup ? createReadStream(draft) : reader.journal(one)),
-    ...(isReplicated && { restrictions: async () => "" }),
-  };
-  const { withdrawals, edits: later, files: withdrawn, restored, merged } = await laterRestrictions(source, selected);
-  await appendFile(draft, withdrawals, { flush: true });
+  const mayBeContinued = (end: JournalPosition) => mayBeContinuedByReplica(parts, end, signal);
+  const drafted = await draftRestore({ bucket, reader, selected, draft, mayBeContinued }, signal);
+  const { deferred } = drafted;
+  const { edits: later, files: withdrawn, restored, merged } = drafted.later;
   const collections = await editsIn(createReadStream(draft), new Set([COLLECTIONS.editKind]));
   const edits = new Map(collections.map((edit) => [editKey(edit), edit]));
   const required = await requiredRules(reader, selected, madeCollections([...edits.values(), ...later]));
@@ -104,21 +91,16 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
   checkConfigured(declared, filled, [...required, ...deferredRules]);
   const blobs = createFileBlobStore({ dataDir, reserveBytes: limits.reserveBytes });
   await blobs.prepare();
-  const missing = await heldFiles(createReadStream(draft));
+  const missing = new Map(drafted.held);
   for await (const { hash, size } of blobs.list()) if (missing.get(hash) === size) missing.delete(hash);
-  const folder = filesFolder(backup.archive);
-  const objects = new Map<string, StoredObject>();
-  for await (const object of bucket.list(folder, signal)) {
-    const hash = object.key.slice(folder.length);
-    if (missing.delete(hash)) objects.set(hash, object);
-  }
+  const objects = new Map([...drafted.objects].filter(([hash]) => missing.delete(hash)));
   await blobs.checkRoom([...objects.values()].reduce((sum, { sizeBytes }) => sum + sizeBytes, 0));
   await copyConcurrently(objects, ([hash, object]) => fetchFile({ bucket, blobs, hash, object }, signal));
   await blobs.stop();
   await recordMissingFiles(dataDir, [...missing.keys()]);
   await appendFile(draft, defaultRulesLine(edits, required));
   await keepOwnValues(dataDir, draft, [...later, ...required.map(rulesEdit)], merged);
-  await restoreSecrets(parts, reader, selected);
+  await restoreSecrets(parts, drafted.secrets);
   await writeDurably(dataFiles(dataDir).restoredRestrictions, deferred);
   const takedowns: RestoredTakedowns = { from, archive: backup.archive, files: withdrawn };
   await writeDurably(dataFiles(dataDir).restoredTakedowns, JSON.stringify(takedowns));
@@ -130,8 +112,7 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
   logger.info({ files: objects.size, missing: missing.size }, "restored the backup; indexing its files");
 }
 
-async function restoreSecrets(parts: RestoreParts, reader: BackupReader, selected: SelectedBackup): Promise<void> {
-  const { secrets, damaged } = await restoredSecrets(reader, selected);
+async function restoreSecrets(parts: RestoreParts, { secrets, damaged }: RestoredSecrets): Promise<void> {
   await parts.secrets.merge(secrets);
   if (damaged === undefined) return;
   parts.logger.error(damaged.message);

@@ -10,7 +10,7 @@ import type { BackupReader } from "./backup-reader.ts";
 import { laterBackups } from "./later-restrictions.ts";
 import type { SelectedBackup } from "./select-backup.ts";
 
-interface RestoredSecrets {
+export interface RestoredSecrets {
   readonly secrets: readonly SealedSecret[];
   /** The last file of secrets that was damaged. */
   readonly damaged: { readonly text: string; readonly message: string } | undefined;
