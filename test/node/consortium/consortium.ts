@@ -157,6 +157,7 @@ export class Consortium implements AsyncDisposable {
     if (!("at" in step) || step.at !== OWNER) return;
     if (step.kind === "snapshot") this.undo.snapshot();
     if (step.kind === "restore") this.undo.isDisturbed = true;
+    if (step.kind === "promote") this.undo.promote();
     if (step.kind !== "roll-back") return;
     this.rules.rollBackOwner();
     this.undo.rollBack();

@@ -32,7 +32,7 @@ export async function unsettledRecovery(consortium: Consortium): Promise<readonl
   const { undo } = consortium;
   const owner = consortium.member(OWNER);
   undo.recoverAll();
-  const found = await recoverAll(owner, undo.isDisturbed);
+  const found = await recoverAll(owner, undo.isDisturbed || undo.hasFailedOver);
   if (found.length > 0) return found;
   for (const [at, holder] of holdersOf(consortium)) {
     const { status } = await sendNodeCommand(holder.dataDir, "mirror-show", { name: UNDONE });
@@ -46,7 +46,7 @@ export async function unsettledRecovery(consortium: Consortium): Promise<readonl
         `archive ${at} shows the undone files [${shown.join()}] after the recovery: ${JSON.stringify(status)}`,
       );
   }
-  if (found.length === 0) undo.isDisturbed = false;
+  if (found.length === 0) undo.settle();
   return found;
 }
 

@@ -14,6 +14,8 @@ export class UndoModel {
   #snapshot: ReadonlySet<Deletable> = new Set();
   /** Since the archives last settled, the owner has gone back to an earlier state, so it may have other deletions. */
   isDisturbed = false;
+  /** In that time, a replica took over while the collection was deleted, so it may come back private. */
+  hasFailedOver = false;
 
   /** Nothing but the owner's request for exactly this ends a deletion. */
   get mayShow(): readonly number[] {
@@ -40,6 +42,15 @@ export class UndoModel {
   rollBack(): void {
     this.#deleted = new Set([...this.#deleted].filter((what) => this.#snapshot.has(what)));
     this.isDisturbed = true;
+  }
+
+  promote(): void {
+    this.hasFailedOver ||= this.isDeleted("collection");
+  }
+
+  settle(): void {
+    this.isDisturbed = false;
+    this.hasFailedOver = false;
   }
 
   recoverAll(): void {
