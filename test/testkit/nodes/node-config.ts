@@ -27,6 +27,7 @@ export interface ConfiguredNodeOptions {
   readonly otherArchives?: NodeConfig["otherArchives"];
   readonly objectStore?: NodeConfig["objectStore"];
   readonly backup?: NodeConfig["backup"];
+  readonly primary?: NodeConfig["primary"];
   readonly restoreFrom?: string;
   readonly restoreBackup?: string;
   readonly archivedSites?: NodeConfig["archivedSites"];
@@ -57,6 +58,7 @@ export async function configuredNode(options: ConfiguredNodeOptions): Promise<Co
     ...(options.restoreFrom === undefined ? {} : { restoreFrom: options.restoreFrom }),
     ...(options.restoreBackup === undefined ? {} : { restoreBackup: options.restoreBackup }),
     ...(options.archivedSites === undefined ? {} : { archivedSites: options.archivedSites }),
+    ...(options.primary && { primary: options.primary }),
     listen: { federation: "127.0.0.1:8443", admin },
     files: {
       keys: at("keys"),
