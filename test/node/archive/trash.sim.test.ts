@@ -481,6 +481,35 @@ test("a file that one primary has trashed and the other has added waits for a re
   expect((await one.place.ask("status", {})).problems.map(({ code }) => code)).toContain("trash-unreviewed");
 });
 
+test.each(["former", "promoted"])(
+  "a former primary's new file survives if the %s one has trashed its collection",
+  SYSTEM,
+  async (who) => {
+    await using archive = await operatedArchive(2);
+    const [zero, one] = archive.members as [OperatedMember, OperatedMember];
+    const [before, atReplica] = await Promise.all([zero.start(), one.start()]);
+    await zero.place.ask("collection-add", { name: "news", access: "Public" });
+    await before.upload(first.bytes, "news");
+    await waitUntil("the replica", () => atReplica.state(first.sha256, "news"), SOON);
+    await one.place.kill();
+    await before.upload(second.bytes, "news");
+    if (who === "former") await zero.place.ask("collection-remove", { name: "news", trash: true });
+    await zero.place.kill();
+
+    const api = await one.start();
+    await archive.publish({ primary: { term: 1, state: "Starting", name: one.name, url: one.url } });
+    await one.until("to be the primary", ({ member, phase }) => member === "primary" && phase === "Serving");
+    await archive.publish({ primary: { term: 1, state: "Active", name: one.name, url: one.url } });
+    if (who === "promoted") await one.place.ask("collection-remove", { name: "news", trash: true });
+    const rejoined = zero.start();
+    await (who === "former" ? rejoined : world.pass("10s"));
+    await one.place.ask("trash-restore-collection", { collection: "news" });
+    await rejoined;
+    if (who === "former") await restore(api, second, "news");
+    expect(await api.hashes("news")).toEqual([second.sha256, first.sha256]);
+  },
+);
+
 test("an erasure from the trash wins over a restore, whichever of two primaries made it", SYSTEM, async () => {
   await using archive = await operatedArchive(2);
   const [zero, one] = archive.members as [OperatedMember, OperatedMember];

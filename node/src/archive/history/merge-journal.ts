@@ -14,6 +14,7 @@ import {
   type HistoryEvent,
   historyOf,
   isFileEvent,
+  mergeHistory,
   subjectKey,
 } from "./merge.ts";
 import { eventOfValue } from "./merge-values.ts";
@@ -34,7 +35,8 @@ export interface JournalHistory {
   /** The last one of each key. */
   readonly values: readonly Edit[];
   readonly mirrors: ReadonlySet<string>;
-  readonly history: () => History;
+  /** @param subjects - the `withdrawnSubjects` of all histories of a merge. The others have no outcome, and only take memory */
+  readonly history: (subjects?: ReadonlySet<string>) => History;
   readonly eventsOf: (file: FileName) => readonly FileEvent[];
   readonly stateOf: (file: FileName) => FileState;
   /** The event that has put the bytes where they are; `undefined` if they are gone. */
@@ -75,9 +77,9 @@ export function journalHistory(events: readonly HistoryEvent[], values: readonly
     values,
     eventsOf,
     mirrors,
-    history: () =>
+    history: (subjects) =>
       historyOf(
-        events,
+        subjects === undefined ? events : events.filter((event) => isAmong(event, subjects)),
         growthsIn(ofFiles, values).filter(({ collection }) => !mirrors.has(collection)),
       ),
     stateOf: (file) => fileState(eventsOf(file)),
@@ -89,6 +91,24 @@ export function journalHistory(events: readonly HistoryEvent[], values: readonly
         ...growthsIn(ofFiles, values).flatMap(({ hash, longer }) => [hash, longer]),
       ]),
   };
+}
+
+/** By `subjectKey`: what these journals have ever withdrawn, and the files that have replaced some of it. */
+export function withdrawnSubjects(...journals: readonly JournalHistory[]): Set<string> {
+  const subjects = new Set<string>();
+  for (const event of journals.flatMap(({ events }) => events.filter((one) => one.type === "withdrawn"))) {
+    subjects.add(subjectKey(event));
+    if (event.successor !== undefined) subjects.add(subjectKey({ ...event, hash: event.successor }));
+  }
+  return subjects;
+}
+
+const isAmong = (event: HistoryEvent, subjects: ReadonlySet<string>): boolean =>
+  subjects.has(subjectKey(event)) || subjects.has(subjectKey({ collection: event.collection }));
+
+export function mergeJournals(ours: JournalHistory, theirs: JournalHistory): History {
+  const subjects = withdrawnSubjects(ours, theirs);
+  return mergeHistory(ours.history(subjects), theirs.history(subjects));
 }
 
 function copyAfter(events: readonly FileEvent[]): Added | Kept | undefined {

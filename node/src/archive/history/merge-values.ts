@@ -22,7 +22,7 @@ function deletionIn(value: unknown): Cause | undefined {
   return isDeletedCollection(value) ? "deleted" : trashedIn(value) && "trashed";
 }
 
-function decisionIn(edit: Edit): Decision | undefined {
+export function decisionIn(edit: Edit): Decision | undefined {
   const event = eventOfValue(edit);
   return event?.type === "withdrawn" ? event : undefined;
 }

@@ -141,3 +141,26 @@ test("an upload does not end a takedown that the primary has made in the same se
   const takedown = { collection: "web", hash: LONG, withdrawnAt: AT };
   expect(await changesFor([takedown, ...GROWN.slice(0, 1)], 1, takedown, [takedown])).toEqual([]);
 });
+
+test("a mirror's shorter file is not erased while the longer one waits for the holder's consent", async () => {
+  const mirror = {
+    kind: "mirror-state",
+    key: "web",
+    value: { owner: LONG, collection: "web" },
+    author: "",
+    editedAt: AT,
+  };
+  const kept = [
+    { collection: "withdrawn.web", hash: LONG, size: 1, receivedAt: AT },
+    { collection: "web", hash: LONG, cause: "takedown", by: "owner", withdrawnAt: AT },
+  ];
+  expect(await changesFor([...GROWN, ...kept], 1, {}, [mirror, { ...GROWN[0], hash: SHORT }])).toEqual([]);
+});
+
+test("an upload that the primary has in its trash is marked for review", async () => {
+  const trashed = [
+    { ...GROWN[0], collection: "trash.web" },
+    { collection: "web", hash: LONG, withdrawnAt: AT },
+  ];
+  expect(await changesFor(GROWN.slice(0, 1), 1, {}, trashed)).toEqual(["POST /api/v1/members/edits"]);
+});

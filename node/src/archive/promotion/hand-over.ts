@@ -21,9 +21,10 @@ import type { Added, FileName } from "../history/file-state.ts";
 import { mergeHistory, subjectKey } from "../history/merge.ts";
 import { decisionFor, marksFor, type Removal, removalsFor, withoutOtherVersions } from "../history/merge-difference.ts";
 import { type JournalHistory, readJournal } from "../history/merge-journal.ts";
-import { isOtherVersion, type Outcome, outcomesOf } from "../history/merge-outcome.ts";
-import { standingValues } from "../history/merge-values.ts";
+import { isOtherVersion, type Outcomes, outcomesOf } from "../history/merge-outcome.ts";
+import { decisionIn, standingValues } from "../history/merge-values.ts";
 import { returnedQuery } from "../history/returned-withdrawal.ts";
+import { reviewEdit } from "../history/review-mark.ts";
 import type { Primary } from "../replica/primary.ts";
 
 export interface HandOverParts {
@@ -97,18 +98,22 @@ export async function handOver(parts: HandOverParts, start: number, signal: Abor
   const outcomes = outcomesOf(merged);
   // The primary applies an owner's withdrawal itself. Sending it would erase what a mirror keeps until its holder consents.
   const removals = withoutOtherVersions(removalsFor(theirs, outcomes)).filter(
-    (file) => !ours.stateOf(file).kept.quarantine,
+    (file) => !ours.stateOf(file).kept.quarantine && decisionFor(file).keepIn !== "quarantine",
   );
   const edits = standingValues(merged, [...(await finalState(journalPart(parts.journal, start))).edits.values()]);
-  const marks = removals.flatMap((removal) => marksFor(removal, new Date().toISOString()));
+  const editedAt = new Date().toISOString();
+  const disputed = files.filter(
+    (file) => theirs.stateOf(file).kept.trash && outcomes.get(subjectKey(file))?.state === "hidden",
+  );
+  const marks = [
+    ...removals.flatMap((removal) => marksFor(removal, editedAt)),
+    ...disputed.map((file) => ({ ...reviewEdit(file), editedAt })),
+  ];
   // First: they create collections for the files, and hide pages in them.
   await sendEdits(parts, identitiesFirst([...edits, ...marks]), signal);
   for (const removal of removals.filter(({ state }) => state !== "replaced"))
     await sendWithdrawal(parts, removal, signal);
-  const skipped: string[] = [];
-  for (const file of files)
-    if (!(await sendFile(parts, file, { theirs, outcome: outcomes.get(subjectKey(file)) }, signal)))
-      skipped.push(file.hash);
+  const skipped = await sendFiles(parts, files, { theirs, outcomes, edits }, signal);
   // Last, when the primary has the longer files.
   for (const removal of removals.filter(({ state }) => state === "replaced"))
     await sendWithdrawal(parts, removal, signal);
@@ -191,29 +196,57 @@ async function withdrawalAtPrimary(
   throw new PeerError("BAD_ANSWER", { reason: `HTTP ${status} for GET ${path}` });
 }
 
-/** @returns whether the primary holds the file now */
+interface Merged {
+  readonly theirs: JournalHistory;
+  readonly outcomes: Outcomes;
+  /** Those that this member has sent. */
+  readonly edits: readonly Edit[];
+}
+
+/** A deleted collection takes no upload. @returns hashes of the files that the primary does not hold */
+async function sendFiles(
+  parts: HandOverParts,
+  files: readonly Added[],
+  merged: Merged,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const decisions = merged.edits.flatMap((edit) => decisionIn(edit) ?? []);
+  const deletions = new Map(decisions.map((one) => [subjectKey(one), one.cause]));
+  const skipped: string[] = [];
+  let stranded: Added | undefined;
+  for (const file of files) {
+    const status = await sendFile(parts, file, merged, signal);
+    if (status === undefined || status >= 400) skipped.push(file.hash);
+    if (status !== 404) continue;
+    const deletion = deletions.get(subjectKey({ collection: file.collection }));
+    if (deletion === "trashed") await sendToTrash(parts, file, signal);
+    if (deletion === undefined) stranded = file;
+  }
+  if (stranded === undefined) return skipped;
+  // Whoever deleted it there did not know these files, and this member may have the last copy.
+  throw new Error(
+    `the primary has no collection "${stranded.collection}" for files such as ${stranded.hash}: restore the collection there, or save these files and empty this replica's volume`,
+  );
+}
+
+/** @returns the status; `undefined` if the file is withdrawn or lost */
 async function sendFile(
   parts: HandOverParts,
   file: Added,
-  { theirs, outcome }: { readonly theirs: JournalHistory; readonly outcome: Outcome | undefined },
+  { theirs, outcomes }: Merged,
   signal: AbortSignal,
-): Promise<boolean> {
+): Promise<number | undefined> {
+  const outcome = outcomes.get(subjectKey(file));
   if (outcome !== undefined) {
     if (isOtherVersion(file, outcome)) await sendToTrash(parts, file, signal);
-    return false;
+    return undefined;
   }
   const ended = theirs.eventsOf(file).filter(({ type }) => type === "withdrawn");
   // A withdrawal that the primary has made since the merge still applies.
   const { withdrawnAt } = ended.length === 0 ? {} : await withdrawalAtPrimary(parts, file, signal);
   const again = ended.some(({ at }) => at === withdrawnAt) && ({ again: "true" } as const);
   // 403: the collection is a mirror, which copies the file from its other holders.
-  const status = await postFile(
-    parts,
-    file,
-    { path: filesPath(file), accepted: [200, 201, 403, 409], ...again },
-    signal,
-  );
-  return status !== undefined && status < 400;
+  return postFile(parts, file, { path: filesPath(file), accepted: [200, 201, 403, 404, 409], ...again }, signal);
 }
 
 /** @returns the status; `undefined` if this member has lost the file */

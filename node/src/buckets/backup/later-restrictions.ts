@@ -10,7 +10,12 @@ import { encodeEvents } from "../../archive/history/encode.ts";
 import type { FileName } from "../../archive/history/file-state.ts";
 import { type History, historyOf, mergeHistory, onlyRestrictions } from "../../archive/history/merge.ts";
 import { eventsFor, marksFor, removalsFor, withoutOtherVersions } from "../../archive/history/merge-difference.ts";
-import { type JournalHistory, journalHistory, readJournal } from "../../archive/history/merge-journal.ts";
+import {
+  type JournalHistory,
+  journalHistory,
+  readJournal,
+  withdrawnSubjects,
+} from "../../archive/history/merge-journal.ts";
 import { outcomesOf } from "../../archive/history/merge-outcome.ts";
 import { closedIfDisputed, standingValues } from "../../archive/history/merge-values.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
@@ -30,6 +35,8 @@ export interface LaterRestrictions {
   /** The values of the backup, and its files after these lines. */
   readonly restored: JournalHistory;
   readonly merged: History;
+  /** Those that `merged` covers. */
+  readonly subjects: ReadonlySet<string>;
 }
 
 /** The backups that may know something that the selected one does not, oldest first. */
@@ -48,14 +55,16 @@ export async function laterRestrictions(
   const own = await readNotingReplaced(reader.journal(selected.backup), replaced, kinds);
   const offered = new Map<string, Edit>();
   let later = historyOf([]);
-  for (const backup of others) {
-    const { history, values } = await readNotingReplaced(withRestrictions(reader, backup), replaced);
-    later = mergeHistory(later, history());
-    for (const edit of values.filter(mayRestrict)) offered.set(JSON.stringify(edit), edit);
+  const subjects = withdrawnSubjects(own);
+  for (const backup of others.flatMap(branchesOf)) {
+    const other = await readNotingReplaced(withRestrictions(reader, backup), replaced);
+    for (const key of withdrawnSubjects(other)) subjects.add(key);
+    later = mergeHistory(later, other.history(subjects));
+    for (const edit of other.values.filter(mayRestrict)) offered.set(JSON.stringify(edit), edit);
   }
   for (const edit of own.values.filter(mayRestrict)) offered.delete(JSON.stringify(edit));
   // Only the selected backup knows which of its versions it has kept on purpose.
-  const merged = mergeHistory(own.history(), { ...onlyRestrictions(later), versions: new Map() });
+  const merged = mergeHistory(own.history(subjects), { ...onlyRestrictions(later), versions: new Map() });
   const outcomes = outcomesOf(merged);
   const removals = others.length === 0 ? [] : removalsFor(own, outcomes);
   const now = wholeSeconds(new Date());
@@ -77,7 +86,17 @@ export async function laterRestrictions(
       own.values,
     ),
     merged,
+    subjects,
   };
+}
+
+/** An archive may go on beside a copy of it, so the lines of one must not end the restrictions of the other. */
+function branchesOf(backup: StoredBackup): readonly StoredBackup[] {
+  if (backup.restrictions === undefined || backup.successor === undefined) return [backup];
+  return [
+    { ...backup, successor: undefined },
+    { ...backup, restrictions: undefined },
+  ];
 }
 
 const mayRestrict = ({ kind }: Edit): boolean => RESTRICTING_KINDS.has(kind);

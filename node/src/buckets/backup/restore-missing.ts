@@ -14,7 +14,7 @@ import { kindsWhere } from "../../archive/edits/edit-states.ts";
 import type { Added, FileName, Kept } from "../../archive/history/file-state.ts";
 import { mergeHistory, subjectKey } from "../../archive/history/merge.ts";
 import { removalsFor } from "../../archive/history/merge-difference.ts";
-import { type JournalHistory, readJournal } from "../../archive/history/merge-journal.ts";
+import { type JournalHistory, readJournal, withdrawnSubjects } from "../../archive/history/merge-journal.ts";
 import { isOtherVersion, type Outcomes, outcomesOf } from "../../archive/history/merge-outcome.ts";
 import { standingValues } from "../../archive/history/merge-values.ts";
 import { IngestError } from "../../archive/ingest/errors.ts";
@@ -126,7 +126,8 @@ async function prepare(
   const kinds = kindsWhere(({ liveRestore }) => liveRestore !== "skipped");
   const later = await laterRestrictions(reader, selected, kinds);
   const live = await readJournal(createReadStream(parts.journal));
-  const merged = [later.merged, later.restored.history()].reduce(mergeHistory, live.history());
+  const subjects = new Set([...later.subjects, ...withdrawnSubjects(live, later.restored)]);
+  const merged = [later.merged, later.restored.history(subjects)].reduce(mergeHistory, live.history(subjects));
   const outcomes = outcomesOf(merged);
   const edits = later.restored.values;
   const mismatched = await mismatchedCollections(parts.services, edits);

@@ -72,9 +72,12 @@ test.each<[string, readonly object[], readonly object[], readonly string[]]>([
   expect(calls).toEqual(expected);
 });
 
-test("a restore reports a takedown whose captures the running archive has in a longer file", async () => {
+test.each([
+  ["has in a longer file", [added(LONG), REPLACED]],
+  ["shows from its peers", [{ ...takenDown(SHORT), cause: "freed" }]],
+])("a restore reports a takedown whose captures the running archive %s", async (_, later) => {
   const read = (...lines: readonly object[]) => readJournal(Readable.from([textOf(lines)]));
-  const [live, backup] = [await read(added(SHORT), added(LONG), REPLACED), await read(takenDown(SHORT))];
+  const [live, backup] = [await read(added(SHORT), ...later), await read(takenDown(SHORT))];
   const removals = removalsFor(live, outcomesOf(mergeHistory(live.history(), backup.history())));
   const target = { services: { withdrawals: { withdraw: async () => ({}) } } } as unknown as RestoreTarget;
   expect(await restoreWithdrawals(target, live, removals, new AbortController().signal)).toMatchObject([

@@ -103,13 +103,18 @@ export async function restoreWithdrawals(
   const held = removals.filter(({ before }) => before.isHeld);
   const shown = new Set(held.map(({ decision }) => subjectKey(decision)));
   const wasWithdrawn = (file: Removal) =>
-    live.eventsOf(file).some((event) => event.type === "withdrawn" && (event.cause !== "replaced" || file.replacement));
+    live
+      .eventsOf(file)
+      .some(
+        (event) =>
+          event.type === "withdrawn" && event.cause !== "freed" && (event.cause !== "replaced" || file.replacement),
+      );
   const kept: Removal[] = [];
   const unknown = withoutOtherVersions(removals).filter((one) => !(one.before.isShown && wasWithdrawn(one)));
   await copyConcurrently(unknown, async (removal) => {
     signal.throwIfAborted();
     const { collection, hash, before } = removal;
-    const isHere = before.isHeld || (before.cause === "replaced" && shown.has(subjectKey(removal)));
+    const isHere = before.isShown || (before.cause === "replaced" && shown.has(subjectKey(removal)));
     // `unlessHeld` spares the trash, and files that arrive meanwhile.
     const options = { ...decisionFor(removal), unlessHeld: true };
     if (isHere || (await withdrawals.withdraw(collection, hash, signal, options)) === undefined) kept.push(removal);

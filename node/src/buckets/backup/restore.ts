@@ -16,8 +16,7 @@ import { type Edit, parseLine } from "../../archive/catalog/journal.ts";
 import { type JournalPosition, journalPosition } from "../../archive/catalog/journal-page.ts";
 import { editKey, finalState } from "../../archive/catalog/journal-state.ts";
 import { RESTRICTING_KINDS, restrictedEdits } from "../../archive/edits/merge-edits.ts";
-import { type History, mergeHistory } from "../../archive/history/merge.ts";
-import { readJournal } from "../../archive/history/merge-journal.ts";
+import { type JournalHistory, mergeJournals, readJournal } from "../../archive/history/merge-journal.ts";
 import { outcomesOf } from "../../archive/history/merge-outcome.ts";
 import { closedIfDisputed } from "../../archive/history/merge-values.ts";
 import { isNameUnknown, type ReplicaSource } from "../../archive/replica/primary-recovery.ts";
@@ -93,7 +92,7 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
     journal: (one) => (one === backup ? createReadStream(draft) : reader.journal(one)),
     ...(isReplicated && { restrictions: async () => "" }),
   };
-  const { withdrawals, edits: later, files: withdrawn, restored, merged } = await laterRestrictions(source, selected);
+  const { withdrawals, edits: later, files: withdrawn, restored } = await laterRestrictions(source, selected);
   await appendFile(draft, withdrawals, { flush: true });
   const collections = await editsIn(createReadStream(draft), new Set([COLLECTIONS.editKind]));
   const edits = new Map(collections.map((edit) => [editKey(edit), edit]));
@@ -117,7 +116,7 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
   await blobs.stop();
   await recordMissingFiles(dataDir, [...missing.keys()]);
   await appendFile(draft, defaultRulesLine(edits, required));
-  await keepOwnValues(dataDir, draft, [...later, ...required.map(rulesEdit)], merged);
+  await keepOwnValues(dataDir, draft, [...later, ...required.map(rulesEdit)], restored);
   await restoreSecrets(parts, reader, selected);
   await writeDurably(dataFiles(dataDir).restoredRestrictions, deferred);
   const takedowns: RestoredTakedowns = { from, archive: backup.archive, files: withdrawn };
@@ -198,14 +197,19 @@ function rulesEdit({ name, ...rules }: CollectionConfig): Edit {
  *
  * @param later - of later backups, and of the former configuration
  */
-async function keepOwnValues(dataDir: string, draft: string, later: readonly Edit[], backedUp: History): Promise<void> {
+async function keepOwnValues(
+  dataDir: string,
+  draft: string,
+  later: readonly Edit[],
+  backedUp: JournalHistory,
+): Promise<void> {
   const { journal, catalog } = dataFiles(dataDir);
   const edits = () => editsIn(createReadStream(draft), RESTRICTING_KINDS);
   const restored = new Map((await edits()).map((edit) => [editKey(edit), edit]));
   // Without a line that a crash left incomplete.
   const own = ((await readIfExists(journal)) ?? "").split("\n").slice(0, -1);
-  const { history } = await readJournal(Readable.from([own.join("\n")]));
-  const outcomes = outcomesOf(mergeHistory(backedUp, history()));
+  const ours = await readJournal(Readable.from([own.join("\n")]));
+  const outcomes = outcomesOf(mergeJournals(backedUp, ours));
   const withoutDeletion = (line: string): string => {
     const { edit } = parseLine(line);
     const kept = edit && closedIfDisputed(edit, outcomes);

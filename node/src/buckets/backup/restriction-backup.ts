@@ -16,8 +16,7 @@ import { keyOf } from "../../archive/catalog/superseded-lines.ts";
 import { editStateOf } from "../../archive/edits/edit-states.ts";
 import { RESTRICTING_KINDS } from "../../archive/edits/merge-edits.ts";
 import { eventDecoder } from "../../archive/history/decode.ts";
-import { mergeHistory } from "../../archive/history/merge.ts";
-import { readJournal } from "../../archive/history/merge-journal.ts";
+import { mergeJournals, readJournal } from "../../archive/history/merge-journal.ts";
 import { outcomesOf } from "../../archive/history/merge-outcome.ts";
 import { closedIfDisputed } from "../../archive/history/merge-values.ts";
 import { COLLECTIONS } from "../../contract/settings/collections.ts";
@@ -131,7 +130,7 @@ export class RestrictionBackup {
   async #sparingUnknownFiles(lines: readonly ParsedLine[], backedUp: () => Readable): Promise<readonly ParsedLine[]> {
     if (!lines.some(({ edit }) => COLLECTIONS.tombstone?.is(edit?.value))) return lines;
     const ours = await readJournal(createReadStream(this.#parts.journal));
-    const outcomes = outcomesOf(mergeHistory(ours.history(), (await readJournal(backedUp())).history()));
+    const outcomes = outcomesOf(mergeJournals(ours, await readJournal(backedUp())));
     return lines.flatMap((line) => {
       const edit = line.edit && closedIfDisputed(line.edit, outcomes);
       return edit === line.edit ? line : [line, { ...line, edit }];
@@ -181,7 +180,9 @@ export class RestrictionBackup {
     const reader = await readBackups(bucket, signal);
     const backup = newestOwnBackup(reader.backups, ownIds()) ?? (await inheritedBackup(reader, this.#parts));
     if (backup === undefined) return null;
-    const text = await reader.restrictions(backup);
+    // Each of the two objects is a history of its own, which can end only the restrictions that it has.
+    const other = ownIds().includes(backup.archive) ? "successor" : "restrictions";
+    const text = await reader.restrictions({ ...backup, [other]: undefined });
     const isBeginning = await new OwnJournal(journal).beginsWith(reader, backup);
     const later = this.#unsent.filter(({ end }) => !isBeginning || end > backup.journal.sizeBytes);
     const unsent = new Set(later.map(lineText));

@@ -2,7 +2,7 @@ import { Readable } from "node:stream";
 import { expect, test } from "vitest";
 import { finalState } from "../../archive/catalog/journal-state.ts";
 import { readBackups } from "./backup-reader.ts";
-import { journalKey, summaryKey } from "./bucket-layout.ts";
+import { journalKey, restrictionsKey, successorKey, summaryKey } from "./bucket-layout.ts";
 import { knownFacts } from "./continuity.ts";
 import { lastUncheckedBackup, readHeads, readHistory } from "./history.ts";
 import { laterRestrictions } from "./later-restrictions.ts";
@@ -23,16 +23,20 @@ const edit = (kind: string, key: string, value: unknown) => line({ kind, key, va
 /** Without a name, it is a backup of a version that wrote no summaries. */
 type Made = readonly [archive: string, journal: string, name?: string];
 
-/** One backup a day. */
-async function bucketWith(...made: readonly Made[]) {
-  const objects = new Map<string, string>();
+function readerOf(objects: ReadonlyMap<string, string>) {
   const bucket = {
     list: async function* () {
       for (const [key, text] of objects) yield { key, sizeBytes: text.length, etag: "" };
     },
     read: ({ key }: { readonly key: string }) => streamOf(objects.get(key) ?? ""),
   };
-  const read = () => readBackups(bucket, new AbortController().signal);
+  return readBackups(bucket, new AbortController().signal);
+}
+
+/** One backup a day. */
+async function bucketWith(...made: readonly Made[]) {
+  const objects = new Map<string, string>();
+  const read = () => readerOf(objects);
   for (const [index, [letter, journal, name]] of made.entries()) {
     const before = await read();
     objects.set(journalKey(id(letter), time(index + 1)), journal);
@@ -406,4 +410,16 @@ test("a takedown of a page stands although each of two later backups has replace
   const reader = await bucketWith(...["", ...later].map((lines): Made => ["a", files("1") + lines, L]));
   const chosen = (await selectBackup(reader, { ...as("a"), at: time(1) }, "bucket")) ?? expect.unreachable();
   expect((await laterRestrictions(reader, chosen)).withdrawals).toContain("example.org");
+});
+
+test("a copy of an archive does not end the restrictions that the archive has added meanwhile", async () => {
+  const rules = (access: string) => edit("collection", "web", { access, embargoSeconds: 0, exclude: [] });
+  const objects = new Map([
+    [journalKey(id("a"), time(1)), rules("Public") + files("1")],
+    [restrictionsKey(id("a"), time(1)), rules("Private")],
+    [successorKey(id("a"), time(1)), rules("Federation") + withdrawn("1")],
+  ]);
+  const reader = await readerOf(objects);
+  const chosen = (await selectBackup(reader, as("a"), "bucket")) ?? expect.unreachable();
+  expect((await laterRestrictions(reader, chosen)).withdrawals).toMatch(/"Private".*\n.*withdrawnAt/);
 });
