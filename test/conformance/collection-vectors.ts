@@ -1,6 +1,7 @@
 /** A collection record with its notice, its feed and its excerpt, for the test vectors. */
 import type { KeyObject } from "node:crypto";
 import type { Delegation } from "../../node/src/contract/delegation.ts";
+import { FeedState } from "../../node/src/federation/mirrors/records/feed-state.ts";
 import { blocksOf } from "../../node/src/protocol/collection-feed.ts";
 import { excerptOf, holderProof, signCollectionRecord, wireRules } from "../../node/src/protocol/collection-record.ts";
 
@@ -41,4 +42,27 @@ export function sampleCollection(delegation: Delegation, serviceKey: KeyObject, 
     later: signCollectionRecord(later, serviceKey),
     proof,
   };
+}
+
+/** A feed that withdraws two files, brings the first back and withdraws it again. */
+export function unconfirmedVector() {
+  const [first, second] = ["1".repeat(64), "2".repeat(64)];
+  const files = [first, second];
+  const change = (file: string, withdrawn: boolean) => ({ type: "file-withdrawal", file, withdrawn }) as const;
+  const state = new FeedState();
+  const feed = [
+    [{ type: "files", files } as const],
+    [change(first, true), change(second, true)],
+    [change(first, false)],
+    [change(first, true)],
+  ].flatMap((entries) => {
+    const blocks = [...blocksOf(entries, state.head)];
+    for (const { hash, block } of blocks) state.append(hash, block);
+    return blocks.map(({ block }) => block);
+  });
+  const cases = [1, 2, 3, 4].map((blocks) => ({
+    unconfirmed: { version: blocks, blocks },
+    kept: files.filter((file) => state.isChangedWithin(file, blocks)),
+  }));
+  return { feed, cases };
 }

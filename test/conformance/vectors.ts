@@ -34,7 +34,7 @@ import { type ControlMessage, decodeControlMessage } from "../../node/src/protoc
 import { signRevocation } from "../../node/src/protocol/revocation.ts";
 import { innerBaseUrl, tunnelUrl } from "../../node/src/protocol/tunnel.ts";
 import { sampleCampaign, sampleReports } from "./campaign-vectors.ts";
-import { sampleCollection } from "./collection-vectors.ts";
+import { sampleCollection, unconfirmedVector } from "./collection-vectors.ts";
 import { type CopyListVector, copyListVectors } from "./copy-list-vectors.ts";
 import { sampleGroup } from "./group-vectors.ts";
 import { type InvitationVector, invitationVectors } from "./invitation-vectors.ts";
@@ -91,6 +91,7 @@ export interface Vectors {
   /** For an address of a peer: where its tunnel is opened, and the base URL of the requests inside. */
   readonly tunnels: readonly { readonly address: string; readonly url: string; readonly inner: string }[];
   readonly lookups: readonly LookupVector[];
+  readonly unconfirmed: ReturnType<typeof unconfirmedVector>;
   readonly date_order: DateOrderVector;
   /** For a line of a control connection: its message, or why it has none. */
   readonly control: readonly { readonly line: string; readonly result: ControlMessage | "unknown" | "invalid" }[];
@@ -410,6 +411,7 @@ export async function makeVectors(): Promise<Vectors> {
     copy_lists: copyListVectors(),
     tunnels: WEB_ADDRESSES.map((address) => ({ address, url: tunnelUrl(address), inner: innerBaseUrl(address) })),
     lookups: await lookupVectors(),
+    unconfirmed: unconfirmedVector(),
     date_order: dateOrderVector(),
     control: CONTROL_LINES.map((line) => ({ line, result: decodeControlMessage(line) })),
   };
