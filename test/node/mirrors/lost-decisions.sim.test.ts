@@ -158,6 +158,22 @@ describe("a recovery does not show a page that was taken down while only erased 
     expect([await owner.shows("news", takenDown), await owner.stores(moss)]).toEqual([false, false]);
   });
 
+  test("the archive was rebuilt after the takedown in another collection", async () => {
+    await using stack = new AsyncDisposableStack();
+    const { owner, holder } = await MirrorArchive.startAll(stack, "owner", "holder");
+    const rebuild = await owner.snapshot();
+    await mirrored(owner, holder, "news", fern);
+    await mirrored(owner, holder, "trial", moss);
+    await remove(owner, "news", fern);
+    await holder.untilMirror("news", { state: "Closed" });
+    await owner.place.ask("withdraw-page", { collection: "trial", address: takenDown, reason: "asked" });
+    await world.pass("20s");
+    await rebuild();
+    await untilStored(owner, moss);
+    await recover(owner);
+    expect(await owner.shows("news", takenDown)).toBe(false);
+  });
+
   async function acceptRequest(owner: MirrorArchive, peer: MirrorArchive): Promise<void> {
     const { request, answer } = await peer.until("the response", async () => {
       await peer.place.ask("withdrawal-request-refresh", {});

@@ -11,6 +11,7 @@ import type { EditService } from "../edits/edits.ts";
 import type { FileHistory } from "../history/file-history.ts";
 import { type Decision, type Growth, historyOf, mergeHistory, subjectKey } from "../history/merge.ts";
 import { outcomesOf } from "../history/merge-outcome.ts";
+import { mergePages } from "../history/merge-pages.ts";
 import type { IngestService } from "../ingest/ingest-service.ts";
 import type { BeginsWith } from "../withdrawals/file-prefixes.ts";
 import { hiddenCaptures } from "../withdrawals/hidden-captures.ts";
@@ -40,8 +41,9 @@ export interface DeletedCollection {
 const othersThan = ({ collectionList }: MissedParts, { name }: DeletedCollection): readonly string[] =>
   collectionList.asIfRecovered().flatMap((one) => (one.mirror === undefined && one.name !== name ? one.name : []));
 
-const isMissed = (withdrawnAt: string, { deletedAt }: DeletedCollection): boolean =>
-  Date.parse(withdrawnAt) >= Date.parse(deletedAt);
+/** A rebuilt archive knows only when it learnt of the deletion, so any takedown may have come after it. */
+const isMissed = (withdrawnAt: string, { deletedAt, isRebuilt }: DeletedCollection): boolean =>
+  isRebuilt === true || Date.parse(withdrawnAt) >= Date.parse(deletedAt);
 
 /** See `WithdrawalService`. */
 export async function hadPage(
@@ -62,9 +64,13 @@ export async function* missedPages(
 ): AsyncGenerator<WithdrawnPage, void> {
   const { index, withdrawnPages } = parts;
   const collection = deleted.name;
-  for (const page of othersThan(parts, deleted).flatMap((name) => withdrawnPages.of(name))) {
-    if (!isMissed(page.withdrawnAt, deleted) || withdrawnPages.of(collection).some(({ id }) => id === page.id))
-      continue;
+  const idsOf = (pages: readonly WithdrawnPage[]) => pages.map(({ id }) => id);
+  const missed = othersThan(parts, deleted)
+    .flatMap((name) => withdrawnPages.of(name))
+    .filter(({ withdrawnAt }) => isMissed(withdrawnAt, deleted));
+  const added = new Set(mergePages(collection, idsOf(withdrawnPages.of(collection)), idsOf(missed)));
+  for (const page of missed) {
+    if (!added.delete(page.id)) continue;
     const before = [withdrawnPages.hiddenIn(collection) ?? []].flat();
     const ranges = hiddenCaptures(page);
     const had = deleted.isRebuilt === true || (await hadPage(index, collection, page, signal));
@@ -112,7 +118,7 @@ async function missedTakedowns(
     // A replaced file went when its latest version was taken down.
     const latest = latestVersions(await ingest.withdrawnFiles.replacementsIn(collection), [hash]).get(hash) ?? hash;
     const { withdrawal } = await history.state({ collection, hash: latest }, signal);
-    if (withdrawal && (isMissed(withdrawal.at, deleted) || (withdrawal.isDateUnknown && deleted.isRebuilt)))
+    if (withdrawal && isMissed(withdrawal.at, deleted))
       takedowns.set(hash, { ...withdrawal, collection: deleted.name, hash });
   }
   return takedowns;

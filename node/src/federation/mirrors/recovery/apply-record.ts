@@ -5,6 +5,7 @@
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { DESCRIPTION } from "../../../archive/collections/collection-list.ts";
 import type { Edit, NewEdit } from "../../../archive/edits/edits.ts";
+import { mergePages } from "../../../archive/history/merge-pages.ts";
 import { editOf } from "../../../archive/settings/user-entries.ts";
 import { noteVersions } from "../../../archive/withdrawals/known-versions.ts";
 import { WITHDRAWN_PAGE } from "../../../archive/withdrawals/withdrawn-pages.ts";
@@ -32,7 +33,6 @@ import { createWithdrawnCollection, type WithdrawnParts } from "../follow/withdr
 import { editOfChange } from "../owner/change-edits.ts";
 import type { FeedState } from "../records/feed-state.ts";
 import { fileChanges, mergedFiles } from "./feed-files.ts";
-import { mergePages } from "./record-history.ts";
 
 export interface ApplyParts extends WithdrawnParts {
   readonly services: Pick<

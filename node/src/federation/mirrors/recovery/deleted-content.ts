@@ -293,15 +293,18 @@ export class DeletedContent {
     // The feed may lack the last files that were deleted one by one.
     const wasDeletedWith = ({ cause, withdrawal }: KnownFile) =>
       cause === "deleted" && seconds(withdrawal?.at) >= erasedAt;
+    for await (const absent of absentFiles(this.#parts, collection, feed, signal)) {
+      deleted.isRebuilt = absent.some(({ cause }) => cause === undefined);
+      if (deleted.isRebuilt) break;
+    }
+    await trash.hideMissed(deleted, restoring);
     let barred = 0;
     for await (const absent of absentFiles(this.#parts, collection, feed, signal)) {
-      deleted.isRebuilt ||= absent.some(({ cause }) => cause === undefined);
       const wanted = absent.flatMap((file) => (file.mayCopyHere || wasDeletedWith(file) ? file.hash : []));
       const allowed = await trash.withoutMissed(deleted, wanted, restoring);
       await history.readmit(collection, allowed);
       barred += absent.length - allowed.length;
     }
-    await trash.hideMissed(deleted, restoring);
     return barred;
   }
 }

@@ -39,15 +39,3 @@ export function mergeFiles(
     disputed: ours.flatMap((file) => (outcomes.get(subjectKey(file))?.isDisputed && !file.hasBytes ? file.hash : [])),
   };
 }
-
-/** @returns the ids of the takedowns that only the record has. One that is stored here keeps its reason and its date */
-export function mergePages(
-  collection: string,
-  ours: readonly string[],
-  theirs: readonly string[],
-): ReadonlySet<string> {
-  const takedowns = (pages: readonly string[], by: "archive" | "owner") =>
-    historyOf(pages.map((page) => ({ type: "withdrawn", collection, page, at: IN_FEED, cause: "takedown", by })));
-  const outcomes = outcomesOf(mergeHistory(takedowns(ours, "archive"), takedowns(theirs, "owner")));
-  return new Set(theirs.filter((page) => outcomes.get(subjectKey({ collection, page }))?.decision.by === "owner"));
-}
