@@ -172,3 +172,55 @@ test("a policy copies a file that is in the trash of another collection", async 
   await holder.place.ask("policy-add", { name: "copies", include: ["copies"], intervalSeconds: 1 });
   await expectCopied("copies", file);
 });
+
+test.each([
+  ["Public", expectCopied],
+  ["Private", expectConsentNeeded],
+] as const)(
+  "a file that a take-over has moved out of a %s collection keeps those rules",
+  async (access, expectation) => {
+    const name = `taken-${access.toLowerCase()}`;
+    const file = sampleFile({ name: `own${access.toLowerCase()}`, pages: 1 });
+    await holder.place.ask("collection-save", { name, access });
+    await holder.upload(name, file);
+    await mirrored(name, { ...(access === "Private" && IN_ADVANCE), takeOver: true });
+    await holder.untilMirror(name, { state: "Following", ownFilesIn: `${name}-own` });
+    await expectation(name, file);
+  },
+);
+
+test("an opening names a file that came from another private mirror, and is not accepted in advance", async () => {
+  const name = "vault";
+  await owner.declare({ name, access: "Private", custodians: [holder.id] });
+  await holder.addMirror(name, owner);
+  const file = await copied("dark", "testament");
+  await remove("dark", file, "trash");
+  await holder.consent("dark", await holder.untilPending("dark", { kind: "deletions" }));
+  await holder.until("the erasure", async () => !(await holder.stores(file)));
+  await owner.upload(name, file);
+  await holder.until("the copy", () => holder.stores(file));
+  await holder.place.ask("mirror-save", { name, peer: owner.id, collection: name, ...IN_ADVANCE });
+  await holder.restart();
+  await owner.declare({ name, access: "Public", custodians: [holder.id] });
+  const change = await holder.untilPending(name, { kind: "opening", restrictedFiles: 1 });
+  expect(change).toMatchObject({ from: { access: "Private" }, examples: [`${file.word}.warc.gz (dark)`] });
+  expect(await holder.shows(name, file.urls[0])).toBe(false);
+  await holder.consent(name, change);
+  await expectReadable(name, file);
+  await owner.declare({ name, access: "Private", custodians: [holder.id] });
+  await holder.untilShown(name, file.urls[0], false);
+  await owner.declare({ name, access: "Public", custodians: [holder.id] });
+  await holder.untilShown(name, file.urls[0]);
+});
+
+test("the opening that follows a take-over names an own file that the owner adds meanwhile", async () => {
+  const [name, file] = ["merged", sampleFile({ name: "memoir", pages: 1 })];
+  await holder.place.ask("collection-save", { name, access: "Private" });
+  await holder.upload(name, file);
+  await mirrored(name, { takeOver: true });
+  const earlier = await holder.untilPending(name, { kind: "opening", files: 0 });
+  const change = await expectHeldBack(name, file);
+  await expect(holder.consent(name, earlier)).rejects.toThrow();
+  await holder.consent(name, change);
+  await expectReadable(name, file);
+});

@@ -312,6 +312,13 @@ export const EDIT_STATES: readonly EditState[] = [
     contents: "pages and files of mirrors that wait for consent",
   }),
   defineState({
+    kind: "mirror-guarded-file",
+    merge: presenceWins,
+    liveRestore: "restrictions",
+    waitsForBackup: true,
+    contents: "files of mirrors that another collection restricts",
+  }),
+  defineState({
     kind: "mirror-returned-file",
     merge: latestWins,
     liveRestore: "skipped",

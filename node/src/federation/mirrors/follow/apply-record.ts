@@ -95,6 +95,7 @@ export async function applyRecord(
   if (before.isDeleted === true && record.deleted !== true) await endDeletion(parts, name, refOf(before), signal);
   const { hasReplaced, ...ofFiles } = await applyReplacements(parts, name, before, stored, signal);
   await moveOwnFiles(parts, name, signal);
+  const hasOwnFiles = await reopenOwnFiles(parts, name, before, record, signal);
   if (before.version !== record.version) await describe(parts, name, refOf(before), record, signal);
   await updateState(services, name, {
     ...termsInForce(before, wanted, accepted, nodeId()),
@@ -107,7 +108,28 @@ export async function applyRecord(
     isHiding: undefined,
     transition: undefined,
   });
-  return hasWithdrawals || hasDropped || hasReplaced;
+  return hasWithdrawals || hasDropped || hasReplaced || hasOwnFiles;
+}
+
+/** The owner can add a file that a take-over has moved out. @returns whether it has */
+async function reopenOwnFiles(
+  { services, records, reopenings }: ApplyParts,
+  name: string,
+  state: MirrorState,
+  record: CollectionRecord,
+  signal: AbortSignal,
+): Promise<boolean> {
+  if (state.ownFilesIn === undefined || record.feed?.head === state.feedHead) return false;
+  let hasAny = false;
+  for await (const listed of records.listedFiles(refOf(state), state.feedHead, signal)) {
+    const states = await services.history.states(name, listed, signal);
+    for (const file of listed.filter((hash) => states.get(hash)?.cause === "moved")) {
+      const own = await services.blobs.blob(state.ownFilesIn, file, signal);
+      await reopenings.set(name, file, { file, label: own?.filename ?? file });
+      hasAny = true;
+    }
+  }
+  return hasAny;
 }
 
 async function applyReplacements(

@@ -32,7 +32,7 @@ export interface Terms extends LayeredRules {
 }
 
 /** Withdrawals that wait for consent. */
-interface Backlog {
+export interface Backlog {
   readonly files: number;
   readonly pages: number;
   readonly bytes: number;
@@ -56,16 +56,34 @@ export class Tally {
   readonly #examples: string[] = [];
   readonly #digest = createHash("sha256");
 
+  get needsExample(): boolean {
+    return this.#examples.length < EXAMPLES;
+  }
+
   add(kind: "files" | "pages", id: string, label: string, bytes: number): void {
     this.#counts[kind] += 1;
     this.#counts.bytes += bytes;
     this.#digest.update(`${id}\n`);
-    if (this.#examples.length < EXAMPLES) this.#examples.push(label);
+    if (this.needsExample) this.#examples.push(label);
   }
 
   result(): Backlog {
     return { ...this.#counts, examples: this.#examples, digest: this.#digest.digest("hex") };
   }
+}
+
+/** @param guarded - see `GuardedFiles` */
+export function withGuarded(backlogs: Backlogs, guarded: Backlog | undefined): Backlogs {
+  if (guarded === undefined) return backlogs;
+  const { files, restrictedFiles, examples, digest } = backlogs.reopenings;
+  const reopenings = {
+    ...backlogs.reopenings,
+    files: files + guarded.files,
+    restrictedFiles: restrictedFiles + guarded.files,
+    examples: [...guarded.examples, ...examples].slice(0, EXAMPLES),
+    digest: digest + guarded.digest,
+  };
+  return { ...backlogs, reopenings };
 }
 
 const PRIVATE: CollectionRules = { access: "Private", embargoSeconds: 0, exclude: [] };
@@ -167,7 +185,7 @@ export function handoverConsent(name: string, { owner: peer, collection }: Colle
 const changeId = (...change: readonly unknown[]): string => hash("sha256", canonicalJson(change)).slice(0, 24);
 
 /** A private mirror shows nothing, whatever its other rules. */
-function opens(from: CollectionRules, to: CollectionRules): boolean {
+export function opens(from: CollectionRules, to: CollectionRules): boolean {
   return to.access !== "Private" && !areAsStrict(to, from);
 }
 

@@ -7,6 +7,7 @@ import { IndexMirrors, type IndexMirrorsParts } from "../index-only/index-mirror
 import { MirrorError } from "./errors.ts";
 import { mirrorSourceOf } from "./file-plans.ts";
 import { Follower, type FollowerParts } from "./follower.ts";
+import { GuardedFiles } from "./guarded-files.ts";
 import { MirrorEditor, type MirrorEditorParts } from "./mirror-editor.ts";
 import { type KeeperParts, MirrorKeeper } from "./mirror-keeper.ts";
 import { listMirrors, offersOf } from "./mirror-reports.ts";
@@ -23,7 +24,16 @@ export type MirrorsParts = Omit<
     OwnerWithdrawalsParts &
     IndexMirrorsParts &
     ReopeningsParts & { readonly services: ExposureSources },
-  "exposed" | "reopenings" | "indexFiles" | "keeper" | "follower" | "withdrawals" | "replaced" | "followed" | "placed"
+  | "exposed"
+  | "guarded"
+  | "reopenings"
+  | "indexFiles"
+  | "keeper"
+  | "follower"
+  | "withdrawals"
+  | "replaced"
+  | "followed"
+  | "placed"
 >;
 
 export function createMirrors(given: MirrorsParts): {
@@ -41,10 +51,21 @@ export function createMirrors(given: MirrorsParts): {
     indexes.recheck(name);
   };
   const placed = new PlacedMirrors(services);
-  const reopenings = new Reopenings({ ...given, compare, exposed: createExposedFiles(services) });
-  const { noteChecked } = reopenings;
+  const guarded = new GuardedFiles(given);
+  const reopenings = new Reopenings({ ...given, guarded, compare, exposed: createExposedFiles(services) });
+  const noteChecked: NonNullable<MirrorSource["noteChecked"]> = (name, hashes, refused, guardedFiles) => {
+    reopenings.noteChecked(name, hashes, refused);
+    return guarded.add(name, guardedFiles);
+  };
   const withdrawals = new OwnerWithdrawals({ ...given, indexFiles, reopenings });
-  const shared = { ...given, placed, withdrawals, reopenings, replaced: new ReplacedFiles({ ...given, indexFiles }) };
+  const shared = {
+    ...given,
+    placed,
+    withdrawals,
+    reopenings,
+    guarded,
+    replaced: new ReplacedFiles({ ...given, indexFiles }),
+  };
   const keeper = new MirrorKeeper(shared);
   const follower = new Follower({ ...shared, keeper });
   const parts = { ...shared, keeper, follower };

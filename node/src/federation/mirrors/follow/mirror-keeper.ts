@@ -16,8 +16,9 @@ import type { CollectionLoop } from "../loop/collection-loop.ts";
 import type { StoredRecord } from "../records/interfaces.ts";
 import { type ApplyParts, applyRecord, refOf, updateState, wantedTerms } from "./apply-record.ts";
 import { type Binding, bindingOf, follows } from "./binding.ts";
-import { type Backlogs, handoverConsent, pendingConsents } from "./consent.ts";
+import { type Backlogs, handoverConsent, opens, pendingConsents, withGuarded } from "./consent.ts";
 import { MirrorError } from "./errors.ts";
+import type { GuardedFiles } from "./guarded-files.ts";
 import { isDeletedByOwner } from "./mirror-condition.ts";
 import { type MirrorAction, type ObservedMirror, planMirror } from "./mirror-plan.ts";
 import { followNewOwner, hidesMore, type NewOwner, newOwnerOf, newOwnerRefOf } from "./new-owner.ts";
@@ -26,6 +27,7 @@ import { beginTakeOver } from "./take-over.ts";
 
 export interface KeeperParts extends ApplyParts {
   readonly services: ApplyParts["services"] & Pick<ArchiveServices, "collections" | "holdings" | "withdrawals">;
+  readonly guarded: GuardedFiles;
   readonly loop: CollectionLoop;
   readonly federation: { readonly allowsUserEntries: boolean };
   readonly trust: Pick<Trust, "memberOf" | "isPartner">;
@@ -35,6 +37,8 @@ interface Applied {
   readonly stored: StoredRecord;
   readonly backlogs: Backlogs;
   readonly pending: PendingConsent[];
+  /** The pending opening names guarded files. */
+  readonly hasGuarded: boolean;
   /** The record of a new owner with which `stored` was compared. */
   readonly compared: StoredRecord | undefined;
 }
@@ -186,6 +190,7 @@ export class MirrorKeeper {
     }
     // A newer record may have been stored meanwhile. The consent is not for that one.
     await this.#apply(name, applied.stored, new Set([change.kind]), signal, true);
+    if (change.kind === "opening" && applied.hasGuarded) await this.#parts.guarded.release(name);
     return change;
   }
 
@@ -217,7 +222,8 @@ export class MirrorKeeper {
     const count = () => withdrawals.backlogs(name, isDeleted, signal);
     try {
       if (known?.stored !== stored) await followDeletion(services, name, isDeletedByOwner(stored));
-      const hasChanged = await applyRecord(this.#parts, name, stored, accepted, signal);
+      const usable = isReviewed ? accepted : await this.#usableInAdvance(name, stored, accepted, signal);
+      const hasChanged = await applyRecord(this.#parts, name, stored, usable, signal);
       // Counting can add files that the holder has not seen.
       if (isReviewed && accepted.has("opening")) await reopenings.accept(name, true, signal);
       const isOutdated = isReviewed || hasChanged || reopenings.isOutdated(name);
@@ -231,6 +237,20 @@ export class MirrorKeeper {
     }
   }
 
+  async #usableInAdvance(name: string, stored: StoredRecord, accepted: ReadonlySet<ConsentKind>, signal: AbortSignal) {
+    const needsReview = accepted.has("opening") && (await this.#guardedFiles(name, stored, 0, signal)) !== undefined;
+    return needsReview ? new Set([...accepted].filter((kind) => kind !== "opening")) : accepted;
+  }
+
+  /** `undefined` unless the mirror has some, and the owner lifts a rule or the takedown of one of these `pages`. */
+  async #guardedFiles(name: string, stored: StoredRecord, pages: number, signal: AbortSignal) {
+    const { services, guarded } = this.#parts;
+    const wanted = wantedTerms(this.#parts, name, stored).rules;
+    if (pages === 0 && !opens(services.mirrorStates.all.get(name)?.rules ?? wanted, wanted)) return undefined;
+    const backlog = await guarded.count(name, signal);
+    return backlog.files > 0 ? backlog : undefined;
+  }
+
   /** Reopens and deletes what the consents cover. @returns whether the backlogs may have changed */
   async #carryOut(
     name: string,
@@ -239,7 +259,10 @@ export class MirrorKeeper {
     signal: AbortSignal,
   ): Promise<boolean> {
     const { files, pages, restrictedFiles } = backlogs.reopenings;
-    const reopens = accepted.has("opening") && files + pages > restrictedFiles;
+    const reopens =
+      accepted.has("opening") &&
+      files + pages > restrictedFiles &&
+      (await this.#guardedFiles(name, stored, pages, signal)) === undefined;
     const mayDelete = accepted.has("deletions") && (isReviewed || !this.isUndoneDeletion(name, stored));
     const deletes = mayDelete && backlogs.deletions.files > 0;
     if (reopens) await this.#parts.reopenings.accept(name, false, signal);
@@ -269,12 +292,21 @@ export class MirrorKeeper {
   async #note(name: string, stored: StoredRecord, backlogs: Backlogs, signal: AbortSignal): Promise<void> {
     const { services } = this.#parts;
     const state = services.mirrorStates.all.get(name);
+    const guarded = await this.#guardedFiles(name, stored, backlogs.reopenings.pages, signal);
     const pending =
-      state === undefined ? [] : pendingConsents(name, state, wantedTerms(this.#parts, name, stored), backlogs);
+      state === undefined
+        ? []
+        : pendingConsents(name, state, wantedTerms(this.#parts, name, stored), withGuarded(backlogs, guarded));
     const newOwner = newOwnerOf(this.#parts, name, stored);
     if (newOwner?.stored.isRevoked === false) pending.push(handoverConsent(name, newOwner.ref));
     const isOvertaken = newOwner && state && (await this.#isOvertaken(name, state, stored, newOwner, signal));
-    this.#applied.set(name, { stored, backlogs, pending, compared: newOwner?.stored });
+    this.#applied.set(name, {
+      stored,
+      backlogs,
+      pending,
+      hasGuarded: guarded !== undefined,
+      compared: newOwner?.stored,
+    });
     const declined = state?.declined && this.declinedOf(name).map(({ id }) => id);
     await updateState(services, name, { declined, isOvertaken: isOvertaken || undefined });
   }

@@ -7,6 +7,7 @@ import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { ExposedFiles } from "../../sync/policies/exposed-files.ts";
 import type { CollectionLoop } from "../loop/collection-loop.ts";
 import { type Backlogs, Tally } from "./consent.ts";
+import type { GuardedFiles } from "./guarded-files.ts";
 import { WITHOUT_WAITING } from "./stored-files.ts";
 
 export interface ReopeningsParts {
@@ -15,6 +16,7 @@ export interface ReopeningsParts {
     "blobs" | "edits" | "history" | "withdrawals" | "withdrawnPages" | "collectionList"
   >;
   readonly exposed: ExposedFiles;
+  readonly guarded: GuardedFiles;
   /** Makes a mirror compare its files with those of its sources again. */
   readonly compare: (name: string) => void;
   readonly loop: CollectionLoop;
@@ -146,8 +148,15 @@ export class Reopenings {
   /** A file that only another collection held back needs no consent once that restriction has ended. */
   async #dropIfAllowed(name: string, waiting: Waiting): Promise<boolean> {
     if ("page" in waiting) return false;
-    const { mayCopyHere, kept } = await this.#parts.services.history.state({ collection: name, hash: waiting.file });
-    if (!mayCopyHere || kept.quarantine !== undefined) return false;
+    const {
+      services: { history },
+      guarded,
+    } = this.#parts;
+    const { cause, mayCopyHere, kept } = await history.state({ collection: name, hash: waiting.file });
+    if (cause === "moved") {
+      await guarded.add(name, [waiting.file]);
+      await history.readmit(name, [waiting.file]);
+    } else if (!mayCopyHere || kept.quarantine !== undefined) return false;
     await this.set(name, waiting.subject, null);
     this.#parts.compare(name);
     return true;

@@ -81,7 +81,7 @@ export async function changeOwner(
 
 /** Call it after the owner's withdrawals have been applied. It continues where it was interrupted. */
 export async function moveOwnFiles(parts: TakeOverParts, name: string, signal: AbortSignal): Promise<void> {
-  const { mirrorStates, history, intake, tags } = parts.services;
+  const { mirrorStates, intake, tags } = parts.services;
   const state = mirrorStates.all.get(name);
   if (!isMirror(state) || state.transition === undefined) return;
   let target: string | undefined;
@@ -89,10 +89,8 @@ export async function moveOwnFiles(parts: TakeOverParts, name: string, signal: A
     target ??= await createOwnCollection(parts, name, state);
     const ofFile = tags.of(name, { file });
     if (ofFile.length > 0) await tags.set(target, { file }, ofFile, "");
-    if (!(await intake.addStored({ hash: file, from: name, to: target }))) continue;
-    await parts.withdraw(name, file, WITHOUT_WAITING, { cause: "moved" });
-    // It may be copied if the owner gets it later.
-    await history.readmit(name, [file]);
+    if (await intake.addStored({ hash: file, from: name, to: target }))
+      await parts.withdraw(name, file, WITHOUT_WAITING, { cause: "moved" });
   }
 }
 

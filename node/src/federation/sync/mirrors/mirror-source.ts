@@ -43,8 +43,13 @@ export interface MirrorSource {
   readonly versionOf: (collection: string) => number | undefined;
   /** Changes when the sources may give files that they have withheld: with the rules, withdrawals and custodians. */
   readonly restrictionsOf?: (collection: string) => string | undefined;
-  /** Called before files are copied, with those of them that are refused. See `ExposedFiles`. */
-  readonly noteChecked?: (collection: string, hashes: readonly string[], exposed: ReadonlyMap<string, string>) => void;
+  /** Called before files are copied, with those of them that are refused, and those that an opening would expose. */
+  readonly noteChecked?: (
+    collection: string,
+    hashes: readonly string[],
+    exposed: ReadonlyMap<string, string>,
+    guarded: readonly string[],
+  ) => Promise<void>;
   /** Called when files find no room, and with `undefined` when that ends. */
   readonly noteShortage?: (collection: string, shortage: Shortage | undefined) => void;
   /**

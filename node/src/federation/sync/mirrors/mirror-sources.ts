@@ -31,7 +31,7 @@ export class MirrorSources implements Omit<MirrorSource, "onChange"> {
   readonly restrictionsOf = (collection: string): string | undefined =>
     this.#byName.get(collection)?.source.restrictionsOf?.(collection);
 
-  readonly noteChecked: NonNullable<MirrorSource["noteChecked"]> = (collection, ...result) =>
+  readonly noteChecked: NonNullable<MirrorSource["noteChecked"]> = async (collection, ...result) =>
     this.#byName.get(collection)?.source.noteChecked?.(collection, ...result);
 
   readonly noteShortage: NonNullable<MirrorSource["noteShortage"]> = (collection, shortage) =>

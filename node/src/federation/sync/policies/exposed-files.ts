@@ -23,25 +23,53 @@ export type ExposureSources = Pick<
   "collectionList" | "hiddenCollections" | "edits" | "history" | "mirrorStates" | "settings" | "withdrawnPages"
 >;
 
-/** @param checked - gets each result */
+/** @param checked - gets each result for a mirror */
 export function createExposedFiles(archive: ExposureSources, checked?: MirrorSource["noteChecked"]): ExposedFiles {
   return async (name, hashes, signal) => {
-    const exposed = new Map<string, string>();
-    const shown: KnownFile[] = [];
-    for (const [source, files] of Map.groupBy(
-      await archive.history.everywhere(hashes, signal),
-      (one) => one.collection,
-    )) {
-      const hidden = await hiddenIn(archive, { source, name }, files, signal);
-      for (const hash of hidden) exposed.set(hash, source);
-      if (source === name || (await isInUse(archive, source)))
-        shown.push(...files.filter(({ hash, isShown }) => isShown && !hidden.has(hash)));
-    }
-    // A copy adds nothing to what some collection shows already.
-    for (const { hash } of shown) exposed.delete(hash);
-    checked?.(name, hashes, exposed);
+    const known = await archive.history.everywhere(hashes, signal);
+    const exposed = await exposedAmong(archive, { name, isOpened: false }, known, signal);
+    if (checked === undefined || !isMirror(archive.mirrorStates.all.get(name))) return exposed;
+    const admitted = new Set(known.flatMap((one) => (one.collection === name && one.isShown ? one.hash : [])));
+    const arriving = known.filter(({ hash }) => !exposed.has(hash) && !admitted.has(hash));
+    await checked(name, hashes, exposed, [...(await exposedByOpening(archive, name, arriving, signal)).keys()]);
     return exposed;
   };
+}
+
+/** The same for a mirror whose owner lifts all of its restrictions. @param known - the states of the files everywhere */
+export function exposedByOpening(
+  archive: ExposureSources,
+  name: string,
+  known: readonly KnownFile[],
+  signal: AbortSignal,
+): ReturnType<ExposedFiles> {
+  const elsewhere = known.filter(({ collection }) => collection !== name);
+  return exposedAmong(archive, { name, isOpened: true }, elsewhere, signal);
+}
+
+interface Target {
+  readonly name: string;
+  /** Treats it as if the holder had accepted openings in advance. */
+  readonly isOpened: boolean;
+}
+
+async function exposedAmong(
+  archive: ExposureSources,
+  target: Target,
+  known: readonly KnownFile[],
+  signal: AbortSignal,
+): ReturnType<ExposedFiles> {
+  const exposed = new Map<string, string>();
+  const shown: KnownFile[][] = [];
+  for (const [source, files] of Map.groupBy(known, (one) => one.collection)) {
+    const hidden = await hiddenIn(archive, { ...target, source }, files, signal);
+    for (const hash of hidden) exposed.set(hash, source);
+    if (source === target.name || (await isInUse(archive, source)))
+      shown.push(files.filter(({ hash, isShown }) => isShown && !hidden.has(hash)));
+  }
+  // A copy adds nothing to what some collection shows already.
+  for (const { hash } of shown.flat()) exposed.delete(hash);
+  return exposed;
 }
 
 /** The last rules of a deleted or undeclared collection can hold a file back, but they show nothing. */
@@ -53,7 +81,7 @@ async function isInUse({ settings, edits }: ExposureSources, name: string): Prom
 /** Those files of `source` of which the collection `name` would show more. */
 async function hiddenIn(
   archive: ExposureSources,
-  { source, name }: { readonly source: string; readonly name: string },
+  { source, name, isOpened }: Target & { readonly source: string },
   files: readonly KnownFile[],
   signal: AbortSignal,
 ): Promise<ReadonlySet<string>> {
@@ -62,7 +90,9 @@ async function hiddenIn(
     return new Set(files.flatMap((one) => (one.mayCopyElsewhere || one.withdrawal?.by === "owner" ? [] : one.hash)));
   const hashes = files.map(({ hash }) => hash);
   const target = archive.collectionList.allAsWritten().find((one) => one.name === name);
-  const pages = target ? exposedBy(asTarget(archive, target), await asSource(archive, source, target)) : "rules";
+  const pages = target
+    ? exposedBy(asTarget(archive, target, isOpened), await asSource(archive, source, target))
+    : "rules";
   if (pages === "rules") return new Set(hashes);
   const hidden = new Set(await archive.withdrawnPages.mayHavePages(source, hashes, pages, signal));
   for (const file of files) if (!file.mayCopyElsewhere) hidden.add(file.hash);
@@ -70,11 +100,11 @@ async function hiddenIn(
 }
 
 /** A collection that is closed for now will show its files later. */
-function asTarget(archive: ExposureSources, entry: CollectionConfig): Restrictions {
+function asTarget(archive: ExposureSources, entry: CollectionConfig, isOpened: boolean): Restrictions {
   const state = archive.mirrorStates.all.get(entry.name);
   const setting = archive.settings.get("mirrors", entry.name)?.value;
   const rules = isMirror(state) ? rulesInForce(state, setting) : entry;
-  return { ...withoutRules(archive, entry.name), rules: [rules] };
+  return { ...withoutRules(archive, entry.name, isOpened), rules: [rules] };
 }
 
 async function asSource(archive: ExposureSources, name: string, { mirror }: CollectionConfig): Promise<Restrictions> {
@@ -94,11 +124,13 @@ async function asSource(archive: ExposureSources, name: string, { mirror }: Coll
 function withoutRules(
   { mirrorStates, settings, withdrawnPages, edits }: ExposureSources,
   name: string,
+  isOpened = false,
 ): Omit<Restrictions, "rules"> {
   const [state, pages] = [mirrorStates.all.get(name), withdrawnPages.of(name)];
   if (!isMirror(state)) return { pages, isMirror: false };
   const liftable = { owner: edits.presentId(state.owner), localRules: [state.localRules ?? []].flat() };
-  return { pages, isMirror: true, ...(settings.get("mirrors", name)?.value.consent?.opening === true && { liftable }) };
+  const isLiftable = isOpened || settings.get("mirrors", name)?.value.consent?.opening === true;
+  return { pages, isMirror: true, ...(isLiftable && { liftable }) };
 }
 
 /** The present rules, or else the last ones. */
