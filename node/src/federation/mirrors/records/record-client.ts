@@ -109,16 +109,22 @@ export class RecordClient implements CollectionClient {
     const owner = current(ref.owner);
     if (current(record.owner) !== owner) throw invalid("it is of another owner");
     // A former identity can sign nothing new.
-    if (record.owner !== owner || !isNewer(record, store.get(ref))) return false;
-    // Without the lock, so that a slow holder cannot delay the owner's record.
-    await this.#calls.fetchParts(peer, ref, record, signal);
-    using _held = await this.#locks.acquire(`${ref.owner}/${ref.collection}`, signal);
-    if (!isNewer(record, store.get(ref))) return false;
-    // Another record that was stored meanwhile may have deleted some.
-    await this.#calls.fetchParts(peer, ref, record, signal);
+    if (record.owner !== owner) return false;
     const unconfirmed = peer === owner ? unconfirmedIn(response) : historyUpTo(record);
-    await store.save(ref, { signed, unconfirmed }, signal);
-    return true;
+    // Another record that is stored during the fetch may delete some of the parts.
+    let fetchedBeside: string | undefined;
+    for (;;) {
+      {
+        using _held = await this.#locks.acquire(`${ref.owner}/${ref.collection}`, signal);
+        const held = store.get(ref);
+        if (!isNewer(record, held)) return false;
+        const { sig = "" } = held?.signed ?? {};
+        if (sig === fetchedBeside) return await store.save(ref, { signed, unconfirmed }, signal).then(() => true);
+        fetchedBeside = sig;
+      }
+      // Without the lock, so that a slow holder cannot delay the owner's record.
+      await this.#calls.fetchParts(peer, ref, record, signal);
+    }
   }
 
   /** @param response - of the owner */

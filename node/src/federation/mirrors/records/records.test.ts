@@ -1,7 +1,7 @@
 /** Publisher, server, client and store together, with the journal in memory and calls that go straight to a server. */
 
 import { createPublicKey, generateKeyPairSync, hash } from "node:crypto";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { AccessPolicy } from "../../../archive/access.ts";
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { CollectionList } from "../../../archive/collections/collection-list.ts";
@@ -37,7 +37,7 @@ class Archive {
   readonly files: string[] = [];
   writtenChars = 0;
   /** Changes what this archive responds. */
-  tamper = (text: string): string => text;
+  tamper = (text: string): string | Promise<string> => text;
   readonly edits = new Edits({
     store: async (edits) => {
       for (const edit of edits) this.#store(edit);
@@ -149,7 +149,7 @@ class Archive {
       ? { blocks: await this.server.blocks(caller, query, NEVER) }
       : await this.server.record(caller, { ...query, after: Number(searchParams.get("after") ?? -1) });
     if (body === undefined) return { status: 404, headers: {}, body };
-    return { status: 200, headers: {}, body: JSON.parse(this.tamper(JSON.stringify(body))) as unknown };
+    return { status: 200, headers: {}, body: JSON.parse(await this.tamper(JSON.stringify(body))) as unknown };
   }
 }
 
@@ -286,6 +286,31 @@ test.each([
   holder.tamper = tamper;
   await expect(other.pull(owner, holder)).rejects.toThrow(reason);
   expect(other.store.get(owner.ref)).toBeUndefined();
+});
+
+test("a takedown does not wait for a holder from which deleted blocks are fetched again", async () => {
+  const [owner, slow, holder] = [new Archive(), new Archive(), new Archive()];
+  await owner.own({});
+  await holder.pull(owner, owner);
+  owner.files.push(fileOf(1));
+  await slow.pull(owner, owner);
+  const [asked, resumed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const saveBlocks = vi.spyOn(holder.store, "saveBlocks");
+  // As if another record were stored meanwhile, and deleted these blocks.
+  saveBlocks.mockImplementationOnce(async (ref) => {
+    const held = holder.store.get(ref) ?? expect.unreachable();
+    await holder.store.save(ref, { signed: { ...held.signed, sig: "other" } }, NEVER);
+    slow.tamper = (text) => {
+      asked.resolve();
+      return resumed.promise.then(() => text);
+    };
+  });
+  const fromSlow = holder.pull(owner, slow);
+  await asked.promise;
+  await owner.own({ exclude: ["example.org"], custodians: [holder.id] });
+  expect(await holder.pull(owner, owner)).toBe("stored");
+  resumed.resolve();
+  expect(await fromSlow).toBe("behind");
 });
 
 test("an older record of a holder replaces nothing", async () => {
