@@ -106,6 +106,8 @@ export interface ListSigner {
   readonly nowMs: number;
   /** The time by the members' clocks. Absent if it is unknown: the version then never goes back. */
   readonly readersMs?: number | undefined;
+  /** Versions that a lower one has replaced. The next one exceeds those that have become valid. */
+  readonly replaced?: readonly number[] | undefined;
 }
 
 /**
@@ -117,14 +119,16 @@ export interface ListSigner {
 export function signGroupList(
   previous: GroupList | Pick<Origin, "name" | "nonce">,
   { grace_seconds, members, handOverTo }: ListContent,
-  { delegation, serviceKey, nowMs, readersMs = Number.POSITIVE_INFINITY }: ListSigner,
+  { delegation, serviceKey, nowMs, readersMs: knownMs, replaced = [] }: ListSigner,
 ): SignedGroupList {
   const signer = signerOf({ delegation });
   const last = "id" in previous ? previous : undefined;
   const origin = { founder: last?.founder ?? signer, nonce: previous.nonce, name: previous.name };
   const id = groupIdOf(origin);
+  const readersMs = knownMs ?? Number.POSITIVE_INFINITY;
+  const valid = replaced.filter((one) => !isAhead(one, knownMs ?? nowMs));
   const terms = (last?.terms ?? []).filter(({ term }) => !isAhead(term.version, readersMs));
-  let version = nextVersion([last?.version ?? 0, terms.at(-1)?.term.version ?? 0], nowMs, readersMs);
+  let version = nextVersion([last?.version ?? 0, terms.at(-1)?.term.version ?? 0, ...valid], nowMs, readersMs);
   const beginTerm = (from: string, to: string): void => {
     if (from === to) return;
     version += 1;

@@ -13,3 +13,7 @@ export function nextVersion(earlier: readonly number[], nowMs: number, readersMs
 export function needsNewVersion(version: number, earlier: readonly number[], readersMs: number): boolean {
   return isAhead(version, readersMs) || earlier.some((one) => one > version && !isAhead(one, readersMs));
 }
+
+/** Whether this version was rejected a day ago, so that its signer may have replaced it and not exceeded it yet. */
+export const isBarelyValid = (version: number, nowMs: number): boolean =>
+  isAhead(version, nowMs - ASFP_LIMITS.clockSlackMs / 2);

@@ -5,7 +5,7 @@
  */
 import { expect, test } from "vitest";
 import { DeclaredCampaign } from "../../testkit/federation/campaign-archives.ts";
-import { formGroup, GROUP, untilGroup } from "../../testkit/federation/group-archives.ts";
+import { formGroup, GROUP, untilGroup, untilMember } from "../../testkit/federation/group-archives.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import { world } from "../../testkit/simulation/world.ts";
 import { mirrored, sample } from "./recovery-steps.ts";
@@ -105,4 +105,40 @@ test("a handover that is accepted while the owner's clock is ahead completes aft
   world.setClockOffset(owner.place, "0d");
   await world.pass("11m");
   await untilGroup(heir, { handovers: [], collections: [{ collection: "news", owner: heir.id }] });
+});
+
+test("a high version of a list that a member has accepted does not undo a later removal", async () => {
+  await using stack = new AsyncDisposableStack();
+  const all = await MirrorArchive.startApart(stack, ["founder", "ahead", "member", "early", "late"]);
+  const { founder, ahead, member, early, late } = all;
+  const remove = ({ id }: MirrorArchive) => founder.place.ask("group-remove-member", { name: GROUP, member: id });
+  const listsLate = async ({ place }: MirrorArchive) =>
+    (await place.ask("group-show", { name: GROUP })).members.some((one) => one.nodeId === late.id && !one.departure);
+  await formGroup([founder, ahead, member, early, late], { space: 2 ** 24 });
+  for (const archive of [founder, ahead]) await restartAt(archive, "10d");
+  await remove(early);
+  await untilMember(ahead, early, { departure: "removed" });
+  for (const archive of [founder, ahead]) await restartAt(archive, "0d");
+  await untilGroup(early, { state: "Removed" });
+  await remove(late);
+  await untilMember(member, late, { departure: "removed" });
+  await founder.restart(async () => {
+    await world.skip("8d");
+    await world.pass("3m");
+    expect(await listsLate(member)).toBe(false);
+  });
+  await untilMember(ahead, late, { departure: "removed" });
+  expect([await listsLate(founder), await listsLate(member)]).toEqual([false, false]);
+});
+
+test("a coordinator whose clock is ahead keeps its role, because it could not sign the list again", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { founder, heir } = await MirrorArchive.startApart(stack, ["founder", "heir"]);
+  await formGroup([founder, heir], { space: 2 ** 24 });
+  const handOver = () => founder.place.ask("group-coordinator", { name: GROUP, member: heir.id });
+  world.setClockOffset(founder.place, "10d");
+  await expect(handOver()).rejects.toThrow("correct the clock");
+  world.setClockOffset(founder.place, "0d");
+  await handOver();
+  await untilGroup(heir, { coordinator: heir.id });
 });

@@ -51,6 +51,8 @@ export const GroupError = errorKind(
       `the coordinator of the group "${group}" responds; ask it to hand the role over, or block it if its key was stolen`,
     CATCHING_UP: ({ group }: { group: string }) =>
       `after a restore or failover, the list of the group "${group}" may be outdated, and no member responds; wait for one, or name this archive as the coordinator to continue with this list`,
+    CLOCK_AHEAD: ({ member }: { member: string }) =>
+      `this archive's clock is more than two days ahead of that of ${member}; correct the clock first`,
     INVALID_RESPONSE: ({ reason }: { reason: string }) => `cannot use what the member sent: ${reason}; try again later`,
     PEER_INVITATION: () => "this is an invitation to become a peer, not to join a group; use archive-node peer accept",
   },
@@ -84,6 +86,7 @@ export const GroupError = errorKind(
     NO_OFFER: "operation-refused",
     COORDINATOR_PRESENT: "operation-refused",
     CATCHING_UP: "operation-refused",
+    CLOCK_AHEAD: "operation-refused",
     INVALID_RESPONSE: "operation-refused",
     PEER_INVITATION: "bad-request",
   },

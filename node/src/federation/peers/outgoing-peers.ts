@@ -162,14 +162,15 @@ export class OutgoingPeers implements PeerLinks {
     return [...this.#links].flatMap(([nodeId, link]) => (nodeId === except ? [] : (link.clockAheadMs ?? [])));
   }
 
-  /** The time by the clock of a connected peer, in epoch milliseconds. */
+  /** The time by the clock of a peer that has been connected since the start, in epoch milliseconds. */
   timeOf(nodeId: string): number | undefined {
     return this.#links.get(nodeId)?.peerTimeMs;
   }
 
   /** The latest time by the clocks of this node and these peers; `undefined` if none of them is connected. */
   latestTimeMs(nodeIds: readonly string[]): number | undefined {
-    const times = nodeIds.flatMap((nodeId) => this.timeOf(nodeId) ?? []);
+    const connected = nodeIds.filter((nodeId) => this.#links.get(nodeId)?.isConnected === true);
+    const times = connected.flatMap((nodeId) => this.timeOf(nodeId) ?? []);
     return times.length === 0 ? undefined : Math.max(Date.now(), ...times);
   }
 

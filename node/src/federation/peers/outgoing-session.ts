@@ -37,7 +37,6 @@ interface Caller {
 }
 
 export class OutgoingSession {
-  readonly #timeOriginMs = Date.now() - performance.now();
   readonly #parts: OutgoingSessionParts;
 
   constructor(parts: OutgoingSessionParts) {
@@ -50,11 +49,6 @@ export class OutgoingSession {
 
   get clockAheadMs(): number {
     return this.#parts.clockAheadMs;
-  }
-
-  /** The time by the peer's clock, even if this node's was set since the handshake. */
-  get peerTimeMs(): number {
-    return this.#timeOriginMs + performance.now() + this.#parts.clockAheadMs;
   }
 
   get isByCertificate(): boolean {

@@ -79,6 +79,8 @@ export class PeerLink {
   readonly #breaker = new Breaker();
   readonly #roundTripsMs: number[] = [];
   #open: OutgoingSession | undefined;
+  /** The peer's time when the monotonic clock was 0. */
+  #peerOriginMs: number | undefined;
   #opening: Promise<OutgoingSession> | undefined;
   /** Why no handshake is attempted, and until when. */
   #pause: { readonly untilMs: number; readonly error: PeerError } | undefined;
@@ -124,8 +126,9 @@ export class PeerLink {
     return this.isConnected ? this.#open?.clockAheadMs : undefined;
   }
 
+  /** By the last handshake. A jump of this node's clock ends the session, and does not change this. */
   get peerTimeMs(): number | undefined {
-    return this.isConnected ? this.#open?.peerTimeMs : undefined;
+    return this.#peerOriginMs === undefined ? undefined : this.#peerOriginMs + performance.now();
   }
 
   /**
@@ -476,6 +479,7 @@ export class PeerLink {
     const open = new OutgoingSession({ session, channel, endsAtMs, signed, endpoint, clockAheadMs, byCertificate });
     this.#drop();
     this.#open = open;
+    this.#peerOriginMs = this.#parts.nowMs() + clockAheadMs - performance.now();
     this.#refusals = 0;
     if (route.kind !== this.#route) this.#scheduleBetterRoutes(0);
     this.#route = route.kind;

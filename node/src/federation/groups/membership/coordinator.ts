@@ -15,7 +15,7 @@ import {
 } from "../../../protocol/group-list.ts";
 import type { InvitationResponse, InvitationStatus } from "../../../protocol/invitation-messages.ts";
 import type { PeerRecord } from "../../../protocol/peer-record.ts";
-import { isAhead } from "../../../protocol/signed-versions.ts";
+import { isAhead, needsNewVersion } from "../../../protocol/signed-versions.ts";
 import type { Peering } from "../../create-peering.ts";
 import type { GroupInvitee } from "../../invitations/invitation-responder.ts";
 import { addressesOf, type Invitations } from "../../invitations/invitations.ts";
@@ -50,6 +50,7 @@ export interface ListChange {
 const ASK_MS = 5_000;
 /** All members must fit into a list. */
 const ADDRESS_CHARS = 256;
+const KEPT_VERSIONS = 32;
 
 export class Coordinator {
   readonly #parts: CoordinatorParts;
@@ -87,9 +88,10 @@ export class Coordinator {
     return list !== undefined && this.#current.has(list.id);
   }
 
-  /** Whether the members reject the list, because it was signed while the clock was far ahead. */
+  /** Whether the members reject the list, or would prefer one that it has replaced, because a clock was far ahead. */
   isMisdated(roster: Roster): boolean {
-    return isAhead(roster.list?.version ?? 0, this.#membersTimeMs(roster) ?? Number.POSITIVE_INFINITY);
+    const [readersMs, { replaced = [] }] = [this.#membersTimeMs(roster), roster.recordOf(SELF)];
+    return readersMs !== undefined && needsNewVersion(roster.list?.version ?? 0, replaced, readersMs);
   }
 
   /** This archive's clock may be behind. The members' list would then replace a lower one, and undo its changes. */
@@ -123,22 +125,26 @@ export class Coordinator {
 
   /** Needs the lock. Without a list it founds the group, and with that of another coordinator it makes an offer. */
   async sign(roster: Roster, change: ListChange = {}): Promise<void> {
-    const { services, rosters, keys } = this.#parts;
+    const { services, rosters, peers, keys } = this.#parts;
     const { add = [], remove = [], handOverTo, author = "", edits = [] } = change;
     const content = this.contentOf(roster, change);
     if (content.members.length > GROUP_LIMITS.members) throw new GroupError("FULL", { most: GROUP_LIMITS.members });
     const epoch = await services.invitationStore.epoch();
     const origin = roster.list ?? { name: roster.setting.name, nonce: randomBytes(16).toString("hex") };
-    const signer = { ...keys(), nowMs: Date.now(), readersMs: this.#membersTimeMs(roster) };
+    const readersMs = this.#membersTimeMs(roster);
+    const signer = { ...keys(), nowMs: Date.now(), readersMs, replaced: roster.recordOf(SELF).replaced };
     const signed = signGroupList(origin, { ...content, handOverTo }, signer);
     const { version } = signed.list;
+    // A former coordinator cannot sign the list again.
+    if (handOverTo !== undefined && isAhead(version, peers.links.timeOf(handOverTo) ?? version))
+      throw new GroupError("CLOCK_AHEAD", { member: handOverTo });
     // A removal in a replaced version would keep the member from joining again.
     const redated = (record: MemberRecord): MemberRecord =>
       (record.confirmedIn ?? 0) > version ? { ...record, confirmedIn: version } : record;
     const records = (recordOf: Roster["recordOf"]) => [
       ...add.map(({ nodeId, noted }) => [nodeId, { ...redated(recordOf(nodeId)), ...noted }] as const),
       ...remove.map((nodeId) => [nodeId, confirmed(recordOf(nodeId), version)] as const),
-      ...(recordOf(SELF).epoch === epoch ? [] : [[SELF, { ...recordOf(SELF), epoch }] as const]),
+      [SELF, { ...recordOf(SELF), epoch, ...versionsAfter(roster, version) }] as const,
     ];
     await rosters.store(roster, signed, { author, records, edits });
     this.#current.add(signed.list.id);
@@ -174,6 +180,13 @@ export class Coordinator {
       peers.table.learn(signed, "proven", "handshake");
     });
   }
+}
+
+/** What the coordinator notes about itself when it signs this version. */
+function versionsAfter({ list, recordOf }: Roster, version: number): Pick<MemberRecord, "signed" | "replaced"> {
+  const { signed = [], replaced = [] } = recordOf(SELF);
+  const higher = new Set([...replaced, ...signed, list?.version ?? 0].filter((one) => one > version));
+  return { signed: [...signed, version].slice(-KEPT_VERSIONS), replaced: [...higher].slice(-KEPT_VERSIONS) };
 }
 
 /** Other machines cannot use a loopback address, so it is listed only if there is no other. */

@@ -26,6 +26,10 @@ const MemberRecordSchema = Type.Object({
   graceSeconds: Type.Optional(Type.Integer()),
   /** Of this archive: the epoch in which it last signed the list. A restore or a failover begins another. */
   epoch: Type.Optional(Type.String()),
+  /** Of this archive: the latest versions that it has signed. */
+  signed: Type.Optional(Type.Array(Type.Integer())),
+  /** Of this archive: those that it has replaced because they were too far ahead. A member may have accepted one. */
+  replaced: Type.Optional(Type.Array(Type.Integer())),
 });
 export type MemberRecord = Static<typeof MemberRecordSchema>;
 

@@ -3,6 +3,7 @@
 import type { PresentNodeId } from "../../../contract/present-id.ts";
 import { GROUP_LIMITS } from "../../../contract/settings/groups.ts";
 import {
+  type GroupList,
   type GroupNotice,
   isListed,
   isRemovedBy,
@@ -10,6 +11,7 @@ import {
   signerOf,
   standingOf,
 } from "../../../protocol/group-list.ts";
+import { isBarelyValid } from "../../../protocol/signed-versions.ts";
 import type { GroupLists, ReceiveList } from "../interfaces.ts";
 import type { HeldGroups } from "./held-groups.ts";
 import { recordEdits, SELF } from "./member-records.ts";
@@ -33,11 +35,12 @@ export class ReceivedLists {
     this.#parts = parts;
   }
 
-  readonly receive: ReceiveList = async (group, _from, received) => {
+  readonly receive: ReceiveList = async (group, from, received) => {
     const { rosters, groups, nodeId } = this.#parts;
     using _permit = await rosters.lock();
     const roster = rosters.get(group);
-    if (roster === undefined) return;
+    const head = "notice" in received ? received.notice.notice : received.signed.list;
+    if (roster === undefined || mayBeReplaced(roster, head, from)) return;
     if ("notice" in received) return await this.#takeNotice(roster, received.notice);
     const { signed } = received;
     if (!isListed(signed.list, nodeId(), rosters.presentId)) return await this.#takeNotice(roster, signed.notice);
@@ -101,4 +104,10 @@ export class ReceivedLists {
     const own = hasLeft ? [[SELF, { ...recordOf(SELF), confirmedIn: notice.version }] as const] : [];
     await lists.save(setting.name, { ...held, removedBy }, ...recordEdits(notice.id, records, own, ""));
   }
+}
+
+/** A member whose clock was wrong too may pass on a version that the coordinator has replaced with a lower one. */
+function mayBeReplaced(roster: Roster, head: Pick<GroupList, "version" | "delegation">, from: string): boolean {
+  if (roster.isCoordinator) return roster.recordOf(SELF).replaced?.includes(head.version) === true;
+  return from !== signerOf(head) && isBarelyValid(head.version, Date.now());
 }
