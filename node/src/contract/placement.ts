@@ -1,10 +1,11 @@
 /** Which members of a group keep a collection. Its owner signs that into the record, so it applies without the owner too. */
 import Type, { type Static } from "typebox";
 import { MAX_HOLDERS } from "./custody.ts";
+import type { PresentNodeId } from "./present-id.ts";
+import { recordedId } from "./recorded-id.ts";
 import { NAME } from "./settings/fields.ts";
-import { Sha256Hex } from "./sha256.ts";
 
-const NodeIds = Type.Array(Sha256Hex, { maxItems: MAX_HOLDERS });
+const NodeIds = Type.Array(recordedId<"document">(), { maxItems: MAX_HOLDERS });
 
 export const PlacementSchema = Type.Object({
   /** Its id. */
@@ -26,6 +27,11 @@ export const PlacementSchema = Type.Object({
   custodians: Type.Optional(NodeIds),
 });
 export type Placement = Static<typeof PlacementSchema>;
+
+/** A placement, or a report of one, after `presentId` has translated its lists. */
+export type WithPresentIds<T> = {
+  [Key in keyof T]: NonNullable<T[Key]> extends readonly string[] ? PresentNodeId[] : T[Key];
+};
 
 /** The node ids of all archives that it names. */
 export function placedMembers(placement: Placement | undefined): readonly string[] {

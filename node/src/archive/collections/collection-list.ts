@@ -23,6 +23,7 @@ import {
   NO_DESCRIPTION,
 } from "../../contract/collection-settings.ts";
 import { type Custody, custodyOf } from "../../contract/custody.ts";
+import { literalId } from "../../contract/present-id.ts";
 import { membersOf } from "../../contract/settings/accept-entries.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { COLLECTIONS, CollectionConfigSchema, DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
@@ -104,7 +105,7 @@ export class CollectionList {
     const { group, custodians = [], placement, copies: _copies, ...others } = collection;
     if (group === undefined) return custodyOf(collection);
     const { copies } = this.asWritten(collection);
-    const named = custodians.filter((nodeId) => placement?.custodians?.includes(nodeId) !== true);
+    const named = custodians.filter((nodeId) => placement?.custodians?.includes(literalId(nodeId)) !== true);
     return custodyOf({ ...others, group, custodians: named, ...(copies && { copies }) });
   }
 

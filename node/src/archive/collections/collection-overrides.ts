@@ -6,8 +6,8 @@
 import Type from "typebox";
 import { isRestricted } from "../../contract/collection-rules.ts";
 import { MAX_HOLDERS } from "../../contract/custody.ts";
-import { type Placement, PlacementSchema } from "../../contract/placement.ts";
-import { isAmong } from "../../contract/present-id.ts";
+import { type Placement, PlacementSchema, type WithPresentIds } from "../../contract/placement.ts";
+import { isAmong, literalId } from "../../contract/present-id.ts";
 import { type CollectionConfig, groupCopiesOf } from "../../contract/settings/collections.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
@@ -31,8 +31,10 @@ export type RollbackCause = "restore" | "promotion";
 export const enforcersEdit = (collection: string, nodeIds: readonly string[] | undefined): NewEdit =>
   internalEdit(ENFORCERS, collection, nodeIds ?? null);
 
-export const placementEdit = (collection: string, placement: Placement | undefined): NewEdit =>
-  internalEdit(PLACEMENT, collection, placement ?? null);
+export const placementEdit = (
+  collection: string,
+  placement: Placement | WithPresentIds<Placement> | undefined,
+): NewEdit => internalEdit(PLACEMENT, collection, placement ?? null);
 
 export class CollectionOverrides {
   readonly #edits: Pick<EditService, "write" | "presentId">;
@@ -83,7 +85,12 @@ export class CollectionOverrides {
     const isListed = isAmong(holders ?? custodians, presentId);
     const added = custodians.filter((id) => isListed(id) && !isNamed(id)).slice(0, MAX_HOLDERS - named.length);
     if (added.length === 0) return { ...entry, copies, placement };
-    return { ...entry, copies, custodians: [...named, ...added], placement: { ...placement, custodians: added } };
+    return {
+      ...entry,
+      copies,
+      custodians: [...named, ...added].map(literalId),
+      placement: { ...placement, custodians: added },
+    };
   }
 
   /** Whether it is private for now, and nothing may be signed for it. */

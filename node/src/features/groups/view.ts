@@ -1,6 +1,8 @@
 /** Builds the view of a group from what this archive knows and what the other members have reported. Pure. */
+
 import { freeBytesOf, isGone, sum, takesCopies } from "../../contract/group-figures.ts";
 import type { GroupCollection, GroupMember, GroupView, KeptState } from "../../contract/group-view.ts";
+import type { WithPresentIds } from "../../contract/placement.ts";
 import type { PresentId, PresentNodeId } from "../../contract/present-id.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import type { HeldGroup, KeptCopy, Member, Presence } from "../../federation/groups/interfaces.ts";
@@ -130,7 +132,7 @@ export function keptStatesOf({ held, self, kept, statusOf, presentId }: GroupFac
 
 interface Owned {
   readonly owner: string;
-  readonly reported: OwnCollection;
+  readonly reported: OwnCollection | WithPresentIds<OwnCollection>;
   readonly local: string | undefined;
   /** The owner stands by this report now. */
   readonly isCurrent: boolean;

@@ -2,8 +2,10 @@
  * The parts of a group, as they see each other. All node ids are present ones, and groups are given by their local names.
  * Getters are synchronous and cheap.
  */
+
 import type { NewEdit } from "../../archive/edits/edits.ts";
 import type { GroupHandover, GroupState, GroupView, KeptState } from "../../contract/group-view.ts";
+import type { WithPresentIds } from "../../contract/placement.ts";
 import type { PresentNodeId } from "../../contract/present-id.ts";
 import type { GroupSetting } from "../../contract/settings/groups.ts";
 import type { GroupNotice, SignedGroupList } from "../../protocol/group-list.ts";
@@ -162,7 +164,7 @@ export interface KeptCopy {
   readonly state: KeptState;
   readonly bytes: number;
   /** The last that is known of it, also without its owner. `holders` includes the substitutes that have stepped in. */
-  readonly known: OwnCollection;
+  readonly known: WithPresentIds<OwnCollection>;
   /** Those that the record names. A former holder among them is told of this copy, so that it can count it. */
   readonly signedMembers?: readonly string[];
   /** This archive cannot leave until it is verified elsewhere. */

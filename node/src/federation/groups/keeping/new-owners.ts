@@ -1,4 +1,5 @@
 /** Finds the collections that were handed over, among those that the members of a group report as their own. Pure. */
+import type { WithPresentIds } from "../../../contract/placement.ts";
 import type { PresentId } from "../../../contract/present-id.ts";
 import { handoverBetween, type SignedHandover } from "../../../protocol/collection-handover.ts";
 import type { CollectionRef } from "../../../protocol/collection-record.ts";
@@ -7,7 +8,7 @@ import type { OwnCollection } from "../../../protocol/group-status.ts";
 /** A collection at its new owner. */
 export interface NewOwner {
   readonly ref: CollectionRef;
-  readonly reported: OwnCollection;
+  readonly reported: WithPresentIds<OwnCollection>;
 }
 
 export const keyOf = (owner: string, collection: string): string => `${owner}/${collection}`;
@@ -21,8 +22,11 @@ export class NewOwners {
     this.#presentId = presentId;
   }
 
-  add(ref: CollectionRef, reported: OwnCollection): void {
-    for (const { handover } of reported.handovers ?? []) {
+  add(ref: CollectionRef, told: OwnCollection): void {
+    if (told.handovers === undefined) return;
+    const [holders, substitutes] = [told.holders.map(this.#presentId), told.substitutes.map(this.#presentId)];
+    const reported = { ...told, holders, substitutes };
+    for (const { handover } of told.handovers) {
       const key = keyOf(this.#presentId(handover.owner), handover.collection);
       this.#claims.set(key, [...(this.#claims.get(key) ?? []), { ref, reported }]);
     }
@@ -41,5 +45,5 @@ export class NewOwners {
 }
 
 /** The version of the last handover; 0 for the first owner. */
-export const ownedSince = (reported: OwnCollection | undefined): number =>
+export const ownedSince = (reported: Pick<OwnCollection, "handovers"> | undefined): number =>
   reported?.handovers?.at(-1)?.handover.version ?? 0;

@@ -1,7 +1,7 @@
 /** Gathers what the members of a group ask this archive to keep, from their statuses and from the signed records. */
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { hasPartedOwner } from "../../../archive/collections/mirror-states.ts";
-import { placedMembers } from "../../../contract/placement.ts";
+import { placedMembers, type WithPresentIds } from "../../../contract/placement.ts";
 import type { PresentId, PresentNodeId } from "../../../contract/present-id.ts";
 import { isStanding, type SignedHandover } from "../../../protocol/collection-handover.ts";
 import { beforeDeletion, isDeletion, needsCustody, recordRules } from "../../../protocol/collection-record.ts";
@@ -26,7 +26,7 @@ export interface Request extends Omit<RoleFacts, "placement" | "before"> {
   readonly key: string;
   readonly ownerId: string;
   readonly collection: string;
-  readonly placement: OwnCollection;
+  readonly placement: WithPresentIds<OwnCollection>;
   /** The members that the owner's last record names. They include former holders that still have files. */
   readonly signedMembers: readonly string[];
   /** The name of the mirror, and what is stored about it. */
@@ -49,7 +49,7 @@ export interface Request extends Omit<RoleFacts, "placement" | "before"> {
 
 type Found = Pick<Request, "ownerId" | "collection" | "local" | "before">;
 
-const NOT_PLACED: OwnCollection = { copies: 1, holders: [], substitutes: [], bytes: 0, restricted: false };
+const NOT_PLACED = { copies: 1, holders: [], substitutes: [], bytes: 0, restricted: false } satisfies OwnCollection;
 
 export function requestsOf(parts: RequestParts, group: HeldGroup): readonly Request[] {
   const { placed, presentId } = parts;

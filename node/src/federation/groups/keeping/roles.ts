@@ -1,5 +1,7 @@
 /** Decides what this archive is for one collection of another member: a holder, a substitute, or neither. Pure. */
+
 import type { KeptState } from "../../../contract/group-view.ts";
+import type { WithPresentIds } from "../../../contract/placement.ts";
 import type { PresentNodeId } from "../../../contract/present-id.ts";
 import type { OwnCollection } from "../../../protocol/group-status.ts";
 import type { PlacedCopy } from "../../mirrors/follow/placed-mirrors.ts";
@@ -18,8 +20,7 @@ export interface OtherMember {
 
 export interface RoleFacts {
   readonly self: PresentNodeId;
-  /** With present node ids. */
-  readonly placement: Pick<OwnCollection, "copies" | "holders" | "substitutes" | "restricted">;
+  readonly placement: Pick<WithPresentIds<OwnCollection>, "copies" | "holders" | "substitutes" | "restricted">;
   readonly before: Pick<PlacedCopy, "role" | "hasSteppedIn"> | undefined;
   readonly owner: {
     /** It places nothing any more: it is lost, has left, or is no longer a member. */

@@ -1,6 +1,6 @@
 /** What an owner knows when it places its collections, and what follows from that for one member. Pure. */
 import type { KeptState } from "../../../contract/group-view.ts";
-import type { Placement } from "../../../contract/placement.ts";
+import type { Placement, WithPresentIds } from "../../../contract/placement.ts";
 import type { PresentNodeId } from "../../../contract/present-id.ts";
 
 export interface MemberFacts {
@@ -26,7 +26,7 @@ export interface GroupFacts {
 }
 
 /** The members of a placement that the plan decides. */
-export type Assignment = Omit<Placement, "group" | "name">;
+export type Assignment = Omit<WithPresentIds<Placement>, "group" | "name">;
 
 export interface CollectionFacts {
   readonly name: string;

@@ -105,7 +105,7 @@ export class GroupSnapshot {
     }
   }
 
-  #assignmentOf(stored: Placement): Assignment {
+  #assignmentOf({ custodians: _custodians, ...stored }: Placement): Assignment {
     const present = (nodeIds: readonly string[] = []) => [...new Set(nodeIds.map(this.#parts.presentId))];
     const holders = present(stored.holders);
     const substitutes = present(stored.substitutes).filter((nodeId) => !holders.includes(nodeId));

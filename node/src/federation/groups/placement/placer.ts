@@ -7,6 +7,7 @@ import type { NewEdit } from "../../../archive/edits/edits.ts";
 import { WITHDRAWN_PAGE } from "../../../archive/withdrawals/withdrawn-pages.ts";
 import type { CopySummary } from "../../../contract/copy-map.ts";
 import { type Placement, placedMembers } from "../../../contract/placement.ts";
+import { literalId } from "../../../contract/present-id.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import { GROUP_LIMITS } from "../../../contract/settings/groups.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
@@ -274,8 +275,8 @@ export class Placer implements Component, Placements {
     return {
       collection: entry.name,
       copies: placement.copies,
-      holders: placement.holders.map(presentId),
-      substitutes: placement.substitutes.map(presentId),
+      holders: placement.holders.map(presentId).map(literalId),
+      substitutes: placement.substitutes.map(presentId).map(literalId),
       ...(placement.divided === true && { divided: true }),
       bytes,
       restricted: isRestrictedNow(this.#parts, usual),
