@@ -133,7 +133,9 @@ export class SimulatedMember implements AsyncDisposable {
   async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { pathname, searchParams } = new URL(request.url ?? "", "https://member");
     const path = pathname.slice(FEDERATION_PATH.length);
-    const body: unknown = request.method === "POST" ? JSON.parse(await text(request).catch(String)) : undefined;
+    // A reconciliation is binary. The real member tries one after a failed transfer, and gets status 404.
+    const isJson = request.method === "POST" && path !== "/sync/reconcile";
+    const body: unknown = isJson ? JSON.parse(await text(request).catch(String)) : undefined;
     const found = await this.#answers?.to(path, searchParams, body);
     const bytes = Buffer.isBuffer(found) ? found : Buffer.from(JSON.stringify(found ?? {}));
     const type = Buffer.isBuffer(found) ? "application/octet-stream" : "application/json";

@@ -481,6 +481,34 @@ test("a file that one primary has trashed and the other has added waits for a re
   expect((await one.place.ask("status", {})).problems.map(({ code }) => code)).toContain("trash-unreviewed");
 });
 
+test(
+  "a former primary's upload waits for a review if it has expired in the trash of the promoted one",
+  SYSTEM,
+  async () => {
+    await using archive = await operatedArchive(2);
+    const [zero, one] = archive.members as [OperatedMember, OperatedMember];
+    const [before, atReplica] = await Promise.all([zero.start(), one.start()]);
+    await before.upload(first.bytes);
+    await waitUntil("the replica", () => atReplica.state(first.sha256), SOON);
+    await one.place.kill();
+    for (const { bytes } of [third, second]) await before.upload(bytes);
+    await zero.place.kill();
+
+    const api = await one.start();
+    await archive.publish({ primary: { term: 1, state: "Starting", name: one.name, url: one.url } });
+    await one.until("to be the primary", ({ member, phase }) => member === "primary" && phase === "Serving");
+    await archive.publish({ primary: { term: 1, state: "Active", name: one.name, url: one.url } });
+    await api.upload(second.bytes);
+    await trash(api, second);
+    await world.skip("31d");
+    await waitUntil("the expiry", async () => (await listed(api)).length === 0, SOON);
+    await zero.start();
+    expect([await api.hashes(), await listed(api)]).toEqual([[third.sha256, first.sha256], [second.sha256]]);
+    await restore(api, second);
+    expect((await api.content(second.sha256)).status).toBe(200);
+  },
+);
+
 test.each(["former", "promoted"])(
   "a former primary's new file survives if the %s one has trashed its collection",
   SYSTEM,

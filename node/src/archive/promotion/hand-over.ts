@@ -238,7 +238,9 @@ async function sendFile(
 ): Promise<number | undefined> {
   const outcome = outcomes.get(subjectKey(file));
   if (outcome !== undefined) {
-    if (isOtherVersion(file, outcome)) await sendToTrash(parts, file, signal);
+    const hasExpired =
+      outcome.state === "hidden" && outcome.decision.cause === "trashed" && !theirs.stateOf(file).hasBytes;
+    if (hasExpired || isOtherVersion(file, outcome)) await sendToTrash(parts, file, signal);
     return undefined;
   }
   const ended = theirs.eventsOf(file).filter(({ type }) => type === "withdrawn");

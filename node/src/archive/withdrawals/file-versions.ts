@@ -194,15 +194,15 @@ async function withdrawWith(
 
 /** See `WithdrawalService`. The withdrawal comes last, so that a retry completes an interrupted call. */
 export async function keepInTrash(
-  { index, edits, history, mirrorStates }: VersionParts,
+  { edits, history, mirrorStates }: VersionParts,
   file: FileName,
   store: (collection: string) => Promise<unknown>,
 ): Promise<void> {
   const { collection, hash } = file;
-  const known = (await index.read("blob", file)) ?? (await index.read("withdrawn", file));
-  if (known !== undefined || isMirror(mirrorStates.all.get(collection))) return;
+  const { hasBytes, cause = "trashed" } = await history.state(file);
+  if (hasBytes || cause !== "trashed" || isMirror(mirrorStates.all.get(collection))) return;
   await history.keepNew(file, "trash", store);
-  const subject = `${hash}: it has captures of a withdrawn file`;
+  const subject = `${hash}: a former primary added it, but it conflicts with a withdrawal or deletion`;
   await edits.write(
     reviewEdit(file),
     changeEdit({ at: new Date().toISOString(), author: "", action: "trash", collection, subject }),

@@ -90,6 +90,11 @@ export async function laterRestrictions(
   };
 }
 
+/** The added restrictions of a backup. An empty line separates those of different node ids. */
+export async function separatedRestrictions(reader: BackupReader, backup: StoredBackup): Promise<string> {
+  return (await Promise.all(branchesOf(backup).map(reader.restrictions))).join("\n");
+}
+
 /** An archive may go on beside a copy of it, so the lines of one must not end the restrictions of the other. */
 function branchesOf(backup: StoredBackup): readonly StoredBackup[] {
   if (backup.restrictions === undefined || backup.successor === undefined) return [backup];

@@ -36,7 +36,7 @@ import { type BackupReader, readBackups } from "./backup-reader.ts";
 import { filesFolder, hasRestrictions } from "./bucket-layout.ts";
 import { BackupError } from "./errors.ts";
 import { editsIn, heldFiles, namesFiles } from "./journal-lines.ts";
-import { laterBackups, laterRestrictions } from "./later-restrictions.ts";
+import { laterBackups, laterRestrictions, separatedRestrictions } from "./later-restrictions.ts";
 import { recordMissingFiles } from "./missing-files.ts";
 import { madeCollections, neededRules, requiredRules } from "./required-rules.ts";
 import { recordRestoredBackup } from "./restored-backup.ts";
@@ -86,7 +86,7 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
     hasRestrictions(backup) &&
     laterBackups(selected).length === 0 &&
     (await mayBeContinuedByReplica(parts, journalPosition(draft, backup.journal.sizeBytes), signal));
-  const deferred = isReplicated ? await reader.restrictions(backup) : "";
+  const deferred = isReplicated ? await separatedRestrictions(reader, backup) : "";
   const source: BackupReader = {
     ...reader,
     journal: (one) => (one === backup ? createReadStream(draft) : reader.journal(one)),

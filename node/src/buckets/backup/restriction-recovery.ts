@@ -39,7 +39,7 @@ export class RestrictionRecovery implements Component {
     const { restoredRestrictions } = dataFiles(config.dataDir);
     const restored = await readIfExists(restoredRestrictions);
     if (restored !== undefined) {
-      await this.#apply(restored);
+      for (const lines of restored.split(/(?<=\n)\n/)) await this.#apply(lines);
       await rm(restoredRestrictions);
     }
     await this.complete(signal, START_WAIT_MS).catch((err: unknown) => {
