@@ -500,7 +500,9 @@ test(
     await archive.publish({ primary: { term: 1, state: "Active", name: one.name, url: one.url } });
     await api.upload(second.bytes);
     await trash(api, second);
+    // After a jump of the clock, the trash waits for another week.
     await world.skip("31d");
+    for (let hours = 0; hours < 8 * 24; hours += 1) await world.skip("1h");
     await waitUntil("the expiry", async () => (await listed(api)).length === 0, SOON);
     await zero.start();
     expect([await api.hashes(), await listed(api)]).toEqual([[third.sha256, first.sha256], [second.sha256]]);

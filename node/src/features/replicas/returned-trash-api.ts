@@ -37,7 +37,8 @@ export const returnedTrashRoutes: FastifyPluginAsyncTypebox<ReturnedTrashOptions
       sizeBytes: undefined,
       sha256: hash,
       origin,
-      again: false,
+      // It may have expired from the trash before.
+      again: true,
       isExempt: true,
     };
     await withdrawals.keepInTrash({ collection: name, hash }, (collection) =>
