@@ -460,6 +460,86 @@ test("a former primary hands over what it moved to the trash, restored and erase
   expect((await api.content(last.sha256, "news")).status).toBe(200);
 });
 
+test("a file that one primary has trashed and the other has added waits for a review", SYSTEM, async () => {
+  await using archive = await operatedArchive(2);
+  const [zero, one] = archive.members as [OperatedMember, OperatedMember];
+  const [before, atReplica] = await Promise.all([zero.start(), one.start()]);
+  await before.upload(first.bytes);
+  await waitUntil("the replica", () => atReplica.state(first.sha256), SOON);
+  await one.place.kill();
+  for (const { bytes } of [third, second]) await before.upload(bytes);
+  await trash(before, second);
+  await zero.place.kill();
+
+  const api = await one.start();
+  await archive.publish({ primary: { term: 1, state: "Starting", name: one.name, url: one.url } });
+  await one.until("to be the primary", ({ member, phase }) => member === "primary" && phase === "Serving");
+  await archive.publish({ primary: { term: 1, state: "Active", name: one.name, url: one.url } });
+  await api.upload(second.bytes);
+  await zero.start();
+  expect([await api.hashes(), await listed(api)]).toEqual([[third.sha256, first.sha256], [second.sha256]]);
+  expect((await one.place.ask("status", {})).problems.map(({ code }) => code)).toContain("trash-unreviewed");
+});
+
+test(
+  "a former primary's upload waits for a review if it has expired in the trash of the promoted one",
+  SYSTEM,
+  async () => {
+    await using archive = await operatedArchive(2);
+    const [zero, one] = archive.members as [OperatedMember, OperatedMember];
+    const [before, atReplica] = await Promise.all([zero.start(), one.start()]);
+    await before.upload(first.bytes);
+    await waitUntil("the replica", () => atReplica.state(first.sha256), SOON);
+    await one.place.kill();
+    for (const { bytes } of [third, second]) await before.upload(bytes);
+    await zero.place.kill();
+
+    const api = await one.start();
+    await archive.publish({ primary: { term: 1, state: "Starting", name: one.name, url: one.url } });
+    await one.until("to be the primary", ({ member, phase }) => member === "primary" && phase === "Serving");
+    await archive.publish({ primary: { term: 1, state: "Active", name: one.name, url: one.url } });
+    await api.upload(second.bytes);
+    await trash(api, second);
+    // After a jump of the clock, the trash waits for another week.
+    await world.skip("31d");
+    for (let hours = 0; hours < 8 * 24; hours += 1) await world.skip("1h");
+    await waitUntil("the expiry", async () => (await listed(api)).length === 0, SOON);
+    await zero.start();
+    expect([await api.hashes(), await listed(api)]).toEqual([[third.sha256, first.sha256], [second.sha256]]);
+    await restore(api, second);
+    expect((await api.content(second.sha256)).status).toBe(200);
+  },
+);
+
+test.each(["former", "promoted"])(
+  "a former primary's new file survives if the %s one has trashed its collection",
+  SYSTEM,
+  async (who) => {
+    await using archive = await operatedArchive(2);
+    const [zero, one] = archive.members as [OperatedMember, OperatedMember];
+    const [before, atReplica] = await Promise.all([zero.start(), one.start()]);
+    await zero.place.ask("collection-add", { name: "news", access: "Public" });
+    await before.upload(first.bytes, "news");
+    await waitUntil("the replica", () => atReplica.state(first.sha256, "news"), SOON);
+    await one.place.kill();
+    await before.upload(second.bytes, "news");
+    if (who === "former") await zero.place.ask("collection-remove", { name: "news", trash: true });
+    await zero.place.kill();
+
+    const api = await one.start();
+    await archive.publish({ primary: { term: 1, state: "Starting", name: one.name, url: one.url } });
+    await one.until("to be the primary", ({ member, phase }) => member === "primary" && phase === "Serving");
+    await archive.publish({ primary: { term: 1, state: "Active", name: one.name, url: one.url } });
+    if (who === "promoted") await one.place.ask("collection-remove", { name: "news", trash: true });
+    const rejoined = zero.start();
+    await (who === "former" ? rejoined : world.pass("10s"));
+    await one.place.ask("trash-restore-collection", { collection: "news" });
+    await rejoined;
+    if (who === "former") await restore(api, second, "news");
+    expect(await api.hashes("news")).toEqual([second.sha256, first.sha256]);
+  },
+);
+
 test("an erasure from the trash wins over a restore, whichever of two primaries made it", SYSTEM, async () => {
   await using archive = await operatedArchive(2);
   const [zero, one] = archive.members as [OperatedMember, OperatedMember];

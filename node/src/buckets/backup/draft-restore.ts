@@ -8,7 +8,7 @@ import { type JournalPosition, journalPosition } from "../../archive/catalog/jou
 import type { BackupReader } from "./backup-reader.ts";
 import { filesFolder, hasRestrictions } from "./bucket-layout.ts";
 import { heldFiles } from "./journal-lines.ts";
-import { type LaterRestrictions, laterBackups, laterRestrictions } from "./later-restrictions.ts";
+import { type LaterRestrictions, laterBackups, laterRestrictions, separatedRestrictions } from "./later-restrictions.ts";
 import { type RestoredSecrets, restoredSecrets } from "./restored-secrets.ts";
 import type { SelectedBackup } from "./select-backup.ts";
 
@@ -46,7 +46,7 @@ export async function draftRestore(
     hasRestrictions(backup) &&
     laterBackups(selected).length === 0 &&
     (await mayBeContinued?.(journalPosition(draft, backup.journal.sizeBytes))) === true;
-  const deferred = isReplicated ? await reader.restrictions(backup) : "";
+  const deferred = isReplicated ? await separatedRestrictions(reader, backup) : "";
   const source: BackupReader = {
     ...reader,
     journal: (one) => (one === backup ? createReadStream(draft) : reader.journal(one)),
