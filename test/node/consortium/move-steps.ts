@@ -92,7 +92,7 @@ export async function spotsAt(
       throw new Error(`the captures of ${box} returned ${status}: ${failure ?? String(body)}`);
     return [...String(body).matchAll(/\.com\/(\d+)\.html/g)].map(([, file]) => spotOf(box, Number(file)));
   };
-  return (await Promise.all(boxes.map(list))).flat();
+  return [...new Set((await Promise.all(boxes.map(list))).flat())];
 }
 
 export async function runMoveStep(step: MoveStep, members: readonly Member[], model: MoveModel): Promise<void> {
