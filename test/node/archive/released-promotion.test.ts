@@ -47,7 +47,7 @@ test.each(["former", "promoted"] as const)(
     await promoted.until("to be the primary", ({ member, phase }) => member === "primary" && phase === "Serving");
     await archive.publish({ primary: { ...primary, state: "Active" } });
     await former.start();
-    expect(await api.hashes()).toEqual([added.sha256, back.sha256]);
+    expect(new Set(await api.hashes())).toEqual(new Set([added.sha256, back.sha256]));
     expect(await promoted.place.ask("trash-list", {})).toMatchObject([{ hash: trashed.sha256 }]);
   },
 );

@@ -460,6 +460,27 @@ test("a former primary hands over what it moved to the trash, restored and erase
   expect((await api.content(last.sha256, "news")).status).toBe(200);
 });
 
+test("a file that one primary has trashed and the other has added waits for a review", SYSTEM, async () => {
+  await using archive = await operatedArchive(2);
+  const [zero, one] = archive.members as [OperatedMember, OperatedMember];
+  const [before, atReplica] = await Promise.all([zero.start(), one.start()]);
+  await before.upload(first.bytes);
+  await waitUntil("the replica", () => atReplica.state(first.sha256), SOON);
+  await one.place.kill();
+  for (const { bytes } of [third, second]) await before.upload(bytes);
+  await trash(before, second);
+  await zero.place.kill();
+
+  const api = await one.start();
+  await archive.publish({ primary: { term: 1, state: "Starting", name: one.name, url: one.url } });
+  await one.until("to be the primary", ({ member, phase }) => member === "primary" && phase === "Serving");
+  await archive.publish({ primary: { term: 1, state: "Active", name: one.name, url: one.url } });
+  await api.upload(second.bytes);
+  await zero.start();
+  expect([await api.hashes(), await listed(api)]).toEqual([[third.sha256, first.sha256], [second.sha256]]);
+  expect((await one.place.ask("status", {})).problems.map(({ code }) => code)).toContain("trash-unreviewed");
+});
+
 test("an erasure from the trash wins over a restore, whichever of two primaries made it", SYSTEM, async () => {
   await using archive = await operatedArchive(2);
   const [zero, one] = archive.members as [OperatedMember, OperatedMember];
