@@ -229,8 +229,8 @@ export default {
     forbid(
       "providers-behind-buckets",
       "buckets are opened in one place, and only that place knows the providers",
-      { path: "^node/src/(?!archive/bucket/(open-bucket\\.ts$|s3/|azure/))" },
-      { path: "^node/src/archive/bucket/(s3|azure)/" },
+      { path: "^node/src/(?!archive/bucket/(open-bucket\\.ts$|s3/|azure/|folder/))" },
+      { path: "^node/src/archive/bucket/(s3|azure|folder)/" },
     ),
     forbid(
       "fastify-in-web",

@@ -45,6 +45,7 @@ function immutableOnceSet(parent: string, field: string): CelRule {
 }
 
 const objectStore = (self: string) => present(self, "storage", "objectStore");
+const filesVolume = (self: string) => present(self, "storage", "filesVolume");
 const prefix = (self: string) => `(has(${self}.storage.objectStore.prefix) ? ${self}.storage.objectStore.prefix : '')`;
 
 const SPEC_RULES: readonly CelRule[] = [
@@ -54,6 +55,18 @@ const SPEC_RULES: readonly CelRule[] = [
     message:
       "the bucket may hold the only copy of some files: restore storage.objectStore with its bucket and prefix, or create a new ArchiveNode and sync the files to it",
     reason: "FieldValueForbidden",
+  }),
+  cel({
+    id: "files-volume-stays",
+    rule: `!${filesVolume("oldSelf")} || (${filesVolume("self")} && self.storage.filesVolume.claimName == oldSelf.storage.filesVolume.claimName)`,
+    message:
+      "the claim may hold the only copy of some files: restore storage.filesVolume, or create a new ArchiveNode and sync the files to it",
+    reason: "FieldValueForbidden",
+  }),
+  cel({
+    id: "files-in-one-place",
+    rule: `!${filesVolume("self")} || !has(self.storage.objectStore)`,
+    message: "files are kept in a bucket or on a claim: remove storage.filesVolume or storage.objectStore",
   }),
   cel({
     id: "proxy-needs-certificate",

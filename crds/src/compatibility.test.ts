@@ -106,6 +106,12 @@ const PLANTED: readonly (readonly [path: string, change: string, ...Edit])[] = [
     `${SPEC}/tls/x-kubernetes-validations/1`,
     { rule: "!has(self.secretRef) || false" },
   ],
+  [
+    ".spec.storage",
+    "rule added or changed: !(has(self.objectStore) && has(self.objectStore.prefix)) || false",
+    `${SPEC}/storage/x-kubernetes-validations`,
+    [{ rule: "!(has(self.objectStore) && has(self.objectStore.prefix)) || false" }],
+  ],
   ["v1alpha1", "version no longer served", "spec/versions/0/served", false],
   ["subresources.scale", "changed", "spec/versions/0/subresources/scale", REMOVED],
   ["subresources.status", "changed", "spec/versions/0/subresources/status", REMOVED],

@@ -154,9 +154,17 @@ function keepsReleasedRule(rule: string, before: JsonSchema): boolean {
 function acceptsReleased(rule: string, before: JsonSchema, after: JsonSchema): boolean {
   // The conditional operator binds less tightly than `||`.
   if (outsideParentheses(rule).includes("?")) return false;
-  const [, field] = /^!has\(self\.(\w+)\) \|\| /.exec(rule) ?? [];
-  const isForNewField = field !== undefined && isAbsentInReleased(field, before, after);
-  return isForNewField || rulesOf(before).some((released) => rule.startsWith(`${released} || `));
+  return isForNewField(rule, before, after) || rulesOf(before).some((released) => rule.startsWith(`${released} || `));
+}
+
+/** The field is in the rule's object, or one level below. */
+function isForNewField(rule: string, before: JsonSchema, after: JsonSchema): boolean {
+  const [, own] = /^!has\(self\.(\w+)\) \|\| /.exec(rule) ?? [];
+  if (own !== undefined) return isAbsentInReleased(own, before, after);
+  const [, , parent = "", field = ""] =
+    /^!\(has\((self|oldSelf)\.(\w+)\) && has\(\1\.\2\.(\w+)\)\) \|\| /.exec(rule) ?? [];
+  const [released, next] = [before.properties?.[parent], after.properties?.[parent]];
+  return released !== undefined && next !== undefined && isAbsentInReleased(field, released, next);
 }
 
 /** A rule with quoted parentheses is returned whole. */

@@ -134,10 +134,19 @@ nameReference:
         path: spec/ingest/volume/claimName
       - group: archivestream.io
         kind: ArchiveNode
+        path: spec/storage/filesVolume/claimName
+      - group: archivestream.io
+        kind: ArchiveNode
         path: spec/allowInBrowser/claimNames
       - group: archivestream.io
         kind: ArchiveNode
         path: spec/allowInCollections/volumes/claimName
+      - group: archivestream.io
+        kind: ArchiveNode
+        path: spec/backup/volume/claimName
+      - group: archivestream.io
+        kind: ArchiveNode
+        path: spec/restoreFrom/volume/claimName
       - group: archivestream.io
         kind: ArchiveNode
         path: spec/podTemplate/volumes/persistentVolumeClaim/claimName

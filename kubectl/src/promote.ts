@@ -32,10 +32,10 @@ export function primaryPod(archive: KubeObject): string {
 /** @throws {UserError} why there is no promotion */
 export async function promote(cluster: Cluster, name: string, options: PromoteOptions): Promise<number> {
   const archive = await cluster.get("archivenode", name);
-  const { objectStore } = (archive.spec?.["storage"] ?? {}) as { readonly objectStore?: unknown };
-  if (objectStore !== undefined) {
+  const store = ["objectStore", "filesVolume"].find((field) => Object.hasOwn(archive.spec?.["storage"] ?? {}, field));
+  if (store !== undefined) {
     throw new UserError(
-      `archive ${name} has spec.storage.objectStore, so no pod can be promoted: readers keep only a cache. If its primary is not ready, kubectl archive why ${name} shows the cause`,
+      `archive ${name} has spec.storage.${store}, so no pod can be promoted: readers keep only a cache. If its primary is not ready, kubectl archive why ${name} shows the cause`,
     );
   }
   const primary = primaryOf(archive);

@@ -271,6 +271,20 @@ test("an archive uses an Azure container and identity that the same program crea
   });
 });
 
+test("an archive keeps files and backups on a claim that the same program creates", async () => {
+  const { ArchiveNodeObject } = await import("./index.ts");
+  const specWith = <V>(volume: V) => ({
+    storage: { filesVolume: volume },
+    backup: { volume },
+    restoreFrom: { volume },
+  });
+  const spec = specWith({ claimName: pulumi.output("share") });
+  await settled(new ArchiveNodeObject("on-share", { namespace: "archives", spec }).object.metadata);
+  expect(find("kubernetes:archivestream.io/v1alpha1:ArchiveNode", "on-share")?.inputs).toMatchObject({
+    spec: specWith({ claimName: "share" }),
+  });
+});
+
 test("an archive trusts the network of a proxy that the same program creates", async () => {
   const { ArchiveNodeObject } = await import("./index.ts");
   const endpoint = { trustedProxies: [pulumi.output("192.0.2.8/30")] };

@@ -44,8 +44,14 @@ had for each kind, and deletes it when a secret of that kind is removed.`;
 const REQUIREMENTS = `
 ## Requirements of the volume
 
-SQLite needs locks and shared memory maps, so NFS without locks does not work. Hard links are not needed, so FAT and SMB
-work. Only one node can use a folder. A second one exits with code 3, and so does a node whose version is older than the
+SQLite needs locks and shared memory maps, so use a local disk or a block volume. NFS without locks does not work, and users
+[report](https://github.com/kubernetes/kubernetes/issues/61767) that the locks fail on SMB, which includes Azure Files. A
+share can hold [files and backups](folders.md) instead. Hard links are not needed.
+
+Files are moved into \`blobs/\` by renaming, so nothing may be mounted there. The node checks this at start: it then serves
+what it has, refuses new files, and reports the problem \`volume-split\`.
+
+Only one node can use a folder. A second one exits with code 3, and so does a node whose version is older than the
 indexes in the folder.`;
 
 export function dataFolderPage(): string {

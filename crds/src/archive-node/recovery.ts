@@ -18,7 +18,7 @@ export function requestName(docs: Docs) {
 export const restore = object(
   {
     description:
-      "Adds to the running archive what a backup at `destinationRef` has and the archive lacks, except what was withdrawn. Its restrictions apply to the archive, too. Removes no file and restarts no pod. The condition `BackupRestored` and `status.backup.restore` report progress and result.",
+      "Adds to the running archive what a backup at the destination has and the archive lacks, except what was withdrawn. Its restrictions apply to the archive, too. Removes no file and restarts no pod. The condition `BackupRestored` and `status.backup.restore` report progress and result.",
     absent: "No restore.",
   },
   {
@@ -124,7 +124,7 @@ export const backupResults = {
 };
 
 export const restoredFrom = object(
-  { description: "The backup that `spec.restoreFrom.backupRef` restored last." },
+  { description: "The backup that `spec.restoreFrom` restored last." },
   {
     required: {
       backup: backupName({ description: "Its name." }),

@@ -5,6 +5,7 @@ import {
   dataKey,
   duration,
   labels,
+  nodeID,
   objectName,
   quantity,
   reference,
@@ -14,6 +15,10 @@ import {
 import { cronRule } from "../schema/meaning.ts";
 import { boolean, cel, enumOf, integer, object, set, string } from "../schema/structure.ts";
 import { backupName, requestName, restore } from "./recovery.ts";
+
+const claimName = objectName({
+  description: "PersistentVolumeClaim in this namespace. All pods mount it, so several pods need `ReadWriteMany`.",
+});
 
 /** Bucket of an S3 service, also used by `ingest`. */
 export function bucketFields(whose: string) {
@@ -120,6 +125,14 @@ export const storage = object(
           absent: "`Retain`: an ArchiveNode of the same name reuses both.",
         },
         ["Retain", "Delete"],
+      ),
+      filesVolume: object(
+        {
+          description:
+            "A claim, such as a file share, that holds the WARC files in place of a bucket, with the same effects as `objectStore`. It is used after `kubectl archive folder NAME init --for files`. It can be set later, but not changed or removed.",
+          absent: "WARC files on the pod's volume, or in `objectStore`.",
+        },
+        { required: { claimName } },
       ),
       objectStore: object(
         {
@@ -263,8 +276,15 @@ export const coordination = object(
 export const backup = object(
   {
     description:
-      "Backups into a bucket, and restores from it. Without `destinationRef`, absent fields come from the chart's `archiveDefaults.backup`.",
+      "Backups into a bucket or a claim, and restores from it. Without `destinationRef` or `volume`, absent fields come from the chart's `archiveDefaults.backup`.",
     absent: "The chart's `archiveDefaults.backup`, else no backup.",
+    cel: [
+      cel({
+        id: "backup-one-destination",
+        rule: "!has(self.volume) || !has(self.destinationRef)",
+        message: "backup can have only one destination: remove backup.volume or backup.destinationRef",
+      }),
+    ],
   },
   {
     optional: {
@@ -277,6 +297,13 @@ export const backup = object(
         description:
           "Secret with `endpoint` (URL of the S3 service), `bucket`, `access-key-id` and `secret-access-key`, and optionally `prefix`, `region`, `addressing` (as in `storage.objectStore`), `session-token` and `ca.crt`. Without the two access keys, the role of `podTemplate.webIdentity` is used. For Azure Blob Storage: `provider` with the text `Azure`, `endpoint`, `bucket`, and `account-key` or `sas-token` unless `podTemplate.azureIdentity` is set.",
       }),
+      volume: object(
+        {
+          description:
+            "A claim, such as a file share, in place of a bucket. It is used after `kubectl archive folder NAME init --for backups`.",
+        },
+        { required: { claimName } },
+      ),
       request: requestName({
         description:
           "Any name, such as `before-upgrade`. Each new value starts one backup, and restarts no pod. `status.backup.requested` has the result.",
@@ -316,19 +343,27 @@ export const restoreFrom = object(
     cel: [
       cel({
         id: "restore-one-source",
-        rule: "has(self.backupRef) != has(self.peerRef)",
-        message: "restoreFrom must have exactly one source: set restoreFrom.backupRef or restoreFrom.peerRef, not both",
+        rule: "has(self.backupRef) != has(self.peerRef) || has(self.volume)",
+        message:
+          "restoreFrom must have exactly one source: set restoreFrom.backupRef, restoreFrom.volume or restoreFrom.peerRef",
+      }),
+      cel({
+        id: "restore-volume-alone",
+        rule: "!has(self.volume) || !(has(self.backupRef) || has(self.peerRef))",
+        message:
+          "restoreFrom with volume can have no other source: remove restoreFrom.backupRef and restoreFrom.peerRef",
       }),
       cel({
         id: "restore-backup-needs-bucket",
-        rule: "!has(self.backup) || has(self.backupRef)",
-        message: "restoreFrom.backup selects a backup in a bucket: set restoreFrom.backupRef, or remove it",
+        rule: "!has(self.backup) || has(self.backupRef) || has(self.volume)",
+        message: "restoreFrom.backup selects a backup: set restoreFrom.backupRef or restoreFrom.volume, or remove it",
         fieldPath: ".backup",
       }),
       cel({
         id: "restore-if-present-needs-bucket",
-        rule: "!has(self.ifPresent) || has(self.backupRef)",
-        message: "restoreFrom.ifPresent looks for a backup in a bucket: set restoreFrom.backupRef, or remove it",
+        rule: "!has(self.ifPresent) || has(self.backupRef) || has(self.volume)",
+        message:
+          "restoreFrom.ifPresent looks for a backup: set restoreFrom.backupRef or restoreFrom.volume, or remove it",
         fieldPath: ".ifPresent",
       }),
     ],
@@ -339,8 +374,24 @@ export const restoreFrom = object(
         description:
           "Secret as in `backup.destinationRef`. To restore an archive of another name or namespace, put its node id into the key `archive`.",
       }),
+      volume: object(
+        {
+          description:
+            "A claim as in `backup.volume`. One that was never initialized stops the pod, also with `ifPresent`.",
+        },
+        {
+          required: { claimName },
+          optional: {
+            archive: nodeID({
+              description: "The archive to restore, if it had another name or namespace.",
+              absent: "This archive.",
+            }),
+          },
+        },
+      ),
       backup: backupName({
-        description: "Name of the backup at `backupRef`. What later backups record as withdrawn stays withdrawn.",
+        description:
+          "Name of the backup at `backupRef` or `volume`. What later backups record as withdrawn stays withdrawn.",
         absent: "The default backup, usually the newest.",
       }),
       ifPresent: boolean({

@@ -181,7 +181,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
       SecretNotFound:
         "A Secret or ConfigMap that the spec names is missing. Create the one that the message names. Until then, the feature that needs it does not work.",
       ClaimNotFound:
-        "A volume of `spec.ingest` is missing or being deleted. Create the claim that the message names, or correct `claimName`. The archive runs without that source until then.",
+        "A claim of a source, of files or of backups is missing, or that of a source is being deleted. Create the claim that the message names, or correct `claimName`. The pods run without it until then.",
       SecretInvalid:
         "A Secret or ConfigMap that the spec names lacks a key or is invalid. Correct what the message names.",
       EntriesInvalid:
@@ -225,7 +225,8 @@ export const ARCHIVE_NODE_CONDITIONS = {
     },
   },
   ObjectStoreHealthy: {
-    meaning: "The node can use the bucket of `spec.storage.objectStore`. Does not gate Ready.",
+    meaning:
+      "The node can use the bucket of `spec.storage.objectStore`, or `spec.storage.filesVolume`. Does not gate Ready.",
     reasons: {
       Storing: "Nothing to do.",
       Pending: READY_PENDING,

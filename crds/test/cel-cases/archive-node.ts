@@ -1,6 +1,7 @@
 /** Both ways through the rules of ArchiveNode, by the rule's id. */
 import { type CelCase, ID, type RuleCases, ref, type Spec } from "./case.ts";
 
+const volume = { claimName: "share" };
 const objectStore = { endpoint: "https://s3.example", bucket: "warcs" };
 const storeAt = (place: object): Spec => ({
   storage: { objectStore: { ...objectStore, ...place } },
@@ -56,6 +57,29 @@ export const ARCHIVE_NODE_CASES: Readonly<Record<string, RuleCases>> = {
       { why: "another bucket", old: { storage: { objectStore } }, spec: storeAt({ bucket: "others" }) },
       { why: "another prefix", old: { storage: { objectStore } }, spec: storeAt({ prefix: "a/" }) },
     ],
+  ),
+  "files-volume-stays": node(
+    [{ why: "set later", old: {}, spec: { storage: { filesVolume: volume } } }],
+    [
+      { why: "removed", old: { storage: { filesVolume: volume } }, spec: {} },
+      {
+        why: "another claim",
+        old: { storage: { filesVolume: volume } },
+        spec: { storage: { filesVolume: { claimName: "other" } } },
+      },
+    ],
+  ),
+  "files-in-one-place": node(
+    [{ why: "a claim", spec: { storage: { filesVolume: volume } } }],
+    [{ why: "both", spec: { storage: { filesVolume: volume, objectStore } } }],
+  ),
+  "backup-one-destination": node(
+    [{ why: "a claim", spec: { backup: { volume } } }],
+    [{ why: "both", spec: { backup: { volume, destinationRef: ref("b") } } }],
+  ),
+  "restore-volume-alone": node(
+    [{ why: "a claim", spec: { restoreFrom: { volume, ifPresent: true, backup: "2026-12-20T02:30:00Z" } } }],
+    [{ why: "and a bucket", spec: { restoreFrom: { volume, backupRef: ref("b") } } }],
   ),
   "storage-class-name-immutable": node(
     [

@@ -7,6 +7,7 @@ import { type Backups, type BackupsParts, createBackups } from "./backup/backups
 import { createBackupMetrics } from "./backup/metrics.ts";
 import { Restores } from "./backup/restores.ts";
 import { RestrictionRecovery } from "./backup/restriction-recovery.ts";
+import { type ConfiguredFolders, configuredFolders } from "./configured-folders.ts";
 import { createOffloadMetrics } from "./offload/metrics.ts";
 import { createOffloading, type Offloading, type OffloadingParts } from "./offload/offloading.ts";
 import { IndexSnapshots } from "./offload/snapshots/index-snapshots.ts";
@@ -26,6 +27,7 @@ export interface Buckets extends Pick<Offloading, "recover"> {
   /** Starts earlier than `components`. */
   readonly restrictionRecovery: Component;
   readonly components: readonly Component[];
+  readonly folders: ConfiguredFolders;
   /** Their part of the status. */
   readonly status: () => Pick<AdminStatus, "backup" | "restore" | "restoredFrom" | "objectStore">;
 }
@@ -56,6 +58,7 @@ export function createBuckets({ services, registry, ...parts }: BucketsParts): B
     restores,
     restrictionRecovery,
     snapshots,
+    folders: configuredFolders(parts.config),
     recover: offloading.recover,
     backupsOnDemand: backups.onDemand,
     status: () => {

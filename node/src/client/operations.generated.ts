@@ -172,6 +172,8 @@ export type Operations = {
   "export-start": { input: { rows: "captures" | "texts" | "links"; collections: ReadonlyArray<string>; q?: string; from?: string; to?: string; sort?: "newest" | "oldest" }; result: string };
   /** The files of a collection, newest first. */
   "file-list": { input: { collection: string; limit?: number; after?: string }; result: { files: ReadonlyArray<{ hash: string; filename?: string; size: number; state: "captured" | "searchable" | "failed"; captures: number; receivedAt: string }>; next?: string } };
+  /** Write the marker into the configured folder of backups or files. */
+  "folder-init": { input: { use: "backups" | "files" }; result: { folder: string; isNew: boolean } };
   /** The copies that were deleted because peers keep the files. */
   "freed": { input: Record<string, never>; result: ReadonlyArray<{ collection: string; hash: string; size: number; freed_at: string; holders: ReadonlyArray<string> }> };
   /** Accept a collection that its owner offers to this archive. */

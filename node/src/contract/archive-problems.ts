@@ -40,6 +40,7 @@ const SEE_PAGE = "Fix the cause that its page names.";
 export const PROBLEM_KINDS = {
   "storage-unwritable": error("storage", "the volume is full or read-only", "Enlarge or repair the volume."),
   "volume-low": warning("storage", "the volume is nearly full", "Enlarge it, or free space."),
+  "volume-split": error("storage", "blobs/ is on another mount than the data folder", "Move it onto the volume."),
   "index-damaged": error("storage", "the index of captures is damaged", "Run archive-node rebuild."),
   "bucket-failing": error("storage", "the bucket of the files fails", "Check the bucket and its credentials."),
   "folder-unresponsive": error("storage", "a mounted folder does not respond", "Check the file server."),

@@ -27,3 +27,21 @@ export const BucketCredentials = Type.Optional(
     "x-absent": "the role of the process; without a role, requests are not signed",
   }),
 );
+
+export const StorageFolder = Type.String({
+  ...PATH,
+  description:
+    "A [folder](folders.md) in place of a bucket, for example on a file share. It needs `archive-node folder init`.",
+});
+export const BackupFolder = Type.Object({
+  folder: StorageFolder,
+  archive: Type.Optional(
+    Type.String({
+      pattern: "^[0-9a-f]{64}$",
+      description: "Node id of the archive whose backups are restored.",
+      "x-absent": "this archive",
+    }),
+  ),
+});
+/** A text is the path of a folder with the settings of a bucket. */
+export type BackupLocation = string | Static<typeof BackupFolder>;

@@ -7,7 +7,16 @@
 
 import Type, { type Static } from "typebox";
 import { BACKUP_NAME_PATTERN } from "./backup-requests.ts";
-import { Addressing, BucketCredentials, BucketName, Provider, Region, ServiceUrl } from "./bucket-fields.ts";
+import {
+  Addressing,
+  BackupFolder,
+  BucketCredentials,
+  BucketName,
+  Provider,
+  Region,
+  ServiceUrl,
+  StorageFolder,
+} from "./bucket-fields.ts";
 import { OpenSearchConfigSchema } from "./opensearch.ts";
 import { OutgoingConfigSchema } from "./outgoing-proxy.ts";
 import { AllowanceSchema } from "./settings/allowances.ts";
@@ -39,33 +48,39 @@ export const CapabilitySchema = Type.Union([
   Type.Literal("index"),
 ]);
 
-const ObjectStoreConfigSchema = Type.Object(
-  {
-    provider: Type.Optional(Provider),
-    endpoint: Type.String({ ...ServiceUrl, description: "URL of the S3 service or the Azure storage account." }),
-    bucket: Type.String({
-      ...BucketName,
-      description: "Bucket or Azure container that holds the files. Must not be changed.",
-    }),
-    prefix: Type.Optional(
-      Type.String({ maxLength: 1024, description: "Prefix of all keys. Must not be changed.", "x-absent": "none" }),
-    ),
-    region: Region,
-    addressing: Type.Optional(Addressing),
-    credentials: BucketCredentials,
-    freePercent: Type.Optional(
-      Type.Integer({
-        minimum: 1,
-        maximum: 100,
-        description:
-          "Files are evicted from the volume when less than this percentage of it is free. With 100, each file " +
-          "is evicted as soon as it is in the bucket and indexed.",
-        "x-absent": "20",
+const freePercent = Type.Optional(
+  Type.Integer({
+    minimum: 1,
+    maximum: 100,
+    description:
+      "Files are evicted from the volume when less than this percentage of it is free. With 100, each file " +
+      "is evicted as soon as it is in the bucket and indexed.",
+    "x-absent": "20",
+  }),
+);
+
+const ObjectStoreConfigSchema = Type.Union(
+  [
+    Type.Object({
+      provider: Type.Optional(Provider),
+      endpoint: Type.String({ ...ServiceUrl, description: "URL of the S3 service or the Azure storage account." }),
+      bucket: Type.String({
+        ...BucketName,
+        description: "Bucket or Azure container that holds the files. Must not be changed.",
       }),
-    ),
-  },
+      prefix: Type.Optional(
+        Type.String({ maxLength: 1024, description: "Prefix of all keys. Must not be changed.", "x-absent": "none" }),
+      ),
+      region: Region,
+      addressing: Type.Optional(Addressing),
+      credentials: BucketCredentials,
+      freePercent,
+    }),
+    Type.Object({ folder: StorageFolder, freePercent }),
+  ],
   {
-    description: "A bucket that holds the archive files, while the volume keeps the indexes and recently read files.",
+    description:
+      "A bucket or a folder that holds the archive files, while the volume keeps the indexes and recently read files.",
     "x-absent": "all archive files are on the volume",
   },
 );
@@ -225,10 +240,9 @@ export const NodeConfigSchema = Type.Object({
   backup: Type.Optional(
     Type.Object(
       {
-        destination: Type.String({
-          ...PATH,
+        destination: Type.Union([Type.String(PATH), BackupFolder], {
           description:
-            "Folder with the files `endpoint`, `bucket`, `access-key-id` and `secret-access-key`, and optionally `prefix`, `region`, `addressing`, `session-token` and `ca.crt`. Without the two keys, the role of the process is used. For [Azure](azure.md): `provider` with the text `Azure`, and `account-key` or `sas-token` instead of the two keys.",
+            "An object with `folder`, or the path of a folder with the settings of a bucket: the files `endpoint`, `bucket`, `access-key-id` and `secret-access-key`, and optionally `prefix`, `region`, `addressing`, `session-token` and `ca.crt`. Without the two keys, the role of the process is used. For [Azure](azure.md): `provider` with the text `Azure`, and `account-key` or `sas-token` instead of the two keys.",
         }),
         schedule: Type.Optional(
           Type.String({
@@ -259,14 +273,13 @@ export const NodeConfigSchema = Type.Object({
           }),
         ),
       },
-      { description: "Backups into a bucket.", "x-absent": "no backups" },
+      { description: "Backups into a bucket or a folder.", "x-absent": "no backups" },
     ),
   ),
   restoreFrom: Type.Optional(
-    Type.String({
-      ...PATH,
+    Type.Union([Type.String(PATH), BackupFolder], {
       description:
-        "Folder with the same files as `backup.destination`. An archive without any files is restored from the " +
+        "A location as in `backup.destination`. An archive without any files is restored from the " +
         "default backup there.",
       "x-absent": "the archive starts empty",
     }),

@@ -6,6 +6,7 @@ import type { PartialUploads } from "../archive/ingest/partial-uploads.ts";
 import type { Verification } from "../archive/integrity/verify-all.ts";
 import type { BackupsOnDemand } from "../buckets/backup/backups.ts";
 import type { Restores } from "../buckets/backup/restores.ts";
+import type { ConfiguredFolders } from "../buckets/configured-folders.ts";
 import type { CrawlLifecycle } from "../collect/crawl/lifecycle/crawl-lifecycle.ts";
 import type { PeerChecks } from "../federation/diagnosis/peer-checks.ts";
 import type { IdentityExports } from "../federation/identity/identity-exports.ts";
@@ -58,6 +59,7 @@ export const ON_REPLICA = {
   changes: service<AuditLogService & Pick<AuditLog, "page">>(),
   comparisons: service<Comparisons>(),
   copies: service<CopyService>(),
+  folders: service<ConfiguredFolders>(),
   coverage: service<CoverageChecks>(),
   crawls: service<CrawlLifecycle>(),
   federation: service<

@@ -64,6 +64,7 @@ function contradictions({
   if (amount(storage?.size ?? MIN_SIZE) < amount(MIN_SIZE)) found.push(`.storage.size must be ${MIN_SIZE} or more`);
   if (backup === undefined) return found;
   if (backup.destinationRef === undefined) found.push(".backup needs destinationRef");
+  if (backup.volume !== undefined) found.push(".backup.volume can be set only in an ArchiveNode");
   if (backup.schedule !== undefined && !isCron(backup.schedule))
     found.push(`.backup.schedule must be five fields of cron, as in 30 2 * * *, or a name such as @daily`);
   if (!isTimeZone(backup.timeZone ?? "UTC")) found.push(".backup.timeZone must be an IANA name, such as Europe/Berlin");

@@ -10,12 +10,13 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type Access, FULL_ACCESS, READ_ONLY } from "../../../node/src/archive/bucket/access.ts";
 import type { Bucket, StoredObject } from "../../../node/src/archive/bucket/bucket.ts";
 import type { BucketSettings } from "../../../node/src/archive/bucket/bucket-service.ts";
-import { openBucket } from "../../../node/src/archive/bucket/open-bucket.ts";
+import { initializeFolder, openBucket } from "../../../node/src/archive/bucket/open-bucket.ts";
 import type { BucketProvider } from "../../../node/src/contract/bucket-fields.ts";
 import { throttlingProxy } from "../../testkit/networks/throttling-proxy.ts";
 import { startAzurite } from "../../testkit/servers/azurite.ts";
 import { type S3Bucket, s3Bucket } from "../../testkit/servers/s3-bucket.ts";
 import { S3_PROGRAM } from "../../testkit/servers/s3-service.ts";
+import { tempDir } from "../../testkit/temp-dir.ts";
 
 type EmptyBucket = Pick<S3Bucket, "endpoint" | "name" | "secrets">;
 
@@ -39,15 +40,22 @@ async function written(bucket: Bucket, key: string, ...parts: readonly (string |
   return object;
 }
 
-for (const [provider, start] of Object.entries(SERVERS)) {
+for (const [provider, start] of [...Object.entries(SERVERS), ["Folder", undefined] as const]) {
   describe.skipIf(start === false)(provider, () => {
     const cleanUp = new AsyncDisposableStack();
     let server: EmptyBucket;
+    let folder: string | undefined;
+    /** `folder-faults.test.ts` has what can go wrong with a folder. */
+    const overNetwork = test.skipIf(start === undefined);
     beforeAll(async () => {
-      if (start !== false) server = await start(cleanUp);
+      if (start === undefined) {
+        folder = cleanUp.use(await tempDir("bucket")).path;
+        await initializeFolder(folder, signal);
+      } else if (start !== false) server = await start(cleanUp);
     });
     afterAll(() => cleanUp.disposeAsync());
     const open = (prefix: string, changed: Partial<BucketSettings> = {}, access: Access = FULL_ACCESS) => {
+      if (folder !== undefined) return openBucket({ folder, prefix }, access);
       const place = { provider: provider as BucketProvider, endpoint: server.endpoint, bucket: server.name };
       return openBucket({ ...place, prefix, credentials: server.secrets.all, ...changed }, access);
     };
@@ -106,7 +114,7 @@ for (const [provider, start] of Object.entries(SERVERS)) {
       for await (const _chunk of bucket.read(object, signal)) break;
     });
 
-    test("a download continues after its connection breaks", async () => {
+    overNetwork("a download continues after its connection breaks", async () => {
       const url = new URL(server.endpoint);
       await using direct = await open("broken/");
       const bytes = randomBytes(2 * MIB);
@@ -142,7 +150,7 @@ for (const [provider, start] of Object.entries(SERVERS)) {
       expect(await keysOf(bucket)).toEqual([]);
     });
 
-    test("errors name their cause", async () => {
+    overNetwork("errors name their cause", async () => {
       await using missing = await open("", { bucket: "nowhere" });
       await expect(keysOf(missing)).rejects.toMatchObject({ code: "NO_BUCKET" });
       await using wrong = await open("", { credentials: server.secrets.wrong });
@@ -154,7 +162,7 @@ for (const [provider, start] of Object.entries(SERVERS)) {
       await expect(reading.find("one", AbortSignal.abort(reason))).rejects.toBe(reason);
     });
 
-    test("the address filter applies", async () => {
+    overNetwork("the address filter applies", async () => {
       await using bucket = await open("", { isNamed: () => false });
       await expect(keysOf(bucket)).rejects.toMatchObject({ code: "ADDRESS_FORBIDDEN" });
     });

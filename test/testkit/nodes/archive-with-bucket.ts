@@ -17,7 +17,7 @@ const PREFIX = "files-of/";
 
 export interface BucketSetup extends AsyncDisposable {
   readonly s3: S3Bucket;
-  readonly objectStore: NonNullable<ConfiguredNodeOptions["objectStore"]>;
+  readonly objectStore: Extract<ConfiguredNodeOptions["objectStore"], { bucket: string }>;
   readonly away: (isUnreachable: boolean) => void;
 }
 

@@ -27,7 +27,7 @@ export interface ConfiguredNodeOptions {
   readonly otherArchives?: NodeConfig["otherArchives"];
   readonly objectStore?: NodeConfig["objectStore"];
   readonly backup?: NodeConfig["backup"];
-  readonly restoreFrom?: string;
+  readonly restoreFrom?: NodeConfig["restoreFrom"];
   readonly restoreBackup?: string;
   readonly archivedSites?: NodeConfig["archivedSites"];
 }

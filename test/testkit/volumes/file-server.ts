@@ -12,10 +12,10 @@ export interface FileServer extends AsyncDisposable {
   readonly pause: () => Disposable;
 }
 
-/** @param folder - what it serves, read-only and without caches */
-export async function fileServer(folder: string): Promise<FileServer> {
+/** @param folder - what it serves, without caches */
+export async function fileServer(folder: string, mode: "ro" | "rw" = "ro"): Promise<FileServer> {
   const { path } = await tempDir("file-server");
-  const bindfs = ["bindfs", "-f", "-o", "ro,attr_timeout=0,entry_timeout=0", folder, path];
+  const bindfs = ["bindfs", "-f", "-o", `${mode},attr_timeout=0,entry_timeout=0`, folder, path];
   // A paused server must not outlive a test that is killed.
   const server = spawn("setpriv", ["--pdeathsig", "KILL", ...bindfs], { stdio: ["ignore", "ignore", "inherit"] });
   const exited = once(server, "exit");

@@ -1236,6 +1236,22 @@ spec:
                         - Delete
                       maxLength: 6
                       description: "What happens to volumes and identity when the ArchiveNode is deleted; the last value applies. The operator performs the deletion, so they are kept if no operator is running at that time. Absent: `Retain`: an ArchiveNode of the same name reuses both."
+                    filesVolume:
+                      type: object
+                      required:
+                        - claimName
+                      description: "A claim, such as a file share, that holds the WARC files in place of a bucket, with the same effects as `objectStore`. It is used after `kubectl archive folder NAME init --for files`. It can be set later, but not changed or removed. Absent: WARC files on the pod's volume, or in `objectStore`."
+                      properties:
+                        claimName:
+                          type: string
+                          minLength: 1
+                          maxLength: 253
+                          pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                          description: PersistentVolumeClaim in this namespace. All pods mount it, so several pods need `ReadWriteMany`.
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                              message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                              reason: FieldValueInvalid
                     objectStore:
                       type: object
                       required:
@@ -3313,7 +3329,7 @@ spec:
                                     reason: FieldValueInvalid
                 backup:
                   type: object
-                  description: "Backups into a bucket, and restores from it. Without `destinationRef`, absent fields come from the chart's `archiveDefaults.backup`. Absent: The chart's `archiveDefaults.backup`, else no backup."
+                  description: "Backups into a bucket or a claim, and restores from it. Without `destinationRef` or `volume`, absent fields come from the chart's `archiveDefaults.backup`. Absent: The chart's `archiveDefaults.backup`, else no backup."
                   properties:
                     schedule:
                       type: string
@@ -3352,6 +3368,22 @@ spec:
                             - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                               message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
                               reason: FieldValueInvalid
+                    volume:
+                      type: object
+                      required:
+                        - claimName
+                      description: A claim, such as a file share, in place of a bucket. It is used after `kubectl archive folder NAME init --for backups`.
+                      properties:
+                        claimName:
+                          type: string
+                          minLength: 1
+                          maxLength: 253
+                          pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                          description: PersistentVolumeClaim in this namespace. All pods mount it, so several pods need `ReadWriteMany`.
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                              message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                              reason: FieldValueInvalid
                     request:
                       type: string
                       minLength: 1
@@ -3362,7 +3394,7 @@ spec:
                       type: object
                       required:
                         - request
-                      description: "Adds to the running archive what a backup at `destinationRef` has and the archive lacks, except what was withdrawn. Its restrictions apply to the archive, too. Removes no file and restarts no pod. The condition `BackupRestored` and `status.backup.restore` report progress and result. Absent: No restore."
+                      description: "Adds to the running archive what a backup at the destination has and the archive lacks, except what was withdrawn. Its restrictions apply to the archive, too. Removes no file and restarts no pod. The condition `BackupRestored` and `status.backup.restore` report progress and result. Absent: No restore."
                       properties:
                         request:
                           type: string
@@ -3426,6 +3458,10 @@ spec:
                             - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
                               message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
                               reason: FieldValueInvalid
+                  x-kubernetes-validations:
+                    - rule: "!has(self.volume) || !has(self.destinationRef)"
+                      message: "backup can have only one destination: remove backup.volume or backup.destinationRef"
+                      reason: FieldValueInvalid
                 restoreFrom:
                   type: object
                   description: "Restores a new node from a backup or a peer. Without `ifPresent`, it can be set only at creation. Absent: The node starts empty."
@@ -3447,11 +3483,37 @@ spec:
                             - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                               message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
                               reason: FieldValueInvalid
+                    volume:
+                      type: object
+                      required:
+                        - claimName
+                      description: A claim as in `backup.volume`. One that was never initialized stops the pod, also with `ifPresent`.
+                      properties:
+                        claimName:
+                          type: string
+                          minLength: 1
+                          maxLength: 253
+                          pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                          description: PersistentVolumeClaim in this namespace. All pods mount it, so several pods need `ReadWriteMany`.
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                              message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                              reason: FieldValueInvalid
+                        archive:
+                          type: string
+                          minLength: 64
+                          maxLength: 128
+                          pattern: ^[0-9a-fA-F]{64}$
+                          description: "The archive to restore, if it had another name or namespace. Absent: This archive."
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^[0-9a-fA-F]{64}$')
+                              message: "must be a node id: 64 hexadecimal digits"
+                              reason: FieldValueInvalid
                     backup:
                       type: string
                       maxLength: 20
                       pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
-                      description: "Name of the backup at `backupRef`. What later backups record as withdrawn stays withdrawn. Absent: The default backup, usually the newest."
+                      description: "Name of the backup at `backupRef` or `volume`. What later backups record as withdrawn stays withdrawn. Absent: The default backup, usually the newest."
                       x-kubernetes-validations:
                         - rule: self.matches(r'^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$')
                           message: must be a time such as 2026-01-31T02:30:00Z
@@ -3477,15 +3539,18 @@ spec:
                               message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
                               reason: FieldValueInvalid
                   x-kubernetes-validations:
-                    - rule: has(self.backupRef) != has(self.peerRef)
-                      message: "restoreFrom must have exactly one source: set restoreFrom.backupRef or restoreFrom.peerRef, not both"
+                    - rule: has(self.backupRef) != has(self.peerRef) || has(self.volume)
+                      message: "restoreFrom must have exactly one source: set restoreFrom.backupRef, restoreFrom.volume or restoreFrom.peerRef"
                       reason: FieldValueInvalid
-                    - rule: "!has(self.backup) || has(self.backupRef)"
-                      message: "restoreFrom.backup selects a backup in a bucket: set restoreFrom.backupRef, or remove it"
+                    - rule: "!has(self.volume) || !(has(self.backupRef) || has(self.peerRef))"
+                      message: "restoreFrom with volume can have no other source: remove restoreFrom.backupRef and restoreFrom.peerRef"
+                      reason: FieldValueInvalid
+                    - rule: "!has(self.backup) || has(self.backupRef) || has(self.volume)"
+                      message: "restoreFrom.backup selects a backup: set restoreFrom.backupRef or restoreFrom.volume, or remove it"
                       fieldPath: .backup
                       reason: FieldValueInvalid
-                    - rule: "!has(self.ifPresent) || has(self.backupRef)"
-                      message: "restoreFrom.ifPresent looks for a backup in a bucket: set restoreFrom.backupRef, or remove it"
+                    - rule: "!has(self.ifPresent) || has(self.backupRef) || has(self.volume)"
+                      message: "restoreFrom.ifPresent looks for a backup: set restoreFrom.backupRef or restoreFrom.volume, or remove it"
                       fieldPath: .ifPresent
                       reason: FieldValueInvalid
                 ignoreDefaults:
@@ -5513,6 +5578,12 @@ spec:
                 - rule: "!(has(oldSelf.storage) && has(oldSelf.storage.objectStore)) || ((has(self.storage) && has(self.storage.objectStore)) && self.storage.objectStore.bucket == oldSelf.storage.objectStore.bucket && (has(self.storage.objectStore.prefix) ? self.storage.objectStore.prefix : '') == (has(oldSelf.storage.objectStore.prefix) ? oldSelf.storage.objectStore.prefix : ''))"
                   message: "the bucket may hold the only copy of some files: restore storage.objectStore with its bucket and prefix, or create a new ArchiveNode and sync the files to it"
                   reason: FieldValueForbidden
+                - rule: "!(has(oldSelf.storage) && has(oldSelf.storage.filesVolume)) || ((has(self.storage) && has(self.storage.filesVolume)) && self.storage.filesVolume.claimName == oldSelf.storage.filesVolume.claimName)"
+                  message: "the claim may hold the only copy of some files: restore storage.filesVolume, or create a new ArchiveNode and sync the files to it"
+                  reason: FieldValueForbidden
+                - rule: "!(has(self.storage) && has(self.storage.filesVolume)) || !has(self.storage.objectStore)"
+                  message: "files are kept in a bucket or on a claim: remove storage.filesVolume or storage.objectStore"
+                  reason: FieldValueInvalid
                 - rule: "!(has(self.endpoint) && has(self.endpoint.termination)) || self.endpoint.termination != 'Proxy' || (has(self.tls) && has(self.tls.secretRef)) || (has(self.tls) && has(self.tls.certManager))"
                   message: "endpoint.termination Proxy needs a certificate that the proxy also presents: set tls.secretRef or tls.certManager"
                   fieldPath: .endpoint.termination
@@ -5644,6 +5715,18 @@ spec:
                               maxLength: 253
                               pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                               description: Name of the object, in this namespace.
+                        volume:
+                          type: object
+                          required:
+                            - claimName
+                          description: A claim, such as a file share, in place of a bucket. It is used after `kubectl archive folder NAME init --for backups`.
+                          properties:
+                            claimName:
+                              type: string
+                              minLength: 1
+                              maxLength: 253
+                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                              description: PersistentVolumeClaim in this namespace. All pods mount it, so several pods need `ReadWriteMany`.
                         includeInPlace:
                           type: boolean
                           description: Also back up the files that stay at sources with `inPlace`.
@@ -6620,7 +6703,7 @@ spec:
                     - archive
                     - files
                     - time
-                  description: The backup that `spec.restoreFrom.backupRef` restored last.
+                  description: The backup that `spec.restoreFrom` restored last.
                   properties:
                     backup:
                       type: string

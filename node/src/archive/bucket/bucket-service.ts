@@ -26,6 +26,10 @@ export interface BucketSettings {
   readonly lookup?: WebClientOptions["lookup"];
 }
 
+export interface FolderSettings extends Pick<BucketSettings, "prefix"> {
+  readonly folder: string;
+}
+
 export interface StoredObject {
   readonly key: string;
   readonly sizeBytes: number;
@@ -57,6 +61,8 @@ export interface RequestLimits {
 export interface BucketService extends AsyncDisposable {
   /** In key order. */
   readonly list: (prefix: string, limits: RequestLimits) => AsyncIterable<StoredObject>;
+  /** For a provider at which a list costs more than a look at one object. */
+  readonly find?: (key: string, limits: RequestLimits) => Promise<StoredObject | undefined>;
   /** @throws {BucketError} `CHANGED` if the object was replaced or deleted */
   readonly get: (object: ObjectVersion, range: ObjectRange | undefined, limits: RequestLimits) => Promise<Download>;
   readonly put: (key: string, body: Buffer, limits: RequestLimits) => Promise<void>;

@@ -58,6 +58,10 @@ export class Bucket implements AsyncDisposable {
 
   /** The object of this key; `undefined` when there is none. */
   async find(key: string, signal: AbortSignal, isUrgent = false): Promise<StoredObject | undefined> {
+    if (this.#service.find !== undefined) {
+      const object = await this.#service.find(`${this.#prefix}${key}`, limitsOf(signal, isUrgent));
+      return object && { ...object, key };
+    }
     for await (const object of this.list(key, signal, isUrgent)) return object.key === key ? object : undefined;
     return undefined;
   }

@@ -87,6 +87,20 @@ export const BucketError = errorKind("BucketError", {
   /** The Secret's `addressing` is invalid. */
   BAD_ADDRESSING: ({ given }: { given: string }) =>
     `the key addressing in the Secret of the bucket is ${given}: write Path or VirtualHost, or remove it`,
+  /** The folder is new, or its share is not mounted. */
+  NO_MARKER: ({ folder, marker }: { folder: string; marker: string }) =>
+    `the folder ${folder} is unavailable, because it has no file ${marker}: mount its share; only if the folder is new, run the command "folder init", or create that file`,
+  /** A system call on the folder has not returned in time. */
+  FOLDER_HANGS: ({ folder }: { folder: string }) =>
+    `the folder ${folder} does not respond: check its file server and the network to it`,
+  /** The folder has no space left, or its quota is reached. */
+  FOLDER_FULL: ({ folder }: { folder: string }) => `the folder ${folder} is full: free space there, or raise its quota`,
+  /** The folder is read-only, or the node's user lacks a permission. */
+  FOLDER_DENIED: ({ folder, reason }: { folder: string; reason: string }) =>
+    `the folder ${folder} denies access (${reason}): let the node's user write there; with systemd, add it to ReadWritePaths`,
+  /** The folder's file system returned another error. */
+  FOLDER_FAILED: ({ folder, reason }: { folder: string; reason: string }) =>
+    `the folder ${folder} cannot be used (${reason}): check its mount and its file server`,
   /** The object was replaced or deleted after it was listed. */
   CHANGED: ({ key }: { key: string }) => `${key} was changed or deleted while being read: will retry`,
   /** A stored file no longer has its original content. */

@@ -1,8 +1,8 @@
 /** Opens buckets. A provider's library is loaded on first use: it takes memory and time, and most nodes need none. */
-import type { BucketAddressing, BucketProvider } from "../../contract/bucket-fields.ts";
+import type { BackupLocation, BucketAddressing, BucketProvider } from "../../contract/bucket-fields.ts";
 import type { Access } from "./access.ts";
 import { Bucket } from "./bucket.ts";
-import type { BucketService, BucketSettings } from "./bucket-service.ts";
+import type { BucketService, BucketSettings, FolderSettings } from "./bucket-service.ts";
 import { BucketError } from "./errors.ts";
 import { optionalSetting, setting } from "./secret-files.ts";
 
@@ -13,20 +13,45 @@ const PROVIDERS: Readonly<Record<BucketProvider, (settings: BucketSettings) => P
 
 const ADDRESSINGS: readonly BucketAddressing[] = ["Path", "VirtualHost"];
 
-export async function openBucket(settings: BucketSettings, access: Access): Promise<Bucket> {
+const folderService = async (folder: string) => new (await import("./folder/folder-service.ts")).FolderService(folder);
+
+export async function openBucket(settings: BucketSettings | FolderSettings, access: Access): Promise<Bucket> {
+  if ("folder" in settings) {
+    const { folder, prefix } = settings;
+    return new Bucket(await folderService(folder), { endpoint: "the file system", bucket: folder, prefix }, access);
+  }
   return new Bucket(await PROVIDERS[settings.provider ?? "S3"](settings), settings, access);
 }
 
 /**
- * Opens a bucket whose settings are all in one Secret, as those of backups are.
+ * Writes the marker, without which a folder is unavailable.
+ *
+ * @returns false if it had one already
+ * @throws {BucketError}
+ */
+export async function initializeFolder(folder: string, signal: AbortSignal): Promise<boolean> {
+  return (await folderService(folder)).initialize(signal);
+}
+
+/** The node id of the archive whose backups are wanted, if the location names one. */
+export async function namedArchive(location: BackupLocation): Promise<string | undefined> {
+  return typeof location === "string" ? optionalSetting(location, "archive") : location.archive;
+}
+
+/**
+ * Opens the location of backups: a bucket whose settings are all in one Secret, or a folder.
  *
  * @throws {BucketError} `NO_SETTING`, `BAD_ENDPOINT`, `BAD_PROVIDER`, `BAD_ADDRESSING`
  */
-export async function openBucketOfSecret(folder: string, access: Access): Promise<Bucket> {
+export async function openBucketOfSecret(location: BackupLocation, access: Access): Promise<Bucket> {
+  return openBucket(typeof location === "string" ? await settingsIn(location) : { folder: location.folder }, access);
+}
+
+async function settingsIn(folder: string): Promise<BucketSettings> {
   const endpoint = await setting(folder, "endpoint");
   if (!/^https?:$/.test(URL.parse(endpoint)?.protocol ?? "")) throw new BucketError("BAD_ENDPOINT", {});
   const optional = (name: string) => optionalSetting(folder, name);
-  const settings = {
+  return {
     provider: oneOf(Object.keys(PROVIDERS) as BucketProvider[], await optional("provider"), "BAD_PROVIDER"),
     endpoint,
     bucket: await setting(folder, "bucket"),
@@ -35,7 +60,6 @@ export async function openBucketOfSecret(folder: string, access: Access): Promis
     addressing: oneOf(ADDRESSINGS, await optional("addressing"), "BAD_ADDRESSING"),
     credentials: folder,
   };
-  return openBucket(settings, access);
 }
 
 /** Case-insensitive. */

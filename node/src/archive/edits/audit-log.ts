@@ -89,6 +89,7 @@ export type ChangeAction =
   | "start-backup"
   | "cancel-backup"
   | "cancel-restore"
+  | "initialize-folder"
   | "restore-backup"
   | "save-session"
   | "remove-session"

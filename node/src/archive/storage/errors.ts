@@ -25,6 +25,9 @@ export const StorageError = errorKind("StorageError", {
   /** The volume refuses writes. */
   DISK_READ_ONLY: ({ reason }: { reason: string }) =>
     `the node's volume cannot be written (${reason}): check the volume and its owner`,
+  /** A file cannot be renamed from one part of the data folder to another. */
+  VOLUME_SPLIT: () =>
+    "new files cannot be stored, because blobs/ and the rest of the data folder are on different mounts: move them onto one volume; to keep files on a share, set objectStore.folder",
   /** The volume returns I/O errors. */
   DISK_FAILED: ({ reason }: { reason: string }) => `the node's volume is failing (${reason}): check the volume`,
   /** The process or the machine has reached its limit of open files. */
@@ -108,6 +111,7 @@ export function storageErrorOf(error: unknown, file: string): StorageError | und
   if (error instanceof StorageError) return error;
   if (!(error instanceof Error)) return undefined;
   const { code, errcode } = error as { readonly code?: unknown; readonly errcode?: unknown };
+  if (code === "EXDEV") return new StorageError("VOLUME_SPLIT", {}, { cause: error });
   const found = typeof errcode === "number" ? BY_SQLITE_CODE.get(errcode & 0xff) : BY_SYSTEM_CODE.get(code);
   return found && new StorageError(found, { file, reason: error.message }, { cause: error });
 }

@@ -18,6 +18,8 @@ const UNCONTINUED = { longestMs: 3_600_000, shortestMs: 5_000, pauseFactor: 100 
 /** These do not end by themselves. */
 const MISTAKES: ReadonlySet<BucketError["code"]> = new Set([
   "NO_BUCKET",
+  "NO_MARKER",
+  "FOLDER_DENIED",
   "BAD_CREDENTIALS",
   "EXPIRED_CREDENTIALS",
   "DENIED",
@@ -63,7 +65,8 @@ export class BucketState {
 
   /** Never rejects. @returns whether a check was due */
   async checkIfDue(inspected: Inspected, signal: AbortSignal): Promise<boolean> {
-    const settings = await versionOf(inspected.place.destination);
+    const { destination } = inspected.place;
+    const settings = typeof destination === "string" ? await versionOf(destination) : destination.folder;
     const journalBytes = await stat(inspected.journal).then(
       ({ size }) => size,
       () => 0,
@@ -86,13 +89,18 @@ export class BucketState {
       const check = error instanceof BucketError && MISTAKES.has(error.code) ? "Rejected" : "Failed";
       this.#report = { ...this.#report, check, problem: reportedMessage(error) };
       this.#failures += 1;
-      this.#dueMs = performance.now() + backoffMs(RETRY, this.#failures);
+      this.#dueMs = performance.now() + backoffMs(retryOf(error), this.#failures);
       this.#onChange();
     }
     const pauseMs = Math.max(UNCONTINUED.shortestMs, UNCONTINUED.pauseFactor * (performance.now() - beganMs));
     this.#compared = { journalBytes, againMs: performance.now() + pauseMs };
     return true;
   }
+}
+
+/** No setting changes when a share is mounted or gets its marker, and looking for that costs little. */
+function retryOf(error: unknown) {
+  return error instanceof BucketError && error.code === "NO_MARKER" ? { ...RETRY, maxMs: RETRY.firstMs } : RETRY;
 }
 
 /** Changes whenever a file of the folder does. */

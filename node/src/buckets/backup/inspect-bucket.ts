@@ -7,8 +7,7 @@ import { FULL_ACCESS, READ_ONLY } from "../../archive/bucket/access.ts";
 import type { Bucket } from "../../archive/bucket/bucket.ts";
 import { copyConcurrently } from "../../archive/bucket/copy-concurrently.ts";
 import { BucketError } from "../../archive/bucket/errors.ts";
-import { openBucketOfSecret } from "../../archive/bucket/open-bucket.ts";
-import { optionalSetting } from "../../archive/bucket/secret-files.ts";
+import { namedArchive, openBucketOfSecret } from "../../archive/bucket/open-bucket.ts";
 import { journalPart } from "../../archive/catalog/journal-state.ts";
 import { type CountedBackup, LISTED_BACKUPS, type ListedBackup } from "../../contract/backup-requests.ts";
 import type { BackupConfig } from "../../contract/config-schema.ts";
@@ -102,7 +101,7 @@ export async function listBackups(inspected: Inspected, signal: AbortSignal): Pr
   const { place, own } = inspected;
   await using bucket = await openBucketOfSecret(place.destination, READ_ONLY);
   const { reader, uncontinued } = await compareWithBucket(bucket, inspected, signal);
-  const named = await optionalSetting(place.destination, "archive");
+  const named = await namedArchive(place.destination);
   const selected = await selectBackup(reader, { own, named }, bucket.name).catch((error: unknown) => {
     if (error instanceof BackupError) return undefined;
     throw error;

@@ -8,8 +8,7 @@ import type { Readable } from "node:stream";
 import { READ_ONLY } from "../../archive/bucket/access.ts";
 import type { Bucket, StoredObject } from "../../archive/bucket/bucket.ts";
 import { copyConcurrently } from "../../archive/bucket/copy-concurrently.ts";
-import { openBucketOfSecret } from "../../archive/bucket/open-bucket.ts";
-import { optionalSetting } from "../../archive/bucket/secret-files.ts";
+import { namedArchive, openBucketOfSecret } from "../../archive/bucket/open-bucket.ts";
 import { kindsWhere } from "../../archive/edits/edit-states.ts";
 import type { Added, FileName, Kept } from "../../archive/history/file-state.ts";
 import { mergeHistory, subjectKey } from "../../archive/history/merge.ts";
@@ -21,6 +20,7 @@ import { IngestError } from "../../archive/ingest/errors.ts";
 import { lockedSecretsMessage } from "../../archive/secrets/locked-secrets.ts";
 import type { SecretStore } from "../../archive/secrets/secret-store.ts";
 import type { RestoreReport, RestoreRequest } from "../../contract/backup-requests.ts";
+import type { BackupLocation } from "../../contract/bucket-fields.ts";
 import { type BackupReader, readBackups } from "./backup-reader.ts";
 import { filesFolder, type StoredBackup } from "./bucket-layout.ts";
 import type { ArchiveIdentity } from "./history.ts";
@@ -36,8 +36,7 @@ import { type SelectedBackup, selectBackup } from "./select-backup.ts";
 export type RestoreProgress = Omit<RestoreReport, "request" | "state">;
 
 export interface RestoreMissingParts extends Omit<RestoreRequest, "request">, RestoreTarget {
-  /** Folder with the settings of the bucket. */
-  readonly from: string;
+  readonly from: BackupLocation;
   readonly secrets: SecretStore;
   readonly own: ArchiveIdentity;
   /** The node id of the archive, and its former ones. */
@@ -67,7 +66,7 @@ interface RestorePlan {
 /** @throws {BackupError} {BucketError} {PeerError} {StorageError} the files added so far stay */
 export async function restoreMissing(parts: RestoreMissingParts, signal: AbortSignal): Promise<RestoreProgress> {
   await using bucket = await openBucketOfSecret(parts.from, READ_ONLY);
-  const named = parts.archive ?? (await optionalSetting(parts.from, "archive"));
+  const named = parts.archive ?? (await namedArchive(parts.from));
   const reader = await readBackups(bucket, signal);
   const { own, backup: at } = parts;
   // Unlike the setting of the bucket, an archive that the request names is meant exactly.

@@ -9,8 +9,7 @@ import { Readable } from "node:stream";
 import { READ_ONLY } from "../../archive/bucket/access.ts";
 import type { Bucket, StoredObject } from "../../archive/bucket/bucket.ts";
 import { copyConcurrently } from "../../archive/bucket/copy-concurrently.ts";
-import { openBucketOfSecret } from "../../archive/bucket/open-bucket.ts";
-import { optionalSetting } from "../../archive/bucket/secret-files.ts";
+import { namedArchive, openBucketOfSecret } from "../../archive/bucket/open-bucket.ts";
 import { type Edit, parseLine } from "../../archive/catalog/journal.ts";
 import type { JournalPosition } from "../../archive/catalog/journal-page.ts";
 import { editKey, finalState } from "../../archive/catalog/journal-state.ts";
@@ -23,6 +22,7 @@ import { isNameUnknown, type ReplicaSource } from "../../archive/replica/primary
 import type { SecretStore } from "../../archive/secrets/secret-store.ts";
 import type { BlobStore } from "../../archive/storage/blob-store.ts";
 import { createFileBlobStore } from "../../archive/storage/file-blob-store.ts";
+import type { BackupLocation } from "../../contract/bucket-fields.ts";
 import { storedRules } from "../../contract/collection-rules.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
@@ -47,8 +47,7 @@ export interface RestoreParts {
   readonly config: NodeConfig;
   /** The collections of the configuration file and the operator. */
   readonly declared: readonly CollectionConfig[];
-  /** Folder with the settings of the bucket. */
-  readonly from: string;
+  readonly from: BackupLocation;
   readonly secrets: Pick<SecretStore, "merge" | "keepDamaged">;
   readonly nodeId: () => string;
   /** Opens connections to the pods that may be read replicas. */
@@ -64,7 +63,7 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
   const { dataDir, limits } = config;
   const { journal } = dataFiles(dataDir);
   await using bucket = await openBucketOfSecret(from, READ_ONLY);
-  const named = await optionalSetting(from, "archive");
+  const named = await namedArchive(from);
   const reader = await readBackups(bucket, signal);
   const { name, namespace, restoreBackup: at, restoreIfPresent: ifPresent } = config;
   const own = { nodeId: nodeId(), name, namespace };

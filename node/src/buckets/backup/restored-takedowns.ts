@@ -5,12 +5,13 @@ import { READ_ONLY } from "../../archive/bucket/access.ts";
 import { openBucketOfSecret } from "../../archive/bucket/open-bucket.ts";
 import { isMirror } from "../../archive/collections/mirror-states.ts";
 import { StorageError } from "../../archive/storage/errors.ts";
+import { BackupFolder } from "../../contract/bucket-fields.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
 import { filesFolder } from "./bucket-layout.ts";
 
 const TakedownsSchema = Type.Object({
-  /** Folder with the settings of the bucket. */
-  from: Type.String(),
+  /** A `BackupLocation`. */
+  from: Type.Union([Type.String(), BackupFolder]),
   /** Node id of the archive that made the backup. */
   archive: Type.String(),
   /** They may also have been replaced or freed. */

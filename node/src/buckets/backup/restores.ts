@@ -6,6 +6,7 @@ import {
   RestoreReportSchema,
   type RestoreRequest,
 } from "../../contract/backup-requests.ts";
+import type { BackupLocation } from "../../contract/bucket-fields.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
@@ -32,8 +33,8 @@ export interface RestoresParts extends Pick<RestoreMissingParts, "services" | "s
 }
 
 export interface RestoreOptions extends Omit<RestoreRequest, "request"> {
-  /** Folder with the settings of the bucket; absent: `backup.destination`. */
-  readonly from?: string;
+  /** Absent: `backup.destination`. */
+  readonly from?: BackupLocation;
   /** Whether it is no error if the archive has no backup. */
   readonly ifPresent?: boolean;
 }

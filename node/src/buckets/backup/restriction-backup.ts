@@ -20,6 +20,7 @@ import { mergeHistory } from "../../archive/history/merge.ts";
 import { readJournal } from "../../archive/history/merge-journal.ts";
 import { outcomesOf } from "../../archive/history/merge-outcome.ts";
 import { closedIfDisputed } from "../../archive/history/merge-values.ts";
+import type { BackupLocation } from "../../contract/bucket-fields.ts";
 import { COLLECTIONS } from "../../contract/settings/collections.ts";
 import { type BackupReader, readBackups, readCurrent } from "./backup-reader.ts";
 import { restrictionsKey, type StoredBackup, storedBackups, successorKey } from "./bucket-layout.ts";
@@ -31,8 +32,7 @@ import { OwnJournal } from "./own-journal.ts";
 interface Parts {
   /** Path of the journal. */
   readonly journal: string;
-  /** Folder with the settings of the bucket. */
-  readonly destination: string;
+  readonly destination: BackupLocation;
   /** The node id of the archive, and its former ones. */
   readonly ownIds: () => readonly string[];
   readonly own: ArchiveName;

@@ -72,7 +72,8 @@ export class BucketProbe implements Component {
       return { isWell: true };
     } catch (error) {
       if (!limit.aborted) return { isWell: false, message: reasonOf(error) };
-      const message = `${objectStore.endpoint} takes more than ${SLOW_MS / 1_000} s to respond: check the load of the service and the network to it`;
+      const place = "folder" in objectStore ? `the folder ${objectStore.folder}` : objectStore.endpoint;
+      const message = `${place} takes more than ${SLOW_MS / 1_000} s to respond: check the load of the service and the network to it`;
       return { isWell: false, reason: "Slow", message };
     }
   }

@@ -69,16 +69,17 @@ export const COMMANDS: Commands = {
       "--if-present": "Succeeds if the bucket can be read and has no backup of this archive.",
       "--archive NODE-ID": "Archive that made the backup. Default: this one, or the only one in the bucket.",
       "--from DIR": "Folder with the settings of a bucket. Default: `backup.destination`.",
+      "--from-folder DIR": "Folder that holds the backups, in place of a bucket.",
     },
     isInterruptible: true,
-    run: async ({ from, ifPresent, ...selection }, io) => {
+    run: async ({ from, fromFolder, ifPresent, ...selection }, io) => {
       if (selection.backup !== undefined) checkBackupName("--backup", selection.backup);
       const archive = parseHash(selection.archive ?? "");
       if (selection.archive !== undefined && archive === undefined) {
         throw badUsage("--archive: expected a node id; archive-node backups lists them");
       }
       const options = {
-        ...given({ backup: selection.backup, archive, from: from === undefined ? undefined : resolve(from) }),
+        ...given({ backup: selection.backup, archive, ...sourceOf(from, fromFolder) }),
         ifPresent,
       };
       requireRunning(await io.callIfRunning("restore-start", options));
@@ -100,6 +101,12 @@ export const COMMANDS: Commands = {
     run: cancelling("restore"),
   }),
 };
+
+function sourceOf(settings: string | undefined, folder: string | undefined) {
+  if (settings !== undefined && folder !== undefined) throw badUsage("give either --from or --from-folder");
+  const absolute = (path: string | undefined) => (path === undefined ? undefined : resolve(path));
+  return { from: absolute(settings), fromFolder: absolute(folder) };
+}
 
 function cancelling(task: "backup" | "restore") {
   return showing(`${task}-cancel`, ({ ending }) => {

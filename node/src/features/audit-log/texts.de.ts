@@ -73,6 +73,7 @@ export const de: typeof en = {
     "start-backup": "Sicherung gestartet",
     "cancel-backup": "Sicherung abgebrochen",
     "cancel-restore": "Wiederherstellung aus einer Sicherung abgebrochen",
+    "initialize-folder": "Ordner eingerichtet",
     "restore-backup": "Wiederherstellung aus einer Sicherung gestartet",
     "save-session": "Website-Anmeldung gespeichert",
     "remove-session": "Website-Anmeldung gelöscht",

@@ -71,6 +71,7 @@ export const en = {
     "start-backup": "Backup started",
     "cancel-backup": "Backup cancelled",
     "cancel-restore": "Restore from a backup cancelled",
+    "initialize-folder": "Folder initialized",
     "restore-backup": "Restore from a backup started",
     "save-session": "Site login saved",
     "remove-session": "Site login deleted",

@@ -1,6 +1,7 @@
 /** The operations on backups and restores. */
 
 import Type from "typebox";
+import { initializeFolder } from "../../archive/bucket/open-bucket.ts";
 import type { BackupsOnDemand } from "../../buckets/backup/backups.ts";
 import { ENDINGS, reportedMessage } from "../../buckets/backup/requests.ts";
 import { AdminBackupSchema } from "../../contract/admin-api.ts";
@@ -72,18 +73,36 @@ export const BACKUP_OPERATIONS = {
       list: { name: "backups", keyOf: ({ backup, archive }) => `${backup}_${archive}` },
     },
   }),
+  "folder-init": operation({
+    summary: "Write the marker into the configured folder of backups or files",
+    description: "Check first that its share is mounted.",
+    input: Type.Object({ use: Type.Enum(["backups", "files"], { description: "What the folder is for" }) }),
+    output: Type.Object({
+      folder: Type.String(),
+      isNew: Type.Boolean({ description: "`false`: it had a marker already" }),
+    }),
+    run: async ({ folders }, { use }, { signal }) => {
+      const folder = folders[use];
+      if (folder === undefined) throw new OperationError("REFUSED", { message: `no folder is configured for ${use}` });
+      return { folder, isNew: await initializeFolder(folder, signal).catch(refuse) };
+    },
+    audit: (_input, { folder, isNew }) => (isNew ? { action: "initialize-folder", subject: folder } : undefined),
+  }),
   "restore-start": operation({
     summary: "Start to add the files of a backup that the archive lacks",
     input: Type.Object({
       backup: RestoreRequestSchema.properties.backup,
       archive: RestoreRequestSchema.properties.archive,
       from: Type.Optional(Type.String({ maxLength: 4_096, description: "Folder with the settings of another bucket" })),
+      fromFolder: Type.Optional(
+        Type.String({ maxLength: 4_096, description: "Folder with backups, in place of `from`" }),
+      ),
       ifPresent: Type.Optional(Type.Boolean({ description: "It is no error if the archive has no backup" })),
     }),
     localOnly: true,
-    run: async ({ restores }, options) => {
+    run: async ({ restores }, { fromFolder: folder, ...options }) => {
       try {
-        restores.begin(options);
+        restores.begin(folder === undefined ? options : { ...options, from: { folder } });
       } catch (error) {
         refuse(error);
       }

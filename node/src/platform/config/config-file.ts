@@ -22,6 +22,7 @@ import {
 import { type ConfigProblem, closeUnknownRestrictions } from "./config-problems.ts";
 import { settingsFolders } from "./env.ts";
 import { StartError } from "./errors.ts";
+import { locationProblem } from "./location-problem.ts";
 import { coerceToSchema, parseConfigText } from "./read-handwritten.ts";
 
 export interface ConfigFile {
@@ -128,7 +129,7 @@ export function withDefaults(written: Members, dataDir: string | undefined): Mem
 
 function problemOf(written: Members): FieldProblem | undefined {
   if (written["dataDir"] === "") return { path: "/dataDir", problem: "name the data folder here, or with --data DIR" };
-  const found = schemaProblemOf(NodeConfigSchema, written);
+  const found = locationProblem(written) ?? schemaProblemOf(NodeConfigSchema, written);
   if (found !== undefined) return found;
   const config = written as NodeConfig;
   if (config.primary !== undefined && config.files === undefined) {

@@ -67,8 +67,10 @@ function scalar(type: string | undefined, value: unknown): unknown {
 function coercedUnion(shapes: readonly Shape[], value: unknown): unknown {
   const words = shapes.flatMap((shape) => (shape.const === undefined ? [] : [shape.const]));
   if (words.length === shapes.length) return enumValue(words, value);
-  // In a union of objects, use the variant that has all the given fields.
-  const names = Object.keys((value ?? {}) as object);
+  // In a union of objects, use the variant that has all the given fields, apart from unknown ones.
+  const isKnown = (name: string) => shapes.some(({ properties = {} }) => name in properties);
+  const isObject = typeof value === "object" && !Array.isArray(value);
+  const names = Object.keys((value ?? {}) as object).filter((name) => !isObject || isKnown(name));
   const fitting = shapes.find(
     ({ properties }) => properties !== undefined && names.every((name) => name in properties),
   );

@@ -5,7 +5,7 @@
 import { open } from "node:fs/promises";
 
 /** Error codes of file systems that cannot flush folders. These order their changes themselves or not at all. */
-const NO_FOLDER_FLUSH: ReadonlySet<unknown> = new Set(["EINVAL", "ENOTSUP", "ENOSYS", "EISDIR"]);
+export const NO_FOLDER_FLUSH: ReadonlySet<unknown> = new Set(["EINVAL", "ENOTSUP", "ENOSYS", "EISDIR"]);
 
 export async function syncFolder(path: string): Promise<void> {
   await using folder = await open(path, "r");

@@ -23,15 +23,19 @@ export async function recordRun(
   { dataDir, objectStore, outgoing, files }: Pick<NodeConfig, "dataDir" | "objectStore" | "outgoing" | "files">,
   isReplica: boolean,
 ): Promise<void> {
-  const credentials = objectStore?.credentials === undefined ? {} : { credentials: resolve(objectStore.credentials) };
   const run: LastRun = {
-    ...(objectStore && { objectStore: { ...objectStore, ...credentials } }),
+    ...(objectStore && { objectStore: storeWithAbsolutePaths(objectStore) }),
     ...(outgoing && { outgoing: withAbsolutePaths(outgoing) }),
     ...(isReplica && { isReplica }),
     ...(files !== undefined && resolve(files.keys) !== resolve(dataFiles(dataDir).keys) && { isManaged: true }),
   };
   const [file, text] = [dataFiles(dataDir).lastRun, JSON.stringify(run)];
   if (((await readIfExists(file)) ?? NO_RECORD) !== text) await writeDurably(file, text);
+}
+
+function storeWithAbsolutePaths(store: ObjectStoreConfig): ObjectStoreConfig {
+  if ("folder" in store) return { ...store, folder: resolve(store.folder) };
+  return store.credentials === undefined ? store : { ...store, credentials: resolve(store.credentials) };
 }
 
 function withAbsolutePaths({ proxyCredentials, caFile, ...others }: OutgoingConfig): OutgoingConfig {

@@ -39,6 +39,7 @@ import { createFileBlobStore } from "../../archive/storage/file-blob-store.ts";
 import { FileEvents } from "../../archive/storage/file-events.ts";
 import { LostObjects } from "../../archive/storage/lost-objects.ts";
 import { createVolumeMetrics } from "../../archive/storage/metrics.ts";
+import { splitVolumeProblem } from "../../archive/storage/split-volume.ts";
 import type { Hiding } from "../../archive/withdrawals/hidden-captures.ts";
 import { noteVersions } from "../../archive/withdrawals/known-versions.ts";
 import { WithdrawalCounts } from "../../archive/withdrawals/withdrawal-counts.ts";
@@ -137,6 +138,7 @@ export function openArchive(parts: ArchiveParts): Archive {
   });
   const blobs = createFileBlobStore({ dataDir, reserveBytes: config.limits.reserveBytes, locations });
   const reportVolume = state.reporter("storage-unwritable");
+  const reportSplit = state.reporter("volume-split");
   const reportIndex = state.reporter("index-damaged");
   const noteUndeclared = state.reporter("collection-undeclared");
   const volume = new VolumeWatch({
@@ -275,6 +277,9 @@ export function openArchive(parts: ArchiveParts): Archive {
   const recovery = (signal: AbortSignal) => recoveryDeps({ blobs, index, ingest, edited, report }, signal);
   const open = async (deps: RecoveryDeps, signal: AbortSignal): Promise<void> => {
     await blobs.prepare();
+    const split = await splitVolumeProblem(dataDir);
+    reportSplit(split);
+    if (split !== undefined) logger.error(split);
     await withReserve(dataDir, () => index.open(signal));
     // Also flushes the entry of the journal, which the index has just created.
     await syncFolder(dataDir);

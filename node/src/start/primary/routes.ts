@@ -70,6 +70,7 @@ export async function createListeners(node: WithFeatures, recovery: ReturnType<t
       ...servicesOf(features),
       ...{ partialUploads, changes, webUrl },
       archiveState: reports.archiveState,
+      folders: buckets.folders,
       backups: buckets.backupsOnDemand,
       checkpoints: checkpointSource(config.dataDir, owned.intake),
       checkReplicas: recovery.checkReplicas,

@@ -198,6 +198,7 @@ const PROBLEM_CODES: { readonly [Kind in keyof Codes]: Readonly<Record<Codes[Kin
     NO_ROOM_FOR_COPIES: "storage-full",
     QUOTA_REACHED: "quota-reached",
     DISK_READ_ONLY: "storage-unavailable",
+    VOLUME_SPLIT: "storage-unavailable",
     DISK_FAILED: "storage-unavailable",
     HANDLES_EXHAUSTED: "storage-unavailable",
     BLOB_MISSING: "storage-unavailable",

@@ -1,5 +1,6 @@
 /** Puts the chart's `archiveDefaults` into a spec, so that nothing that reads a spec needs to know them. Pure. */
 import type { ArchiveDefaults, ArchiveNode, ArchiveNodeStatus, DefaultName } from "@archivestream/crds";
+import { hasBackups } from "./destinations.ts";
 import { DEFAULT_STORAGE_SIZE, type EffectiveNode } from "./effective.ts";
 import type { ObservedState } from "./observed.ts";
 import { largest } from "./volumes/volume-growth.ts";
@@ -25,8 +26,7 @@ export type DefaultedNode = ArchiveNode & Partial<Pick<Defaulted, "fromDefaults"
  * gives no roles at the archive's own provider, and deletes no backups in its own bucket.
  */
 export function inheritedNames(spec: Spec): readonly (keyof LiveDefaults)[] {
-  const hasOwn = (name: keyof LiveDefaults) =>
-    (name === "backup" ? spec.backup?.destinationRef : spec[name]) !== undefined;
+  const hasOwn = (name: keyof LiveDefaults) => (name === "backup" ? hasBackups(spec) : spec[name] !== undefined);
   return LIVE_DEFAULTS.filter((name) => !hasOwn(name) && spec.ignoreDefaults?.includes(name) !== true);
 }
 
@@ -104,7 +104,7 @@ export function effectiveValues({ spec, resources, storage }: EffectiveNode): Ar
     resources,
     // The schema accepts a negative size as a number, but not as text.
     storage: { size: spec.storage?.size ?? storage.size, ...(className !== undefined && { className }) },
-    ...(backup.destinationRef && { backup }),
+    ...(hasBackups(spec) && { backup }),
     ...(login && { login }),
     ...(notifications && { notifications }),
   };

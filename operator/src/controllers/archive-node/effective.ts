@@ -11,6 +11,7 @@ import type { DocumentProblem } from "../../documents/issued-documents.ts";
 import { collectionsOf } from "../../model/collections.ts";
 import { type PrimaryRecord, podsNeeded, primaryRecord } from "../../model/primary-record.ts";
 import type { AppliedObjects } from "./collection-objects/declared.ts";
+import { hasFileStore } from "./destinations.ts";
 import { type Outgoing, type OutgoingDefaults, outgoingOf } from "./outgoing.ts";
 import { claimRecord } from "./resources/claim-metadata.ts";
 import { collectionOf, type PeerIds, unknownPeersOf } from "./settings/collections.ts";
@@ -71,6 +72,8 @@ export interface EffectiveNode {
   readonly lastCollections?: ReadonlyMap<string, string>;
   /** Items of the spec that are invalid. `collections` and `spec` have what applies in their place. */
   readonly invalidEntries: readonly DocumentProblem[];
+  /** Claims that the spec names, and that the pods cannot mount. */
+  readonly missingClaims?: readonly string[];
   /** Where the pods get collections, crawls, sources, notifications and roles. A change of the file restarts them. */
   readonly entriesIn: "document" | "file";
   /** Browser pods to run, and how many of them the archive may use. Absent: its pods report no demand. */
@@ -154,8 +157,9 @@ export function effectiveNode(
 }
 
 /** Pods of the primary's StatefulSet. With a bucket, the others are in that of the readers. */
-export function replicasOf({ replicas = 1, storage }: Spec): number {
-  return storage?.objectStore === undefined ? replicas : Math.min(1, replicas);
+export function replicasOf(spec: Spec): number {
+  const { replicas = 1 } = spec;
+  return hasFileStore(spec) ? Math.min(1, replicas) : replicas;
 }
 
 /** Why the requested volumes are too small for an archive; undefined when they are large enough. */

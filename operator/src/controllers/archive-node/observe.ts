@@ -9,6 +9,7 @@ import { balancerHosts } from "../../cluster/service-addresses.ts";
 import type { ClaimObject, ClaimTemplateObject, PodObject, StatefulSetObject } from "../../cluster/workload-objects.ts";
 import { type FactBoard, type NodeFacts, nodeFacts } from "../../model/facts.ts";
 import { primaryRecord } from "../../model/primary-record.ts";
+import { hasFileStore } from "./destinations.ts";
 import type { StoredDocuments } from "./documents.ts";
 import { replicasOf } from "./effective.ts";
 import type {
@@ -45,7 +46,7 @@ export function observe(node: ArchiveNode, caches: Caches, facts: FactBoard): Ob
     pods: pods.flatMap((pod) => observedPod(pod, ARCHIVE)),
     leavingPods: pods.flatMap(leavingPod),
     browser: observedBrowser({ namespace, name }, caches),
-    readers: node.spec.storage?.objectStore && observedReaders({ namespace, name }, caches),
+    readers: hasFileStore(node.spec) ? observedReaders({ namespace, name }, caches) : undefined,
     balancerHosts: balancerHosts(caches.services.get({ namespace, name: childNames(name).service })),
     httpRoute: observedRoute(caches.of("HTTPRoute")?.get({ namespace, name: childNames(name).service })),
     facts: nodeFacts(facts, keyText({ namespace, name })),

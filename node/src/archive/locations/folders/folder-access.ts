@@ -1,6 +1,6 @@
 /**
- * The way to the folders of sources, from any thread. They must never be read with `node:fs/promises`: the whole process
- * shares its four threads, and a file server that hangs would block them all.
+ * The way to the folders of sources and buckets, from any thread. They must never be used with `node:fs/promises`: the
+ * whole process shares its four threads, and a file server that hangs would block them all.
  *
  * Workers pass their calls to the main thread, because a worker cannot end while a thread that it started is blocked.
  */
@@ -67,7 +67,11 @@ export function hangingFoldersNote(): string | undefined {
   return hanging.length === 0 ? undefined : `no response from ${hanging.join(", ")}: check the file server`;
 }
 
-const KINDS: Partial<Record<CallName, "listing" | "cleanup">> = { list: "listing", close: "cleanup" };
+const KINDS: Partial<Record<CallName, "listing" | "cleanup">> = {
+  list: "listing",
+  listKeys: "listing",
+  close: "cleanup",
+};
 
 function runHere(call: FolderCall): Promise<Outcome> {
   const { root, path } = call.input;

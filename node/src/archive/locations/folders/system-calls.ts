@@ -1,4 +1,4 @@
-/** The system calls on the folders of sources. Each may block its thread for as long as a file server hangs. */
+/** The system calls on the folders of sources and buckets. Each may block its thread while a file server hangs. */
 
 import {
   accessSync,
@@ -14,10 +14,11 @@ import {
 import { CodedError, codedErrorOf } from "../../../contract/coded-error.ts";
 import { EXACT, type ExactStats, exactStats } from "../../../platform/files/exact-stats.ts";
 import { SourceError } from "../errors.ts";
+import { OBJECT_CALLS } from "./object-calls.ts";
 import { isUnfilled } from "./unfilled-file.ts";
 
 export interface FolderPath {
-  /** The folder of the source. */
+  /** The folder of the source or the bucket. */
   readonly root: string;
   /** The root, or a path that begins with it. */
   readonly path: string;
@@ -44,6 +45,7 @@ export const versionOf = ({ size, mtimeMs, ctimeMs }: Pick<ExactStats, "size" | 
   `${size} ${mtimeMs} ${ctimeMs}`;
 
 const CALLS = {
+  ...OBJECT_CALLS,
   realPath: ({ path }: FolderPath): string => realpathSync.native(path),
   list: ({ path }: FolderPath): readonly FolderEntry[] =>
     readdirSync(path, { withFileTypes: true }).map((entry) => ({

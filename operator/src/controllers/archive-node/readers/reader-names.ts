@@ -1,5 +1,6 @@
 /** How many readers an archive has, and what their objects are called. Pure. */
 import type { ArchiveNode } from "@archivestream/crds";
+import { hasFileStore } from "../destinations.ts";
 
 /**
  * Name of the volume claim template. Not `data`, so that no reader adopts a retained volume of an archive called
@@ -13,6 +14,6 @@ export const CACHE_VOLUME = "cache";
 export const readersName = (node: string): string => `${node}-reader`;
 
 /** With a bucket, every pod but the primary is a reader. */
-export function readersOf({ replicas = 1, storage }: ArchiveNode["spec"]): number {
-  return storage?.objectStore === undefined ? 0 : Math.max(0, replicas - 1);
+export function readersOf(spec: ArchiveNode["spec"]): number {
+  return hasFileStore(spec) ? Math.max(0, (spec.replicas ?? 1) - 1) : 0;
 }

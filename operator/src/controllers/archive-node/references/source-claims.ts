@@ -1,9 +1,11 @@
 /**
- * Finds the claims for sources that do not exist. A pod that references such a claim never starts, yet would
- * replace a running one, so these sources are omitted until their claims exist.
+ * Finds the claims that do not exist. A pod that references such a claim never starts, yet would
+ * replace a running one, so these sources are omitted until their claims exist. A folder for files or backups stays
+ * configured without its claim: it has no marker then, so the node never takes it for empty.
  */
 import type { ArchiveNode } from "@archivestream/crds";
 import type { KubeObject, ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
+import { folderClaims } from "../destinations.ts";
 import type { EffectiveNode } from "../effective.ts";
 
 /** Polling interval for missing claims. Users' claims are not watched. */
@@ -11,7 +13,7 @@ export const CLAIM_RECHECK_MS = 15_000;
 
 export type ReadClaim = (key: ObjectKey, signal: AbortSignal) => Promise<KubeObject | undefined>;
 
-/** @returns names of claims; one that is being deleted counts as missing, because no new pod can use it */
+/** @returns names of claims; that of a source also while it is being deleted, because no new pod can use it */
 export async function missingClaims(
   { metadata: { namespace }, spec }: ArchiveNode,
   read: ReadClaim,
@@ -19,10 +21,12 @@ export async function missingClaims(
 ): Promise<readonly string[]> {
   const ofSources = (spec.ingest ?? []).flatMap(({ volume }) => volume?.claimName ?? []);
   const ofObjects = (spec.allowInCollections?.volumes ?? []).map(({ claimName }) => claimName);
-  const named = new Set([...ofSources, ...ofObjects, ...(spec.allowInBrowser?.claimNames ?? [])]);
+  const ofFolders = folderClaims(spec).map(({ claimName }) => claimName);
+  const named = new Set([...ofFolders, ...ofSources, ...ofObjects, ...(spec.allowInBrowser?.claimNames ?? [])]);
   const isThere = async (name: string) => {
     const claim = await read({ namespace, name }, signal);
-    return claim !== undefined && claim.metadata.deletionTimestamp === undefined;
+    // Unmounting would complete the deletion of what may be the only copy.
+    return claim !== undefined && (claim.metadata.deletionTimestamp === undefined || ofFolders.includes(name));
   };
   const found = await Promise.all([...named].map(async (name) => ((await isThere(name)) ? [] : [name])));
   return found.flat();
@@ -43,5 +47,5 @@ export function withoutSourcesOn(missing: readonly string[], node: EffectiveNode
     ...(allowInBrowser && { allowInBrowser }),
     ...(allowInCollections && { allowInCollections }),
   };
-  return { ...node, spec: { ...node.spec, ...remaining } };
+  return { ...node, missingClaims: missing, spec: { ...node.spec, ...remaining } };
 }

@@ -22,6 +22,8 @@ export const MOUNTS = {
   /** How to reach the buckets of `spec.backup` and `spec.restoreFrom`. */
   backup: "/etc/archive-node/backup",
   restore: "/etc/archive-node/restore",
+  /** A folder for each claim that takes the place of a bucket. */
+  folders: "/var/lib/archive-folders",
   /** This archive's client credentials for the provider of `spec.login`. */
   login: "/etc/archive-node/login",
   /** The settings document. */

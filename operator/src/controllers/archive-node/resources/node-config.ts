@@ -11,6 +11,7 @@ import { durationMs } from "../../../cluster/duration.ts";
 import { podHost, podName } from "../../../cluster/names.ts";
 import { timesForNode } from "../../../cluster/schedule.ts";
 import { NO_RISK } from "../../../model/primary-record.ts";
+import { hasBackups } from "../destinations.ts";
 import type { EffectiveNode } from "../effective.ts";
 import { fileEntries } from "../settings/file-entries.ts";
 import { allowInBrowserOf } from "./allow-in-browser.ts";
@@ -96,8 +97,13 @@ function everyAddress(port: number): string {
   return `0.0.0.0:${port}`;
 }
 
+function folderOn({ claimName, archive }: { readonly claimName: string; readonly archive?: string }) {
+  return { folder: `${MOUNTS.folders}/${claimName}`, ...(archive !== undefined && { archive: archive.toLowerCase() }) };
+}
+
 function objectStoreOf({ spec }: EffectiveNode): Pick<NodeConfig, "objectStore"> {
-  const { objectStore } = spec.storage ?? {};
+  const { objectStore, filesVolume } = spec.storage ?? {};
+  if (filesVolume !== undefined) return { objectStore: folderOn(filesVolume) };
   if (objectStore === undefined) return {};
   const { credentialsRef, ...place } = objectStore;
   return { objectStore: { ...place, ...(credentialsRef === undefined ? {} : { credentials: MOUNTS.objectStore }) } };
@@ -116,9 +122,13 @@ export function backupPolicyOf(spec: EffectiveNode["spec"]): BackupPolicy {
 function backupOf({
   spec,
 }: EffectiveNode): Pick<NodeConfig, "backup" | "restoreFrom" | "restoreBackup" | "restoreIfPresent"> {
-  const backup = { destination: MOUNTS.backup, ...backupPolicyOf(spec) };
+  const backup = {
+    destination: spec.backup?.volume ? folderOn(spec.backup.volume) : MOUNTS.backup,
+    ...backupPolicyOf(spec),
+  };
   return {
-    ...(spec.backup?.destinationRef === undefined ? {} : { backup }),
+    ...(hasBackups(spec) && { backup }),
+    ...(spec.restoreFrom?.volume && { restoreFrom: folderOn(spec.restoreFrom.volume) }),
     ...(spec.restoreFrom?.backupRef === undefined ? {} : { restoreFrom: MOUNTS.restore }),
     ...(spec.restoreFrom?.backup === undefined ? {} : { restoreBackup: spec.restoreFrom.backup }),
     ...(spec.restoreFrom?.ifPresent === true ? { restoreIfPresent: true } : {}),

@@ -4,6 +4,7 @@
  * exist.
  */
 import { childNames } from "../../../cluster/names.ts";
+import { folderClaims } from "../destinations.ts";
 import type { EffectiveNode } from "../effective.ts";
 import { redisKeys } from "../references/redis-secrets.ts";
 import { allowedClaims, allowedSecrets } from "./allow-in-browser.ts";
@@ -23,7 +24,7 @@ import {
 import { enabledOpenSearch } from "./node-config.ts";
 
 export interface PodVolume {
-  readonly volume: { readonly name: string };
+  readonly volume: { readonly name: string; readonly persistentVolumeClaim?: { readonly claimName: string } };
   readonly mount: { readonly name: string; readonly mountPath: string; readonly readOnly?: true };
 }
 
@@ -47,14 +48,16 @@ const CREDENTIALS = volumeAt(
 );
 
 /** The order is part of the pod template: changing it restarts every archive. */
-export function podVolumes(node: Pick<EffectiveNode, "name" | "spec" | "entriesIn">): readonly PodVolume[] {
+export function podVolumes(
+  node: Pick<EffectiveNode, "name" | "spec" | "entriesIn" | "missingClaims">,
+): readonly PodVolume[] {
   const { name, spec } = node;
   const hasDocument = node.entriesIn === "document";
   const { objectStore } = spec.storage ?? {};
   const names = childNames(name);
   const configMap = (name: string) => ({ configMap: { name, defaultMode: SECRET_MODE } });
   const secret = (secretName: string) => ({ secret: { secretName, defaultMode: SECRET_MODE } });
-  return [
+  const volumes = [
     readOnly("config", MOUNTS.config, configMap(names.config)),
     readOnly("keys", MOUNTS.keys, secret(names.keys)),
     readOnly("access", MOUNTS.access, secret(names.access)),
@@ -81,6 +84,21 @@ export function podVolumes(node: Pick<EffectiveNode, "name" | "spec" | "entriesI
     ...allowedVolumes(spec, hasDocument ? ingestClaims(spec) : []),
     volumeAt({ name: "temporary", mountPath: MOUNTS.temporary }, { emptyDir: {} }),
   ];
+  return [...volumes, ...folderVolumes(node, volumes)];
+}
+
+/** @param others - the volume of a source on the same claim is replaced, and the source's mount stays read-only */
+function folderVolumes(
+  { spec, missingClaims = [] }: Pick<EffectiveNode, "spec" | "missingClaims">,
+  others: readonly PodVolume[],
+): readonly PodVolume[] {
+  const present = folderClaims(spec).filter(({ claimName }) => !missingClaims.includes(claimName));
+  return [...Map.groupBy(present, ({ claimName }) => claimName)].map(([claimName, uses], index) => {
+    const same = others.find(({ volume }) => volume.persistentVolumeClaim?.claimName === claimName);
+    const access = uses.some(({ isWritten }) => isWritten) ? {} : ({ readOnly: true } as const);
+    const mount = { name: same?.volume.name ?? `folder-${index}`, mountPath: `${MOUNTS.folders}/${claimName}` };
+    return volumeAt({ ...mount, ...access }, { persistentVolumeClaim: { claimName, ...access } });
+  });
 }
 
 function volumeAt(mount: PodVolume["mount"], source: object): PodVolume {

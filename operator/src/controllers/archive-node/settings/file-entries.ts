@@ -9,6 +9,7 @@ import {
   releasedRules,
   type SourceConfig,
 } from "@archivestream/node/contract";
+import { folderClaims } from "../destinations.ts";
 import type { EffectiveNode } from "../effective.ts";
 import { entriesOf, notificationsOf } from "./entries.ts";
 import { mountedPaths } from "./entry-paths.ts";
@@ -67,6 +68,7 @@ export function fileEntries(node: EffectiveNode) {
     unsupported: [
       ...ignoredConnections(node),
       ...storage,
+      ...folderClaims(node.spec).map(({ field }) => `it cannot start with ${field}`),
       ...(node.spec.appearance === undefined ? [] : ["spec.appearance has no effect"]),
       ...(node.spec.watches === undefined ? [] : ["spec.watches has no effect"]),
       ...stricter,

@@ -7,6 +7,7 @@ import { isUrl } from "../../../cluster/peer-address.ts";
 import { outsideOfRange, partsOfBytes } from "../../../model/adjusted-values.ts";
 import { listed } from "../../../model/copy-conditions.ts";
 import type { Verdict } from "../../../model/kstatus.ts";
+import { hasBackups } from "../destinations.ts";
 import { type EffectiveNode, storageProblem } from "../effective.ts";
 import type { ObservedState } from "../observed.ts";
 import { timeoutsRefusal } from "../resources/route-timeouts.ts";
@@ -134,9 +135,9 @@ function ignoredRotation({ identity }: EffectiveNode["spec"]): readonly string[]
   return ["spec.identity.rotation has no effect, because the operator rotates only keys that it generated; remove it"];
 }
 
-function ignoredBackup({ backup }: EffectiveNode["spec"]): readonly string[] {
-  const { destinationRef, schedule, request, restore } = backup ?? {};
-  if (destinationRef !== undefined || (schedule ?? request ?? restore) === undefined) return [];
+function ignoredBackup(spec: EffectiveNode["spec"]): readonly string[] {
+  const { schedule, request, restore } = spec.backup ?? {};
+  if (hasBackups(spec) || (schedule ?? request ?? restore) === undefined) return [];
   return ["spec.backup has no effect without a destination; set spec.backup.destinationRef"];
 }
 

@@ -1,6 +1,7 @@
 /** Whether the pods can use their bucket, their Redis and their OpenSearch, according to their reports. Pure. */
 
 import { type AdminOpenSearch, OPENSEARCH_FAULTS } from "@archivestream/node/contract";
+import { hasFileStore } from "../destinations.ts";
 import type { EffectiveNode } from "../effective.ts";
 import { type ObservedState, podResponses, primaryResponse } from "../observed.ts";
 import { enabledOpenSearch } from "../resources/node-config.ts";
@@ -13,7 +14,7 @@ interface BackendInput {
 
 /** @returns undefined when no bucket is configured */
 export function objectStoreCondition({ node, observed }: BackendInput): Decision | undefined {
-  if (node.spec.storage?.objectStore === undefined) return undefined;
+  if (!hasFileStore(node.spec)) return undefined;
   const problem = otherProblem(observed);
   if (problem !== undefined) return problem;
   const report = primaryResponse(node, observed)?.status.objectStore;

@@ -3,6 +3,7 @@ import type { ArchiveNodeStatus, Condition } from "@archivestream/crds";
 import type { AdminStatus } from "@archivestream/node/contract";
 import type { Verdict } from "../../../model/kstatus.ts";
 import { requestResults } from "../backup-requests.ts";
+import { hasBackups } from "../destinations.ts";
 import type { EffectiveNode } from "../effective.ts";
 import type { ObservedState } from "../observed.ts";
 import { primaryResponse } from "../observed.ts";
@@ -21,7 +22,7 @@ interface BackupInput {
 /** @returns undefined when backups are not configured */
 export function backupCondition(input: BackupInput, before: readonly Condition[]): Decision | undefined {
   const { node, backup } = input;
-  if (node.spec.backup?.destinationRef === undefined) return undefined;
+  if (!hasBackups(node.spec)) return undefined;
   const last = reported(input);
   // The pods may have a role that the spec does not show. Released ones report only the result of a backup.
   const isRefused =
@@ -134,7 +135,7 @@ function fromLastRun(
 }
 
 export function backupStatus(input: BackupInput, stored: ArchiveNodeStatus): Pick<ArchiveNodeStatus, "backup"> {
-  if (input.node.spec.backup?.destinationRef === undefined) return {};
+  if (!hasBackups(input.node.spec)) return {};
   const { result, lastSuccess, available, backups, uncontinued: found } = reported(input) ?? {};
   const { requested: _requested, restore: _restore, uncontinued: former, ...kept } = stored.backup ?? {};
   const uncontinued = backups === undefined ? former : found;

@@ -199,7 +199,7 @@ function missingReference({ redis, missingClaims: [claim] = [], unresolved = [] 
     return verdict("ConfigSynced", "False", reason, `${message}; until then the archive works without Redis`);
   }
   if (claim !== undefined) {
-    const message = `claim ${claim}, which spec.ingest, spec.allowInBrowser or spec.allowInCollections names, does not exist; create it, or correct claimName; until then the archive works without that source`;
+    const message = `claim ${claim}, which the spec names, does not exist; create it, or correct claimName; until then the pods run without it`;
     return verdict("ConfigSynced", "False", "ClaimNotFound", message);
   }
   const [first] = unresolved;
