@@ -1,6 +1,6 @@
 /** Spec and status of an ArchiveNode for backups and restores on request, and for failover. */
 import { count, duration, nodeID, objectName, sequence, time } from "../schema/formats.ts";
-import { atomicList, type Docs, enumOf, mapList, object, string } from "../schema/structure.ts";
+import { atomicList, boolean, type Docs, enumOf, mapList, object, string } from "../schema/structure.ts";
 
 /** Does not use the format `date-time`: it is a name, and CEL would treat it as a timestamp. */
 export function backupName(docs: Docs) {
@@ -71,6 +71,21 @@ function countedBackups(docs: Docs) {
   return atomicList(docs, object({ description: "One backup." }, { required, optional }), { maxItems: 64 });
 }
 
+const leftOut = atomicList(
+  { description: "Files of the backup that were withdrawn or deleted after it. `collection recover` gets them back." },
+  object(
+    { description: "Those of one collection." },
+    {
+      required: {
+        collection: string({ description: "Its name." }, { maxLength: 253 }),
+        files: count({ description: "Number of files." }),
+        isDeleted: boolean({ description: "The whole collection is deleted." }),
+      },
+    },
+  ),
+  { maxItems: 64 },
+);
+
 /** Members of `status.backup`. */
 export const backupResults = {
   available: atomicList(
@@ -117,6 +132,7 @@ export const backupResults = {
         missing: count({ description: "Files that were to be added." }),
         added: count({ description: "Files that were added; in steps of a tenth while the restore runs." }),
         withdrawn: count({ description: "Files that were left out because they were withdrawn." }),
+        leftOut,
         failed: count({ description: "Files that could not be added." }),
       },
     },
@@ -133,6 +149,7 @@ export const restoredFrom = object(
       time: time({ description: "When it was restored." }),
     },
     optional: {
+      leftOut,
       name: string(
         { description: "Namespace and name of that archive, as far as the backup records them." },
         { maxLength: 320 },

@@ -1,10 +1,14 @@
 /** Wires the components that store the archive's files in buckets: backups and the object store. */
+
 import type { Registry } from "prom-client";
 import type { ArchiveServices } from "../archive/archive.ts";
+import type { BackupSource } from "../archive/trash/backup-source.ts";
 import type { AdminStatus } from "../contract/admin-api.ts";
 import type { Component } from "../platform/lifecycle/component.ts";
 import { type Backups, type BackupsParts, createBackups } from "./backup/backups.ts";
+import { ExpiryGuard } from "./backup/expiry-guard.ts";
 import { createBackupMetrics } from "./backup/metrics.ts";
+import { createBackupSource } from "./backup/recovery/create-backup-source.ts";
 import { Restores } from "./backup/restores.ts";
 import { RestrictionRecovery } from "./backup/restriction-recovery.ts";
 import { type ConfiguredFolders, configuredFolders } from "./configured-folders.ts";
@@ -24,6 +28,7 @@ export interface Buckets extends Pick<Offloading, "recover"> {
   /** Absent unless the archive has a bucket and may have read replicas. */
   readonly snapshots: IndexSnapshots | undefined;
   readonly restores: Restores;
+  readonly backupSource: BackupSource;
   /** Starts earlier than `components`. */
   readonly restrictionRecovery: Component;
   readonly components: readonly Component[];
@@ -40,13 +45,14 @@ export function createBuckets({ services, registry, ...parts }: BucketsParts): B
     backupEnded: () => backups.idle(),
     onRestored: () => backups.checkAgain(),
   });
-  const isRestoring = () => restores.isActive;
+  const guard = new ExpiryGuard();
+  guard.holdWhile(() => restores.isActive);
   const restrictionRecovery = new RestrictionRecovery({ ...parts, services });
   const backups = createBackups({
     ...parts,
     stored,
     collectionList,
-    isRestoring,
+    isRestoring: guard.isHeld,
     recoverRestrictions: (signal) => restrictionRecovery.complete(signal),
     metrics: () => createBackupMetrics(registry),
   });
@@ -56,6 +62,7 @@ export function createBuckets({ services, registry, ...parts }: BucketsParts): B
   return {
     components: [restores, backups, offloading, ...(snapshots === undefined ? [] : [snapshots])],
     restores,
+    backupSource: createBackupSource({ ...parts, services }, guard),
     restrictionRecovery,
     snapshots,
     folders: configuredFolders(parts.config),

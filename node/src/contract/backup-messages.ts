@@ -15,3 +15,14 @@ export function uncontinuedMessage(uncontinued: readonly CountedBackup[] = []): 
 export function bucketMessage({ problem, uncontinued }: AdminBackup = {}): string | undefined {
   return problem === undefined ? uncontinuedMessage(uncontinued) : `backups will fail: ${problem}`;
 }
+
+/** @returns `undefined` if a restore has left out nothing */
+export function leftOutMessage(
+  leftOut: readonly { readonly collection: string; readonly files: number; readonly isDeleted: boolean }[] = [],
+): string | undefined {
+  if (leftOut.length === 0) return undefined;
+  const named = leftOut.map(({ collection, files, isDeleted }) =>
+    isDeleted ? `the deleted collection ${collection} (${files} files)` : `${files} withdrawn files of ${collection}`,
+  );
+  return `left out: ${named.join(", ")}; the command "collection recoverable" lists what you can get back`;
+}

@@ -40,6 +40,15 @@ export const CountedBackupSchema = Type.Object({
 });
 export type CountedBackup = Static<typeof CountedBackupSchema>;
 
+export const LISTED_LEFT_OUT = 64;
+const LeftOut = Type.Array(
+  Type.Object({ collection: Type.String({ maxLength: 253 }), files: Count, isDeleted: Type.Boolean() }),
+  {
+    maxItems: LISTED_LEFT_OUT,
+    description: "The files of the backup that were withdrawn or deleted after it, by collection, the most first",
+  },
+);
+
 /** The backup from which a new volume was filled. */
 export const RestoredBackupSchema = Type.Object({
   backup: BackupName,
@@ -48,6 +57,7 @@ export const RestoredBackupSchema = Type.Object({
   /** Of that archive, as `NAMESPACE/NAME` or `NAME`, as far as the backup records them. */
   name: Type.Optional(Type.String({ maxLength: 320 })),
   files: Count,
+  leftOut: Type.Optional(LeftOut),
   /** When the restore ended, RFC 3339 in whole seconds. */
   time: Type.String({ pattern: BACKUP_NAME_PATTERN }),
 });
@@ -101,6 +111,7 @@ export const RestoreReportSchema = Type.Object({
   added: Count,
   /** Left out because they were withdrawn. */
   withdrawn: Count,
+  leftOut: Type.Optional(LeftOut),
   /** Damaged or absent in the bucket, of a missing or less restricted collection, or withdrawn only in the backup. */
   failed: Count,
   /** Not in the backup, because they stayed in place. Their sources add them again. */

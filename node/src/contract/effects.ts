@@ -65,7 +65,12 @@ const NoteSchema = Type.Object({
     "restore-ended",
     "withdrawn-at-mirrors",
   ]),
-  subject: Type.Optional(Type.String({ description: "The name or the number that it is about" })),
+  subject: Type.Optional(
+    Type.String({
+      description:
+        "The name or the number that it is about. For `bytes-erased`, the estimated day until which backups keep the bytes, or `indefinitely`",
+    }),
+  ),
   filename: Type.Optional(Type.String({ description: "Of the file that it is about" })),
 });
 export type EffectNote = Static<typeof NoteSchema>;

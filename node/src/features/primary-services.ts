@@ -109,7 +109,7 @@ export const ON_REPLICA = {
   collectionHolders:
     service<Pick<Holders, "report" | "admit" | "known" | "hasWithdrawals" | "custodyNeed" | "admittedUnder">>(),
   relayedPeers: service<() => readonly RelayedPeer[]>(),
-  restores: service<Pick<Restores, "begin" | "cancel" | "manual">>(),
+  restores: service<Pick<Restores, "begin" | "cancel" | "manual" | "requested" | "atStart">>(),
   reviews: service<Reviews>(),
   sources: service<SourceService>(),
   staffWatches: service<Watches>(),

@@ -30,7 +30,7 @@ import type { NoticeQuery } from "../protocol/collection-messages.ts";
 import { MIRROR_RULES_FEATURE, MIRRORS_FEATURE } from "../protocol/limits.ts";
 
 export interface PublishingParts
-  extends Pick<RecoveryParts, "peerEditor" | "identify">,
+  extends Pick<RecoveryParts, "peerEditor" | "identify" | "backups">,
     Pick<RollbackCheckParts, "assignment"> {
   readonly config: Pick<LoadedConfig["config"], "capabilities" | "dataDir">;
   readonly services: ArchiveServices;

@@ -14,7 +14,7 @@ export interface CollectionImage {
 }
 
 export const COLLECTION_IMAGE = "collection-image";
-const CHUNK = "collection-image-chunk";
+export const IMAGE_CHUNK = "collection-image-chunk";
 /** Fits into a journal line as base64. */
 const CHUNK_BYTES = 128 * 1024;
 
@@ -44,7 +44,7 @@ export class CollectionImages {
     const stored = this.#stored(collection);
     if (stored === undefined) return undefined;
     const keys = Array.from({ length: stored.chunks }, (_, index) => `${collection}/${index}`);
-    const chunks = await Promise.all(keys.map((key) => this.#edits.get(CHUNK, key, signal)));
+    const chunks = await Promise.all(keys.map((key) => this.#edits.get(IMAGE_CHUNK, key, signal)));
     const bytes = Buffer.concat(
       chunks.map((chunk) => Buffer.from(typeof chunk?.value === "string" ? chunk.value : "", "base64")),
     );
@@ -75,7 +75,7 @@ export class CollectionImages {
     const edits = Array.from(
       { length },
       (_, index): NewEdit => ({
-        kind: CHUNK,
+        kind: IMAGE_CHUNK,
         key: `${collection}/${index}`,
         value: chunks[index] ?? null,
         collection,

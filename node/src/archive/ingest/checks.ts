@@ -21,9 +21,11 @@ export function checkAnnounced(
 export async function checkWithdrawn(
   index: Pick<CaptureIndex, "read">,
   { collection, hash }: { readonly collection: string; readonly hash: string },
+  evenIfFreed = false,
 ): Promise<void> {
   const withdrawn = await index.read("withdrawn", { collection, hash });
   if (withdrawn === undefined) return;
+  if (evenIfFreed && (await index.read("fileStates", [{ collection, hash }]))[0]?.mayCopyHere) return;
   throw new IngestError("WITHDRAWN", {
     hash,
     collection,

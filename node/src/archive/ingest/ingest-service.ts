@@ -41,6 +41,8 @@ export interface IngestRequest extends Pick<NewFile, "isExempt"> {
   readonly sha256: string | undefined;
   /** Accept the file even if it was withdrawn from the collection. Otherwise that fails with `WITHDRAWN`. */
   readonly again: boolean;
+  /** The same only if it was freed or readmitted, so that a takedown during the transfer still refuses it. */
+  readonly evenIfFreed?: boolean | undefined;
   /** Refuse the file with `UNSOUND` when a record is damaged or does not match a digest that it states. */
   readonly onlySound?: boolean | undefined;
   /** The same when a part of the file cannot be parsed, whatever its digests are. */
@@ -451,7 +453,7 @@ async function settle(
     checkAnnounced(received, request);
     const file = { collection: request.collection, hash: received.hash };
     const held = await deps.index.read("blob", file);
-    if (held === undefined && !request.again) await checkWithdrawn(deps.index, file);
+    if (held === undefined && !request.again) await checkWithdrawn(deps.index, file, request.evenIfFreed);
     const isRead = held !== undefined && held.reason === undefined;
     const receipt = isRead ? await handleDuplicate(received, held) : await store(deps, received, request, held);
     if (receipt.created) deps.metrics.indexed((deps.monotonicMs() - completeMs) / 1000);

@@ -27,6 +27,7 @@ import type { BackupParts } from "./back-up.ts";
 import { BucketState } from "./bucket-state.ts";
 import type { BucketFindings, Inspected } from "./inspect-bucket.ts";
 import { namesFiles } from "./journal-lines.ts";
+import { keptUntil } from "./kept-until.ts";
 import type { BackupMetrics } from "./metrics.ts";
 import { type Ending, parseReport, type RequestSource, reportedMessage } from "./requests.ts";
 import type { RestoreParts } from "./restore.ts";
@@ -83,6 +84,8 @@ export interface BackupsOnDemand {
     readonly last: AdminBackup;
     readonly running: { readonly begun: string; readonly sentBytes: number } | undefined;
   };
+  /** See `keptUntil`. */
+  readonly keptUntil: () => string;
   /** The backups of all archives in the bucket, newest first. */
   readonly list: (signal: AbortSignal) => Promise<readonly ListedBackup[]>;
 }
@@ -198,6 +201,7 @@ class ScheduledBackups implements Backups {
       if (outcome?.result === "Failed") return outcome.isCancelled ? "cancelled" : "failed";
       return outcome === undefined ? "idle" : "completed";
     },
+    keptUntil: () => keptUntil(this.#place, this.status(), { nodeId: this.#parts.nodeId(), nowMs: Date.now() }),
     progress: () => ({ ended: this.#ended, last: this.status(), running: this.#running?.progress }),
     list: async (signal) => (await import("./inspect-bucket.ts")).listBackups(this.#inspected, signal),
   };

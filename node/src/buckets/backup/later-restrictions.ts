@@ -16,6 +16,7 @@ import { closedIfDisputed, standingValues } from "../../archive/history/merge-va
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import { type BackupReader, withRestrictions } from "./backup-reader.ts";
 import { hasRestrictions, type StoredBackup } from "./bucket-layout.ts";
+import { leftOutOf } from "./left-out.ts";
 import type { SelectedBackup } from "./select-backup.ts";
 
 export interface LaterRestrictions {
@@ -30,6 +31,7 @@ export interface LaterRestrictions {
   /** The values of the backup, and its files after these lines. */
   readonly restored: JournalHistory;
   readonly merged: History;
+  readonly report: ReturnType<typeof leftOutOf>;
 }
 
 /** The backups that may know something that the selected one does not, oldest first. */
@@ -67,11 +69,13 @@ export async function laterRestrictions(
     ...restrictedEdits(own.values, edits),
     ...removals.flatMap((removal) => encodeEvents(eventsFor(removal, own, now), removal.before)),
   ];
+  const removed = removals.filter(({ before }) => before.isHeld);
   return {
+    report: leftOutOf(outcomes, removed, others.length === 0 ? [] : own.copies()),
     withdrawals: lines.map((line) => `${JSON.stringify(line)}\n`).join(""),
     edits,
     files: withoutOtherVersions(removals).map(({ collection, hash }) => ({ collection, hash })),
-    removed: removals.filter(({ before }) => before.isHeld),
+    removed,
     restored: journalHistory(
       [...own.events, ...removals.flatMap((removal) => eventsFor(removal, own, now))],
       own.values,

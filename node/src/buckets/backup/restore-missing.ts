@@ -25,6 +25,7 @@ import { type BackupReader, readBackups } from "./backup-reader.ts";
 import { filesFolder, type StoredBackup } from "./bucket-layout.ts";
 import type { ArchiveIdentity } from "./history.ts";
 import { type LaterRestrictions, laterRestrictions } from "./later-restrictions.ts";
+import { leftOutOf } from "./left-out.ts";
 import { mismatchedCollections, mismatchMessage } from "./mismatched-mirrors.ts";
 import { reportedMessage } from "./requests.ts";
 import { requiredRules } from "./required-rules.ts";
@@ -51,7 +52,7 @@ type MissingFile = (Added | Kept) & {
   readonly isGrown?: boolean;
 };
 
-interface RestorePlan {
+interface RestorePlan extends Pick<RestoreReport, "leftOut"> {
   readonly missing: readonly MissingFile[];
   readonly withdrawn: number;
   /** The files that were withdrawn after the backup, here or in a later one. */
@@ -77,6 +78,7 @@ export async function restoreMissing(parts: RestoreMissingParts, signal: AbortSi
   const {
     missing: lacking,
     withdrawn,
+    leftOut,
     takedowns,
     refusals,
     kept,
@@ -91,6 +93,7 @@ export async function restoreMissing(parts: RestoreMissingParts, signal: AbortSi
     missing: missing.length,
     added: 0,
     withdrawn,
+    ...(leftOut && { leftOut }),
     ...keptFiles(kept),
     ...(missing.length < lacking.length && { leftAtSources: lacking.length - missing.length }),
   };
@@ -153,6 +156,7 @@ async function prepare(
   return {
     missing,
     withdrawn: withdrawn.length,
+    ...leftOutOf(outcomes, withdrawn),
     takedowns: [...later.files, ...withdrawn],
     refusals,
     kept: isOwn || isNamesake ? kept : [],

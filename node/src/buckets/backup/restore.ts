@@ -22,6 +22,7 @@ import { isNameUnknown, type ReplicaSource } from "../../archive/replica/primary
 import type { SecretStore } from "../../archive/secrets/secret-store.ts";
 import type { BlobStore } from "../../archive/storage/blob-store.ts";
 import { createFileBlobStore } from "../../archive/storage/file-blob-store.ts";
+import { leftOutMessage } from "../../contract/backup-messages.ts";
 import type { BackupLocation } from "../../contract/bucket-fields.ts";
 import { storedRules } from "../../contract/collection-rules.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
@@ -105,7 +106,9 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
   await writeDurably(dataFiles(dataDir).restoredTakedowns, JSON.stringify(takedowns));
   // The backup may be older than the use of an invitation.
   await rm(dataFiles(dataDir).invitationEpoch, { force: true });
-  await recordRestoredBackup(dataDir, backup, await reader.summary(backup));
+  const { report } = drafted.later;
+  if (report.leftOut) logger.warn(leftOutMessage(report.leftOut));
+  await recordRestoredBackup(dataDir, backup, await reader.summary(backup), report);
   await rename(draft, journal);
   await syncFolder(dataDir);
   logger.info({ files: objects.size, missing: missing.size }, "restored the backup; indexing its files");

@@ -11,9 +11,10 @@ export function recordRestoredBackup(
   dataDir: string,
   { archive, at }: BackupId,
   { files, origin }: BackupSummary,
+  leftOut: Pick<RestoredBackup, "leftOut">,
 ): Promise<void> {
   const name = origin && { name: qualifiedName(origin) };
-  const restored: RestoredBackup = { backup: at, archive, ...name, files, time: wholeSeconds(new Date()) };
+  const restored: RestoredBackup = { backup: at, archive, ...name, files, ...leftOut, time: wholeSeconds(new Date()) };
   return writeDurably(dataFiles(dataDir).restoredBackup, JSON.stringify(restored));
 }
 

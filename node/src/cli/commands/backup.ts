@@ -3,7 +3,7 @@
 import { resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { AdminBackup } from "../../contract/admin-api.ts";
-import { uncontinuedMessage } from "../../contract/backup-messages.ts";
+import { leftOutMessage, uncontinuedMessage } from "../../contract/backup-messages.ts";
 import { BACKUP_NAME_PATTERN, type RestoreReport } from "../../contract/backup-requests.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { parseHash } from "../../contract/hash-input.ts";
@@ -92,7 +92,10 @@ export const COMMANDS: Commands = {
         leftAtSources === undefined
           ? ""
           : `not in the backup: ${leftText(leftAtSources)}; they return when it has been read`;
-      await io.show(report, state === "Failed" ? "" : `${summary}\n${left}`);
+      await io.show(
+        report,
+        state === "Failed" ? "" : [summary, leftOutMessage(report.leftOut), left].filter(Boolean).join("\n"),
+      );
       return state === "Succeeded" ? EXIT_CODES.ok : EXIT_CODES.damaged;
     },
   }),

@@ -255,22 +255,28 @@ export const COMMANDS: Commands = {
     },
   }),
   "collection recoverable": archiveCommand({
-    description: "Lists the deleted collections and withdrawn files that mirrors may still keep. Needs a running node.",
+    description:
+      "Lists the deleted collections and withdrawn files that the trash, backups or mirrors may still keep. Needs a running node.",
     run: showing("collection-recoverable", recoverableText),
   }),
   "collection recover": archiveCommand({
     description:
-      "Gets a deleted collection back from its mirrors, with its last rules, and waits for its files. What was withdrawn before stays withdrawn. Needs a running node.",
+      "Gets a deleted collection back from the trash, backups or mirrors, with its last rules, and waits for its files. What was withdrawn before stays withdrawn. Needs a running node.",
     operands: ["NAME"],
     options: { "--file HASH...": "Get these withdrawn files of an existing collection back instead." },
     run: async ({ name, file }, { call, show }) => {
       const files = file.map((typed) => parseHash(typed) ?? "");
       if (files.includes("")) throw badUsage("--file: expected 64 characters of 0-9 and a-f");
-      const { withdrawnFiles } = await call("collection-recover", { name, ...(files.length > 0 && { files }) });
+      const recovered = await call("collection-recover", { name, ...(files.length > 0 && { files }) });
+      const { withdrawnFiles, missingFiles, isInDoubt, backupProblem } = recovered;
+      if (backupProblem) warn(`The backups could not be searched: ${backupProblem}`);
+      if (missingFiles) warn(`Files that do not come back, because no backup or holder has them: ${missingFiles}.`);
+      if (isInDoubt)
+        warn(`${name} is private, because later restrictions may be lost. Check its rules before you open it.`);
       await untilRecovered(call, name);
       const rest = withdrawnFiles === 0 ? "" : `; files that stay withdrawn: ${withdrawnFiles}`;
       const back = files.length > 0 ? `the files are back in ${name}` : `collection ${name} is back`;
-      return show({ collection: name, withdrawnFiles }, `${back}${rest}`);
+      return show({ collection: name, ...recovered }, `${back}${rest}`);
     },
   }),
   "collection hand-over": archiveCommand({
@@ -294,7 +300,7 @@ export const COMMANDS: Commands = {
     },
   }),
   "collection restores": archiveCommand({
-    description: "Lists the collections whose restore from mirrors has not finished.",
+    description: "Lists the collections whose recovery, or restore from mirrors, has not finished.",
     run: showing("collection-restores", (rows) =>
       rows.length === 0 ? "no restore is running" : tableOf(rows, RESTORE_COLUMNS),
     ),
@@ -315,19 +321,23 @@ export const COMMANDS: Commands = {
 };
 
 function recoverableText(found: readonly Recoverable[]): string {
-  const rows = found.flatMap(({ collection, isDeleted, holders, files }) => {
+  const rows = found.flatMap(({ collection, isDeleted, holders, files, keptIn }) => {
     const names = holders.map(({ name }) => name).join(", ") || "none responds";
-    const deleted = isDeleted ? [{ hash: "the whole collection", filename: "-", withdrawnAt: "-" }] : files;
+    const deleted = isDeleted ? [{ hash: "the whole collection", filename: "-", withdrawnAt: "-", keptIn }] : files;
     return deleted.map((one) => ({ withdrawnAt: "unknown", ...one, collection, names }));
   });
-  if (rows.length === 0) return "nothing was deleted that a mirror may keep";
-  return tableOf(rows, {
+  const problem = found[0]?.backupProblem && `the backups could not be searched: ${found[0].backupProblem}`;
+  if (rows.length === 0)
+    return problem ?? "nothing was deleted that a mirror may keep, or that the trash or a backup has";
+  const table = tableOf(rows, {
     COLLECTION: "collection",
     DELETED: "hash",
     FILE: "filename",
     WITHDRAWN: "withdrawnAt",
     HOLDERS: "names",
+    "KEPT IN": ({ keptIn }) => keptIn ?? "-",
   });
+  return `${table}${problem ?? ""}`;
 }
 
 /** @throws {OperationError} if files do not come back. The node then goes on trying */

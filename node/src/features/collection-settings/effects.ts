@@ -4,7 +4,7 @@ import type { EffectNote } from "../../contract/effects.ts";
 import { type CollectionConfig, groupCopiesOf } from "../../contract/settings/collections.ts";
 import type { Previewed } from "../../operations/operation.ts";
 import type { FeatureOptions } from "../options.ts";
-import { atHolders, type ContentNeeds } from "../previews/content-effects.ts";
+import { atHolders, type ContentNeeds, erasedNote } from "../previews/content-effects.ts";
 
 export type EffectNeeds = ContentNeeds &
   Pick<FeatureOptions, "collectionHolders" | "collectionList" | "collections" | "tags" | "trash">;
@@ -63,7 +63,7 @@ export async function deletionEffects(needs: EffectNeeds, name: string, signal: 
     partners: atHolders(needs, name, () => "closes"),
     notes: [
       ...(hasTrash ? [{ code: "erased-from-trash" } as const] : []),
-      { code: "bytes-erased" },
+      erasedNote(needs),
       { code: "collection-deleted", subject: name },
       ...(tagged === 0 ? [] : [{ code: "tags-deleted", subject: String(tagged) } as const]),
       { code: "intake-stops" },

@@ -1,4 +1,5 @@
 /** The operations on groups. Their services write the audit log. */
+
 import { isDeepStrictEqual } from "node:util";
 import Type from "typebox";
 import { NodeIdSchema } from "../../contract/documents.ts";
@@ -11,10 +12,11 @@ import { OperationError } from "../../operations/errors.ts";
 import { type Call, operationsWith, type Previewed } from "../../operations/operation.ts";
 import { entryOf, Named, NoInput, NoResult, OwnerSchema } from "../../operations/setting-operations.ts";
 import type { FeatureOptions } from "../options.ts";
+import { erasedNote } from "../previews/content-effects.ts";
 import { HANDOVER_OPERATIONS } from "./handover-operations.ts";
 
 type Needs = Pick<FeatureOptions, "groups" | "settings">;
-const operation = operationsWith<Needs>();
+const operation = operationsWith<Needs, Needs & Pick<FeatureOptions, "backups">>();
 
 const GroupSchema = Type.Object({
   ...GroupViewSchema.properties,
@@ -237,9 +239,9 @@ export const GROUP_OPERATIONS = {
     output: NoResult,
     timeoutMs: 30 * 60_000,
     run: async ({ groups }, { name, mirror }, { author, signal }) => groups.free(name, mirror, author, signal),
-    preview: async ({ groups }, { name, mirror }, { signal }) => {
+    preview: async ({ groups, backups }, { name, mirror }, { signal }) => {
       await groups.checkFree(name, mirror, signal);
-      return { notes: [{ code: "collection-deleted", subject: mirror }, { code: "bytes-erased" }], canUndo: false };
+      return { notes: [{ code: "collection-deleted", subject: mirror }, erasedNote({ backups })], canUndo: false };
     },
     http: `DELETE ${PATH}/copies/:mirror`,
   }),
@@ -266,7 +268,7 @@ export const GROUP_OPERATIONS = {
         notes: [
           { code: "group-left", subject: name },
           ...own.map(({ local: subject }) => ({ code, subject }) as const),
-          { code: copies.some(({ stays }) => !stays) ? "bytes-erased" : "copies-kept" },
+          copies.some(({ stays }) => !stays) ? erasedNote(needs) : { code: "copies-kept" },
           ...copies.flatMap(({ local: subject, stays }) => (stays ? ({ code: "copy-stays", subject } as const) : [])),
         ],
         canUndo: false,

@@ -6,11 +6,11 @@ import { localRulesOf, type MirrorSetting } from "../../contract/settings/mirror
 import { MirrorError } from "../../federation/mirrors/follow/errors.ts";
 import type { Call, Previewed } from "../../operations/operation.ts";
 import type { FeatureOptions } from "../options.ts";
-import { combined } from "../previews/content-effects.ts";
+import { combined, erasedNote } from "../previews/content-effects.ts";
 
 export type MirrorEffectNeeds = Pick<
   FeatureOptions,
-  "access" | "collections" | "federation" | "mirrors" | "settings" | "withdrawnPages"
+  "access" | "backups" | "collections" | "federation" | "mirrors" | "settings" | "withdrawnPages"
 >;
 
 export async function changeEffects(needs: MirrorEffectNeeds, setting: MirrorSetting, call: Call): Promise<Previewed> {
@@ -52,7 +52,7 @@ export async function removalEffects(
     files: status.files,
     bytes: status.bytes,
     partners: atOthers(needs, status, status.indexOnly === true ? "not-followed" : "loses-copy"),
-    notes: [{ code: "bytes-erased" }, { code: "collection-deleted", subject: name }],
+    notes: [erasedNote(needs), { code: "collection-deleted", subject: name }],
     canUndo: false,
   };
 }
@@ -68,7 +68,7 @@ export async function consentEffects(
   if (change.kind === "fewerCopies") return { notes: [{ code: "fewer-copies" }], canUndo: false };
   if (change.kind !== "deletions") return { canUndo: false };
   const partners = atOthers(needs, status, "loses-copy");
-  return { files: change.files, bytes: change.bytes, partners, notes: [{ code: "bytes-erased" }], canUndo: false };
+  return { files: change.files, bytes: change.bytes, partners, notes: [erasedNote(needs)], canUndo: false };
 }
 
 function atOthers(

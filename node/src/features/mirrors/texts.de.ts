@@ -150,7 +150,7 @@ export const de: typeof en = {
     submit: "Spiegel entfernen",
   },
   lastCopy:
-    "Diese Kopie ist womöglich die letzte. Hat der Eigentümer versehentlich gelöscht, kann er die Dateien unter „Aus Spiegeln wiederherstellen“ zurückholen, solange Sie sie behalten. Fragen Sie nach, bevor Sie sie löschen.",
+    "Diese Kopie ist womöglich die letzte. Hat der Eigentümer versehentlich gelöscht, kann er die Dateien unter „Inhalte zurückholen“ zurückholen, solange Sie sie behalten. Fragen Sie nach, bevor Sie sie löschen.",
   errors: {
     MIRROR_UNKNOWN: "Diesen Spiegel gibt es nicht.",
     MIRROR_EXISTS: "Ein anderer Spiegel hat diesen Namen. Wählen Sie einen anderen.",

@@ -148,7 +148,7 @@ export const en = {
     submit: "Remove mirror",
   },
   lastCopy:
-    "This copy may be the last one. If the owner has deleted it by mistake, its administrator can get it back under “Restore from mirrors”, as long as you keep the files. Ask before you erase them.",
+    "This copy may be the last one. If the owner has deleted it by mistake, its administrator can get it back under “Recover content”, as long as you keep the files. Ask before you erase them.",
   errors: {
     MIRROR_UNKNOWN: "This mirror does not exist.",
     MIRROR_EXISTS: "A different mirror has this name. Choose another.",

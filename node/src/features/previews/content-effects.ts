@@ -1,6 +1,8 @@
 /** What a withdrawal or a deletion does to the captures of a collection, and at its holders. */
+
 import { placeFor } from "../../archive/access.ts";
 import type { ArchiveServices, BlobInfo } from "../../archive/archive.ts";
+import type { BackupsOnDemand } from "../../buckets/backup/backups.ts";
 import type { AddressInTime } from "../../contract/address-in-time.ts";
 import type { CollectionHolder } from "../../contract/collection-holders.ts";
 import type { EffectNote, PartnerEffect } from "../../contract/effects.ts";
@@ -9,6 +11,7 @@ import type { Call, Previewed } from "../../operations/operation.ts";
 
 export interface ContentNeeds extends Pick<ArchiveServices, "blobs" | "withdrawnPages"> {
   readonly collectionHolders: Pick<Holders, "known">;
+  readonly backups: Pick<BackupsOnDemand, "keptUntil"> | undefined;
 }
 
 type Effect = PartnerEffect["effect"];
@@ -50,9 +53,13 @@ export async function pageEffects(
   };
 }
 
-export function bytesNote(file: BlobInfo, { caller }: Call): EffectNote {
+export function erasedNote({ backups }: Pick<ContentNeeds, "backups">): EffectNote {
+  return { code: "bytes-erased", ...(backups && { subject: backups.keptUntil() }) };
+}
+
+export function bytesNote(needs: Pick<ContentNeeds, "backups">, file: BlobInfo, { caller }: Call): EffectNote {
   const { inPlaceAt: subject } = placeFor(caller, file);
-  return subject === undefined ? { code: "bytes-erased" } : { code: "bytes-remain", subject };
+  return subject === undefined ? erasedNote(needs) : { code: "bytes-remain", subject };
 }
 
 /** @returns `undefined` if the collection does not hold the file */
@@ -70,7 +77,7 @@ export async function fileEffects(
     files: 1,
     bytes: file.size,
     partners: atHolders(needs, collection, ofWithdrawnFile),
-    notes: [bytesNote(file, call), { code: "other-copies" }],
+    notes: [bytesNote(needs, file, call), { code: "other-copies" }],
     canUndo: false,
   };
 }

@@ -4,6 +4,12 @@ import type { en } from "./texts.en.ts";
 const { count, number, size } = FORMATS.de;
 const atLeast = (isCut: boolean) => (isCut ? "mindestens " : "");
 
+function keptUntil(day: string): string {
+  if (day === "") return "Sicherungen enthalten sie, bis sie ablaufen.";
+  if (day === "indefinitely") return "Sicherungen enthalten sie, bis Sie diese löschen, denn nicht alle laufen ab.";
+  return `Sicherungen enthalten sie etwa bis zum ${day}, wenn nach Plan gesichert wird.`;
+}
+
 export const de: typeof en = {
   heading: "Was das bewirkt",
   captures: (captures, isCut) => `Ausgeblendet: ${atLeast(isCut)}${count(captures, "Aufnahme", "Aufnahmen")}.`,
@@ -32,8 +38,8 @@ export const de: typeof en = {
     "kept-in-trash": () =>
       "Der Inhalt lässt sich 30 Tage lang aus dem Papierkorb wiederherstellen und wird erst dann endgültig gelöscht. Sicherungen enthalten die Dateien, bis sie ablaufen.",
     "erased-from-trash": () => "Was davon im Papierkorb liegt, wird endgültig gelöscht.",
-    "bytes-erased": () =>
-      "Die Dateien werden gelöscht, sofern keine andere Sammlung sie enthält und sie nicht in einer Quelle belassen sind. Sicherungen enthalten sie, bis sie ablaufen.",
+    "bytes-erased": (until) =>
+      `Die Dateien werden gelöscht, sofern keine andere Sammlung sie enthält und sie nicht in einer Quelle belassen sind. ${keptUntil(until)}`,
     "bytes-remain": (source) =>
       `Ihr Inhalt bleibt in der Quelle ${source}, in der das Archiv nie etwas löscht. Sie wird nicht erneut indexiert. Muss sie vernichtet werden, löschen Sie sie dort.`,
     "fewer-readers": (name) => `Manche, die ${name} jetzt lesen können, verlieren den Zugang zu allen Aufnahmen.`,

@@ -4,6 +4,11 @@ import { FORMATS } from "../../web/ui/formats.ts";
 const { count, size } = FORMATS.en;
 const atLeast = (isCut: boolean) => (isCut ? "at least " : "");
 
+function keptUntil(day: string): string {
+  if (day === "indefinitely") return "until you delete those backups, because not all of them expire";
+  return day === "" ? "until the backups expire" : `until about ${day}, if backups run as scheduled`;
+}
+
 const notes: Readonly<Record<EffectNote["code"], (subject: string, filename?: string) => string>> = {
   "withdrawn-from": (name) => `It is withdrawn from the collection ${name}.`,
   "still-in": (name) => `The collection ${name} still has it, until you withdraw it there too.`,
@@ -22,8 +27,8 @@ const notes: Readonly<Record<EffectNote["code"], (subject: string, filename?: st
   "kept-in-trash": () =>
     "It can be restored from the trash for 30 days, and is erased only then. Backups keep the files until the backups expire.",
   "erased-from-trash": () => "This erases what is in the trash for it.",
-  "bytes-erased": () =>
-    "The files are erased, unless another collection has them or they stay in place at a source. Backups keep them until the backups expire.",
+  "bytes-erased": (until) =>
+    `The files are erased, unless another collection has them or they stay in place at a source. Backups keep them ${keptUntil(until)}.`,
   "bytes-remain": (source) =>
     `Its bytes remain at the source ${source}, where the archive never deletes anything. It will not be indexed again. If it must be erased, delete it there.`,
   "fewer-readers": (name) => `Some who can read ${name} now lose access to all its captures.`,

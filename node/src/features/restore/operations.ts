@@ -1,7 +1,7 @@
 /** The operations that rebuild this archive's collections from their mirrors, and undo deletions. */
 import Type from "typebox";
 import { CodedError } from "../../contract/coded-error.ts";
-import { RecoverableSchema, RestoreStatusSchema } from "../../contract/restore-status.ts";
+import { RecoverableSchema, RecoveredSchema, RestoreStatusSchema } from "../../contract/restore-status.ts";
 import { Sha256Hex } from "../../contract/sha256.ts";
 import { OperationError } from "../../operations/errors.ts";
 import { type Call, operationsWith, type Previewed } from "../../operations/operation.ts";
@@ -39,7 +39,7 @@ function withdrawnAtMirrors(needs: PreviewNeeds, name: string, files: number): P
 
 export const RESTORE_OPERATIONS = {
   "collection-restores": operation({
-    summary: "The collections whose restore from mirrors has not finished",
+    summary: "The collections whose recovery, or restore from mirrors, has not finished",
     input: NoInput,
     output: Type.Array(RestoreStatusSchema),
     role: "administrator",
@@ -64,16 +64,17 @@ export const RESTORE_OPERATIONS = {
     http: `POST ${PATH}`,
   }),
   "collection-recoverable": operation({
-    summary: "The deleted collections and withdrawn files that mirrors may still keep",
+    summary: "The deleted collections and withdrawn files that the trash, backups or mirrors may still keep",
     input: NoInput,
     output: Type.Array(RecoverableSchema),
     role: "administrator",
+    timeoutMs: 2 * 60_000,
     run: ({ recovery }, _input, { signal }) => recovery.recoverable(signal),
     audit: "read-only",
     http: { route: "GET /api/v1/recoverable", list: { name: "collections", keyOf: ({ collection }) => collection } },
   }),
   "collection-recover": operation({
-    summary: "Get a deleted collection, or withdrawn files, back from the mirrors",
+    summary: "Get a deleted collection, or withdrawn files, back from the trash, backups or mirrors",
     description: `It ends when the settings are back. \`GET ${PATH}\` lists the collection until its files are, too.`,
     input: Type.Object({
       ...OfCollection.properties,
@@ -85,14 +86,10 @@ export const RESTORE_OPERATIONS = {
         }),
       ),
     }),
-    output: Type.Object({
-      withdrawnFiles: Type.Integer({ description: "Files of the collection that stay withdrawn" }),
-    }),
+    output: RecoveredSchema,
     role: "administrator",
     timeoutMs: 30 * 60_000,
-    run: async ({ recovery }, wanted, { author, signal }) => ({
-      withdrawnFiles: await recovery.recover(wanted, author, signal).catch(refuse),
-    }),
+    run: ({ recovery }, wanted, { author, signal }) => recovery.recover(wanted, author, signal).catch(refuse),
     audit: "by-service",
     http: { route: "POST /api/v1/collections/:name/recovery", status: 202 },
   }),

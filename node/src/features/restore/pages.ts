@@ -1,6 +1,7 @@
-/** The forms that restore collections and deleted files from mirrors, and how far each has come. Pure. */
+/** The forms that restore collections and deleted files from backups and mirrors, and how far each has come. Pure. */
 
-import type { Recoverable, RestoreStatus } from "../../contract/restore-status.ts";
+import type { RestoreReport } from "../../contract/backup-requests.ts";
+import type { Recoverable, Recovered, RestoreStatus } from "../../contract/restore-status.ts";
 import { errorNotice, formTokenField, successNotice, table, urlText } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
@@ -22,6 +23,9 @@ export interface RestorePage {
   readonly nodeId: string;
   readonly restores: readonly RestoreStatus[];
   readonly recoverable: readonly Recoverable[];
+  /** By the last restore of a backup. */
+  readonly leftOut?: RestoreReport["leftOut"];
+  readonly recovered?: Pick<Recovered, "missingFiles" | "isInDoubt">;
   readonly formToken: string;
   readonly isStarted?: boolean;
   readonly typed?: { readonly address: string; readonly nodeId: string };
@@ -32,12 +36,12 @@ export interface RestorePage {
 export function restorePage(page: RestorePage, language: Language): string {
   const t = TEXTS[language];
   const { restores, refusal, typed = {} } = page;
-  const isDone = page.isStarted === true && restores.length === 0;
+  const isDone = page.isStarted === true && restores.length === 0 && !page.recovered?.missingFiles;
   const deleted = page.recoverable.filter(({ isDeleted, files }) => isDeleted || files.length > 0);
   const sections = deleted.map((one) => deletedSection(one, page.formToken, language));
   const main = html`<h1>${t.card.title}</h1>${errorNotice(refusal && t.refused(english(refusal)))}${isDone ? successNotice(t.done) : undefined}
-${restores.map((status) => section(status, page.formToken, language))}
-${restores.length === 0 ? undefined : html`<p><a href="${RESTORE_PATH}?started">${t.refresh}</a></p>`}
+${notices(page, language)}${restores.map((status) => section(status, page.formToken, language))}
+${restores.length === 0 ? undefined : html`<p><a href="${progressPath(page.recovered)}">${t.refresh}</a></p>`}
 ${sections.length === 0 ? undefined : html`<h2>${t.deleted.heading}</h2><p>${t.deleted.introduction}</p>${sections}`}
 ${restores.length + sections.length === 0 ? undefined : html`<h2>${restores.length === 0 ? t.rebuild : t.another}</h2>`}
 <p>${t.introduction}</p><p class="facts">${t.nodeId(urlText(page.nodeId))}</p>
@@ -48,6 +52,20 @@ ${inputField({ name: "nodeId", label: t.mirrorId, hint: t.mirrorIdHint, attribut
   return pageOf({ language, title: t.card.title, main, query: "" });
 }
 
+export const progressPath = ({ missingFiles, isInDoubt }: RestorePage["recovered"] = {}): string =>
+  `${RESTORE_PATH}?started${missingFiles ? `&missingFiles=${missingFiles}` : ""}${isInDoubt ? "&isInDoubt=true" : ""}`;
+
+function notices({ recoverable, recovered = {}, leftOut = [] }: RestorePage, language: Language): Html {
+  const t = TEXTS[language].deleted;
+  const problem = recoverable[0]?.backupProblem;
+  const away = leftOut.filter(({ collection, isDeleted }) =>
+    recoverable.some((one) => one.collection === collection && one.isDeleted === isDeleted),
+  );
+  const names = away.map(({ collection, files }) => t.holder(collection, files));
+  return html`${errorNotice(problem && t.backupProblem(english(problem)))}${errorNotice(recovered.missingFiles ? t.missing(recovered.missingFiles) : undefined)}
+${recovered.isInDoubt ? html`<p>${t.inDoubt}</p>` : undefined}${names.length === 0 ? undefined : html`<p>${t.leftOut(FORMATS[language].list(names))}</p>`}`;
+}
+
 function section(status: RestoreStatus, formToken: string, language: Language): Html {
   const t = TEXTS[language];
   const { number } = FORMATS[language];
@@ -55,7 +73,7 @@ function section(status: RestoreStatus, formToken: string, language: Language): 
   const holder = ({ name, nodeId, isTrusted }: RestoreStatus["holders"][number]) =>
     html`<li>${isTrusted ? name : t.untrusted(urlText(nodeId))}</li>`;
   const details = html`<p>${t.files(number(Math.min(files, totalFiles)), number(totalFiles))}</p>
-<ul aria-label="${t.holders}">${holders.map(holder)}</ul>
+${holders.length === 0 ? undefined : html`<p>${t.holders}:</p><ul aria-label="${t.holders}">${holders.map(holder)}</ul>`}
 <form method="post" action="${END_RESTORE_PATH}${REVIEW}">${formTokenField(formToken)}<input type="hidden" name="name" value="${collection}"><button class="minor">${t.end}</button></form>`;
   const reopening = html`<p>${t.closed(collectionSettingsPath(collection))}</p>
 <form method="post" action="${REOPEN_PATH}${REVIEW}">${formTokenField(formToken)}<input type="hidden" name="name" value="${collection}"><button class="minor danger">${t.reopen}</button></form>`;
@@ -66,16 +84,21 @@ ${state === "Copying" || state === "Restored" ? details : undefined}${status.isC
 function deletedSection(found: Recoverable, formToken: string, language: Language): Html {
   const t = TEXTS[language].deleted;
   const { list, date } = FORMATS[language];
-  const { collection, isDeleted, holders, files } = found;
+  const { collection, isDeleted, holders, files, keptFiles = 0 } = found;
   const form = (button: Html) =>
     html`<form method="post" action="${RECOVER_PATH}">${formTokenField(formToken)}<input type="hidden" name="name" value="${collection}">${button}</form>`;
-  const rows = files.map(({ hash, filename = hash, withdrawnAt }) => {
+  const rows = files.map(({ hash, filename = hash, withdrawnAt, keptIn }) => {
     const button = html`<button class="minor" name="file" value="${hash}" aria-label="${t.recoverFile}: ${filename}">${t.recoverFile}</button>`;
-    return html`<tr><th scope="row">${urlText(filename)}<br><span class="facts">${withdrawnAt ? date(withdrawnAt) : t.unknownDate}</span></th><td>${button}</td></tr>`;
+    return html`<tr><th scope="row">${urlText(filename)}<br><span class="facts">${withdrawnAt ? date(withdrawnAt) : t.unknownDate}${keptIn && ` · ${t.keptIn[keptIn]}`}</span></th><td>${button}</td></tr>`;
   });
   const names = holders.map(({ name, files: count }) => (isDeleted ? t.holder(name, count) : name));
+  const needsHolder = (isDeleted ? [found] : files).some(({ keptIn }) => keptIn === undefined);
+  const sources = [
+    found.keptIn && `${t.holder(t.keptIn[found.keptIn], keptFiles)}.`,
+    names.length > 0 ? t.holders(list(names)) : needsHolder && t.noHolder,
+  ].filter(Boolean);
   return html`<section><h3>${isDeleted ? t.collection(collection) : t.files(collection)}</h3>
-<p>${names.length === 0 ? t.noHolder : t.holders(list(names))}</p>
+${sources.length === 0 ? undefined : html`<p>${sources.join(" ")}</p>`}
 ${form(isDeleted ? html`<p class="hint">${t.hint}</p><button>${t.recover}</button>` : table(t.files(collection), t.columns, rows))}</section>`;
 }
 

@@ -17,6 +17,7 @@ import { sendReview } from "../previews/send-review.ts";
 import { RESTORE_OPERATIONS } from "./operations.ts";
 import {
   END_RESTORE_PATH,
+  progressPath,
   RECOVER_PATH,
   REOPEN_PATH,
   RESTORE_PATH,
@@ -25,7 +26,11 @@ import {
   TEXTS,
 } from "./pages.ts";
 
-const Query = Type.Object({ started: Type.Optional(Type.String()) });
+const Query = Type.Object({
+  started: Type.Optional(Type.String()),
+  missingFiles: Type.Optional(Type.Integer({ minimum: 0 })),
+  isInDoubt: Type.Optional(Type.Boolean()),
+});
 const Form = Type.Object({
   address: Type.String({ maxLength: 2048 }),
   nodeId: Type.String({ default: "", maxLength: 200 }),
@@ -38,30 +43,39 @@ export const restorePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asyn
     const { request } = reply;
     const restores = await recovery.status(requestSignal(request));
     const recoverable = await recovery.recoverable(requestSignal(request));
-    const page = { nodeId: options.nodeId(), restores, recoverable, formToken: request.formToken, ...view };
+    const { manual, requested, atStart } = options.restores;
+    const { leftOut } = manual ?? requested ?? atStart ?? {};
+    const page = { nodeId: options.nodeId(), leftOut, restores, recoverable, formToken: request.formToken, ...view };
     return sendPage(reply, (language) => restorePage(page, language));
   };
 
   app.get(
     RESTORE_PATH,
     pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS, section: "settings" } }, { querystring: Query }),
-    (request, reply) => show(reply, { isStarted: request.query.started !== undefined }),
+    (request, reply) => show(reply, { isStarted: request.query.started !== undefined, recovered: request.query }),
   );
 
-  const begin = async (reply: FastifyReply, starting: Promise<unknown>, view: Partial<RestorePage> = {}) => {
+  const begin = async (
+    reply: FastifyReply,
+    starting: Promise<RestorePage["recovered"]>,
+    view: Partial<RestorePage> = {},
+  ) => {
     try {
-      await starting;
+      return reply.redirect(progressPath(await starting), 303);
     } catch (error) {
       if (!(error instanceof Error && "code" in error)) throw error;
       return show(reply.code(400), { ...view, refusal: messageOf(error) });
     }
-    return reply.redirect(`${RESTORE_PATH}?started`, 303);
   };
 
   app.post(RESTORE_PATH, formRoute(ADMINISTRATION, { body: Form }), (request, reply) => {
     const typed = request.body;
     const mirror = { address: typed.address.trim(), nodeId: typed.nodeId.trim().toLowerCase() || undefined };
-    return begin(reply, perform(options, request, RESTORE_OPERATIONS["collection-restore"], mirror), { typed });
+    return begin(
+      reply,
+      perform(options, request, RESTORE_OPERATIONS["collection-restore"], mirror).then(() => ({})),
+      { typed },
+    );
   });
 
   app.post(RECOVER_PATH, formRoute(ADMINISTRATION, { body: RecoverForm }), (request, reply) => {

@@ -3,7 +3,7 @@ import type { en } from "./texts.en.ts";
 
 export const de: typeof en = {
   card: {
-    title: "Aus Spiegeln wiederherstellen",
+    title: "Inhalte zurückholen",
     text: "Gelöschte Sammlungen und Dateien zurückholen oder ein verlorenes Archiv neu aufbauen.",
   },
   introduction: html`Stellt die Sammlungen dieses Archivs mit Regeln, Beschreibungen, Schlagwörtern und Rücknahmen wieder her und kopiert danach die Dateien zurück. Spiegel erkennen das Archiv an seinem <a href="/identity">Identitätsschlüssel</a>; importieren Sie ihn zuerst.`,
@@ -21,7 +21,7 @@ export const de: typeof en = {
     Copying: "Dateien werden kopiert",
     Restored: "Dateien wiederhergestellt",
   },
-  files: (here, all) => `${here} von ${all} Dateien sind zurück. Spiegel:`,
+  files: (here, all) => `${here} von ${all} Dateien sind zurück.`,
   holders: "Spiegel",
   untrusted: (id) => html`${id} wird hier nicht vertraut. Fügen Sie das Archiv als Partner hinzu.`,
   end: "Nicht länger auf fehlende Dateien und Spiegel warten",
@@ -34,11 +34,18 @@ export const de: typeof en = {
   deleted: {
     heading: "Versehentlich gelöscht?",
     introduction:
-      "Spiegel behalten Gelöschtes, bis sie dem Löschen zustimmen. Holen Sie nur zurück, was wieder gezeigt werden darf.",
+      "Gelöschtes bleibt 30 Tage im Papierkorb, in Sicherungen bis zu deren Ablauf und in Spiegeln, bis diese dem Löschen zustimmen. Holen Sie nur zurück, was wieder gezeigt werden darf.",
     collection: (name) => `Gelöschte Sammlung ${name}`,
     files: (name) => `Zurückgezogene Dateien von ${name}`,
     holder: (name, files) => `${name} (Dateien: ${files})`,
     holders: (names) => `Spiegel, die antworten: ${names}.`,
+    keptIn: { trash: "Im Papierkorb", backups: "In den Sicherungen" },
+    backupProblem: (reason) => html`Die Sicherungen ließen sich nicht durchsuchen: ${reason}`,
+    missing: (files) => `Dateien, die nicht zurückkommen, weil keine Sicherung und kein Spiegel sie hat: ${files}.`,
+    inDoubt:
+      "Die Sammlung ist privat, weil spätere Beschränkungen verloren sein können. Prüfen Sie ihre Regeln, bevor Sie sie öffnen.",
+    leftOut: (names) =>
+      `Die letzte Wiederherstellung hat ausgelassen, was nach ihrer Sicherung gelöscht oder zurückgezogen wurde: ${names}.`,
     noHolder: "Zurzeit antwortet kein Spiegel.",
     hint: "Sie kommt mit ihren letzten Regeln zurück. Zuvor zurückgezogene Dateien und Seiten bleiben zurückgezogen. Jeder Spiegel öffnet wieder, sobald sein Archiv zustimmt.",
     recover: "Sammlung zurückholen",

@@ -1,7 +1,7 @@
 import { type Html, html } from "../../web/ui/html.ts";
 
 export const en = {
-  card: { title: "Restore from mirrors", text: "Get deleted collections and files back, or rebuild a lost archive." },
+  card: { title: "Recover content", text: "Get deleted collections and files back, or rebuild a lost archive." },
   introduction: html`Restores this archive's collections with their rules, descriptions, tags and withdrawals, and then copies the files back. Mirrors recognise the archive by its <a href="/identity">identity key</a>, so import that first.`,
   nodeId: (id: Html) => html`Node ID of this archive: ${id}`,
   address: "Address of one mirror",
@@ -17,7 +17,7 @@ export const en = {
     Copying: "copying files",
     Restored: "files restored",
   },
-  files: (here: string, all: string) => `${here} of ${all} files are back. Holders:`,
+  files: (here: string, all: string) => `${here} of ${all} files are back.`,
   holders: "Holders",
   untrusted: (id: Html) => html`${id} is not trusted here. Add it as a peer.`,
   end: "Stop waiting for missing files and holders",
@@ -29,11 +29,17 @@ export const en = {
   rebuild: "Rebuild a lost archive",
   deleted: {
     heading: "Deleted by mistake?",
-    introduction: "Holders keep what you delete until they agree to erase it. Recover only what may be shown again.",
+    introduction:
+      "The trash keeps what you delete for 30 days, backups until they expire, and holders until they agree to erase it. Recover only what may be shown again.",
     collection: (name: string) => `Deleted collection ${name}`,
     files: (name: string) => `Withdrawn files of ${name}`,
     holder: (name: string, files: number) => `${name} (files: ${files})`,
     holders: (names: string) => `Holders that respond: ${names}.`,
+    keptIn: { trash: "In the trash", backups: "In the backups" },
+    backupProblem: (reason: Html) => html`The backups could not be searched: ${reason}`,
+    missing: (files: number) => `Files that do not come back, because no backup or holder has them: ${files}.`,
+    inDoubt: "The collection is private, because later restrictions may be lost. Check its rules before you open it.",
+    leftOut: (names: string) => `The last restore left out what was deleted or withdrawn after its backup: ${names}.`,
     noHolder: "No holder responds at the moment.",
     hint: "It comes back with its last rules. Files and pages that were withdrawn before stay withdrawn. Each mirror opens again when its holder agrees.",
     recover: "Recover collection",

@@ -24,12 +24,12 @@ export function withTrash(effects: Previewed, trash: boolean | undefined): Previ
 
 /** It is hidden already, so only its bytes are lost. @returns `undefined` if it is in neither the trash nor the collection */
 export async function erasureEffects(
-  { blobs }: Pick<ContentNeeds, "blobs">,
+  { blobs, backups }: Pick<ContentNeeds, "blobs" | "backups">,
   collection: string,
   hash: string,
   call: Call,
 ): Promise<Previewed | undefined> {
   const file =
     (await blobs.blob(collection, hash, call.signal, "trash")) ?? (await blobs.blob(collection, hash, call.signal));
-  return file && { notes: [{ code: "erased-from-trash" }, bytesNote(file, call)], canUndo: false };
+  return file && { notes: [{ code: "erased-from-trash" }, bytesNote({ backups }, file, call)], canUndo: false };
 }

@@ -96,6 +96,7 @@ export function addCopies(node: WithPeers) {
     peerName: peers.names.of,
   });
   const publishing = createPublishing({
+    backups: buckets.backupSource,
     loop,
     ...{ config, services, identity, peers, sync, changes, state, logger },
     store: records,

@@ -1,17 +1,21 @@
 /**
- * Undoes a deletion that an administrator names, with the copies at the mirrors. It readmits the files, and
- * `ReturningFiles` then gets them.
+ * Undoes a deletion that an administrator names, from the trash, the backups and the mirrors. It readmits the files,
+ * and `ReturningFiles` then gets them.
  */
+
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { placementEdit } from "../../../archive/collections/collection-overrides.ts";
 import type { ChangeDetails } from "../../../archive/edits/audit-log.ts";
 import type { KnownFile } from "../../../archive/history/file-history.ts";
 import { editOf } from "../../../archive/settings/user-entries.ts";
+import type { BackedUp, BackupSource } from "../../../archive/trash/backup-source.ts";
+import { noteVersions } from "../../../archive/withdrawals/known-versions.ts";
+import { messageOf } from "../../../contract/coded-error.ts";
 import { costsOf } from "../../../contract/collection-costs.ts";
 import { type CollectionRules, rulesOf, stricterRules, tightened } from "../../../contract/collection-rules.ts";
-import { narrowerCustody } from "../../../contract/custody.ts";
+import { custodyOf, narrowerCustody } from "../../../contract/custody.ts";
 import type { PresentId } from "../../../contract/present-id.ts";
-import type { Recoverable } from "../../../contract/restore-status.ts";
+import type { Recoverable, Recovered } from "../../../contract/restore-status.ts";
 import { COLLECTIONS, type CollectionConfig } from "../../../contract/settings/collections.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { FEED_LIMITS } from "../../../protocol/collection-feed.ts";
@@ -24,7 +28,7 @@ import {
   recordRules,
   trustedMirrors,
 } from "../../../protocol/collection-record.ts";
-import { hasFiles } from "../follow/stored-files.ts";
+import { hasFiles, WITHOUT_WAITING } from "../follow/stored-files.ts";
 import { isKnownVersion, restoredEdit, unconfirmedEdit } from "../owner/known-versions.ts";
 import { RecordError } from "../records/errors.ts";
 import type { FeedState } from "../records/feed-state.ts";
@@ -32,10 +36,12 @@ import { ownRef } from "../records/record-store.ts";
 import { applyContent } from "./apply-record.ts";
 import { type CollectionRestorer, type Found, hasRules, type RestorerParts } from "./collection-restorer.ts";
 import { absentFiles, fileChanges, mergedFiles } from "./feed-files.ts";
+import { MAX_LISTED, recoverableOf } from "./recoverable.ts";
 import { type Returning, returningEdit, withNamedFiles } from "./returning-files.ts";
 
 export interface DeletedContentParts extends RestorerParts {
   readonly services: RestorerParts["services"] & Pick<ArchiveServices, "collections" | "blobs">;
+  readonly backups: BackupSource;
   /** The peers that are connected and support mirrors. */
   readonly connected: () => readonly string[];
   readonly nameOf: (nodeId: string) => string;
@@ -43,14 +49,44 @@ export interface DeletedContentParts extends RestorerParts {
 
 type Offer = CollectionOffer & { readonly peer: string };
 
+interface Published {
+  readonly signed: Found["signed"];
+  /** As it was before the deletion. */
+  readonly record: CollectionRecord;
+  readonly feed: FeedState;
+}
+
+interface Readmission {
+  readonly author: string;
+  readonly backup: BackedUp | undefined;
+}
+
+interface InBackups extends Pick<Recovered, "backupProblem"> {
+  readonly backedUp: ReadonlyMap<string, BackedUp>;
+}
+
 /** How long holders have to respond, for a list and for a recovery. */
 const ASK_MS = { list: 3_000, recover: 15_000 } as const;
-const MAX_LISTED = 100;
+/** How long the backups are searched for a list. */
+const SEARCH_MS = 20_000;
+const VALUES_PER_WRITE = 500;
 /** They are one line of the journal, most of them twice. */
 const MAX_NAMED = 1_000;
 const PRIVATE: CollectionRules = { access: "Private", embargoSeconds: 0, exclude: [] };
 
 const refusal = (collection: string, reason: string) => new RecordError("RECOVERY_REFUSED", { collection, reason });
+
+const sourceNames = (hasBackups: boolean, hasMirrors: boolean): string =>
+  [hasBackups && "backups", hasMirrors && "mirrors"].filter(Boolean).join(" and ");
+
+const notInBackups = ({ backupProblem }: InBackups, what: string): string =>
+  backupProblem === undefined ? `no backup has ${what}` : `the backups cannot be read (${backupProblem})`;
+
+/** If all files were withdrawn one by one, the collection must come back before they can. */
+const givesBack = ({ files, missing, withdrawn }: BackedUp): boolean =>
+  files.length > 0 || (missing.length === 0 && withdrawn.length > 0);
+
+const NO_HOLDER = "no trusted peer that responds keeps a mirror of it; connect a holder, and try again";
 
 export class DeletedContent {
   readonly #parts: DeletedContentParts;
@@ -63,36 +99,66 @@ export class DeletedContent {
 
   async list(signal: AbortSignal): Promise<readonly Recoverable[]> {
     const { services, store, returning, nameOf } = this.#parts;
-    const deleted = services.collectionList.deleted().filter((name) => services.collectionList.isErased(name));
+    const deleted = services.collectionList.deleted();
+    const collections = [...deleted, ...services.collectionList.own().map(({ name }) => name)].sort();
+    const trash = Map.groupBy(await services.trash.list(signal), ({ collection }) => collection);
+    const within = anySignal([signal, AbortSignal.timeout(SEARCH_MS)]);
+    const { backedUp, ...problem } = await this.#inBackups({ collections }, within);
     const found: Omit<Recoverable, "holders">[] = [];
-    for (const collection of [...deleted, ...services.collectionList.own().map(({ name }) => name)].sort()) {
+    for (const collection of collections) {
       const feed = await store.feed(ownRef(collection), signal);
       const isDeleted = deleted.includes(collection);
-      const files = isDeleted ? [] : await this.#withdrawnIn(collection, feed, signal);
+      const published = isDeleted ? [] : await this.#withdrawnIn(collection, feed, signal);
+      const kept = recoverableOf({
+        isDeleted,
+        published,
+        trash: trash.get(collection) ?? [],
+        backedUp: backedUp.get(collection),
+      });
       const isGivenUp = returning.isGivenUp(collection);
-      if (isDeleted || isGivenUp || files.length > 0) found.push({ collection, isDeleted, isGivenUp, files });
+      if (isDeleted || isGivenUp || kept.files.length > 0 || problem.backupProblem)
+        found.push({ collection, isDeleted, isGivenUp, ...kept, ...problem });
     }
     const offers = found.length === 0 ? [] : await this.#offers([], ASK_MS.list, signal);
     return found.flatMap((one) => {
       const holders = offers
         .filter(({ collection }) => collection === one.collection)
         .map(({ peer, files }) => ({ nodeId: peer, name: nameOf(peer), files }));
-      return holders.length > 0 || store.own(one.collection) !== undefined ? { ...one, holders } : [];
+      const mayBeKept = (one.keptIn ?? one.backupProblem ?? holders[0] ?? store.own(one.collection)) !== undefined;
+      return mayBeKept || !one.isDeleted ? { ...one, holders } : [];
     });
   }
 
   /** @param files - none: the whole collection @throws {RecordError} {@link PeerError} {@link StorageError} */
-  async recover(collection: string, files: readonly string[], author: string, signal: AbortSignal): Promise<void> {
+  async recover(
+    collection: string,
+    files: readonly string[],
+    author: string,
+    signal: AbortSignal,
+  ): Promise<Partial<Recovered>> {
     const { services, returning } = this.#parts;
-    if (files.length === 0 && (await this.#takeFromTrash({ collection }, author, signal))) return;
+    if (files.length === 0 && (await this.#takeFromTrash({ collection }, author, signal))) return {};
     const isDeleted = this.#isDeleted(collection);
     if (isDeleted && files.length === 0) return this.#recoverCollection(collection, author, signal);
     if (isDeleted) throw refusal(collection, "the collection is deleted; recover it first, and then these files");
     if (!services.collectionList.own().some(({ name }) => name === collection))
-      throw refusal(collection, "this archive has no such collection; after a loss, first restore it from a mirror");
-    if (files.length > 0) return this.#recoverFiles(collection, files, author, signal);
-    if (returning.all().some((one) => one.collection === collection && one.isUndeleted && one.isCopying)) return;
-    throw refusal(collection, "a collection with this name exists; name the files that you want back");
+      throw refusal(
+        collection,
+        "this archive has no such collection; after a loss, first restore it from a mirror or a backup",
+      );
+    const { isUndeleted, isCopying, backedUp } = returning.of(collection) ?? {};
+    if (files.length > 0) await this.#recoverFiles(collection, files, author, signal);
+    else if (isUndeleted && (isCopying || backedUp !== undefined)) returning.retryBackups(collection);
+    else throw refusal(collection, "a collection with this name exists; name the files that you want back");
+    return {};
+  }
+
+  /** A bucket that is down must not block the other sources. */
+  #inBackups(wanted: Parameters<BackupSource["find"]>[0], signal: AbortSignal): Promise<InBackups> {
+    return this.#parts.backups.find(wanted, signal).then(
+      (backedUp) => ({ backedUp }),
+      (error: unknown) => ({ backedUp: new Map(), backupProblem: messageOf(error) }),
+    );
   }
 
   /** @returns false if it is not there */
@@ -120,11 +186,10 @@ export class DeletedContent {
     const { disputed } = await mergedFiles(services, collection, fileChanges(feed, false), signal);
     const hashes = [...feed.withdrawnFiles(), ...disputed].slice(-MAX_LISTED).reverse();
     const names = hashes.length === 0 ? undefined : await services.withdrawals.namesIn(collection);
-    const files = Array.from(await services.history.states(collection, hashes, signal), ([hash, { withdrawal }]) => {
+    return Array.from(await services.history.states(collection, hashes, signal), ([hash, { withdrawal }]) => {
       const [filename, withdrawnAt] = [names?.get(hash), !withdrawal?.isDateUnknown && withdrawal?.at];
       return { hash, ...(filename && { filename }), ...(withdrawnAt && { withdrawnAt }) };
     });
-    return files.sort((one, other) => (other.withdrawnAt ?? "").localeCompare(one.withdrawnAt ?? ""));
   }
 
   /** What the connected peers and these ones keep of this archive's collections, as far as they are trusted. */
@@ -145,8 +210,6 @@ export class DeletedContent {
     const last = own && beforeDeletion(own);
     const all = await this.#offers(last ? knownHolders(last).map(current) : [], ASK_MS.recover, signal);
     const offers = all.filter((offer) => offer.collection === collection);
-    if (offers.length === 0)
-      throw refusal(collection, "no trusted peer that responds keeps a mirror of it; connect a holder, and try again");
     const named = new Map([
       ...(last ? trustedMirrors(last) : []).map((mirror) => [current(mirror.node_id), mirror.collection] as const),
       ...offers.map(({ peer, local }) => [peer, local] as const),
@@ -170,11 +233,22 @@ export class DeletedContent {
   }
 
   async #requestFiles(collection: string, wanted: readonly string[], author: string, signal: AbortSignal) {
-    const { services, store, publisher, returning, changes } = this.#parts;
+    const { services, store, publisher, returning, changes, backups } = this.#parts;
+    using _kept = backups.guard.hold();
+    const inBackups = await this.#inBackups({ collections: [collection], hashes: wanted }, signal);
+    const backup = inBackups.backedUp.get(collection);
+    const backedUp = new Set(backup?.files.map(({ hash }) => hash));
+    const others = wanted.filter((hash) => !backedUp.has(hash));
     const feed = await store.feed(ownRef(collection), signal);
-    const unknown = wanted.find((hash) => !feed.isListed(hash));
-    if (unknown !== undefined) throw refusal(collection, `no mirror has ever been offered the file ${unknown}`);
-    const { sources } = await this.#holders(collection, signal);
+    const unknown = others.find((hash) => !feed.isListed(hash));
+    if (unknown !== undefined)
+      throw refusal(
+        collection,
+        `no mirror has ever been offered the file ${unknown}, and ${notInBackups(inBackups, "it")}`,
+      );
+    const { offers, sources } = await this.#holders(collection, signal);
+    if (others.length > 0 && offers.length === 0)
+      throw refusal(collection, `${notInBackups(inBackups, `the file ${others[0]}`)}, and ${NO_HOLDER}`);
     // Afterwards the publisher compares all files again, and ends these withdrawals at the holders.
     using _publishing = await publisher.suspend(collection);
     using _erasing = await services.collectionList.erasing.acquire(collection, signal);
@@ -182,56 +256,158 @@ export class DeletedContent {
     const states = await services.history.states(collection, wanted, signal);
     const next = withNamedFiles(returning.of(collection), sources, [...states.values()]);
     if (next.files.length > MAX_NAMED) throw refusal(collection, "too many files are still awaited; try again later");
-    await services.history.readmit(collection, wanted, returningEdit(collection, next));
+    await backup?.applyTakedowns();
+    const fromBackups = backedUp.size > 0 && { backedUp: (next.backedUp ?? 0) + backedUp.size };
+    await services.history.readmit(collection, wanted, returningEdit(collection, { ...next, ...fromBackups }));
     for (const hash of wanted) {
-      const subject = `the withdrawn file ${hash} of ${collection} from its mirrors`;
+      const subject = `the withdrawn file ${hash} of ${collection} from its ${backedUp.has(hash) ? "backups" : "mirrors"}`;
       await changes.record(author, { action: "restore", collection, subject });
     }
   }
 
   /** The collection stays deleted until the last write, so an interruption leaves nothing half open. */
-  async #recoverCollection(collection: string, author: string, signal: AbortSignal): Promise<void> {
-    const { services, store, calls, publisher, changes } = this.#parts;
-    const ref = ownRef(collection);
+  async #recoverCollection(collection: string, author: string, signal: AbortSignal): Promise<Partial<Recovered>> {
+    const { services, store, publisher, changes, backups } = this.#parts;
     this.#checkName(collection);
+    using _kept = backups.guard.hold();
+    const inBackups = await this.#inBackups({ collections: [collection] }, signal);
+    const backup = inBackups.backedUp.get(collection);
+    const isBackedUp = backup !== undefined && givesBack(backup);
     const { offers, sources } = await this.#holders(collection, signal);
-    const waiting = anySignal([signal, AbortSignal.timeout(ASK_MS.recover)]);
-    const found = await this.#recordsAt(offers, author, waiting);
+    if (!isBackedUp && offers.length === 0)
+      throw refusal(collection, `${notInBackups(inBackups, "its files")}, and ${NO_HOLDER}`);
+    const found = await this.#recordsAt(offers, author, anySignal([signal, AbortSignal.timeout(ASK_MS.recover)]));
     using _publishing = await publisher.suspend(collection);
     using _erasing = await services.collectionList.erasing.acquire(collection, signal);
     if (!services.collectionList.isErased(collection)) throw refusal(collection, "it has been recovered meanwhile");
-    const own = store.get(ref)?.signed;
-    const lost = await this.#lostAmong(found, own?.record);
-    const signed = lost[0]?.signed ?? own;
-    if (signed === undefined) throw refusal(collection, "no holder has a record that this archive has signed");
+    const lost = await this.#lostAmong(found, store.own(collection));
+    const published = await this.#lastPublished(collection, lost[0], signal);
+    if (!isBackedUp) await this.#checkHeld(collection, published?.feed, offers, signal);
+    const { entry, ...doubt } = this.#entryOf(collection, { lost, found }, inBackups);
+    await backup?.applyTakedowns();
+    const ofRecord = published ? await this.#applyPublished(published, found, { author, backup }, signal) : [];
+    const { backedUp, ...counts } = await this.#applyBackedUp(
+      collection,
+      { backup, feed: published?.feed },
+      author,
+      signal,
+    );
+    const isCopying = published !== undefined;
+    const edits = [
+      ...ofRecord,
+      editOf("collections", collection, entry, author),
+      returningEdit(collection, {
+        sources,
+        awaited: [],
+        isCopying,
+        isUndeleted: true,
+        ...(isBackedUp && { backedUp }),
+      }),
+    ];
+    if (published === undefined) await services.edits.write(...edits);
+    else await store.save(ownRef(collection), { signed: published.signed }, signal, ...edits);
+    await services.collectionList.overrides.settle(collection, published?.record.version ?? 0);
+    const subject = `the deleted collection ${collection} from its ${sourceNames(isBackedUp, isCopying)}, with access ${entry.access}`;
+    await changes.record(author, { action: "restore", collection, subject });
+    return { ...counts, ...doubt };
+  }
+
+  /** @returns `undefined` if it was never mirrored */
+  async #lastPublished(
+    collection: string,
+    lost: Found | undefined,
+    signal: AbortSignal,
+  ): Promise<Published | undefined> {
+    const { store, calls } = this.#parts;
+    const ref = ownRef(collection);
+    const signed = lost?.signed ?? store.get(ref)?.signed;
+    if (signed === undefined) return undefined;
     const record = beforeDeletion(signed.record);
-    if (lost[0] !== undefined) await calls.fetchBlocks(lost[0].peer, ref, record, signal);
-    const feed = await store.readFeed(ref, record, signal);
-    const isKept = offers.some(({ files }) => files > 0) || (await hasFiles(services, collection, signal));
+    if (lost !== undefined) await calls.fetchBlocks(lost.peer, ref, record, signal);
+    return { signed, record, feed: await store.readFeed(ref, record, signal) };
+  }
+
+  async #checkHeld(collection: string, feed: FeedState | undefined, offers: readonly Offer[], signal: AbortSignal) {
+    if (feed === undefined) throw refusal(collection, "no holder has a record that this archive has signed");
+    const isKept = offers.some(({ files }) => files > 0) || (await hasFiles(this.#parts.services, collection, signal));
     if (feed.countFiles() > 0 && !isKept)
       throw refusal(
         collection,
         "the holders that respond report none of its files; their numbers are up to a minute old",
       );
-    const entry = this.#entryOf(collection, lost, found);
+  }
+
+  /** @returns the values to store with the record */
+  async #applyPublished(
+    { record, feed }: Published,
+    found: readonly Found[],
+    request: Readmission,
+    signal: AbortSignal,
+  ) {
+    const { collection, version } = record;
     await applyContent(this.#parts, record, feed, new Date().toISOString(), signal);
+    const waiting = anySignal([signal, AbortSignal.timeout(ASK_MS.recover)]);
     await this.#restorer.restoreImage(collection, await this.#imageOf(record, found, waiting));
-    const barred = await this.#readmitFiles(collection, feed, author, signal);
-    const isKnown = await isKnownVersion(services.edits, collection, record.version);
-    await store.save(
-      ref,
-      { signed },
-      signal,
-      ...(isKnown ? [] : [restoredEdit(collection, record.version)]),
+    const barred = await this.#readmitFiles(collection, feed, request, signal);
+    const isKnown = await isKnownVersion(this.#parts.services.edits, collection, version);
+    return [
+      ...(isKnown ? [] : [restoredEdit(collection, version)]),
       // The next blocks withdraw the barred files. That is nobody's decision to erase their last copies.
       ...(isKnown && barred === 0 ? [] : [unconfirmedEdit(record, Math.ceil(barred / FEED_LIMITS.files))]),
-      editOf("collections", collection, entry, author),
       placementEdit(collection, record.placement),
-      returningEdit(collection, { sources, awaited: [], isCopying: true, isUndeleted: true }),
+    ];
+  }
+
+  /** Adds the values and readmits the files that the record, if there is one, has not decided about. */
+  async #applyBackedUp(
+    collection: string,
+    { backup, feed }: { readonly backup: BackedUp | undefined; readonly feed: FeedState | undefined },
+    author: string,
+    signal: AbortSignal,
+  ): Promise<Partial<Recovered> & { readonly backedUp: number }> {
+    const { edits, history, trash, withdrawals } = this.#parts.services;
+    if (backup === undefined) return { backedUp: 0 };
+    await this.#writeAbsent(backup.values);
+    await noteVersions(edits, collection, backup.shorter);
+    const hashes = backup.files.map(({ hash }) => hash);
+    // The longer version may have been taken down in another collection.
+    const states = [...(await history.states(collection, [...hashes, ...backup.shorter.values()], signal)).values()];
+    const open = states.filter(({ hash, mayCopyElsewhere }) => mayCopyElsewhere && feed?.isWithdrawn(hash) !== true);
+    const absent = open.flatMap(({ hash, isHeld }) => (isHeld ? [] : hash));
+    const passed = new Set(
+      await trash.withoutMissed(this.#deleted(collection), absent, this.#restoring(author, signal)),
     );
-    await services.collectionList.overrides.settle(collection, record.version);
-    const subject = `the deleted collection ${collection} from its mirrors, with access ${entry.access}`;
-    await changes.record(author, { action: "restore", collection, subject });
+    const allowed = new Set(hashes.filter((hash) => passed.has(hash) && passed.has(backup.shorter.get(hash) ?? hash)));
+    await history.readmit(collection, [...allowed]);
+    for (const { hash } of open.filter((file) => file.cause === undefined && allowed.has(file.hash)))
+      await withdrawals.withdraw(collection, hash, WITHOUT_WAITING, { cause: "freed", evenIfUnknown: true });
+    await trash.hideMissed(
+      { ...this.#deleted(collection), isRebuilt: backup.isInDoubt },
+      this.#restoring(author, signal),
+    );
+    const after = await history.states(collection, [...hashes, ...backup.missing], signal);
+    const isAway = (hash: string) => after.get(hash)?.isShown !== true;
+    const [barred, missingFiles] = [hashes.filter(isAway).length, backup.missing.filter(isAway).length];
+    const withdrawnFiles = backup.withdrawn.length + barred;
+    return { backedUp: hashes.length - barred, withdrawnFiles, ...(missingFiles > 0 && { missingFiles }) };
+  }
+
+  async #writeAbsent(values: BackedUp["values"]): Promise<void> {
+    const { edits } = this.#parts.services;
+    for (let at = 0; at < values.length; at += VALUES_PER_WRITE) {
+      const page = values.slice(at, at + VALUES_PER_WRITE);
+      const absent = [];
+      for (const edit of page) if ((await edits.get(edit.kind, edit.key)) === undefined) absent.push(edit);
+      if (absent.length > 0) await edits.write(...absent);
+    }
+  }
+
+  #deleted(name: string) {
+    return { name, deletedAt: this.#parts.services.collectionList.absentSince(name), isRebuilt: false };
+  }
+
+  #restoring(author: string, signal: AbortSignal) {
+    return { record: (change: ChangeDetails) => this.#parts.changes.record(author, change), signal };
   }
 
   async #recordsAt(offers: readonly Offer[], author: string, signal: AbortSignal): Promise<readonly Found[]> {
@@ -244,15 +420,32 @@ export class DeletedContent {
   }
 
   /** The strictest of the last rules. It is private unless they are known to be the last ones. */
-  #entryOf(name: string, lost: readonly Found[], found: readonly Found[]): CollectionConfig {
+  #entryOf(
+    name: string,
+    { lost, found }: Readonly<Record<"lost" | "found", readonly Found[]>>,
+    { backedUp, ...problem }: InBackups,
+  ) {
+    const { services, current } = this.#parts;
+    const backup = backedUp.get(name);
+    const last = services.collectionList.beforeErasure(name).entry;
+    const exact = [this.#recordedEntry(name, lost, found), last && { ...last, name }].filter(
+      (one) => one !== undefined,
+    );
+    const [first = { name, ...PRIVATE }, ...others] = [...exact, ...(backup?.rules ?? [])];
+    const strictest = others.reduce((one, other) => ({ name, ...(tightened(one, other, current) ?? one) }), first);
+    const isInDoubt = exact.length === 0 || backup?.isInDoubt === true || problem.backupProblem !== undefined;
+    const rules = isInDoubt ? tightened(strictest, { ...custodyOf(strictest), ...PRIVATE }, current) : undefined;
+    const entry: CollectionConfig = { name, ...(rules ?? strictest), ...costsOf(last ?? {}) };
+    return { entry, ...problem, ...(isInDoubt && { isInDoubt }) };
+  }
+
+  #recordedEntry(name: string, lost: readonly Found[], found: readonly Found[]): CollectionConfig | undefined {
     const { services, store, current } = this.#parts;
     const own = store.own(name);
     const isComplete = own !== undefined && lost.length === 0 && hasRules(own);
     const records = [...(own ? [own] : []), ...(isComplete ? [] : found.map(({ signed }) => signed.record))];
     const isExact = isComplete && services.collectionList.overrides.rollbackOf(name) === undefined;
-    const recorded = strictestOf(name, records, isExact ? [] : [PRIVATE], current);
-    const last = services.collectionList.beforeErasure(name).entry;
-    return { name, ...((last && tightened(recorded, last, current)) ?? recorded), ...costsOf(last ?? {}) };
+    return records.length === 0 ? undefined : strictestOf(name, records, isExact ? [] : [PRIVATE], current);
   }
 
   /** These entries have no effect while the name is reserved. Afterwards they would replace the collection's rules. */
@@ -284,15 +477,20 @@ export class DeletedContent {
   }
 
   /** @returns the number of the feed's files that stay withdrawn */
-  async #readmitFiles(collection: string, feed: FeedState, author: string, signal: AbortSignal): Promise<number> {
-    const { edits, history, collectionList, trash } = this.#parts.services;
-    const deleted = { name: collection, deletedAt: collectionList.absentSince(collection), isRebuilt: false };
-    const restoring = { record: (change: ChangeDetails) => this.#parts.changes.record(author, change), signal };
+  async #readmitFiles(
+    collection: string,
+    feed: FeedState,
+    { author, backup }: Readmission,
+    signal: AbortSignal,
+  ): Promise<number> {
+    const { edits, history, trash } = this.#parts.services;
+    const [deleted, restoring] = [this.#deleted(collection), this.#restoring(author, signal)];
+    const withdrawn = new Set(backup?.withdrawn);
     const seconds = (time = "") => Math.floor(Date.parse(time) / 1_000);
     const erasedAt = seconds((await edits.get(COLLECTIONS.editKind, collection, signal))?.editedAt);
     // The feed may lack the last files that were deleted one by one.
-    const wasDeletedWith = ({ cause, withdrawal }: KnownFile) =>
-      cause === "deleted" && seconds(withdrawal?.at) >= erasedAt;
+    const wasDeletedWith = ({ hash, cause, withdrawal }: KnownFile) =>
+      cause === "deleted" && seconds(withdrawal?.at) >= erasedAt && !withdrawn.has(hash);
     let barred = 0;
     for await (const absent of absentFiles(this.#parts, collection, feed, signal)) {
       deleted.isRebuilt ||= absent.some(({ cause }) => cause === undefined);

@@ -7,7 +7,7 @@ import type { PeerCaller } from "../../../archive/caller.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
 import { typedAddress } from "../../../contract/federation-url.ts";
 import { literalId } from "../../../contract/present-id.ts";
-import type { Recoverable, RestoreStatus } from "../../../contract/restore-status.ts";
+import type { Recoverable, Recovered, RestoreStatus } from "../../../contract/restore-status.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
@@ -20,6 +20,7 @@ import { RecordError } from "../records/errors.ts";
 import { ownRef } from "../records/record-store.ts";
 import { CollectionRestorer, type RestoreRequest, refused } from "./collection-restorer.ts";
 import { DeletedContent, type DeletedContentParts } from "./deleted-content.ts";
+import { awaitsFiles } from "./returning-files.ts";
 import type { RollbackCheck } from "./rollback-check.ts";
 
 export interface RecoveryParts extends DeletedContentParts {
@@ -205,22 +206,21 @@ export class Recovery implements Component {
     if (this.#parts.store.own(collection) !== undefined) await this.refresh(collection).catch(() => false);
   };
 
-  /** What was deleted here, and may still be at the mirrors. */
+  /** What was deleted here, and may still be in the trash, the backups or the mirrors. */
   readonly recoverable = (signal: AbortSignal): Promise<readonly Recoverable[]> => this.#deleted.list(signal);
 
   /**
    * Undoes the deletion of a collection, or of some of its files. Resolves when its settings are back. The files follow.
    *
-   * @returns the number of its files that stay withdrawn
    * @throws {RecordError} {@link PeerError} {@link StorageError}
    */
   readonly recover = async (
     { name, files = [] }: { readonly name: string; readonly files?: readonly string[] | undefined },
     author: string,
     signal: AbortSignal,
-  ): Promise<number> => {
+  ): Promise<Recovered> => {
     await this.#started.promise;
-    await this.#deleted.recover(name, files, author, signal).catch(async (error: unknown) => {
+    const recovered = await this.#deleted.recover(name, files, author, signal).catch(async (error: unknown) => {
       // It may have suspended the publishing, and no mirror asks again by itself.
       if (this.#parts.store.own(name) !== undefined) await this.refresh(name).catch(() => false);
       throw error;
@@ -229,7 +229,7 @@ export class Recovery implements Component {
     if (files.length === 0) await this.#askHolders(name, signal).catch(() => undefined);
     if (this.#parts.store.own(name) !== undefined) await this.refresh(name);
     const feed = await this.#parts.store.feed(ownRef(name), signal);
-    return feed.withdrawnFiles().length;
+    return { ...recovered, withdrawnFiles: Math.max(recovered.withdrawnFiles ?? 0, feed.withdrawnFiles().length) };
   };
 
   /** The collections whose restore has not finished. */
@@ -238,18 +238,22 @@ export class Recovery implements Component {
     const totals = await services.collections.totals();
     const copying = new Map(returning.all().map((one) => [one.collection, one]));
     const statusOf = async (collection: string): Promise<RestoreStatus> => {
-      const { sources = [], awaited = [], isCopying = false, files = [] } = copying.get(collection) ?? {};
+      const { sources = [], awaited = [], backedUp = 0 } = copying.get(collection) ?? {};
       const stalled = returning.problemOf(collection);
       const problem = this.#problemOf(collection);
       const ids = new Set([...sources.map(({ peer }) => peer), ...awaited]);
-      const state = this.#pending.has(collection) ? "Reading" : isCopying || files.length > 0 ? "Copying" : "Restored";
+      const state = this.#pending.has(collection)
+        ? "Reading"
+        : awaitsFiles(copying.get(collection) ?? {})
+          ? "Copying"
+          : "Restored";
       return {
         collection,
         state: problem === undefined ? state : "Blocked",
         ...(stalled !== undefined && { problem: stalled }),
         ...problem,
         files: totals.get(collection)?.files ?? 0,
-        totalFiles: (await store.feed(ownRef(collection), signal)).countFiles(),
+        totalFiles: Math.max(backedUp, (await store.feed(ownRef(collection), signal)).countFiles()),
         holders: [...ids].map((nodeId) => ({ nodeId, name: nameOf(nodeId), isTrusted: isTrusted(nodeId) })),
       };
     };

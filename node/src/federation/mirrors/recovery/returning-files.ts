@@ -1,9 +1,11 @@
-/** The collections whose files are being copied back from their mirrors. The sync component does the copying. */
+/** The collections whose files are being copied back from backups, or by the sync component from their mirrors. */
+
 import Type, { type Static } from "typebox";
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import type { CachedEdits, Edit, NewEdit } from "../../../archive/edits/edits.ts";
 import type { KnownFile } from "../../../archive/history/file-history.ts";
+import type { BackupSource } from "../../../archive/trash/backup-source.ts";
 import { latestVersions } from "../../../archive/withdrawals/replacements.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
 import { MISSING_REASONS } from "../../../contract/federation-reports.ts";
@@ -33,6 +35,8 @@ const StoredSchema = Type.Object({
   withdrawn: Type.Optional(Type.Array(Type.String())),
   /** The cause of each of those, in the same order. Without one, it was a takedown. */
   causes: Type.Optional(Type.Array(Type.String())),
+  /** The number of files that were found in backups. Absent once they are back. */
+  backedUp: Type.Optional(Type.Integer()),
 });
 export type Returning = Static<typeof StoredSchema>;
 const isStored = lazyValidator(StoredSchema);
@@ -41,6 +45,8 @@ const CHECK_MS = 1_000;
 const STALLED_MS = 10_000;
 /** The same while the list of a holder has not been read yet. */
 const PENDING_MS = 60_000;
+/** Each attempt downloads the damaged files again. */
+const BACKUP_RETRY_MS = { unreachable: 60_000, damaged: 3_600_000 };
 
 /** Since the stored value last changed. Times are those of `performance.now`. */
 interface Progress {
@@ -50,6 +56,9 @@ interface Progress {
   held: number;
   sinceMs: number;
   nextFetchMs: number;
+  backupFailure?:
+    | { readonly problem: string; readonly files: readonly string[]; readonly retryAtMs: number }
+    | undefined;
   copyProblem?: string | undefined;
   fetchProblem?: string | undefined;
 }
@@ -59,6 +68,7 @@ export interface ReturningParts {
     ArchiveServices,
     "edits" | "holdings" | "settings" | "peerMarks" | "collections" | "history" | "withdrawals"
   >;
+  readonly backups: BackupSource;
   readonly sync: Pick<Sync, "mirrors" | "fetchReported">;
   readonly nameOf: (nodeId: string) => string;
   readonly store: RecordStore;
@@ -76,6 +86,11 @@ export const returningEdit = (collection: string, value: Returning | null): NewE
   collection: "",
   author: "",
 });
+
+export const awaitsFiles = ({ isCopying, files = [], backedUp }: Partial<Returning>): boolean =>
+  isCopying === true || files.length > 0 || backedUp !== undefined;
+
+const isLacking = ({ isHeld, mayCopyHere }: KnownFile): boolean => mayCopyHere && !isHeld;
 
 const causesIn = ({ withdrawn = [], causes = [] }: Partial<Returning>): readonly (readonly [string, Cause])[] =>
   // An earlier release shortens only the list of files.
@@ -119,6 +134,7 @@ export class ReturningFiles implements MirrorSource {
     this.#cached.onChange((changed) => {
       for (const { key, value } of changed) if (value !== null) this.#givenUp.delete(key);
     });
+    parts.backups.guard.holdWhile(() => this.all().some(({ backedUp }) => backedUp !== undefined));
     this.#queue = new ReconcileQueue({
       keys: () => this.all().map(({ collection }) => collection),
       reconcile: async (collection, signal) => {
@@ -161,9 +177,23 @@ export class ReturningFiles implements MirrorSource {
   /** Why files of a collection do not come back. */
   problemOf(collection: string): string | undefined {
     const stored = this.#cached.get(collection);
-    const { copyProblem, fetchProblem } = (stored && this.#progress.get(stored)) ?? {};
+    const { copyProblem, fetchProblem, backupFailure } = (stored && this.#progress.get(stored)) ?? {};
     const remedy = `wait, or give them up with archive-node collection end-restore ${collection}`;
-    return (copyProblem ?? fetchProblem) && `${copyProblem ?? fetchProblem}; ${remedy}`;
+    const ofHolders = copyProblem ?? fetchProblem;
+    const { sources = [], isCopying, files = [] } = this.of(collection) ?? {};
+    const hasHolders = sources.length > 0;
+    // Holders may still send what the backups could not.
+    if (hasHolders && ofHolders === undefined && (isCopying || files.length > 0)) return undefined;
+    const problem = hasHolders
+      ? [backupFailure?.problem, ofHolders].filter(Boolean).join("; ")
+      : (backupFailure?.problem ?? ofHolders);
+    return problem ? `${problem}; ${remedy}` : undefined;
+  }
+
+  /** Without waiting for the next attempt. */
+  retryBackups(collection: string): void {
+    const stored = this.#cached.get(collection);
+    if (stored !== undefined) this.#progressOf(stored).backupFailure = undefined;
   }
 
   /** The first recovery after a deletion that has one. The reasons change with each attempt, so they are left out. */
@@ -241,16 +271,65 @@ export class ReturningFiles implements MirrorSource {
     if (!isStored(stored?.value)) return;
     const before = stored.value;
     const progress = this.#progressOf(stored);
+    const { backedUp: _copied, ...withoutBackups } = before;
+    const hasCopied = await this.#copyBackedUp(collection, before, progress, signal);
     const files = await this.#fetchNamed(collection, this.#withPresentIds(before), progress, signal);
     const isCopying = before.isCopying && !(await this.#isComplete(collection, before, progress, signal));
     const awaited = before.awaited.filter((id) => !isTrusted(current(id)) && !this.#isBlocked(id));
-    const hasProgress = isCopying !== before.isCopying || files.length !== (before.files?.length ?? 0);
+    const hasProgress = hasCopied || isCopying !== before.isCopying || files.length !== (before.files?.length ?? 0);
     if ((!hasProgress && awaited.length === before.awaited.length) || this.#cached.get(collection) !== stored) return;
-    const areBack = !isCopying && files.length === 0;
     const withdrawn = storedCauses(new Map(causesIn(before).filter(([hash]) => files.includes(hash))));
-    const after = areBack && awaited.length === 0 ? null : { ...before, awaited, isCopying, files, ...withdrawn };
-    await this.#saveProgress(collection, after);
+    const after = { ...(hasCopied ? withoutBackups : before), awaited, isCopying, files, ...withdrawn };
+    const areBack = !awaitsFiles(after);
+    await this.#saveProgress(collection, areBack && awaited.length === 0 ? null : after);
     if (hasProgress && areBack) await this.#recordEnd(collection, before);
+  }
+
+  /** @returns whether the backups have just done their part */
+  async #copyBackedUp(
+    collection: string,
+    returning: Returning,
+    progress: Progress,
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    const { backups, store } = this.#parts;
+    const { isCopying, files = [], backedUp } = returning;
+    if (backedUp === undefined) return false;
+    const last = progress.backupFailure;
+    const isPaused = last !== undefined && performance.now() < last.retryAtMs;
+    if (isPaused && (await this.#lacking(collection, last.files.slice(0, 1), signal)).length > 0) return false;
+    const hashes = await this.#lacking(collection, await this.#readmitted(collection, returning, signal), signal);
+    const fail = (problem: string, failed: readonly string[], delayMs: number): false => {
+      progress.backupFailure = { problem, files: failed, retryAtMs: performance.now() + delayMs };
+      return false;
+    };
+    if (hashes.length === 0) return true;
+    try {
+      const isWanted = () => this.of(collection) !== undefined;
+      const feed = await store.feed(ownRef(collection), signal);
+      const isForHolders = (hash: string) =>
+        files.includes(hash) ? feed.isListed(hash) : isCopying && feed.isCurrent(hash);
+      const all = await backups.copy({ collection, hashes, isWanted }, signal);
+      const failed = [...all].flatMap(([hash, why]) => (why === "missing" && isForHolders(hash) ? [] : hash));
+      if (!isWanted()) return false;
+      const problem = `files that are damaged or missing in the backups: ${failed.length}, such as ${failed[0]}`;
+      return failed.length === 0 || fail(problem, failed, BACKUP_RETRY_MS.damaged);
+    } catch (error) {
+      signal.throwIfAborted();
+      return fail(`cannot copy files from the backups: ${messageOf(error)}`, hashes, BACKUP_RETRY_MS.unreachable);
+    }
+  }
+
+  async #readmitted(collection: string, { isUndeleted, files = [] }: Returning, signal: AbortSignal) {
+    const hashes = [...files];
+    if (isUndeleted)
+      for await (const hash of this.#parts.services.history.freedFiles(collection, signal)) hashes.push(hash);
+    return hashes;
+  }
+
+  async #lacking(collection: string, hashes: readonly string[], signal: AbortSignal): Promise<readonly string[]> {
+    const states = await this.#parts.services.history.states(collection, hashes, signal);
+    return [...states.values()].filter(isLacking).map(({ hash }) => hash);
   }
 
   /** Unlike a new request, it does not make up for a file that was given up. */
@@ -281,7 +360,9 @@ export class ReturningFiles implements MirrorSource {
   ): Promise<string[]> {
     if (performance.now() < progress.nextFetchMs) return files;
     const problems = new Map<string, string | undefined>();
-    for (const hash of files) {
+    const states = [...(await this.#parts.services.history.states(collection, files, signal)).values()];
+    if (states.some(({ mayCopyHere }) => !mayCopyHere)) this.#givenUp.add(collection);
+    for (const { hash } of states.filter(isLacking)) {
       const { kind, reasons } = await this.#fetchFile(collection, hash, sources, signal);
       if (kind === "failed") problems.set(hash, `no holder has sent the file ${hash} (${reasons.join("; ")})`);
       if (kind === "withdrawn") this.#givenUp.add(collection);
