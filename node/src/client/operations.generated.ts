@@ -78,10 +78,10 @@ export type Operations = {
   "collection-image-save": { input: { name: string; image: string }; result: null };
   /** All collections and mirrors, with the settings that apply to them. */
   "collection-list": { input: Record<string, never>; result: ReadonlyArray<{ key: string; owner: "operator" | "file" | "peer" | "user" | "group"; value: { name: string; publicName?: string; access: "Public" | "Federation" | "Private"; embargoSeconds: number; exclude: ReadonlyArray<string>; visibilityRules?: ReadonlyArray<string>; networks?: ReadonlyArray<string>; group?: string; custodians?: ReadonlyArray<string>; holders?: ReadonlyArray<string>; copies?: { minCopies?: number; targetCopies?: number; maxCopies?: number }; fullText?: boolean; quota?: number; aliases?: ReadonlyArray<string>; shortTimestamps?: "Start" | "End"; description?: { title?: string; text?: string; featured?: boolean; silent?: boolean }; publicNames?: ReadonlyArray<string>; mirror?: { owner: string; collection: string } } }> };
-  /** Get a deleted collection, or withdrawn files, back from the mirrors. */
-  "collection-recover": { input: { name: string; files?: ReadonlyArray<string> }; result: { withdrawnFiles: number } };
-  /** The deleted collections and withdrawn files that mirrors may still keep. */
-  "collection-recoverable": { input: Record<string, never>; result: ReadonlyArray<{ collection: string; isDeleted: boolean; isGivenUp: boolean; holders: ReadonlyArray<{ nodeId: string; name: string; files: number }>; files: ReadonlyArray<{ hash: string; filename?: string; withdrawnAt?: string }> }> };
+  /** Get a deleted collection, or withdrawn files, back from the trash, backups or mirrors. */
+  "collection-recover": { input: { name: string; files?: ReadonlyArray<string> }; result: { withdrawnFiles: number; missingFiles?: number; isInDoubt?: boolean; backupProblem?: string } };
+  /** The deleted collections and withdrawn files that the trash, backups or mirrors may still keep. */
+  "collection-recoverable": { input: Record<string, never>; result: ReadonlyArray<{ collection: string; isDeleted: boolean; keptIn?: "trash" | "backups"; keptFiles?: number; backupProblem?: string; isGivenUp: boolean; holders: ReadonlyArray<{ nodeId: string; name: string; files: number }>; files: ReadonlyArray<{ hash: string; filename?: string; withdrawnAt?: string; keptIn?: "trash" | "backups" }> }> };
   /** Free a former public name of a collection. */
   "collection-release-name": { input: { name: string }; result: boolean };
   /** Delete a collection, with its files, tags and description. */
@@ -90,7 +90,7 @@ export type Operations = {
   "collection-reopen": { input: { name: string }; result: boolean };
   /** Trust a mirror, and restore the collections that it keeps for this archive. */
   "collection-restore": { input: { address: string; nodeId?: string }; result: ReadonlyArray<string> };
-  /** The collections whose restore from mirrors has not finished. */
+  /** The collections whose recovery, or restore from mirrors, has not finished. */
   "collection-restores": { input: Record<string, never>; result: ReadonlyArray<{ collection: string; state: "Reading" | "Blocked" | "Copying" | "Restored"; problem?: string; isClosed?: boolean; files: number; totalFiles: number; holders: ReadonlyArray<{ nodeId: string; name: string; isTrusted: boolean }> }> };
   /** Create a collection, or replace its settings. */
   "collection-save": { input: { name: string; publicName?: string; access?: "Public" | "Federation" | "Private"; embargoSeconds?: number; exclude?: ReadonlyArray<string>; visibilityRules?: ReadonlyArray<string>; networks?: ReadonlyArray<string>; fullText?: boolean; quota?: "none" | number; group?: string; custodians?: ReadonlyArray<string>; holders?: "all" | ReadonlyArray<string>; copies?: { minCopies?: number; targetCopies?: number; maxCopies?: number }; description?: { title?: string; text?: string; language?: string; contact?: string; licence?: string; isFeatured?: boolean; isSilent?: boolean } }; result: { name: string; publicName?: string; access: "Public" | "Federation" | "Private"; embargoSeconds: number; exclude: ReadonlyArray<string>; visibilityRules: ReadonlyArray<string>; networks: ReadonlyArray<string>; fullText: boolean; quota?: "none" | number; group?: string; custodians: ReadonlyArray<string>; holders: "all" | ReadonlyArray<string>; copies: { minCopies?: number; targetCopies?: number; maxCopies?: number }; description: { title: string; text: string; language: string; contact: string; licence?: string; isFeatured?: boolean; isSilent?: boolean }; formerNames?: ReadonlyArray<string>; owner: "operator" | "file" | "peer" | "user" | "group"; isClosed: boolean } };

@@ -6690,6 +6690,32 @@ spec:
                           minimum: 0
                           maximum: 2147483647
                           description: Files that were left out because they were withdrawn.
+                        leftOut:
+                          type: array
+                          maxItems: 64
+                          x-kubernetes-list-type: atomic
+                          description: Files of the backup that were withdrawn or deleted after it. `collection recover` gets them back.
+                          items:
+                            type: object
+                            required:
+                              - collection
+                              - files
+                              - isDeleted
+                            description: Those of one collection.
+                            properties:
+                              collection:
+                                type: string
+                                maxLength: 253
+                                description: Its name.
+                              files:
+                                type: integer
+                                format: int32
+                                minimum: 0
+                                maximum: 2147483647
+                                description: Number of files.
+                              isDeleted:
+                                type: boolean
+                                description: The whole collection is deleted.
                         failed:
                           type: integer
                           format: int32
@@ -6728,6 +6754,32 @@ spec:
                       pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
                       format: date-time
                       description: When it was restored.
+                    leftOut:
+                      type: array
+                      maxItems: 64
+                      x-kubernetes-list-type: atomic
+                      description: Files of the backup that were withdrawn or deleted after it. `collection recover` gets them back.
+                      items:
+                        type: object
+                        required:
+                          - collection
+                          - files
+                          - isDeleted
+                        description: Those of one collection.
+                        properties:
+                          collection:
+                            type: string
+                            maxLength: 253
+                            description: Its name.
+                          files:
+                            type: integer
+                            format: int32
+                            minimum: 0
+                            maximum: 2147483647
+                            description: Number of files.
+                          isDeleted:
+                            type: boolean
+                            description: The whole collection is deleted.
                     name:
                       type: string
                       maxLength: 320
