@@ -1,5 +1,5 @@
 # An archive with the settings that production installations usually need.
-# Create the Secrets library-backups, library-login and library-chat first: see docs/operate/production.md.
+# Create the Secrets library-identity, library-backups, library-login and library-chat first: see docs/operate/production.md.
 apiVersion: archivestream.io/v1alpha1
 kind: ArchiveNode
 metadata:
@@ -59,6 +59,10 @@ spec:
       name: library-backups
     retention:
       copies: 14
+  # The archive waits for this key, so that it never comes back under another node id.
+  identity:
+    secretRef:
+      name: library-identity
   # An empty volume is restored from the backups, if there are any.
   restoreFrom:
     backupRef:

@@ -1,6 +1,6 @@
 /**
  * The guide to the example repository, section by section, in a fleet of 50 archives of which 43 hibernate. Only what a
- * reader enters is replaced: chart, bucket and website. The tests build on each other.
+ * reader enters is replaced: chart, bucket, folder of the keys and website. The tests build on each other.
  */
 import { appendFile, cp, mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -41,7 +41,7 @@ let shell: (commands: string) => Promise<string>;
 
 /** Each section gets a new shell, with the variables and functions of all sections. */
 function follow(heading: string): Promise<string> {
-  const definitions = [...sections.values()].join("").match(/^\w+(=|\(\) ).*\n/gm) ?? [];
+  const definitions = [...sections.values()].join("").match(/^\w+\(\) \{\n[^}]*\}\n|^\w+(=|\(\) ).*\n/gm) ?? [];
   return shell(`${definitions.join("")}${sections.get(heading) ?? "false"}`);
 }
 
@@ -90,7 +90,10 @@ describe.runIf(kind !== "" && S3_PROGRAM !== undefined)("the example repository"
     await network.attach(machineOf(await inMachineNetwork(kind)), MACHINE);
     cleanUp.use(await countedSites(network, [SITE]));
     const bucket = cleanUp.use(await startBucketInCluster(cluster, kind));
-    sections = await commandsBySection("operate/example-repository.md", await enteredValues(cluster, cwd, bucket));
+    sections = await commandsBySection("operate/example-repository.md", {
+      ...(await enteredValues(cluster, cwd, bucket)),
+      KEYS: join(cwd, "keys"),
+    });
 
     for (const folder of ["deploy/fleet", "deploy/kustomize"])
       await cp(join(ROOT, folder), join(cwd, folder), { recursive: true });
@@ -180,6 +183,38 @@ describe.runIf(kind !== "" && S3_PROGRAM !== undefined)("the example repository"
     await follow("Go back");
     expect(await withBadImage()).toEqual([]);
     expect(await kubectl(cluster, production)).toBe(before);
+  });
+
+  test("brings a lost namespace back from Git and the key, with its takedowns", async () => {
+    const field = (namespace: string, object: string, path: string) =>
+      kubectl(cluster, ["get", object, "-n", namespace, "-o", `jsonpath={.status.${path}}`]);
+    const reason = (type: string) => `conditions[?(@.type=="${type}")].reason`;
+    const ids = () =>
+      Promise.all([
+        field("library", "archivenode/archive", "nodeID"),
+        field("museum", "federationgroup/heritage", "groupID"),
+      ]);
+    const before = await ids();
+    await shell(
+      "kubectl archive withdraw-page archive https://example.org/news --collection news --reason order -n library",
+    );
+    // The exclusion of /about is in force, but no longer in Git.
+    const manifest = "deploy/fleet/teams/library/news.yaml";
+    await shell(`cp "${join(ROOT, manifest)}" ${manifest}`);
+
+    await follow("Lose a namespace");
+    for (const pod of ["archive-0", "archive-1"]) {
+      await expect.poll(() => shownAt(pod), POLL).toContain("/");
+      for (const path of ["/about", "/news"]) expect(await shownAt(pod)).not.toContain(path);
+    }
+    const ofNews = (type: string) => expect.poll(() => field("library", "archivecollection/news", reason(type)), POLL);
+    await ofNews("Restricted").toContain("Inherited");
+    await ofNews("CopiesSufficient").toContain("Enough");
+    await expect.poll(ids, POLL).toEqual(before);
+
+    await shell("kubectl archive collection archive lift news -n library");
+    await expect.poll(() => shownAt("archive-0"), POLL).toContain("/about");
+    expect(await shownAt("archive-0")).not.toContain("/news");
     await follow("Remove the example");
   });
 });

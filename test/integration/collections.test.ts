@@ -215,11 +215,14 @@ test("a deleted object is hidden and announced, and Crawls and policies find one
       ({ type }) => type === "ResolvedRefs",
     )?.reason;
   await expect.poll(resolved, POLL).toBe("NoMatchingCollection");
+  await world.quiet();
   await create("team-maps");
   await expect.poll(resolved, POLL).toBe("Resolved");
-  await expect
-    .poll(() => notesOf("ArchiveCollection", "RestrictionLifted"), POLL)
-    .toContain("team-maps: access Federation is now Public, removed exclusions: 2");
+  await until("team-maps", "Ready", { status: "True" });
+  // The pod has run without it, and so keeps its restrictions.
+  expect(await notesOf("ArchiveCollection", "RestrictionLifted")).not.toContain(
+    "team-maps: access Federation is now Public",
+  );
   await editNode({ allowInCrawls: { collections: ["team-maps"] } });
   const spec = { nodes: [{ name: "library" }], collection: "team-maps", seeds: ["https://example.org/"] };
   await store({ apiVersion: API_VERSION, kind: "Crawl", metadata: { namespace: world.namespace, name: "site" }, spec });

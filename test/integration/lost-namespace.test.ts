@@ -5,7 +5,14 @@
  * @module-tag system
  * @module-tag full
  */
-import { ANNOTATIONS, API_VERSION, type Crawl, type FederationPeer } from "@archivestream/crds";
+import {
+  ANNOTATIONS,
+  API_VERSION,
+  type ArchiveCollection,
+  type Crawl,
+  type FederationGroup,
+  type FederationPeer,
+} from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { EVENTS } from "@archivestream/kube-runtime/runtime/event-recorder.ts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -81,6 +88,23 @@ describe.skipIf(!canMount() || S3_PROGRAM === undefined)("with real nodes (needs
     );
   }
 
+  async function loseNamespace(): Promise<void> {
+    const { admin, signal } = cluster.world;
+    const path = `/api/v1/namespaces/${east.namespace}`;
+    await admin.request({ method: "DELETE", path }, signal);
+    await east.eventually("the namespace to be gone", () =>
+      admin.request({ method: "GET", path }, signal).then(
+        () => false,
+        () => true,
+      ),
+    );
+    await east.pod("library-0").loseVolume();
+    east.pod("library-0").isDown = false;
+
+    await cluster.world.beside(east.namespace);
+    await publishRootCa();
+  }
+
   beforeAll(async () => {
     s3 = cleanUp.use(await s3Bucket());
     site = cleanUp.use(await startWebsite({ "/": "<title>Town</title><p>News from the town hall" }));
@@ -130,19 +154,7 @@ describe.skipIf(!canMount() || S3_PROGRAM === undefined)("with real nodes (needs
     const { admin, signal } = cluster.world;
     const { status: before } = (await east.node("library")) ?? {};
     const identity = await east.get<KubeObject & { readonly data: object }>("Secret", "library-identity");
-    const path = `/api/v1/namespaces/${east.namespace}`;
-    await admin.request({ method: "DELETE", path }, signal);
-    await east.eventually("the namespace to be gone", () =>
-      admin.request({ method: "GET", path }, signal).then(
-        () => false,
-        () => true,
-      ),
-    );
-    await east.pod("library-0").loseVolume();
-    east.pod("library-0").isDown = false;
-
-    await cluster.world.beside(east.namespace);
-    await publishRootCa();
+    await loseNamespace();
     await apply("v1", "Secret", "library-identity", { data: identity?.data });
     await east.secretFrom("bucket", s3.secrets.all);
     await applyCrawl();
@@ -200,5 +212,76 @@ describe.skipIf(!canMount() || S3_PROGRAM === undefined)("with real nodes (needs
       return last.rounds >= 24;
     });
     expect(last.writes).toBeGreaterThan(0);
+  });
+
+  test("without its key it stays in its group and nothing counts as safe; with it, a rule that Git lacks stays", async () => {
+    const { admin, signal } = cluster.world;
+    const nodeRef = { name: "library" };
+    const allowInCollections = { names: ["news"], groups: ["heritage"] };
+    const file = sampleFile({ name: "news", pages: 2 });
+    const applyObjects = async (exclude: readonly string[] = []) => {
+      const members = [{ nodeRef: { ...nodeRef, namespace: west.namespace } }];
+      await apply(API_VERSION, "FederationGroup", "heritage", { spec: { nodeRef, space: "1Mi", members } });
+      await apply(API_VERSION, "ArchiveCollection", "news", {
+        spec: { nodeRef, access: "Public", exclude, group: "heritage", copies: { minCopies: 2 } },
+      });
+    };
+    const news = async () => (await east.get<ArchiveCollection & KubeObject>("ArchiveCollection", "news"))?.status;
+    const group = async (place = west) =>
+      (await place.get<FederationGroup & KubeObject>("FederationGroup", "heritage"))?.status;
+    const until = (status: typeof news | typeof group, type: string, text: string) =>
+      east.eventually(
+        `${type} with ${text}`,
+        async () =>
+          (await status())?.conditions?.some(
+            (one) => one.type === type && `${one.reason} ${one.message}`.includes(text),
+          ) === true,
+      );
+    const collections = [{ name: "default", access: "Public" }];
+    const comeBack = async (spec: object) => {
+      await loseNamespace();
+      await east.secretFrom("bucket", s3.secrets.all);
+      await applyObjects();
+      await apply(API_VERSION, "ArchiveNode", "library", {
+        spec: { ...original?.spec, allowInCollections, collections, ...spec },
+      });
+    };
+    const original = await east.node("library");
+    const identity = await east.get<KubeObject & { readonly data: object }>("Secret", "library-identity");
+    await east.edit("ArchiveNode", "library", { spec: { allowInCollections, collections } });
+    await applyObjects(file.urls.slice(1));
+    const spec = { nodeRef, space: "1Mi", join: { groupRef: { namespace: east.namespace, name: "heritage" } } };
+    const joiner = {
+      apiVersion: API_VERSION,
+      kind: "FederationGroup",
+      metadata: { namespace: west.namespace, name: "heritage" },
+      spec,
+    };
+    await put(admin, joiner, signal);
+    await until(group, "Ready", "Member");
+    await until(news, "Ready", "all pods enforce");
+    {
+      await using api = await east.api("library");
+      await api.upload(file.bytes, "news");
+    }
+    await east.eventually("the copy", async () => ((await group())?.keptBytes ?? 0) > 0);
+    await command(east, "backup");
+    const { groupID, listed } = (await group()) ?? {};
+
+    await comeBack({ restoreFrom: undefined });
+    await until(news, "Ready", "RestoreNeeded");
+    for (const status of [news, group, () => group(east)])
+      await until(status, "CopiesSufficient", "lacks the identity key");
+    expect(await group()).toMatchObject({ groupID, listed, state: "Member" });
+
+    await comeBack({ identity: { secretRef: { name: "library-identity" } } });
+    await apply("v1", "Secret", "library-identity", { data: identity?.data });
+    await until(news, "Restricted", "removed exclusions: 1");
+    for (const status of [news, group]) await until(status, "CopiesSufficient", "Enough");
+    expect(await group()).toMatchObject({ groupID, listed });
+    await using api = await east.api("library");
+    expect(await api.cdx(file.urls[1] ?? "", "news")).toEqual([]);
+    expect(await command(east, "collection", "lift", "news")).toContain("removed exclusions: 1");
+    expect(await api.cdx(file.urls[1] ?? "", "news")).toHaveLength(1);
   });
 });

@@ -98,6 +98,15 @@ export const backupResults = {
     description:
       "Backups of this archive with files or withdrawals that its volume never had. They are not superseded and do not expire.",
   }),
+  missingKey: object(
+    { description: "The identity that made the backups with this name, while the archive lacks its key." },
+    {
+      required: {
+        archive: string({ description: "Its node id." }, { maxLength: 64 }),
+        backup: backupName({ description: "Its last backup." }),
+      },
+    },
+  ),
   requested: object(
     { description: "The backup of `spec.backup.request`." },
     {

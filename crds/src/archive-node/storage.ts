@@ -313,7 +313,7 @@ export const backup = object(
       supersede: set(
         {
           description:
-            "Backups in `status.backup.uncontinued` without which the archive continues on purpose. A new backup starts, and becomes the default for restores. The named ones stay in the bucket.",
+            "Backups in `status.backup.uncontinued` or `missingKey` without whose files or key the archive continues on purpose. A new backup starts, and becomes the default for restores. The named ones stay in the bucket.",
           absent: "No backup is superseded by one that lacks its files.",
         },
         backupName({ description: "Name of a backup." }),

@@ -29,6 +29,7 @@ export const ARCHIVE_COLLECTION_CONDITIONS = {
       Pending: READY_PENDING,
       NotAccepted: "See the Accepted condition.",
       Unavailable: "The pods of the ArchiveNode are not running, or do not respond. See the ArchiveNode.",
+      RestoreNeeded: "The rules are enforced, but the archive lacks files of its backups. See the ArchiveNode.",
       Hibernated: "The ArchiveNode has no pods. They get this generation before they serve again. Nothing to do.",
       Suspended: "The ArchiveNode is suspended, and applies no changes. Set its `spec.suspend` to false.",
       ReleaseTooOld: "The pods run a release that ignores what the message names. Upgrade the ArchiveNode.",
@@ -42,7 +43,7 @@ export const ARCHIVE_COLLECTION_CONDITIONS = {
       AwaitingHolders:
         "The collection is private until its holders have confirmed that a restore or a promotion lost no later rules. Wait.",
       Inherited:
-        "The collection keeps the restrictions that its name had before, for example in the browser. To lift them, set `access` to `Private` without `networks`, review the files, and then widen the access.",
+        "The collection keeps the restrictions that its name had before, for example in a backup or in the browser. Add them to the spec, or lift them with `kubectl archive collection ARCHIVE lift NAME`.",
     },
   },
   CopiesSufficient: {

@@ -289,6 +289,8 @@ export const ARCHIVE_NODE_CONDITIONS = {
       BucketUnusable:
         "The service rejects the settings, for example a wrong access key, or this volume has never reached it. Fix the cause that the message names; the bucket is checked again.",
       BucketUnavailable: "The service worked before and does not respond now. The bucket is checked again.",
+      IdentityMissing:
+        "Another identity made the backups with this name. Restore the archive with that key, or keep the new identity with `spec.backup.supersede`.",
       EarlierLoss:
         "As NotContinued, but the archive went on after the loss with a version that did not detect it, or `spec.restoreFrom.backup` selected an older backup.",
       NotContinued:
@@ -365,7 +367,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
   },
   IdentityNotExported: {
     meaning:
-      "Present and True only while other archives mirror collections of this one, and its current identity key has not been exported. Does not gate Ready.",
+      "Present and True only while the archive has backups or mirrored collections, and its current identity key has not been exported. Does not gate Ready.",
     reasons: {
       ExportDue: "Run `kubectl archive identity export NAME FILE`, and keep the file outside the cluster.",
       Pending: READY_PENDING,

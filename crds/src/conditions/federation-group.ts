@@ -59,6 +59,8 @@ export const FEDERATION_GROUP_CONDITIONS = {
       TooFew:
         "New files need some time. If it persists, `kubectl archive group ARCHIVE show GROUP` shows which holder or approval is missing.",
       NoSpace: "The members offer too little space. The message says how much is missing. Offer more, or add a member.",
+      RestoreNeeded:
+        "An archive lacks the identity key or files of its backups, so the count proves nothing. See the ArchiveNode that the message names.",
       Pending: "The copies are not known, because the archive is not a member yet, or is not running.",
     },
   },

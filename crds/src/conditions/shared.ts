@@ -28,6 +28,8 @@ export const copiesSufficient = {
   Unattainable:
     "There are fewer known holders than `minCopies`. Ask more archives to mirror the collection, as custodians if it is restricted, or lower the number.",
   Unverified: "Some holders run an earlier release, which reports no verification. Ask them to upgrade.",
+  RestoreNeeded:
+    "An archive lacks the identity key or files of its backups, so the count proves nothing. See the ArchiveNode that the message names.",
   Pending: "The copies have not been counted yet, or the primary is not running. Wait.",
 } as const;
 

@@ -25,12 +25,26 @@ const CONDITION_OF: ReadonlyMap<string, string> = new Map<ProblemCode, string>([
   ["copies-unattainable", "CopiesSufficient"],
   ["consent-needed", "ConsentPending"],
   ["backup-failed", "BackupHealthy"],
+  ["identity-missing", "BackupHealthy"],
   ["bucket-failing", "ObjectStoreHealthy"],
   ["opensearch-failing", "OpenSearchHealthy"],
   ["redis-unavailable", "RedisHealthy"],
   ["file-damaged", "FilesDamaged"],
   ["identity-not-exported", "IdentityNotExported"],
 ]);
+
+/** What fails because peers do not know the new identity of an archive. */
+const FOLLOW_FROM_KEY: ReadonlySet<string> = new Set([
+  "CopiesSufficient",
+  "MembersReady",
+  "Reachable",
+  "PeersReachable",
+  "group-not-joined",
+  "group-space-missing",
+]);
+
+const lacksKey = ({ object }: Assessed): boolean =>
+  (object.status as ArchiveNodeStatus | undefined)?.backup?.missingKey !== undefined;
 
 /** @param around - the objects of its namespace that have issues */
 export function causesOf(own: Assessed, around: readonly Assessed[]): Causes {
@@ -65,6 +79,10 @@ const isWarning = (code: string): boolean => PROBLEM_KINDS[code as ProblemCode]?
 
 /** The objects whose causes explain this condition or problem. Empty unless they explain all of it. */
 function originsOf(own: Assessed, topic: string, around: readonly Assessed[]): readonly Assessed[] {
+  const keyless = FOLLOW_FROM_KEY.has(topic)
+    ? failing(own, "ArchiveNode", "BackupHealthy", around).filter(lacksKey)
+    : [];
+  if (keyless.length > 0) return keyless;
   const { kind, spec = {} } = own.object;
   switch (`${kind}/${topic}`) {
     case "FederationGroup/CopiesSufficient":

@@ -10,6 +10,7 @@ import type { CaptureOfPeer, HeldFile, LocalCapture, SameName } from "./catalog/
 import type { FilesInput } from "./catalog/files-by-time.ts";
 import type { CatalogInventory } from "./catalog/inventory.ts";
 import type { ChecksumThread } from "./checksums/checksums.ts";
+import type { InheritedRules } from "./collections/collection-history.ts";
 import type { CollectionList } from "./collections/collection-list.ts";
 import type { TotalsService } from "./collections/collection-totals.ts";
 import type { HiddenCollections } from "./collections/hidden-collections.ts";
@@ -294,6 +295,7 @@ export interface ArchiveServices extends CaptureServices {
   readonly collectionList: CollectionList;
   readonly nameConflictOf: NameCheck;
   readonly hiddenCollections: HiddenCollections;
+  readonly inheritedRules: InheritedRules;
   readonly mirrorStates: MirrorStates;
   readonly lacksFiles: LacksFiles;
   readonly contents: BlobContents;

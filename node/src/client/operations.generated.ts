@@ -13,7 +13,7 @@ export type Operations = {
   /** Start a backup, or queue one after the running one. */
   "backup-start": { input: Record<string, never>; result: number };
   /** The result of the last backup, and the progress of the running one. */
-  "backup-status": { input: Record<string, never>; result: { ended: number; last: { begun?: string; result?: "Succeeded" | "Failed"; lastSuccess?: string; message?: string; isCancelled?: true; leftAtSources?: number; problem?: string; check?: "Pending" | "Rejected" | "Failed"; lastUnchecked?: string; backups?: ReadonlyArray<{ backup: string; archive: string; files: number; leftAtSources?: number }>; uncontinued?: ReadonlyArray<{ backup: string; archive: string; files: number; leftAtSources?: number }>; available?: ReadonlyArray<string>; requested?: { request: string; state: "Running" | "Succeeded" | "Failed"; backup?: string } }; running?: { begun: string; sentBytes: number } } };
+  "backup-status": { input: Record<string, never>; result: { ended: number; last: { begun?: string; result?: "Succeeded" | "Failed"; lastSuccess?: string; message?: string; isCancelled?: true; leftAtSources?: number; problem?: string; check?: "Pending" | "Rejected" | "Failed"; lastUnchecked?: string; backups?: ReadonlyArray<{ backup: string; archive: string; files: number; leftAtSources?: number }>; uncontinued?: ReadonlyArray<{ backup: string; archive: string; files: number; leftAtSources?: number }>; missingKey?: { archive: string; backup: string }; available?: ReadonlyArray<string>; requested?: { request: string; state: "Running" | "Succeeded" | "Failed"; backup?: string } }; running?: { begun: string; sentBytes: number } } };
   /** Take part in an offered campaign. */
   "campaign-accept": { input: { peer: string; campaign: string; acceptance: { name?: string; collection?: string; digest?: string; capacity?: number; limits?: { pages?: number; bytes?: number; seconds?: number }; acceptChanges?: boolean; networks?: ReadonlyArray<string>; browser?: boolean; keepAll?: boolean; minDelayMs?: number; session?: string; suspend?: boolean } }; result: string };
   /** Add seeds to a campaign. */
@@ -76,6 +76,10 @@ export type Operations = {
   "collection-image-remove": { input: { name: string }; result: boolean };
   /** Replace the image of a collection. */
   "collection-image-save": { input: { name: string; image: string }; result: null };
+  /** The rules in force, if a collection keeps restrictions of a backup or of an earlier collection. */
+  "collection-inherited": { input: { name: string }; result: { rules?: { access: "Public" | "Federation" | "Private"; embargoSeconds: number; exclude: ReadonlyArray<string>; visibilityRules?: ReadonlyArray<string>; networks?: ReadonlyArray<string> } } };
+  /** Lift the restrictions that a collection keeps of a backup or of an earlier collection. */
+  "collection-lift": { input: { name: string }; result: { lifted?: string } };
   /** All collections and mirrors, with the settings that apply to them. */
   "collection-list": { input: Record<string, never>; result: ReadonlyArray<{ key: string; owner: "operator" | "file" | "peer" | "user" | "group"; value: { name: string; publicName?: string; access: "Public" | "Federation" | "Private"; embargoSeconds: number; exclude: ReadonlyArray<string>; visibilityRules?: ReadonlyArray<string>; networks?: ReadonlyArray<string>; group?: string; custodians?: ReadonlyArray<string>; holders?: ReadonlyArray<string>; copies?: { minCopies?: number; targetCopies?: number; maxCopies?: number }; fullText?: boolean; quota?: number; aliases?: ReadonlyArray<string>; shortTimestamps?: "Start" | "End"; description?: { title?: string; text?: string; featured?: boolean; silent?: boolean }; publicNames?: ReadonlyArray<string>; mirror?: { owner: string; collection: string } } }> };
   /** Get a deleted collection, or withdrawn files, back from the trash, backups or mirrors. */

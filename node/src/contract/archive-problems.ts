@@ -113,6 +113,11 @@ export const PROBLEM_KINDS = {
   ),
   "group-copies-too-few": error("federation", "a collection of a lost owner has too few copies", "Offer more space."),
 
+  "identity-missing": error(
+    "backups",
+    "the archive lacks the identity key of its backups",
+    "Restore it with that key, or supersede the backup to keep the new identity.",
+  ),
   "backup-failed": error("backups", "the last backup failed", "Fix the cause, then start a backup."),
   "backup-bucket-unusable": error("backups", "the bucket for backups cannot be used", "Check it and its credentials."),
   "backup-uncontinued": error("backups", "the archive lacks files of a backup", "Restore or supersede the backup."),

@@ -1,6 +1,6 @@
 /** What the message of the status says about the bucket of the backups. */
 import type { AdminBackup } from "./admin-api.ts";
-import type { CountedBackup } from "./backup-requests.ts";
+import type { CountedBackup, MissingKey } from "./backup-requests.ts";
 
 const NAMES_IN_MESSAGE = 3;
 
@@ -10,6 +10,13 @@ export function uncontinuedMessage(uncontinued: readonly CountedBackup[] = []): 
   if (first === undefined) return undefined;
   const names = uncontinued.slice(0, NAMES_IN_MESSAGE).map(({ backup, files }) => `${backup} (${files} files)`);
   return `this archive lacks files or restrictions of its backup ${names.join(", ")}, which new backups do not supersede: add them with archive-node restore --backup ${first.backup} --archive ${first.archive}, or continue without them with archive-node backup --supersede ${first.backup}`;
+}
+
+export function missingKeyMessage(missing: MissingKey | undefined): string | undefined {
+  return (
+    missing &&
+    `the identity key is missing: the backups of this archive were made by node ${missing.archive}, and its peers know only that id: import that key and restore into an empty volume, or keep the new identity with archive-node backup --supersede ${missing.backup}`
+  );
 }
 
 export function bucketMessage({ problem, uncontinued }: AdminBackup = {}): string | undefined {

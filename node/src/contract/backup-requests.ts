@@ -40,6 +40,10 @@ export const CountedBackupSchema = Type.Object({
 });
 export type CountedBackup = Static<typeof CountedBackupSchema>;
 
+/** An identity that the archive's name had before, and whose key it lacks, with its last backup. */
+export const MissingKeySchema = Type.Object({ archive: Sha256Hex, backup: BackupName });
+export type MissingKey = Static<typeof MissingKeySchema>;
+
 export const LISTED_LEFT_OUT = 64;
 const LeftOut = Type.Array(
   Type.Object({ collection: Type.String({ maxLength: 253 }), files: Count, isDeleted: Type.Boolean() }),
@@ -81,6 +85,7 @@ export const BACKUP_REPORT = {
   backups: Type.Optional(Type.Array(CountedBackupSchema, { maxItems: LISTED_BACKUPS })),
   /** Backups of this archive with files or withdrawals that its volume never had. Absent if there are none. */
   uncontinued: Type.Optional(Type.Array(CountedBackupSchema, { maxItems: LISTED_BACKUPS })),
+  missingKey: Type.Optional(MissingKeySchema),
   /** Names of this archive's backups when the bucket was last read, newest first. */
   available: Type.Optional(Type.Array(BackupName, { maxItems: LISTED_BACKUPS })),
   /** The last requested backup. One that failed is retried. */

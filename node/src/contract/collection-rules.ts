@@ -152,6 +152,11 @@ export function areAsStrict(rules: CollectionRules, required: CollectionRules): 
   );
 }
 
+/** Whether a new collection inherits `earlier`. Private is enough to end that, so that staff can review the files. */
+export function inheritsRules(rules: CollectionRules, earlier: CollectionRules): boolean {
+  return !areAsStrict(rules, { access: "Private", embargoSeconds: 0, exclude: [] }) && !areAsStrict(rules, earlier);
+}
+
 /** The lines because of which `areAsStrict(after, before)` is false: removed exclusions, and new exceptions. */
 export function liftedLines(before: CollectionRules, after: CollectionRules) {
   const [excluded, isCompatible] = [new Set(exclusionsOf(after)), isCompatibleWith(before)];

@@ -48,6 +48,8 @@ const CollectionReportSchema = Type.Object({
   copies: Type.Optional(CopySummarySchema),
   /** It shows less than its entry says, because its files keep the restrictions of an earlier collection. */
   hasInheritedRules: Type.Boolean(),
+  /** What the entry would lift of them, without addresses. */
+  inherited: Type.Optional(Message),
   /** Those of the collection and its sources, one for each code. */
   problems: Type.Array(ProblemSummarySchema, { maxItems: SUMMARY_LIMITS.codes }),
 });

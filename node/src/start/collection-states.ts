@@ -13,7 +13,7 @@ export interface CollectionFacts {
   readonly copies: readonly CopySummary[];
   readonly problems: ReadonlyMap<string, readonly ProblemSummary[]>;
   readonly isClosed: (name: string) => boolean;
-  readonly hasInheritedRules: (name: string) => boolean;
+  readonly inheritedOf: (name: string) => string | undefined;
 }
 
 /** The trash and withdrawn files of mirrors are stored under names that no collection can have. */
@@ -44,6 +44,7 @@ export function collectionStates(facts: CollectionFacts): CollectionReport[] {
     const owner = settings.get("collections", name)?.owner;
     const { files = 0, bytes = 0 } = totals?.get(name) ?? {};
     const copies = copiesOf.get(name);
+    const inherited = facts.inheritedOf(name);
     const mistakes = (invalid.get(name) ?? []).map(
       ({ kind, key, path, problem }) => `${key} in ${kind} is invalid at ${path || "/"}: ${problem}`,
     );
@@ -53,7 +54,8 @@ export function collectionStates(facts: CollectionFacts): CollectionReport[] {
       ...(owner && { owner }),
       ...(totals && { files, bytes }),
       ...(copies && { copies }),
-      hasInheritedRules: facts.hasInheritedRules(name),
+      hasInheritedRules: inherited !== undefined,
+      ...(inherited && { inherited }),
       problems: [...(mistakes.length > 0 ? [invalidSetting(mistakes)] : []), ...(facts.problems.get(name) ?? [])],
     };
   };

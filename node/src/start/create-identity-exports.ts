@@ -22,6 +22,6 @@ export function createExports({ loaded, nodeId, collectionList, records }: Parts
     keysFolder: loaded.config.files.keys,
     hasKey: loaded.embedded,
     nodeId,
-    ownsMirroredCollections: () => ownsMirroredCollections(collectionList, records),
+    isNeeded: () => loaded.config.backup !== undefined || ownsMirroredCollections(collectionList, records),
   });
 }

@@ -68,13 +68,13 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
     void secretUpkeep.keysChanged();
   });
   const keyFiles = { keys: config.files.keys, accessTokenFile: identity.tokenFile };
-  const { collectionList, holdings, offloads, stored } = services;
+  const { holdings, offloads, stored } = services;
 
   // They start in this order and stop in reverse.
   const components = [
     // Probes are served while the archive starts, which can take long after a crash, so that the pod is not killed.
     ...listeners.probes,
-    createRestore({ config, replicas: () => replicasOf(base), secrets, collectionList, nodeId, logger }),
+    createRestore({ config, replicas: () => replicasOf(base), secrets, nodeId, logger }),
     archive,
     createMissingFileCheck({ config, state, logger, holdings, offloads }),
     watcher,

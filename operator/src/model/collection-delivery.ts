@@ -1,6 +1,7 @@
 /** What the ArchiveNode controller tells the controller that writes the status of an ArchiveCollection. */
 import type { ArchiveCollectionReason } from "@archivestream/crds";
 import type { CollectionReport, SourceReport } from "@archivestream/node/contract";
+import type { ArchiveLoss } from "./archive-loss.ts";
 
 export interface CollectionRefusal {
   readonly reason: Exclude<ArchiveCollectionReason<"Accepted">, "Accepted">;
@@ -29,6 +30,8 @@ export interface CollectionDelivery extends CollectionDecision {
   readonly ignored: readonly string[];
   /** The primary runs a release that reports on collections. */
   readonly expectsReport: boolean;
+  /** From the status of the ArchiveNode. */
+  readonly loss?: ArchiveLoss | undefined;
   readonly report?: CollectionReport | undefined;
   /** Undefined while the primary has not said which it has. */
   readonly sources?: readonly SourceReport[] | undefined;

@@ -1,9 +1,11 @@
 /**
  * Resolves the archives that the founder of a group names, for the founder and for those that agree with an object of their
- * own. A missing object must never look like a removal, so the last known node ids in the status fill the gaps. Pure.
+ * own. A missing object must never look like a removal, so the last known node ids in the status fill the gaps.
+ * Neither must a lost key, so they also stay while a new id is provisional. Pure.
  */
 import type { ArchiveNode, FederationGroup, GroupRefusalReason } from "@archivestream/crds";
 import { keyText, type ObjectKey, parseKey } from "@archivestream/kube-runtime/client/objects.ts";
+import { hasProvisionalId } from "./archive-loss.ts";
 
 export interface GroupRefusal {
   readonly reason: GroupRefusalReason;
@@ -25,6 +27,8 @@ export interface ListedArchive {
   /** Absent for an archive outside the cluster. */
   readonly key: ObjectKey | undefined;
   readonly nodeID: string | undefined;
+  /** Its ArchiveNode, if it exists and has agreed. */
+  readonly node?: ArchiveNode | undefined;
   readonly approved: boolean;
   /** Only in the founder's namespace: they bypass the address filter and open the NetworkPolicy. */
   readonly addresses: readonly string[];
@@ -106,8 +110,14 @@ function listedArchive(
   if (item.nodeRef === undefined) return { ...listed, key: undefined, nodeID: listed.name };
   const key = keyIn(founder, item.nodeRef);
   const refusal = refusalOf(founder, key, item, around);
-  const present = refusal === undefined ? around.node(key)?.status?.nodeID : undefined;
-  return { ...listed, key, nodeID: present ?? lastId, refusal };
+  const node = refusal === undefined ? around.node(key) : undefined;
+  return { ...listed, key, node, nodeID: listedId(node, lastId), refusal };
+}
+
+function listedId(node: ArchiveNode | undefined, lastId: string | undefined): string | undefined {
+  const { nodeID = lastId, formerNodeIDs = [] } = node?.status ?? {};
+  if (node === undefined || lastId === undefined || formerNodeIDs.includes(lastId)) return nodeID;
+  return hasProvisionalId(node) ? lastId : nodeID;
 }
 
 function refusalOf(
@@ -154,10 +164,12 @@ function joinerListing(joiner: FederationGroup, around: GroupsAround): Listing |
   const listing = founderListing(founder, around);
   const before = new Map(stored?.archives.map((one) => [one.name, one]));
   const isLocal = key.namespace === node.namespace;
-  const archives = listing.archives.map(({ name, key: at, nodeID, addresses }) => ({
+  const archives = listing.archives.map(({ name, key: at, node: its, nodeID, addresses }) => ({
     name,
     key: at,
-    nodeID: nodeID ?? before.get(name)?.nodeID,
+    node: its,
+    // The founder's object forgets the ids when it is created again.
+    nodeID: listedId(its, before.get(name)?.nodeID ?? nodeID),
     // Whoever controls the founder's namespace has the founder's key, and so is approved already.
     approved: stored === undefined || isLocal || at?.namespace === key.namespace || before.get(name)?.approved === true,
     addresses: isLocal ? addresses : [],

@@ -31,11 +31,16 @@ const agreed = (...names: readonly string[]) => ({
   listed: { source: "a/heritage", groupName: "heritage", archives: names.map((name) => ({ name, approved: true })) },
 });
 
-function at(node: string, groups: readonly FederationGroup[], ids: Readonly<Record<string, string | undefined>> = IDS) {
+function at(
+  node: string,
+  groups: readonly FederationGroup[],
+  ids: Readonly<Record<string, string | undefined>> = IDS,
+  status = {},
+) {
   return membershipsOf(parseKey(node), {
     node: (key) =>
       keyText(key) in ids
-        ? ({ metadata: key, spec: {}, status: { nodeID: ids[keyText(key)] } } as ArchiveNode)
+        ? ({ metadata: key, spec: {}, status: { ...status, nodeID: ids[keyText(key)] } } as ArchiveNode)
         : undefined,
     group: (key) => groups.find(({ metadata }) => keyText(metadata) === keyText(key)),
     at: (key) => groups.filter((one) => localNodesOf(one).some((named) => keyText(named) === keyText(key))),
@@ -119,4 +124,22 @@ test("an archive joins an outside founder by its node id", () => {
     ...{ name: "heritage", space: 2_048, approveAll: true },
     joins: { nodeID: id("a"), group: "theirs", endpoints: ["https://archive.example/api/v1/federation"] },
   });
+});
+
+const CHECKING = { conditions: [{ type: "BackupHealthy", reason: "Checking" }] };
+
+test.each([
+  ["has not read its bucket", CHECKING, true],
+  ["lacks its key", { backup: { backups: [], missingKey: {} } }, true],
+  ["keeps its new identity", { backup: { backups: [] } }, false],
+  ["has changed its key", { ...CHECKING, formerNodeIDs: [id("9")] }, false],
+  ["has no backups", {}, false],
+])("the former id of a founder or member that %s", (_name, status, stays) => {
+  const knowing = (name: string) => ({ listed: { ...agreed().listed, archives: [{ name, nodeID: id("9") }] } });
+  const groups = [
+    group("a/heritage", "library", { members: [CITY] }, knowing("b/city")),
+    group("b/heritage", "city", { join: JOIN }, knowing("a/library")),
+  ];
+  expect(at("b/city", groups, IDS, status)[0]?.entry?.joins?.nodeID).toBe(id(stays ? "9" : "1"));
+  expect(at("a/library", groups, IDS, status)[0]?.entry?.approve).toEqual([id(stays ? "9" : "3")]);
 });

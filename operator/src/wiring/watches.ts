@@ -21,6 +21,7 @@ import { BROWSER_APP } from "../cluster/ownership.ts";
 import { advertisedUrl } from "../cluster/peer-address.ts";
 import { type KnownKind, OPTIONAL_KINDS } from "../cluster/resource-types.ts";
 import { balancerHosts, type ServiceObject } from "../cluster/service-addresses.ts";
+import { hasProvisionalId, lossOf } from "../model/archive-loss.ts";
 import { nodeOfCollection } from "../model/collection-index.ts";
 import { collectionsOf } from "../model/collections.ts";
 
@@ -74,12 +75,18 @@ export function nodeSources(
   return caches.reflectorsOf("ArchiveNode").map((reflector) => source({ reflector, keysOf, predicate }));
 }
 
-/** Fires when an ArchiveNode is created or deleted, or gets another identity or address. */
+/** Fires when an ArchiveNode is created or deleted, gets another identity or address, or reports a loss. */
 export function identitySources(
   caches: Caches,
   keysOf: (node: KubeObject) => readonly ObjectKey[],
 ): readonly BoundSource[] {
-  const identity = differsIn((node) => [advertisedUrl(node), node.status?.nodeID, node.metadata.deletionTimestamp]);
+  const identity = differsIn((node) => [
+    advertisedUrl(node),
+    node.status?.nodeID,
+    node.metadata.deletionTimestamp,
+    hasProvisionalId(node),
+    lossOf(node),
+  ]);
   const predicate = afterFirstList<KubeObject>((change) => change.type !== "updated" || identity(change));
   return caches.reflectorsOf("ArchiveNode").map((reflector) => source({ reflector, keysOf, predicate }));
 }

@@ -105,15 +105,11 @@ describe.skipIf(S3_PROGRAM === undefined)("with a bucket", () => {
     expect(backup?.backups).toEqual([original]);
   });
 
-  test("a restore at start refuses a configuration that would publish restricted files", async () => {
+  test("a restore at start keeps restrictions that the configuration lacks", async () => {
     const reports = { name: "reports", access: "Public", embargoSeconds: 0, exclude: [] as string[] } as const;
-    for (const [name, configured] of [
-      ["staff", collections("Public")],
-      ["reports", [...collections("Private"), reports]],
-    ] as const) {
-      await using node = await newArchive({ ...ifPresent(), collections: [...configured] });
-      await expect(node.start()).rejects.toThrow(new RegExp(`${name}\\W+ is less restricted than in the backup`));
-    }
+    await using node = await newArchive({ ...ifPresent(), collections: [...collections("Public"), reports] });
+    expect(await (await node.start()).hashes("staff")).toEqual([internal.sha256]);
+    expect(await publicCollections(node.place.node)).toEqual(["default"]);
   });
 
   test("an archive that started empty reports the backup, and does not supersede it", async () => {
@@ -134,15 +130,14 @@ describe.skipIf(S3_PROGRAM === undefined)("with a bucket", () => {
     // Its collections of the same names are public, and it has a file that was withdrawn.
     await makeCollection(api, "reports", "Public");
     const restored = await node.command("restore");
-    expect(restored.stdout).toContain("2 files added, 0 withdrawn, 2 failed");
+    expect(restored.stdout).toContain("3 files added, 0 withdrawn, 1 failed");
     expect(restored.stderr).toContain(`records as withdrawn, such as ${withdrawn.sha256}`);
     expect(await api.hashes()).toContain(withdrawn.sha256);
     await api.withdraw(withdrawn.sha256);
     const repeated = await node.command("restore");
-    expect(repeated.stdout).toContain("0 files added, 0 withdrawn, 1 failed");
-    expect(repeated.stderr).toContain('"staff" is less restricted than in the backup');
-    expect(await publicCollections(node.place.node)).toEqual(["default", "staff"]);
-    expect(await api.hashes("staff")).toEqual([]);
+    expect(repeated.stdout).toContain("0 files added, 0 withdrawn, 0 failed");
+    expect(await publicCollections(node.place.node)).toEqual(["default"]);
+    expect(await api.hashes("staff")).toEqual([internal.sha256]);
     expect((await api.hashes()).toSorted()).toEqual([open.sha256, fresh.sha256].toSorted());
   });
 

@@ -3425,7 +3425,7 @@ spec:
                       type: array
                       maxItems: 64
                       x-kubernetes-list-type: set
-                      description: "Backups in `status.backup.uncontinued` without which the archive continues on purpose. A new backup starts, and becomes the default for restores. The named ones stay in the bucket. Absent: No backup is superseded by one that lacks its files."
+                      description: "Backups in `status.backup.uncontinued` or `missingKey` without whose files or key the archive continues on purpose. A new backup starts, and becomes the default for restores. The named ones stay in the bucket. Absent: No backup is superseded by one that lacks its files."
                       items:
                         type: string
                         maxLength: 20
@@ -6611,6 +6611,22 @@ spec:
                             minimum: 0
                             maximum: 2147483647
                             description: Further files that it does not contain, because they stay in place at a source.
+                    missingKey:
+                      type: object
+                      required:
+                        - archive
+                        - backup
+                      description: The identity that made the backups with this name, while the archive lacks its key.
+                      properties:
+                        archive:
+                          type: string
+                          maxLength: 64
+                          description: Its node id.
+                        backup:
+                          type: string
+                          maxLength: 20
+                          pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
+                          description: Its last backup.
                     requested:
                       type: object
                       required:

@@ -46,3 +46,16 @@ test("a restriction that is set while the first file arrives is stored", async (
   await node.settings.save("collections", { ...DEFAULT_COLLECTION, access: "Private" }, "");
   await expect.poll(() => edits.cached("collection-earlier-rules").all(), { timeout: 30_000 }).toHaveLength(1);
 });
+
+test("a restored private collection keeps its exclusions until they are declared", async () => {
+  await using folder = await tempDir("history");
+  await using node = await started(editsInMemory(), folder.path);
+  const declared = { ...DEFAULT_COLLECTION, access: "Private" } as const;
+  const former = { ...declared, exclude: ["example.org"] };
+  node.settings.declare("operator", { collections: [declared] });
+  await node.history.inheritedRules.keep("default", [former]);
+  await node.history.beforeFile("default");
+  expect(node.settings.get("collections", "default")?.value.exclude).toEqual(former.exclude);
+  node.settings.declare("operator", { collections: [former] });
+  expect(node.history.inheritedRules.of("default")).toBeUndefined();
+});

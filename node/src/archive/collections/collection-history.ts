@@ -3,6 +3,7 @@
  * runs this as a component, which writes them to the journal as soon as settings change.
  */
 import type { CollectionRules } from "../../contract/collection-rules.ts";
+import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { CollectionCause, NodeState, Report } from "../../platform/lifecycle/node-state.ts";
@@ -12,7 +13,7 @@ import { background } from "../../platform/scheduling/background.ts";
 import type { EditService, NewEdit } from "../edits/edits.ts";
 import type { Settings } from "../settings/settings.ts";
 import { CollectionPins } from "./collection-pins.ts";
-import { EarlierRules } from "./earlier-rules.ts";
+import { EarlierRules, type Inheritance } from "./earlier-rules.ts";
 import { mistypedRuleNotes } from "./mistyped-rules.ts";
 
 interface HistoryParts {
@@ -26,6 +27,15 @@ interface HistoryParts {
   readonly hasFiles: (collection: string) => Promise<boolean>;
   readonly state: Pick<NodeState, "reporter" | "check">;
   readonly logger: Logger;
+}
+
+/** Restrictions that stay in force although the entry of a collection lacks them. */
+export interface InheritedRules {
+  readonly of: (name: string) => Inheritance | undefined;
+  /** For a restore. @param required - the collections of the backup @throws {StorageError} */
+  readonly keep: (name: string, required: readonly CollectionConfig[]) => Promise<void>;
+  /** @throws {StorageError} */
+  readonly lift: (name: string) => Promise<void>;
 }
 
 /** Between attempts. */
@@ -79,7 +89,14 @@ export class CollectionHistory implements Component {
     if (this.#isStarted) await this.#write(this.#rules.unsavedOf(collection));
   }
 
-  readonly hasInheritedRules = (name: string): boolean => this.#rules.applyTo(name);
+  readonly inheritedRules: InheritedRules = {
+    of: (name) => this.#rules.inheritanceOf(name),
+    keep: (name, required) => {
+      const own = required.filter((one) => one.name === name);
+      return this.#write(this.#rules.keeping(name, own));
+    },
+    lift: (name) => this.#write(this.#rules.lifting(name)),
+  };
 
   readonly lastRulesOf = (name: string): CollectionRules | undefined => this.#rules.of(name);
 

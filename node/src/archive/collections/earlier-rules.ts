@@ -1,17 +1,22 @@
 /**
  * Files keep the name of their collection when its entry is removed. This remembers their restrictions, and applies them
- * to a new collection of that name, whoever creates it, until that is itself as strict or private.
+ * to a new collection of that name, whoever creates it, until that is itself as strict or private. A restore does the
+ * same with the rules of its backup.
  */
 import { isDeepStrictEqual } from "node:util";
 import {
   areAsStrict,
+  CLOSED_RULES,
   type CollectionRules,
   fromStoredRules,
+  inheritsRules,
   isRestricted,
   rulesOf,
+  stricterRules,
   tightened,
 } from "../../contract/collection-rules.ts";
-import { type Custody, custodyOf } from "../../contract/custody.ts";
+import { type Custody, custodyOf, narrowerCustody } from "../../contract/custody.ts";
+import { liftedRestrictions } from "../../contract/lifted-restrictions.ts";
 import { membersOf } from "../../contract/settings/accept-entries.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { CollectionCause } from "../../platform/lifecycle/node-state.ts";
@@ -29,6 +34,13 @@ interface Remembered {
   readonly owner: "user" | "configuration" | "nobody";
   /** A new ArchiveNode on a retained volume has new collections. */
   readonly uid?: string;
+  /** A declaration that was private before the restore is no decision to lift them. */
+  readonly isRestored?: true;
+}
+
+export interface Inheritance {
+  readonly rules: CollectionRules;
+  readonly summary: string;
 }
 
 export class EarlierRules {
@@ -79,20 +91,46 @@ export class EarlierRules {
     return entry !== undefined && this.#restricted(entry) !== entry;
   }
 
+  /** The rules in force, and what the entry would lift of them, without addresses. `undefined` unless they apply. */
+  inheritanceOf(name: string): Inheritance | undefined {
+    const entry = this.#wanted.get(name);
+    if (entry === undefined || !this.applyTo(name)) return undefined;
+    const { value } = this.#restricted(entry);
+    return { rules: rulesOf(value), summary: liftedRestrictions(value, entry.value).join(", ") };
+  }
+
+  /** Keeps the rules of a backup in force where a declared collection is less strict. */
+  keeping(name: string, required: readonly Remembered["rules"][]): readonly NewEdit[] {
+    const entry = this.#wanted.get(name);
+    if (entry === undefined || entry.owner === "user" || entry.value.mirror !== undefined) return [];
+    const earlier = isTooLong(entry.value) ? this.#inherited(entry) : this.#remembered(name);
+    const unmet = [...(earlier ? [earlier.rules] : []), ...required].filter((one) => !areAsStrict(entry.value, one));
+    if (unmet.length === 0) return [];
+    const all = unmet.reduce((one, other) => ({ ...stricterRules(one, other), ...narrowerCustody(one, other) }));
+    const rules = { ...(isTooLong(all) ? CLOSED_RULES : rulesOf(all)), ...custodyOf(all) };
+    return [internalEdit(EARLIER_RULES, name, { rules, owner: "nobody", isRestored: true })];
+  }
+
+  /** Lets the entry apply as it is written. */
+  lifting(name: string): readonly NewEdit[] {
+    const entry = this.#wanted.get(name);
+    return entry && this.applyTo(name) ? [internalEdit(EARLIER_RULES, name, this.#own(entry) ?? null)] : [];
+  }
+
   notes(): readonly CollectionCause[] {
-    return [...this.#wanted.keys()]
-      .filter((key) => this.applyTo(key))
-      .map((key) => ({
-        collection: key,
-        cause:
-          `the collection ${key} has files of an earlier one with this name, and keeps its restrictions: choose another ` +
-          "name, or set it to Private without networks, review the files, and then open it",
-      }));
+    return [...this.#wanted.keys()].flatMap((collection) => {
+      const inheritance = this.inheritanceOf(collection);
+      if (inheritance === undefined) return [];
+      const cause =
+        `the collection ${collection} has files of an earlier one with this name, or of a backup, and keeps its restrictions ` +
+        `(not in effect: ${inheritance.summary}): add them to its settings, or lift them on its settings page`;
+      return { collection, cause };
+    });
   }
 
   #restricted(entry: Entry<CollectionConfig>): Entry<CollectionConfig> {
     const earlier = this.#inherited(entry);
-    if (earlier === undefined || keepsClosed(entry.value, earlier.rules)) return entry;
+    if (earlier === undefined || !isBound(entry, earlier)) return entry;
     const { networks: _networks, visibilityRules: _rules, custodians: _custodians, ...others } = entry.value;
     return { ...entry, value: { ...others, ...tightened(entry.value, earlier.rules) } };
   }
@@ -109,7 +147,7 @@ export class EarlierRules {
     const entry = this.#wanted.get(name);
     if (entry === undefined) {
       const earlier = this.#remembered(name);
-      return earlier && { rules: earlier.rules, owner: "nobody" };
+      return earlier && { rules: earlier.rules, owner: "nobody", ...(earlier.isRestored && { isRestored: true }) };
     }
     const { value } = entry;
     // A take-over may end before the earlier files have moved out.
@@ -117,9 +155,14 @@ export class EarlierRules {
     const inherited = this.#inherited(entry);
     // An invalid entry is closed in this form. That is nobody's decision, so correcting it must not open the files.
     const isFallback = value.access === "Private" && value.networks?.length === 0;
-    if (inherited !== undefined && (isFallback || !keepsClosed(value, inherited.rules))) return inherited;
+    if (inherited !== undefined && (isFallback || isBound(entry, inherited))) return inherited;
+    return this.#own(entry);
+  }
+
+  #own(entry: Entry<CollectionConfig>): Remembered | undefined {
+    const { value } = entry;
     if (!isRestricted(value)) return undefined;
-    const rules = Buffer.byteLength(JSON.stringify(value)) > MAX_RULE_BYTES ? PRIVATE : rulesOf(value);
+    const rules = isTooLong(value) ? PRIVATE : rulesOf(value);
     return { rules: fromStoredRules({ ...rules, ...custodyOf(value) }) ?? PRIVATE, ...this.#originOf(entry) };
   }
 
@@ -135,15 +178,17 @@ export class EarlierRules {
 
 function rememberedIn(edit: NewEdit | undefined): Remembered | undefined {
   if (edit === undefined) return undefined;
-  const { rules, owner, uid } = membersOf(edit.value);
+  const { rules, owner, uid, isRestored } = membersOf(edit.value);
   return {
     rules: fromStoredRules(rules) ?? PRIVATE,
     owner: owner === "user" || owner === "configuration" ? owner : "nobody",
     ...(typeof uid === "string" && { uid }),
+    ...(isRestored === true && { isRestored }),
   };
 }
 
-/** Private is enough, so that staff can review the files without knowing their earlier rules. */
-function keepsClosed(rules: CollectionRules, earlier: CollectionRules): boolean {
-  return areAsStrict(rules, PRIVATE) || areAsStrict(rules, earlier);
+const isTooLong = (rules: CollectionRules): boolean => Buffer.byteLength(JSON.stringify(rules)) > MAX_RULE_BYTES;
+
+function isBound({ value }: Entry<CollectionConfig>, { rules, isRestored }: Remembered): boolean {
+  return isRestored ? !areAsStrict(value, rules) : inheritsRules(value, rules);
 }

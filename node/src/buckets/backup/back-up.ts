@@ -89,6 +89,7 @@ export async function backUp(parts: BackupParts, signal: AbortSignal): Promise<M
   const { backups, predecessors, firstBackup } = compared.history;
   const at = nameOf(parts.at, backups.at(-1)?.at);
   const uncontinued = compared.uncontinued.filter((backup) => !supersede.includes(backup.at));
+  const missingKey = supersede.includes(compared.missingKey?.backup ?? "") ? undefined : compared.missingKey;
   const { lastUnchecked, end, ownJournal } = compared;
   const origin = {
     name: own.name,
@@ -96,6 +97,7 @@ export async function backUp(parts: BackupParts, signal: AbortSignal): Promise<M
     firstBackup: firstBackup ?? at,
     collections: collections.map((one) => ({ name: one.name, ...storedRules(one) })),
     predecessors: [...predecessors],
+    ...(missingKey && { missingKey }),
     uncontinued: uncontinued.map((backup) => ({ archive: backup.archive, at: backup.at })),
     ...(lastUnchecked === undefined ? {} : { lastUnchecked }),
   };
@@ -108,7 +110,9 @@ export async function backUp(parts: BackupParts, signal: AbortSignal): Promise<M
       signal,
     );
   }
-  onFindings(await findingsOf({ reader: await readBackups(bucket, signal), uncontinued, lastUnchecked }, archive));
+  onFindings(
+    await findingsOf({ reader: await readBackups(bucket, signal), uncontinued, missingKey, lastUnchecked }, archive),
+  );
   return { name: at, ...omissions };
 }
 

@@ -6,8 +6,8 @@ import { journalBytes } from "../../archive/catalog/journal-bytes.ts";
 import type { SecretStore } from "../../archive/secrets/secret-store.ts";
 import { openForReading } from "../../archive/storage/database.ts";
 import { type AdminBackup, AdminBackupSchema } from "../../contract/admin-api.ts";
-import { bucketMessage } from "../../contract/backup-messages.ts";
-import type { ListedBackup } from "../../contract/backup-requests.ts";
+import { bucketMessage, missingKeyMessage } from "../../contract/backup-messages.ts";
+import type { ListedBackup, RestoredBackup } from "../../contract/backup-requests.ts";
 import type { BackupConfig, NodeConfig } from "../../contract/config-schema.ts";
 import type { BackupPolicy } from "../../contract/settings-document.ts";
 import { DAY_MS } from "../../contract/time-units.ts";
@@ -162,8 +162,7 @@ class ScheduledBackups implements Backups {
   readonly #noteUnusable: Report;
   readonly #noteUncontinued: Report;
   #restrictions: RestrictionBackup | undefined;
-  /** When the volume was filled from a backup. */
-  #restoredAt: string | undefined;
+  #restored: RestoredBackup | undefined;
   #backups: Scheduler | undefined;
   #last: AdminBackup = {};
   #ended = 0;
@@ -213,7 +212,8 @@ class ScheduledBackups implements Backups {
       return problem && `backup: ${problem}; until then a backup is made once a day`;
     });
     this.#last = parseReport(AdminBackupSchema, await readIfExists(this.#file)) ?? {};
-    this.#restoredAt = (await readRestoredBackup(this.#parts.config.dataDir))?.time;
+    this.#restored = await readRestoredBackup(this.#parts.config.dataDir);
+    state.check("identity-missing", () => missingKeyMessage(this.#bucket.report.missingKey));
     this.#backups = scheduleBackups(this.#place, this.#last, {
       run: (signal) => this.#run(signal),
       onError: (error) => {
@@ -256,7 +256,13 @@ class ScheduledBackups implements Backups {
   get #inspected(): Inspected {
     const { config, nodeId } = this.#parts;
     const own = { nodeId: nodeId(), name: config.name, namespace: config.namespace };
-    return { place: this.#place, own, journal: dataFiles(config.dataDir).journal };
+    return {
+      place: this.#place,
+      own,
+      ownIds: this.#parts.ownIds(),
+      restored: this.#restored,
+      journal: dataFiles(config.dataDir).journal,
+    };
   }
 
   #isNew(request: string | undefined): boolean {
@@ -265,9 +271,9 @@ class ScheduledBackups implements Backups {
 
   /** After a failure, the retry supersedes them. */
   get #hasBackupsToSupersede(): boolean {
-    const { result, uncontinued = [] } = this.status();
+    const { result, uncontinued = [], missingKey } = this.status();
     const names = this.#parts.requests.current()?.supersede ?? [];
-    return result !== "Failed" && uncontinued.some(({ backup }) => names.includes(backup));
+    return result !== "Failed" && [...uncontinued, missingKey].some((one) => one && names.includes(one.backup));
   }
 
   #publish(): void {
@@ -308,7 +314,7 @@ class ScheduledBackups implements Backups {
     });
     const restrictions = this.#restrictions;
     if (!(await restrictions.update(signal))) this.#followNewestBackup();
-    else if (this.#restoredAt !== undefined && (await restrictions.lacksBackupSince(this.#restoredAt)))
+    else if (this.#restored !== undefined && (await restrictions.lacksBackupSince(this.#restored.time)))
       this.#needFirstBackup();
     else this.#noteRestrictions(undefined);
   }
@@ -448,18 +454,14 @@ async function hadFiles(dataDir: string): Promise<boolean> {
 }
 
 /** Starts before the archive, which must not start empty if there is a backup to restore. */
-export function createRestore({
-  config,
-  collectionList,
-  ...parts
-}: Pick<BackupsParts, "collectionList"> & Omit<RestoreParts, "declared" | "from">): Component {
+export function createRestore({ config, ...parts }: Omit<RestoreParts, "from">): Component {
   const { restoreFrom: from } = config;
   return {
     name: "restore",
     start: async (signal) => {
       if (from === undefined || (await hadFiles(config.dataDir))) return;
       const { restore } = await import("./restore.ts");
-      await restore({ ...parts, config, declared: collectionList.declared(), from }, signal);
+      await restore({ ...parts, config, from }, signal);
     },
     stop: async () => undefined,
   };

@@ -7,7 +7,10 @@ import { backoffMs } from "../../platform/scheduling/backoff.ts";
 import type { BucketFindings, Inspected } from "./inspect-bucket.ts";
 import { reportedMessage } from "./requests.ts";
 
-type BucketReport = Pick<AdminBackup, "problem" | "check" | "lastUnchecked" | "available" | "backups" | "uncontinued">;
+type BucketReport = Pick<
+  AdminBackup,
+  "problem" | "check" | "lastUnchecked" | "available" | "backups" | "uncontinued" | "missingKey"
+>;
 
 const RETRY = { firstMs: 5_000, maxMs: 10 * 60_000 } as const;
 /**
@@ -54,10 +57,15 @@ export class BucketState {
     this.#settings = undefined;
   }
 
-  record({ backups, uncontinued, lastUnchecked }: BucketFindings): void {
+  record({ backups, uncontinued, missingKey, lastUnchecked }: BucketFindings): void {
     const isContinued = uncontinued.length === 0;
     const loss = isContinued ? {} : { uncontinued, ...(lastUnchecked === undefined ? {} : { lastUnchecked }) };
-    this.#report = { available: backups.map(({ backup }) => backup), backups, ...loss };
+    this.#report = {
+      available: backups.map(({ backup }) => backup),
+      backups,
+      ...loss,
+      ...(missingKey && { missingKey }),
+    };
     this.#dueMs = isContinued ? Number.POSITIVE_INFINITY : performance.now() + UNCONTINUED.longestMs;
     this.#failures = 0;
     this.#onChange();

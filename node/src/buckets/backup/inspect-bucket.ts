@@ -9,19 +9,24 @@ import { copyConcurrently } from "../../archive/bucket/copy-concurrently.ts";
 import { BucketError } from "../../archive/bucket/errors.ts";
 import { namedArchive, openBucketOfSecret } from "../../archive/bucket/open-bucket.ts";
 import { journalPart } from "../../archive/catalog/journal-state.ts";
-import { type CountedBackup, LISTED_BACKUPS, type ListedBackup } from "../../contract/backup-requests.ts";
+import {
+  type CountedBackup,
+  LISTED_BACKUPS,
+  type ListedBackup,
+  type MissingKey,
+} from "../../contract/backup-requests.ts";
 import type { BackupConfig } from "../../contract/config-schema.ts";
 import { type BackupReader, readBackups } from "./backup-reader.ts";
 import { probeKey, type StoredBackup } from "./bucket-layout.ts";
 import { knownFacts } from "./continuity.ts";
 import { BackupError } from "./errors.ts";
-import { type ArchiveIdentity, type History, lastUncheckedBackup, readHeads, readHistory } from "./history.ts";
+import { type History, lastUncheckedBackup, readHeads, readHistory } from "./history.ts";
+import { findMissingKey, type KeyHolder } from "./missing-key.ts";
 import { OwnJournal } from "./own-journal.ts";
 import { selectBackup } from "./select-backup.ts";
 
-export interface Inspected {
+export interface Inspected extends KeyHolder {
   readonly place: BackupConfig;
-  readonly own: ArchiveIdentity;
   /** Path of the journal. */
   readonly journal: string;
 }
@@ -31,6 +36,7 @@ export interface BucketFindings {
   /** Of the archive's node id. */
   readonly backups: CountedBackup[];
   readonly uncontinued: CountedBackup[];
+  readonly missingKey: MissingKey | undefined;
   readonly lastUnchecked: string | undefined;
 }
 
@@ -38,6 +44,7 @@ export interface Comparison {
   readonly reader: BackupReader;
   readonly history: History;
   readonly uncontinued: readonly StoredBackup[];
+  readonly missingKey: MissingKey | undefined;
   readonly lastUnchecked: string | undefined;
   /** Length of the journal that was compared. */
   readonly end: number;
@@ -46,11 +53,12 @@ export interface Comparison {
 
 export async function compareWithBucket(
   bucket: Bucket,
-  { own, journal }: Inspected,
+  { journal, ...holder }: Inspected,
   signal: AbortSignal,
 ): Promise<Comparison> {
   const reader = await readBackups(bucket, signal);
-  const history = await readHistory(reader, own);
+  const history = await readHistory(reader, holder.own);
+  const missingKey = await findMissingKey(reader, history, holder);
   const lastUnchecked = await lastUncheckedBackup(reader, history);
   const ownJournal = new OwnJournal(journal);
   const heads: StoredBackup[] = [];
@@ -59,11 +67,11 @@ export async function compareWithBucket(
   // Only now, because the archive keeps adding restrictions to the newest backup.
   const end = (await stat(journal)).size;
   const uncontinued = heads.length === 0 ? [] : uncontinuedBy(await knownFacts(journalPart(journal, 0, end)));
-  return { reader, history, lastUnchecked, uncontinued, end, ownJournal };
+  return { reader, history, lastUnchecked, uncontinued, missingKey, end, ownJournal };
 }
 
 export async function findingsOf(
-  { reader, uncontinued, lastUnchecked }: Omit<Comparison, "history" | "end" | "ownJournal">,
+  { reader, uncontinued, missingKey, lastUnchecked }: Omit<Comparison, "history" | "end" | "ownJournal">,
   nodeId: string,
 ): Promise<BucketFindings> {
   const own = reader.backups.filter(({ archive }) => archive === nodeId);
@@ -71,6 +79,7 @@ export async function findingsOf(
     backups: await counted(reader, own.slice(-LISTED_BACKUPS)),
     uncontinued: await counted(reader, uncontinued.slice(-LISTED_BACKUPS)),
     lastUnchecked,
+    missingKey,
   };
 }
 

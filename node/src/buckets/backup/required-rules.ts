@@ -1,4 +1,4 @@
-/** The rules that the collections had in a backup. No restore may add files to a collection that is less restricted. */
+/** The rules that the collections had in a backup. They stay in force for the files that a restore adds. */
 import type { Edit } from "../../archive/catalog/journal.ts";
 import {
   areAsStrict,
@@ -12,6 +12,13 @@ import { COLLECTIONS, type CollectionConfig } from "../../contract/settings/coll
 import type { BackupReader } from "./backup-reader.ts";
 import type { StoredBackup } from "./bucket-layout.ts";
 import type { SelectedBackup } from "./select-backup.ts";
+
+/** Left by a restore for the start of the archive, because the journal must not change before replicas have completed it. */
+export interface RestoredRules {
+  /** The collections that have files in the backup. */
+  readonly filled: readonly string[];
+  readonly required: readonly CollectionConfig[];
+}
 
 /** The collections that users made with these edits. */
 export function madeCollections(edits: readonly Edit[]): readonly CollectionConfig[] {

@@ -25,7 +25,15 @@ export interface RestoreTarget {
   readonly journal: string;
   readonly services: Pick<
     ArchiveServices,
-    "uploads" | "history" | "edits" | "settings" | "collectionList" | "collections" | "withdrawals" | "mirrorStates"
+    | "uploads"
+    | "history"
+    | "edits"
+    | "settings"
+    | "collectionList"
+    | "collections"
+    | "withdrawals"
+    | "mirrorStates"
+    | "inheritedRules"
   >;
 }
 
@@ -124,7 +132,7 @@ export async function restoreWithdrawals(
  * @returns why no files may be added; `undefined` if they may
  */
 export async function prepareCollection(
-  { services: { collectionList } }: RestoreTarget,
+  { services: { collectionList, inheritedRules } }: RestoreTarget,
   name: string,
   required: readonly CollectionConfig[],
   edits: readonly Edit[],
@@ -144,6 +152,9 @@ export async function prepareCollection(
     await collectionList.save(name, rules, "");
     return undefined;
   }
+  await inheritedRules.keep(name, required);
+  // A mirror inherits none.
+  if (inheritedRules.of(name) !== undefined) return undefined;
   return reportedMessage(new BackupError("LESS_RESTRICTED", { collection: name, rules }));
 }
 

@@ -38,7 +38,7 @@ import { draftRestore } from "./draft-restore.ts";
 import { BackupError } from "./errors.ts";
 import { editsIn, namesFiles } from "./journal-lines.ts";
 import { recordMissingFiles } from "./missing-files.ts";
-import { madeCollections, neededRules, requiredRules } from "./required-rules.ts";
+import { madeCollections, neededRules, type RestoredRules, requiredRules } from "./required-rules.ts";
 import { recordRestoredBackup } from "./restored-backup.ts";
 import type { RestoredSecrets } from "./restored-secrets.ts";
 import type { RestoredTakedowns } from "./restored-takedowns.ts";
@@ -46,8 +46,6 @@ import { selectBackup } from "./select-backup.ts";
 
 export interface RestoreParts {
   readonly config: NodeConfig;
-  /** The collections of the configuration file and the operator. */
-  readonly declared: readonly CollectionConfig[];
   readonly from: BackupLocation;
   readonly secrets: Pick<SecretStore, "merge" | "keepDamaged">;
   readonly nodeId: () => string;
@@ -60,7 +58,7 @@ const REPLICA_RESPONSE_MS = 10_000;
 
 /** @throws {BackupError} {BucketError} {PeerError} {StorageError} the archive must not start empty then */
 export async function restore(parts: RestoreParts, signal: AbortSignal): Promise<void> {
-  const { config, declared, from, nodeId, logger } = parts;
+  const { config, from, nodeId, logger } = parts;
   const { dataDir, limits } = config;
   const { journal } = dataFiles(dataDir);
   await using bucket = await openBucketOfSecret(from, READ_ONLY);
@@ -88,7 +86,8 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
   const filled = new Set(restored.copies().flatMap(({ type, collection }) => (type === "added" ? collection : [])));
   const { edits: deferredEdits } = await finalState(Readable.from(deferred, { objectMode: false }));
   const deferredRules = await requiredRules(reader, selected, madeCollections([...deferredEdits.values()]));
-  checkConfigured(declared, filled, [...required, ...deferredRules]);
+  const rules: RestoredRules = { filled: [...filled], required: [...required, ...deferredRules] };
+  await writeDurably(dataFiles(dataDir).restoredRules, JSON.stringify(rules));
   const blobs = createFileBlobStore({ dataDir, reserveBytes: limits.reserveBytes });
   await blobs.prepare();
   const missing = new Map(drafted.held);
@@ -139,22 +138,6 @@ async function mayBeContinuedByReplica(
     }
   });
   return (await Promise.all(responses)).includes(true);
-}
-
-/**
- * The configuration overrides all other rules, so it must not publish what the backup restricts.
- *
- * @param filled - the collections that have files in the backup
- */
-function checkConfigured(
-  declared: readonly CollectionConfig[],
-  filled: ReadonlySet<string>,
-  required: readonly CollectionConfig[],
-): void {
-  for (const configured of declared.filter(({ name }) => filled.has(name))) {
-    const rules = neededRules(configured, required);
-    if (rules !== undefined) throw new BackupError("LESS_RESTRICTED", { collection: configured.name, rules });
-  }
 }
 
 /** Without a stored entry, the built-in `default` would be public, although the former configuration restricted it. */

@@ -12,6 +12,7 @@ import type { Component } from "../../platform/lifecycle/component.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { namesFiles } from "./journal-lines.ts";
+import type { RestoredRules } from "./required-rules.ts";
 import type { RestoreTarget } from "./restore-restrictions.ts";
 
 interface Parts extends Pick<RestoreTarget, "services"> {
@@ -42,6 +43,7 @@ export class RestrictionRecovery implements Component {
       await this.#apply(restored);
       await rm(restoredRestrictions);
     }
+    await this.#keepRestoredRules();
     await this.complete(signal, START_WAIT_MS).catch((err: unknown) => {
       signal.throwIfAborted();
       logger.warn({ err }, "could not compare the restrictions with those in the bucket; will retry");
@@ -75,6 +77,15 @@ export class RestrictionRecovery implements Component {
     if (lines !== undefined) await this.#apply(lines);
     this.#state = lines === undefined ? "volume-lost" : "complete";
     return lines !== undefined;
+  }
+
+  async #keepRestoredRules(): Promise<void> {
+    const { restoredRules } = dataFiles(this.#parts.config.dataDir);
+    const stored = await readIfExists(restoredRules);
+    if (stored === undefined) return;
+    const { filled, required } = JSON.parse(stored) as RestoredRules;
+    for (const name of filled) await this.#parts.services.inheritedRules.keep(name, required);
+    await rm(restoredRules);
   }
 
   async #reportTakedowns(signal: AbortSignal): Promise<void> {

@@ -3,7 +3,7 @@ import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import Type, { type Static } from "typebox";
 import type { Bucket } from "../../archive/bucket/bucket.ts";
-import { BACKUP_NAME_PATTERN } from "../../contract/backup-requests.ts";
+import { BACKUP_NAME_PATTERN, MissingKeySchema } from "../../contract/backup-requests.ts";
 import { CollectionConfigSchema } from "../../contract/settings/collections.ts";
 import { type BackupId, type StoredBackup, summaryKey } from "./bucket-layout.ts";
 import { parseReport } from "./requests.ts";
@@ -23,12 +23,19 @@ const OriginSchema = Type.Object({
   predecessors: BackupIds,
   /** The backup supersedes all earlier ones of its node id and its predecessors, except these. */
   uncontinued: BackupIds,
+  missingKey: Type.Optional(MissingKeySchema),
   /** Name of the newest backup with files that an earlier version made, which may have expired. */
   lastUnchecked: Type.Optional(Type.String({ pattern: BACKUP_NAME_PATTERN })),
 });
 export type BackupOrigin = Static<typeof OriginSchema>;
 
-export function qualifiedName({ name, namespace }: BackupOrigin): string {
+export function qualifiedName({
+  name,
+  namespace,
+}: {
+  readonly name: string;
+  readonly namespace?: string | undefined;
+}): string {
   return namespace === undefined ? name : `${namespace}/${name}`;
 }
 

@@ -3,7 +3,7 @@
 import { resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { AdminBackup } from "../../contract/admin-api.ts";
-import { leftOutMessage, uncontinuedMessage } from "../../contract/backup-messages.ts";
+import { leftOutMessage, missingKeyMessage, uncontinuedMessage } from "../../contract/backup-messages.ts";
 import { BACKUP_NAME_PATTERN, type RestoreReport } from "../../contract/backup-requests.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { parseHash } from "../../contract/hash-input.ts";
@@ -23,7 +23,8 @@ export const COMMANDS: Commands = {
       "Starts a backup and waits for it to finish. The running node writes it to the configured destination. " +
       "Ctrl-C does not cancel it.",
     options: {
-      "--supersede NAME...": "Supersedes this backup although the archive lacks some of its files. Repeatable.",
+      "--supersede NAME...":
+        "Supersedes this backup although the archive lacks some of its files, or its key. Repeatable.",
     },
     isInterruptible: true,
     run: async ({ supersede }, io) => {
@@ -31,7 +32,8 @@ export const COMMANDS: Commands = {
       const last = await runBackup(supersede, io);
       const { result, begun, message, uncontinued, leftAtSources } = last;
       const problems = [message, uncontinuedMessage(uncontinued)].filter((problem) => problem !== undefined);
-      for (const problem of problems) warn(`archive-node: ${problem}`);
+      for (const problem of [missingKeyMessage(last.missingKey) ?? [], problems].flat())
+        warn(`archive-node: ${problem}`);
       const left = leftAtSources === undefined ? "" : `not included: ${leftText(leftAtSources)}`;
       await io.show(last, result === "Succeeded" ? `backed up at ${begun}\n${left}` : "");
       return result === "Succeeded" && problems.length === 0 ? EXIT_CODES.ok : EXIT_CODES.damaged;

@@ -231,6 +231,21 @@ export const COMMANDS: Commands = {
       );
     },
   }),
+  "collection inherited": archiveCommand({
+    description:
+      "Shows the rules in force, if a collection keeps restrictions of a backup or of an earlier collection.",
+    operands: ["NAME"],
+    run: showing("collection-inherited", ({ rules }) =>
+      rules ? JSON.stringify(rules, undefined, 2) : "no inherited restrictions",
+    ),
+  }),
+  "collection lift": archiveCommand({
+    description: "Lifts the inherited restrictions of a collection, so that its own settings apply. Withdrawals stay.",
+    operands: ["NAME"],
+    run: showing("collection-lift", ({ lifted }) =>
+      lifted === undefined ? "no inherited restrictions" : `lifted: ${lifted}`,
+    ),
+  }),
   "collection restore": archiveCommand({
     description:
       "Rebuilds this archive's collections from their mirrors. `URL` is the address of one of them, which becomes a trusted peer. Import the identity key first. Needs a running node.",

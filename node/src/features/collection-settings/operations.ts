@@ -2,6 +2,7 @@
 
 import Type from "typebox";
 import type { CollectionList } from "../../archive/collections/collection-list.ts";
+import { CollectionRulesSchema } from "../../contract/collection-rules.ts";
 import { CollectionDescriptionSchema } from "../../contract/collection-settings.ts";
 import { checkImage, IMAGE_LIMITS } from "../../contract/raster-image.ts";
 import { type CollectionConfig, publicNameOf } from "../../contract/settings/collections.ts";
@@ -188,6 +189,36 @@ export const COLLECTION_OPERATIONS = {
     },
     preview: (needs, input, call) => previewChange(needs, changeIn(input), call, input.fields),
     audit: "by-service",
+  }),
+  "collection-inherited": operation.readOnly({
+    summary: "The rules in force, if a collection keeps restrictions of a backup or of an earlier collection",
+    input: OfCollection,
+    output: Type.Object({ rules: Type.Optional(CollectionRulesSchema) }),
+    run: async (needs, { name }) => {
+      const inheritance = needs.services.inheritedRules.of(viewOf(needs, name).name);
+      return inheritance === undefined ? {} : { rules: inheritance.rules };
+    },
+    http: `GET ${PATH}/inherited-rules`,
+  }),
+  "collection-lift": operation({
+    summary: "Lift the restrictions that a collection keeps of a backup or of an earlier collection",
+    description: "Its own settings then apply as they are written. Withdrawals stay.",
+    input: OfCollection,
+    output: Type.Object({ lifted: Type.Optional(Type.String({ description: "Absent if it kept none" })) }),
+    run: async (needs, { name }) => {
+      const inheritance = needs.services.inheritedRules.of(viewOf(needs, name).name);
+      await needs.services.inheritedRules.lift(name);
+      return inheritance === undefined ? {} : { lifted: inheritance.summary };
+    },
+    audit: ({ name }, { lifted }) =>
+      lifted === undefined
+        ? undefined
+        : {
+            action: "change-collection",
+            collection: name,
+            subject: `inherited restrictions of ${name} lifted: ${lifted}`,
+          },
+    http: `POST ${PATH}/inherited-rules/lift`,
   }),
   "collection-release-name": operation({
     summary: "Free a former public name of a collection",

@@ -24,6 +24,7 @@ export const TEXTS: Catalog<typeof en> = { en, de };
 
 export const COLLECTION_SETTINGS_PATH = "/collection";
 export const PUBLIC_NAME_PATH = `${COLLECTION_SETTINGS_PATH}/public-name`;
+export const LIFT_PATH = `${COLLECTION_SETTINGS_PATH}/lift`;
 export const DELETION_PATH = `${COLLECTION_SETTINGS_PATH}/delete`;
 
 export interface CollectionSettingsPage {
@@ -33,6 +34,8 @@ export interface CollectionSettingsPage {
   readonly description: CollectionDescription;
   /** The description with its declared fields, if users have changed any of them. */
   readonly asDeclared?: CollectionDescription | undefined;
+  /** The rules in force, if they are stricter than `rules`. Only for administrators of the archive. */
+  readonly inherited?: CollectionRules | undefined;
   readonly names?: Pick<CollectionView, "publicName" | "formerNames">;
   readonly imageHash: string | undefined;
   readonly rules: CollectionRules & CollectionCosts;
@@ -93,7 +96,7 @@ ${descriptionFields(page, language)}
     page.preview !== undefined || (error !== undefined && !/^(?:image|custody|public-name)-/.test(error.kind));
   // One form, so that each of its buttons saves both the description and the access settings.
   const main = html`<h1>${isNew ? t.newCollection : t.heading(viewLink(name, language))}</h1>
-${errorNotice(error && t.errors[error.kind](error.value ?? ""))}${page.isClosed === true ? errorNotice(t.closed) : undefined}${savedNotice(page, language)}${overriddenNotice(page, language)}
+${errorNotice(error && t.errors[error.kind](error.value ?? ""))}${page.isClosed === true ? errorNotice(t.closed) : undefined}${savedNotice(page, language)}${overriddenNotice(page, language)}${inheritedSection(page, language)}
 <form method="post" action="${COLLECTION_SETTINGS_PATH}"${isUnsaved ? html` data-unsaved` : undefined}>${formTokenField(page.formToken)}${sections}</form>
 ${isNew ? undefined : html`${custodySection(page, language)}${checkForm(page, language)}${publicNameSection(page, language)}${imageForm(page, language)}${deletionLink(page, language)}${unsavedInputGuard(language)}`}`;
   return pageOf({ language, title: isNew ? t.newCollection : t.title, main, query: "" });
@@ -122,6 +125,16 @@ function overriddenNotice(
   });
   return html`<form method="post" action="${COLLECTION_SETTINGS_PATH}">${formTokenField(formToken)}${fields.map(([field, value]) => html`<input type="hidden" name="${field}" value="${value}">`)}
 <p class="notice">${t.overridden}</p><p><button class="minor">${t.restore}</button></p></form>`;
+}
+
+function inheritedSection(
+  { name, inherited, owner, formToken }: CollectionSettingsPage,
+  language: Language,
+): Html | undefined {
+  if (inherited === undefined) return undefined;
+  const t = TEXTS[language].inherited;
+  return html`<section aria-labelledby="inherited"><h2 id="inherited">${t.heading}</h2><p class="notice">${t.text}</p><pre>${yamlOf(name, inherited, owner)}</pre>
+<form method="post" action="${LIFT_PATH}">${formTokenField(formToken)}<input type="hidden" name="name" value="${name}"><p><button class="minor">${t.lift}</button></p></form></section>`;
 }
 
 function publicNameSection(page: CollectionSettingsPage, language: Language): Html | undefined {
@@ -263,9 +276,9 @@ function readOnlyRules({ name, rules, owner }: CollectionSettingsPage, language:
 function yamlOf(
   name: string,
   { access, embargoSeconds, exclude, visibilityRules, networks, fullText, quota }: CollectionRules & CollectionCosts,
-  { kind }: CollectionOwner,
+  owner: CollectionOwner | undefined,
 ): string {
-  const isKubernetes = kind === "kubernetes";
+  const isKubernetes = owner?.kind === "kubernetes";
   const embargo = isKubernetes ? `embargo: ${embargoSeconds}s` : `embargoSeconds: ${embargoSeconds}`;
   const lines = [
     "collections:",

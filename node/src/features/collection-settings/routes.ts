@@ -16,7 +16,7 @@ import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { type CustodyFields, type CustodyProblem, withCustodyFields } from "../../contract/settings/custody-fields.ts";
 import { earliestTimestamp, timestampOf } from "../../contract/timestamp.ts";
 import { needsCustody } from "../../protocol/collection-record.ts";
-import { contributorIn } from "../../web/requests/declarations.ts";
+import { ADMINISTRATION, contributorIn } from "../../web/requests/declarations.ts";
 import { redirectToLogin } from "../../web/requests/enforce-roles.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
@@ -38,6 +38,7 @@ import {
   type CollectionSettingsPage,
   collectionSettingsPage,
   collectionSettingsPath,
+  LIFT_PATH,
   type RuleCheck,
   type SettingsError,
 } from "./pages.ts";
@@ -96,6 +97,16 @@ export const collectionSettingsRoutes: Routes = async (app, options) => {
         check,
         saved: saved === undefined || saved === "image" ? saved : "settings",
       });
+    },
+  );
+
+  app.post(
+    LIFT_PATH,
+    formRoute(ADMINISTRATION, { body: Type.Object({ name: CollectionName }) }),
+    async (request, reply) => {
+      const { name } = request.body;
+      await call(options, request, "collection-lift", { name });
+      return reply.redirect(savedPath(name, "settings"), 303);
     },
   );
 
@@ -277,6 +288,7 @@ export function sendSettings(
     ...stored,
     opened: fingerprintOf(fieldsOf(stored)),
     names: isNew ? {} : namesOf(access.writable(caller, name)),
+    inherited: hasRole(caller, "administrator") ? options.services.inheritedRules.of(name)?.rules : undefined,
     asDeclared: collectionList.descriptionAsDeclared(name),
     imageHash: collectionList.images.hashOf(name),
     owner: !isNew && collectionList.isDeclared(name) ? owner : undefined,

@@ -36,6 +36,11 @@ export const de: typeof en = {
     overridden: "Die Beschreibung wurde hier geändert und weicht von der in der Konfiguration ab.",
     restore: "Konfigurierte Beschreibung wiederherstellen",
   },
+  inherited: {
+    heading: "Geerbte Beschränkungen",
+    text: "Die Dateien hatten in einer Sicherung oder einer früheren Sammlung dieses Namens strengere Regeln. Deshalb gelten die folgenden Regeln. Übernehmen Sie sie in die Einstellungen, oder heben Sie sie auf.",
+    lift: "Geerbte Beschränkungen aufheben",
+  },
   publicName: {
     heading: "Öffentlicher Name",
     label: "Name in Links",

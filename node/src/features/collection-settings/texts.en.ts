@@ -34,6 +34,11 @@ export const en = {
     overridden: "The description was changed here, and differs from the one in the configuration.",
     restore: "Restore the configured description",
   },
+  inherited: {
+    heading: "Inherited restrictions",
+    text: "The files had stricter rules in a backup or in an earlier collection with this name, so the following rules are in force. Add them to the settings, or lift them.",
+    lift: "Lift the inherited restrictions",
+  },
   publicName: {
     heading: "Public name",
     label: "Name in links",

@@ -27,7 +27,7 @@ export const de: typeof en = {
   status: {
     notExported: "Nicht exportiert",
     reason:
-      "Andere Archive spiegeln Sammlungen dieses Archivs. Ohne den Schlüssel lässt es sich daraus nicht wiederherstellen.",
+      "Sicherungen und Spiegel enthalten den Schlüssel nicht. Ohne ihn lässt sich das Archiv daraus nicht vollständig wiederherstellen.",
     step: "Identitätsschlüssel exportieren",
   },
 };

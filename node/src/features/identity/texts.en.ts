@@ -21,7 +21,7 @@ export const en = {
   elsewhere: "This archive runs without its identity key. Save the key where its delegation is issued.",
   status: {
     notExported: "Not exported",
-    reason: "Other archives mirror collections of this one. Without the key, it cannot be rebuilt from them.",
+    reason: "Backups and mirrors do not contain the key. Without it, the archive cannot be fully restored from them.",
     step: "Export the identity key",
   },
 };

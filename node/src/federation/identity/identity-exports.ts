@@ -69,7 +69,8 @@ export interface IdentityExportParts {
   readonly keysFolder: string;
   readonly hasKey: boolean;
   readonly nodeId: () => string;
-  readonly ownsMirroredCollections: () => boolean;
+  /** Whether the archive has backups or mirrors, from which only the key brings it back. */
+  readonly isNeeded: () => boolean;
 }
 
 export function createIdentityExports(parts: IdentityExportParts): IdentityExports {
@@ -77,7 +78,7 @@ export function createIdentityExports(parts: IdentityExportParts): IdentityExpor
   return {
     state: () => {
       const exportedAt = hasKey ? lastExport(keysFolder, parts.nodeId()) : undefined;
-      return { hasKey, exportedAt, isDue: hasKey && exportedAt === undefined && parts.ownsMirroredCollections() };
+      return { hasKey, exportedAt, isDue: hasKey && exportedAt === undefined && parts.isNeeded() };
     },
     create: async (passphrase) => {
       const exported = await exportIdentity(keysFolder, passphrase);

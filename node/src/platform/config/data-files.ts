@@ -218,6 +218,11 @@ export const FILE_STATES = {
     keep: "member",
     contents: "restrictions that a restore has yet to apply",
   }),
+  restoredRules: defineState({
+    file: "restored-rules.json",
+    keep: "member",
+    contents: "rules of a backup that a restore has yet to compare with the declared ones",
+  }),
   restoredTakedowns: defineState({
     file: "restored-takedowns.json",
     keep: "member",

@@ -88,7 +88,7 @@ export interface ArchiveParts {
 export interface Archive extends Component {
   readonly services: ArchiveServices;
   /** Only the primary starts it. */
-  readonly collectionHistory: Component & Pick<CollectionHistory, "hasInheritedRules">;
+  readonly collectionHistory: Component;
   /** Instead of `start`, for a short command: nothing runs in the background, and no file is recorded as missing. */
   readonly open: (signal: AbortSignal) => Promise<void>;
   /** After `open`, for a command that changes what searches find. */
@@ -337,6 +337,7 @@ export function openArchive(parts: ArchiveParts): Archive {
       peerMarks: new PeerMarks(edits),
       invitationStore: new InvitationStore(edits, config.dataDir),
       collectionList,
+      inheritedRules: collectionHistory.inheritedRules,
       hiddenCollections: new HiddenCollections({
         known: collectionList.withTrashed,
         namesWithFiles: () => index.read("namesWithFiles", undefined as never),

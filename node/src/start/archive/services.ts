@@ -7,6 +7,7 @@ import { type AccessScope, hiddenRangesOf, scopeOf } from "../../archive/catalog
 import type { CatalogBlob } from "../../archive/catalog/blob-row.ts";
 import type { FilesWithCapturesInput } from "../../archive/catalog/files-with-captures.ts";
 import type { ChecksumThread } from "../../archive/checksums/checksums.ts";
+import type { InheritedRules } from "../../archive/collections/collection-history.ts";
 import type { CollectionList } from "../../archive/collections/collection-list.ts";
 import { createTotals } from "../../archive/collections/collection-totals.ts";
 import type { HiddenCollections } from "../../archive/collections/hidden-collections.ts";
@@ -88,6 +89,7 @@ export interface Engines extends FileEngines {
   readonly invitationStore: InvitationStore;
   readonly collectionList: CollectionList;
   readonly hiddenCollections: HiddenCollections;
+  readonly inheritedRules: InheritedRules;
   readonly mirrorStates: MirrorStates;
   readonly pages: PageService;
   readonly texts: ArchiveServices["texts"];
@@ -138,6 +140,7 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
       return first?.blobs.length !== 0;
     }),
     hiddenCollections: engines.hiddenCollections,
+    inheritedRules: engines.inheritedRules,
     mirrorStates: engines.mirrorStates,
     lacksFiles,
     tags: engines.tags,

@@ -63,7 +63,7 @@ export function createReports(node: WithFeatures, recovery: ReturnType<typeof cr
     return collectionStates({
       ...{ settings, problems, totals: counted, copies: copyMap.summaries() },
       isClosed: (name) => services.collectionList.overrides.isClosed(name),
-      hasInheritedRules: node.archive.collectionHistory.hasInheritedRules,
+      inheritedOf: (name) => services.inheritedRules.of(name)?.summary,
     });
   };
   return {

@@ -6,7 +6,8 @@ import type {
   Condition,
   ConditionStatus,
 } from "@archivestream/crds";
-import { mistypedRule } from "@archivestream/node/contract";
+import { type CollectionReport, mistypedRule } from "@archivestream/node/contract";
+import { afterLoss } from "../../model/archive-loss.ts";
 import type { CollectionDelivery, CollectionRefusal } from "../../model/collection-delivery.ts";
 import { awaited, copiesVerdict, keptIfStored, listed } from "../../model/copy-conditions.ts";
 import type { Kept, Verdict } from "../../model/kstatus.ts";
@@ -37,7 +38,9 @@ export function collectionVerdicts(object: ArchiveCollection, delivery: Collecti
   const refusals = [...reportedRefusals(delivery), ...delivery.refusals];
   const [first] = refusals;
   const message = refusals.map((one) => one.message).join("; ");
-  const ready = first ? verdict("Ready", "False", "NotAccepted", message) : readyVerdict(object, delivery);
+  const ready = first
+    ? verdict("Ready", "False", "NotAccepted", message)
+    : unlessLost(readyVerdict(object, delivery), delivery);
   const isAwaited = refusals.every(({ reason }) => reason === "PeerNotFound");
   return [
     first
@@ -45,7 +48,7 @@ export function collectionVerdicts(object: ArchiveCollection, delivery: Collecti
       : verdict("Accepted", "True", "Accepted", acceptedMessage(object)),
     ready,
     ...restrictedVerdicts(object, delivery),
-    ...copiesVerdicts(object, delivery),
+    ...copiesVerdicts(object, delivery).map((one) => afterLoss(one, delivery.loss)),
     ...progressVerdicts(ready, isAwaited),
   ];
 }
@@ -88,7 +91,7 @@ function readyVerdict({ metadata, spec, status }: ArchiveCollection, delivery: C
   }
   if (pods === "unpolled" && stored?.reason === "ReleaseTooOld") return { ...stored, type: "Ready" };
   // Every later document has this generation too, so an edit of another collection changes no status.
-  const wasEnforced = stored?.reason === "Ready";
+  const wasEnforced = ["Ready", "RestoreNeeded"].some((reason) => reason === stored?.reason);
   if (wasEnforced || (pods === "current" && (!expectsReport || report?.owner === "operator")))
     return verdict("Ready", "True", "Ready", "all pods enforce the rules of this generation");
   if (pods === "suspended" || (pods === "unpolled" && stored?.reason === "Suspended")) {
@@ -96,6 +99,11 @@ function readyVerdict({ metadata, spec, status }: ArchiveCollection, delivery: C
     return verdict("Ready", "False", "Suspended", message);
   }
   return verdict("Ready", "False", "Pending", `waiting for the pods of ${archive} to apply this generation`);
+}
+
+function unlessLost(ready: Verdict<Type>, { loss }: CollectionDelivery): Verdict<Type> {
+  if (ready.reason !== "Ready" || loss?.lacksFiles !== true) return ready;
+  return verdict("Ready", "False", "RestoreNeeded", `${ready.message}, but ${loss.message}`);
 }
 
 /** A generation that was in effect before stays so while a later document is being stored. */
@@ -111,13 +119,10 @@ function progressVerdicts({ status, reason, message }: Verdict, isAwaited: boole
   return [verdict("Reconciling", "True", "Progressing", message)];
 }
 
-function restrictedVerdicts({ status }: ArchiveCollection, delivery: CollectionDelivery): readonly Decision[] {
+function restrictedVerdicts({ spec, status }: ArchiveCollection, delivery: CollectionDelivery): readonly Decision[] {
   const { isApplied, rivals, report } = delivery;
   const reasons: (readonly [ArchiveCollectionReason<"Restricted">, string])[] = [];
-  if (report?.hasInheritedRules === true) {
-    const remedy = "to lift them, set access to Private without networks, review the files, and then widen it";
-    reasons.push(["Inherited", `it keeps the restrictions that its files had under an earlier owner; ${remedy}`]);
-  }
+  if (report?.hasInheritedRules === true) reasons.push(["Inherited", inheritedMessage(spec.nodeRef.name, report)]);
   if (report?.state === "Closed")
     reasons.push(["AwaitingHolders", "it is private until its holders have confirmed that no later rules were lost"]);
   if (rivals.length > 0) {
@@ -128,6 +133,16 @@ function restrictedVerdicts({ status }: ArchiveCollection, delivery: CollectionD
   if (isApplied && report === undefined && stored !== undefined) return keptIfStored(["Restricted"], [stored]);
   const [reason] = reasons[0] ?? [];
   return reason ? [verdict("Restricted", "True", reason, reasons.map(([, text]) => text).join("; "))] : [];
+}
+
+/** More people can read the status than the rules, so it has no addresses. */
+function inheritedMessage(archive: string, { name, inherited }: CollectionReport): string {
+  const kept = "it keeps the restrictions that its files had in a backup or under an earlier owner";
+  // Released pods lack the commands.
+  if (inherited === undefined)
+    return `${kept}; to lift them, set access to Private without networks, review the files, and then widen it`;
+  const command = (verb: string) => `kubectl archive collection ${archive} ${verb} ${name}`;
+  return `${kept} (not in effect: ${inherited}); add what ${command("inherited")} shows to the spec, or lift them with ${command("lift")}`;
 }
 
 function copiesVerdicts({ spec, status }: ArchiveCollection, delivery: CollectionDelivery): readonly Decision[] {

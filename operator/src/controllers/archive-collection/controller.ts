@@ -1,7 +1,11 @@
 /** Writes the status of an ArchiveCollection. The ArchiveNode controller delivers its entries. */
+
+import type { ArchiveNode } from "@archivestream/crds";
 import { keyOf, keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import { DONE, type Reconciler, requeueAfter } from "@archivestream/kube-runtime/runtime/reconciler.ts";
 import { topicSource } from "@archivestream/kube-runtime/runtime/sources.ts";
+import { lossOf } from "../../model/archive-loss.ts";
+import type { CollectionDelivery } from "../../model/collection-delivery.ts";
 import { nodeOfCollection } from "../../model/collection-index.ts";
 import type { FactChange } from "../../model/facts.ts";
 import { statusWriter } from "../../wiring/status-writer.ts";
@@ -28,6 +32,9 @@ export function archiveCollectionController(context: ControllerContext): WiredCo
   };
 }
 
+const withLoss = (delivery: CollectionDelivery | undefined, node: ArchiveNode | undefined) =>
+  delivery && { ...delivery, loss: lossOf(node) };
+
 function createReconciler(context: ControllerContext): Reconciler {
   const { caches, facts, neighbourhoods } = context;
   const writeStatus = statusWriter(context, "ArchiveCollection", collectionNotes);
@@ -39,7 +46,7 @@ function createReconciler(context: ControllerContext): Reconciler {
     if (node === undefined ? neighbourhoods.isLeftToOthers(key.namespace) : !context.isOurs(node)) return DONE;
     const hasNode = node !== undefined && node.metadata.deletionTimestamp === undefined;
     const [deliveries] = facts.of("collections", keyText(nodeKey)).values();
-    const delivery = deliveries?.[object.metadata.uid];
+    const delivery = withLoss(deliveries?.[object.metadata.uid], node);
     const status = collectionStatus(object, hasNode ? delivery : "no-node", context.now());
     return status === undefined ? DONE : requeueAfter(await writeStatus(object, status, signal));
   };

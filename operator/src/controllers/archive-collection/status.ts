@@ -3,6 +3,7 @@ import type { ArchiveCollection, ArchiveCollectionStatus, Condition } from "@arc
 import type { EventNote } from "@archivestream/kube-runtime/runtime/event-recorder.ts";
 import { PROBLEM_KINDS, type ProblemCode, type ProblemSummary } from "@archivestream/node/contract";
 import { boundedBytes, boundedCount, sizeText } from "../../model/amounts.ts";
+import { stateAfterLoss } from "../../model/archive-loss.ts";
 import type { CollectionDelivery } from "../../model/collection-delivery.ts";
 import { collectionNameOf } from "../../model/collections.ts";
 import { mergeConditions } from "../../model/kstatus.ts";
@@ -43,7 +44,7 @@ function sizeOf({ report, quotaBytes }: CollectionDelivery, stored: ArchiveColle
 
 /** While the primary is down, the stored copies and problems are no evidence. */
 function stateOf(
-  { report, sources, pods }: CollectionDelivery,
+  { report, sources, pods, loss }: CollectionDelivery,
   stored: ArchiveCollectionStatus,
 ): ArchiveCollectionStatus {
   const former = (name: string) => stored.sources?.find((one) => one.name === name) ?? { name };
@@ -62,7 +63,7 @@ function stateOf(
   const { files: _files, bytes: _bytes, ...figures } = report.copies ? copyFiguresOf(report.copies) : {};
   return {
     ...ofSources,
-    ...(report.copies && { copies: { state: report.copies.state, ...figures } }),
+    ...(report.copies && { copies: { state: stateAfterLoss(report.copies.state, loss), ...figures } }),
     ...(problems.length > 0 && { problems }),
     problemCount: problems.length,
   };

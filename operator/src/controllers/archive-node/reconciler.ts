@@ -39,7 +39,7 @@ import { type DocumentIssuer, type IssueContext, wantedDigests } from "./documen
 import { type EffectiveNode, effectiveNode } from "./effective.ts";
 import { ArchiveNodeError } from "./errors.ts";
 import { observe, restartedAt, storedDocuments } from "./observe.ts";
-import { type ObservedPod, type ObservedState, podResponses } from "./observed.ts";
+import { type ObservedPod, type ObservedState, podResponses, primaryResponse } from "./observed.ts";
 import { type Plan, plan } from "./plan.ts";
 import { type PromotionStep, planPromotion } from "./promotion/promotion.ts";
 import { copyPrimaryToClaims, newerOnClaims, recordPrimary } from "./promotion/promotion-effects.ts";
@@ -420,7 +420,8 @@ async function issueSettings(deps: Deps, { object, node, observed, files, now }:
   // An Event is no reason to hold back a restriction.
   const previous = await lastDocument(deps.client, node, last, signal).catch(() => undefined);
   if (previous === undefined) return issued;
-  void announceChanges(deps, { object, previous, collections: node.collections, hidden: issued.hidden });
+  const applied = primaryResponse(node, observed)?.status.settings?.document?.sequence;
+  void announceChanges(deps, { object, previous, collections: node.collections, hidden: issued.hidden, applied });
   settingsIssuer.rememberHidden(node, previous);
   return issued;
 }

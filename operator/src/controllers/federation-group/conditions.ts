@@ -2,6 +2,7 @@
 import type { FederationGroupConditionType, FederationGroupReason } from "@archivestream/crds";
 import type { AdminGroup } from "@archivestream/node/contract";
 import { sizeText } from "../../model/amounts.ts";
+import { afterLoss } from "../../model/archive-loss.ts";
 import type { Verdict } from "../../model/kstatus.ts";
 import type { AtNode, GroupObjectView } from "./view.ts";
 
@@ -40,8 +41,8 @@ export function groupVerdicts(view: GroupObjectView): readonly GroupVerdict[] {
   return [
     accepted,
     ready,
-    membersOf(view, report),
-    copiesOf(report),
+    afterLoss(membersOf(view, report), view.loss),
+    afterLoss(copiesOf(report), view.loss),
     ...decision,
     ...progressOf(view, accepted, ready),
   ];

@@ -19,9 +19,12 @@ export function groupStatus(group: FederationGroup, view: GroupObjectView, now: 
   const isUnpolled = [view.own, ...view.inline].some(({ silence }) => silence === "unpolled");
   if (isUnpolled && stored.observedGeneration === generation) return { ...stored, ...listed };
   const report = anyReport(view);
+  const { collections, ...figures } = report ? figuresOf(report) : ({} as FederationGroupStatus);
   return {
     observedGeneration: generation,
-    ...(report && figuresOf(report)),
+    ...figures,
+    // After a loss, the group may not know the collections that are at risk.
+    ...given("collections", view.loss && collections?.atRisk === 0 ? undefined : collections),
     ...(view.own.report && membershipOf(view.own.report)),
     ...listed,
     conditions: mergeConditions(stored.conditions ?? [], groupVerdicts(view), { generation, now }),

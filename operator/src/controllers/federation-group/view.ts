@@ -8,9 +8,10 @@ import {
   INVITATION_TEXT_PROBLEMS,
   parseInvitation,
 } from "@archivestream/node/contract";
+import { type ArchiveLoss, lossOf } from "../../model/archive-loss.ts";
 import type { FactBoard } from "../../model/facts.ts";
 import { type GroupIndex, localNodesOf } from "../../model/group-index.ts";
-import { type GroupRefusal, type Listing, listingOf, nodeNotFound } from "../../model/group-listing.ts";
+import { type GroupRefusal, keyIn, type Listing, listingOf, nodeNotFound } from "../../model/group-listing.ts";
 import type { Membership } from "../../model/group-memberships.ts";
 import { groupReportsOf } from "../../model/group-reports.ts";
 
@@ -35,6 +36,8 @@ export interface GroupObjectView {
   readonly inline: readonly AtNode[];
   readonly listing: Listing | undefined;
   readonly isInvited: boolean;
+  /** Of its own archive, or else of a listed one. */
+  readonly loss?: ArchiveLoss | undefined;
   readonly secretProblem?: SecretProblem | undefined;
 }
 
@@ -44,13 +47,19 @@ export function groupViewOf(group: FederationGroup, index: GroupIndex, facts: Fa
     return membership === undefined ? [] : [atNode(key, index.around.node(key), membership, facts)];
   };
   const [own, ...inline] = [...new Map(localNodesOf(group).map((key) => [key.name, key])).values()].flatMap(at);
-  const listing = listingOf(group, index.around);
+  const found = listingOf(group, index.around);
+  const listing = found && "archives" in found ? found : undefined;
+  const nodes = [
+    index.around.node(keyIn(group, group.spec.nodeRef)),
+    ...(listing?.archives ?? []).map(({ node }) => node),
+  ];
   return (
     own && {
       own,
       inline,
       isInvited: group.spec.invitationRef !== undefined,
-      listing: listing && "archives" in listing ? listing : undefined,
+      listing,
+      loss: nodes.map(lossOf).find((loss) => loss !== undefined),
     }
   );
 }

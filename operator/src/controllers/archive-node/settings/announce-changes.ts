@@ -5,7 +5,12 @@
 import type { ArchiveNode } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import type { EventNote } from "@archivestream/kube-runtime/runtime/event-recorder.ts";
-import { type CollectionConfig, liftedRestrictions, type SettingsDocument } from "@archivestream/node/contract";
+import {
+  type CollectionConfig,
+  inheritsRules,
+  liftedRestrictions,
+  type SettingsDocument,
+} from "@archivestream/node/contract";
 import { collectionNameOf } from "../../../model/collections.ts";
 import { listed } from "../../../model/copy-conditions.ts";
 import type { ControllerContext } from "../../../wiring/wiring.ts";
@@ -16,6 +21,8 @@ interface Change {
   readonly collections: readonly CollectionConfig[];
   /** The last entries of removed collections, to compare with if they are declared again. */
   readonly hidden: readonly CollectionConfig[];
+  /** The sequence of the document that the primary has. */
+  readonly applied: number | undefined;
 }
 
 const DEADLINE_MS = 60_000;
@@ -23,7 +30,7 @@ const DEADLINE_MS = 60_000;
 /** Never rejects, so callers need not wait for it. */
 export async function announceChanges(
   { recordEvent, collections: index }: Pick<ControllerContext, "recordEvent" | "collections">,
-  { object, previous, collections, hidden }: Change,
+  { object, previous, collections, hidden, applied }: Change,
 ): Promise<void> {
   const signal = AbortSignal.timeout(DEADLINE_MS);
   const now = new Map(collections.map((one) => [one.name, one]));
@@ -35,8 +42,11 @@ export async function announceChanges(
     const event: EventNote = { type: "Warning", reason, action: "Reconcile", note: `${note} ${since}` };
     return recordEvent(about as KubeObject, event, signal);
   };
+  // A primary that has run without a collection keeps its restrictions, which the condition `Restricted` reports.
+  const isInherited = (was: CollectionConfig) =>
+    applied === previous.sequence && inheritsRules(now.get(was.name) ?? was, was);
   const lifted = new Map(
-    [...hidden, ...before].flatMap((was) => {
+    [...hidden.filter((was) => !isInherited(was)), ...before].flatMap((was) => {
       const is = now.get(was.name);
       const changes = is === undefined ? [] : liftedRestrictions(was, is);
       return changes.length === 0 ? [] : [[was.name, `${was.name}: ${changes.join(", ")}`] as const];

@@ -76,6 +76,7 @@ const [rejected, outage] = [
   { check: "Rejected", problem: "wrong key" },
   { check: "Failed", problem: "timeout" },
 ] as const;
+const missingKey = { archive: lost.archive, backup: lost.backup };
 const loss = { backups: [], uncontinued: [lost] };
 
 test.each<[string, NonNullable<AdminStatus["backup"]>, string, string]>([
@@ -88,6 +89,8 @@ test.each<[string, NonNullable<AdminStatus["backup"]>, string, string]>([
   ["a service that was never reached", outage, "BucketUnusable", "False BackupMisconfigured"],
   ["an outage", { ...worked, ...outage }, "BucketUnavailable", "True Ready"],
   ["a failed backup", { ...failed, ...outage }, "Failed", "True Ready"],
+  ["a lost key", { ...worked, backups: [], missingKey }, "IdentityMissing", "True Ready"],
+  ["a lost key and volume", { ...loss, missingKey }, "NotContinued", "False RestoreNeeded"],
   ["a lost volume", loss, "NotContinued", "False RestoreNeeded"],
   ["a lost volume after its first backup", { ...worked, ...loss }, "NotContinued", "False RestoreNeeded"],
   ["a lost volume in an outage", { ...failed, ...loss, ...outage }, "NotContinued", "False RestoreNeeded"],

@@ -75,24 +75,41 @@ export function backupGate(healthy: Condition | undefined): Verdict<"Ready"> | u
  * @returns undefined until the pod has read the bucket
  */
 function fromReport(last: BackupReport, { node, observed, storedBackup }: BackupInput): Decision | undefined {
-  const { check, problem, lastSuccess, lastUnchecked = "", uncontinued = [] } = last;
+  const { check, problem, lastSuccess } = last;
   // Only the bucket can tell whether a volume without a backup of its own is empty by accident.
   const isUnproven = lastSuccess === undefined && last.backups === undefined;
   if (problem !== undefined && (check === "Rejected" || isUnproven)) {
     return verdict("BackupHealthy", "False", "BucketUnusable", `backups will fail: ${problem}`);
   }
-  const { backup: chosen, ifPresent } = node.spec.restoreFrom ?? {};
-  const isChosen = chosen !== undefined && ifPresent !== true;
-  const lost = uncontinued.find(({ backup }) => backup >= lastUnchecked && !isChosen);
-  if (lost !== undefined) return verdict("BackupHealthy", "False", "NotContinued", lossMessage(lost));
+  const loss = lossVerdict(last, node);
+  if (loss !== undefined) return loss;
   if (check === "Pending" && isUnproven) {
     return verdict("BackupHealthy", "Unknown", "Checking", "waiting for the pod to look for earlier backups");
   }
+  const hadLoss = storedBackup?.uncontinued ?? storedBackup?.missingKey;
   // After a restart.
-  if (check === "Pending" || (check === "Failed" && last.backups === undefined && storedBackup?.uncontinued)) {
+  if (check === "Pending" || (check === "Failed" && last.backups === undefined && hadLoss)) {
     return undefined;
   }
   return fromLastRun(last, primaryResponse(node, observed)?.status.restoredFrom);
+}
+
+/** A missing key comes first in the message, because a restore with it also brings the files back. */
+function lossVerdict(
+  { lastUnchecked = "", uncontinued = [], missingKey, result, problem }: BackupReport,
+  { name, spec }: EffectiveNode,
+): Decision | undefined {
+  const { backup: chosen, ifPresent } = spec.restoreFrom ?? {};
+  const isChosen = chosen !== undefined && ifPresent !== true;
+  const lost = uncontinued.find(({ backup }) => backup >= lastUnchecked && !isChosen);
+  if (missingKey === undefined) return lost && verdict("BackupHealthy", "False", "NotContinued", lossMessage(lost));
+  const key = `the identity key is missing: the backups were made by node ${missingKey.archive}, and peers know only that id; delete this ArchiveNode with its volumes and its new key, run kubectl archive identity import ${name} FILE, and create it again with spec.restoreFrom`;
+  if (lost !== undefined)
+    return verdict("BackupHealthy", "False", "NotContinued", `${key}. Also, ${lossMessage(lost)}`);
+  // No backup is superseded until these have ended.
+  if (result === "Failed" || problem !== undefined) return undefined;
+  const message = `${key}, or keep the new identity with spec.backup.supersede: ["${missingKey.backup}"]`;
+  return verdict("BackupHealthy", "False", "IdentityMissing", message);
 }
 
 function lossMessage({ backup, archive, files }: NonNullable<BackupReport["uncontinued"]>[number]): string {
@@ -136,15 +153,22 @@ function fromLastRun(
 
 export function backupStatus(input: BackupInput, stored: ArchiveNodeStatus): Pick<ArchiveNodeStatus, "backup"> {
   if (!hasBackups(input.node.spec)) return {};
-  const { result, lastSuccess, available, backups, uncontinued: found } = reported(input) ?? {};
-  const { requested: _requested, restore: _restore, uncontinued: former, ...kept } = stored.backup ?? {};
-  const uncontinued = backups === undefined ? former : found;
+  const { result, lastSuccess, available, backups } = reported(input) ?? {};
+  const {
+    requested: _requested,
+    restore: _restore,
+    uncontinued: _lost,
+    missingKey: _key,
+    ...kept
+  } = stored.backup ?? {};
+  const { uncontinued, missingKey } = (backups === undefined ? stored.backup : reported(input)) ?? {};
   const backup = {
     ...kept,
     ...requestResults(input, stored.backup),
     ...(available === undefined ? {} : { available }),
     ...(backups === undefined ? {} : { backups }),
     ...(uncontinued === undefined ? {} : { uncontinued }),
+    ...(missingKey && { missingKey }),
     ...(result === undefined ? {} : { lastResult: result }),
     ...(lastSuccess === undefined ? {} : { lastSuccessTime: lastSuccess }),
   };

@@ -22,7 +22,7 @@ export function exportCondition({ node, observed }: ExportInput, before: readonl
       ? storedOrPending(TYPE, "waiting for the pod to report")
       : undefined;
   }
-  if (status.isMirrored !== true) return undefined;
-  const message = `other archives mirror collections of this one, and it cannot be rebuilt from them without its identity key; run kubectl archive identity export ${node.name} FILE`;
+  if (status.isMirrored !== true && status.backup === undefined) return undefined;
+  const message = `backups and mirrors do not contain the identity key, and the archive cannot be fully restored without it; run kubectl archive identity export ${node.name} FILE`;
   return verdict(TYPE, "True", "ExportDue", message);
 }

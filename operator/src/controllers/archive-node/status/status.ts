@@ -13,6 +13,7 @@ import { PORTS, REPLAY_ADVICE, REPLAY_MODES } from "@archivestream/node/contract
 import { childNames } from "../../../cluster/names.ts";
 import { podSelector } from "../../../cluster/ownership.ts";
 import { balancerUrl, isBalanced } from "../../../cluster/service-addresses.ts";
+import { afterLoss, lossOf, stateAfterLoss } from "../../../model/archive-loss.ts";
 import { mergeConditions, type Verdict, wholeSeconds } from "../../../model/kstatus.ts";
 import { primaryPod } from "../../../model/primary-record.ts";
 import type { ContestedField } from "../children/contested-fields.ts";
@@ -62,6 +63,13 @@ export function archiveNodeStatus(object: ArchiveNode, input: ConditionInput): A
     formerNodeIDs: _f,
     ...kept
   } = stored;
+  const backup = backupStatus(input, stored);
+  const conditions = conditionsOf(object, input, backup);
+  const loss = lossOf({ metadata: object.metadata, status: { ...backup, conditions } });
+  const collections = input.copies?.status.collections?.map((one) => ({
+    ...one,
+    state: stateAfterLoss(one.state, loss),
+  }));
   return {
     ...kept,
     observedGeneration: object.metadata.generation ?? 0,
@@ -91,13 +99,14 @@ export function archiveNodeStatus(object: ArchiveNode, input: ConditionInput): A
     federation: federationStatus(input, stored),
     ...input.peering?.policies,
     ...input.copies?.status,
+    ...defined("collections", collections),
     ...input.crawls,
     ...sourcesStatus(input, stored),
     storage: storageStatus(input, stored),
-    ...backupStatus(input, stored),
+    ...backup,
     ...defined("restoredFrom", primaryResponse(node, observed)?.status.restoredFrom),
     ...primaryStatus(input, stored.primary, input.now),
-    conditions: conditionsOf(object, input),
+    conditions,
   };
 }
 
@@ -142,7 +151,11 @@ export function interruptedStatus(object: ArchiveNode, input: SyncInput & { read
   return { ...stored, trust: trustStatus(input, stored), conditions };
 }
 
-function conditionsOf(object: ArchiveNode, input: ConditionInput): ArchiveNodeCondition[] {
+function conditionsOf(
+  object: ArchiveNode,
+  input: ConditionInput,
+  backup: Pick<Stored, "backup">,
+): ArchiveNodeCondition[] {
   const context = { generation: object.metadata.generation ?? 0, now: input.now };
   const stored = object.status?.conditions ?? [];
   const hasStartedBefore = object.status?.version?.current !== undefined;
@@ -156,7 +169,16 @@ function conditionsOf(object: ArchiveNode, input: ConditionInput): ArchiveNodeCo
     },
     stored,
   );
-  const merged = mergeConditions(stored, decided, context);
+  const found = mergeConditions(stored, decided, context);
+  const loss = lossOf({ metadata: object.metadata, status: { ...backup, conditions: found } });
+  const merged =
+    loss === undefined
+      ? found
+      : mergeConditions(
+          stored,
+          decided.map((one) => afterLoss(one, loss)),
+          context,
+        );
   const before = stored.find((condition) => condition.type === "Ready");
   const ready = whileSuspended(input, readyVerdict(input, merged, before));
   const unreadySince = before?.status === "True" ? undefined : before?.lastTransitionTime;

@@ -1,0 +1,87 @@
+/**
+ * An archive comes back with a configuration that lacks rules, or without its key.
+ *
+ * @module-tag system
+ */
+import { cp, rm } from "node:fs/promises";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { simulatedBucket } from "../../testkit/simulation/bucket.ts";
+import { world } from "../../testkit/simulation/world.ts";
+import { tempDir } from "../../testkit/temp-dir.ts";
+
+const file = sampleFile({ name: "fern", pages: 4 });
+const [open = "", early = "", late = "", withdrawn = ""] = file.urls;
+const declaring = (...exclude: string[]) => ({ collections: [{ name: "default", access: "Public", exclude }] });
+
+async function backedUp(stack: AsyncDisposableStack) {
+  const destination = stack.use(await simulatedBucket()).secrets.all;
+  const { archive } = await MirrorArchive.startAll(stack, "archive");
+  const [keys, saved] = [join(archive.place.dataDir, "keys"), stack.use(await tempDir("keys")).path];
+  await cp(keys, saved, { recursive: true });
+  await archive.upload("default", file);
+  await archive.restart(() =>
+    archive.configure({ ...declaring(early), backup: { destination }, restoreFrom: destination }),
+  );
+  await world.pass("20s");
+  return {
+    archive,
+    lose: async (hasKey: boolean, config: object = {}) => {
+      await archive.restart(async () => {
+        await rm(archive.place.dataDir, { recursive: true });
+        if (hasKey) await cp(saved, keys, { recursive: true });
+        await archive.configure(config);
+      });
+      await world.pass("20s");
+    },
+    status: async () => JSON.stringify(await archive.place.ask("status", {})),
+  };
+}
+
+test("exclusions that the configuration lacks survive two restores, until one step lifts them", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { archive, lose, status } = await backedUp(stack);
+  const shown = () => Promise.all([open, early, late, withdrawn].map((url) => archive.shows("default", url)));
+  await archive.configure(declaring(early, late));
+  await archive.place.ask("withdraw-page", { collection: "default", address: withdrawn, reason: "court order" });
+  await world.pass("20s");
+  for (const _loss of [1, 2]) {
+    await lose(true, declaring());
+    expect(await shown()).toEqual([true, false, false, false]);
+    expect(await status()).toContain("removed exclusions: 2");
+  }
+  expect(await archive.place.ask("collection-inherited", { name: "default" })).toMatchObject({
+    rules: { exclude: [early, late] },
+  });
+  expect(await archive.place.ask("collection-lift", { name: "default" })).toEqual({ lifted: "removed exclusions: 2" });
+  await archive.restart();
+  expect(await shown()).toEqual([true, true, true, false]);
+  expect(await status()).not.toMatch(/collection-rules|identity-missing/);
+});
+
+test("a missing key is reported until it is back, or its backup is superseded", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { archive, lose, status } = await backedUp(stack);
+  const missing = async () => (await archive.place.ask("backup-status", {})).last.missingKey;
+  const { id } = archive;
+  expect(await status()).toContain("identity-not-exported");
+  // Each new identity makes a backup at once.
+  for (const _loss of [1, 2]) {
+    await lose(false);
+    expect(await missing()).toMatchObject({ archive: id });
+  }
+  expect(await status()).toContain("identity-missing");
+  await lose(true);
+  expect(await status()).not.toMatch(/identity-missing|backup-uncontinued/);
+
+  await lose(false, { restoreFrom: undefined });
+  expect(await missing()).toMatchObject({ archive: id });
+  await archive.place.ask("backup-start", { supersede: [(await missing())?.backup ?? ""] });
+  await world.pass("20s");
+  expect(await missing()).toBeUndefined();
+  await archive.restart();
+  await world.pass("20s");
+  expect(await status()).not.toContain("identity-missing");
+});
