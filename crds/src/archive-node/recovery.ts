@@ -1,6 +1,6 @@
 /** Spec and status of an ArchiveNode for backups and restores on request, and for failover. */
 import { count, duration, nodeID, objectName, sequence, time } from "../schema/formats.ts";
-import { atomicList, type Docs, enumOf, mapList, object, string } from "../schema/structure.ts";
+import { atomicList, boolean, type Docs, enumOf, mapList, object, string } from "../schema/structure.ts";
 
 /** Does not use the format `date-time`: it is a name, and CEL would treat it as a timestamp. */
 export function backupName(docs: Docs) {
@@ -18,7 +18,7 @@ export function requestName(docs: Docs) {
 export const restore = object(
   {
     description:
-      "Adds to the running archive what a backup at `destinationRef` has and the archive lacks, except what was withdrawn. Its restrictions apply to the archive, too. Removes no file and restarts no pod. The condition `BackupRestored` and `status.backup.restore` report progress and result.",
+      "Adds to the running archive what a backup at the destination has and the archive lacks, except what was withdrawn. Its restrictions apply to the archive, too. Removes no file and restarts no pod. The condition `BackupRestored` and `status.backup.restore` report progress and result.",
     absent: "No restore.",
   },
   {
@@ -71,6 +71,21 @@ function countedBackups(docs: Docs) {
   return atomicList(docs, object({ description: "One backup." }, { required, optional }), { maxItems: 64 });
 }
 
+const leftOut = atomicList(
+  { description: "Files of the backup that were withdrawn or deleted after it. `collection recover` gets them back." },
+  object(
+    { description: "Those of one collection." },
+    {
+      required: {
+        collection: string({ description: "Its name." }, { maxLength: 253 }),
+        files: count({ description: "Number of files." }),
+        isDeleted: boolean({ description: "The whole collection is deleted." }),
+      },
+    },
+  ),
+  { maxItems: 64 },
+);
+
 /** Members of `status.backup`. */
 export const backupResults = {
   available: atomicList(
@@ -83,6 +98,15 @@ export const backupResults = {
     description:
       "Backups of this archive with files or withdrawals that its volume never had. They are not superseded and do not expire.",
   }),
+  missingKey: object(
+    { description: "The identity that made the backups with this name, while the archive lacks its key." },
+    {
+      required: {
+        archive: string({ description: "Its node id." }, { maxLength: 64 }),
+        backup: backupName({ description: "Its last backup." }),
+      },
+    },
+  ),
   requested: object(
     { description: "The backup of `spec.backup.request`." },
     {
@@ -117,6 +141,7 @@ export const backupResults = {
         missing: count({ description: "Files that were to be added." }),
         added: count({ description: "Files that were added; in steps of a tenth while the restore runs." }),
         withdrawn: count({ description: "Files that were left out because they were withdrawn." }),
+        leftOut,
         failed: count({ description: "Files that could not be added." }),
       },
     },
@@ -124,7 +149,7 @@ export const backupResults = {
 };
 
 export const restoredFrom = object(
-  { description: "The backup that `spec.restoreFrom.backupRef` restored last." },
+  { description: "The backup that `spec.restoreFrom` restored last." },
   {
     required: {
       backup: backupName({ description: "Its name." }),
@@ -133,6 +158,7 @@ export const restoredFrom = object(
       time: time({ description: "When it was restored." }),
     },
     optional: {
+      leftOut,
       name: string(
         { description: "Namespace and name of that archive, as far as the backup records them." },
         { maxLength: 320 },

@@ -1,12 +1,17 @@
 /** Wires the components that store the archive's files in buckets: backups and the object store. */
+
 import type { Registry } from "prom-client";
 import type { ArchiveServices } from "../archive/archive.ts";
+import type { BackupSource } from "../archive/trash/backup-source.ts";
 import type { AdminStatus } from "../contract/admin-api.ts";
 import type { Component } from "../platform/lifecycle/component.ts";
 import { type Backups, type BackupsParts, createBackups } from "./backup/backups.ts";
+import { ExpiryGuard } from "./backup/expiry-guard.ts";
 import { createBackupMetrics } from "./backup/metrics.ts";
+import { createBackupSource } from "./backup/recovery/create-backup-source.ts";
 import { Restores } from "./backup/restores.ts";
 import { RestrictionRecovery } from "./backup/restriction-recovery.ts";
+import { type ConfiguredFolders, configuredFolders } from "./configured-folders.ts";
 import { createOffloadMetrics } from "./offload/metrics.ts";
 import { createOffloading, type Offloading, type OffloadingParts } from "./offload/offloading.ts";
 import { IndexSnapshots } from "./offload/snapshots/index-snapshots.ts";
@@ -23,9 +28,11 @@ export interface Buckets extends Pick<Offloading, "recover"> {
   /** Absent unless the archive has a bucket and may have read replicas. */
   readonly snapshots: IndexSnapshots | undefined;
   readonly restores: Restores;
+  readonly backupSource: BackupSource;
   /** Starts earlier than `components`. */
   readonly restrictionRecovery: Component;
   readonly components: readonly Component[];
+  readonly folders: ConfiguredFolders;
   /** Their part of the status. */
   readonly status: () => Pick<AdminStatus, "backup" | "restore" | "restoredFrom" | "objectStore">;
 }
@@ -38,13 +45,14 @@ export function createBuckets({ services, registry, ...parts }: BucketsParts): B
     backupEnded: () => backups.idle(),
     onRestored: () => backups.checkAgain(),
   });
-  const isRestoring = () => restores.isActive;
+  const guard = new ExpiryGuard();
+  guard.holdWhile(() => restores.isActive);
   const restrictionRecovery = new RestrictionRecovery({ ...parts, services });
   const backups = createBackups({
     ...parts,
     stored,
     collectionList,
-    isRestoring,
+    isRestoring: guard.isHeld,
     recoverRestrictions: (signal) => restrictionRecovery.complete(signal),
     metrics: () => createBackupMetrics(registry),
   });
@@ -54,8 +62,10 @@ export function createBuckets({ services, registry, ...parts }: BucketsParts): B
   return {
     components: [restores, backups, offloading, ...(snapshots === undefined ? [] : [snapshots])],
     restores,
+    backupSource: createBackupSource({ ...parts, services }, guard),
     restrictionRecovery,
     snapshots,
+    folders: configuredFolders(parts.config),
     recover: offloading.recover,
     backupsOnDemand: backups.onDemand,
     status: () => {

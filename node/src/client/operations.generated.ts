@@ -13,7 +13,7 @@ export type Operations = {
   /** Start a backup, or queue one after the running one. */
   "backup-start": { input: Record<string, never>; result: number };
   /** The result of the last backup, and the progress of the running one. */
-  "backup-status": { input: Record<string, never>; result: { ended: number; last: { begun?: string; result?: "Succeeded" | "Failed"; lastSuccess?: string; message?: string; isCancelled?: true; leftAtSources?: number; problem?: string; check?: "Pending" | "Rejected" | "Failed"; lastUnchecked?: string; backups?: ReadonlyArray<{ backup: string; archive: string; files: number; leftAtSources?: number }>; uncontinued?: ReadonlyArray<{ backup: string; archive: string; files: number; leftAtSources?: number }>; available?: ReadonlyArray<string>; requested?: { request: string; state: "Running" | "Succeeded" | "Failed"; backup?: string } }; running?: { begun: string; sentBytes: number } } };
+  "backup-status": { input: Record<string, never>; result: { ended: number; last: { begun?: string; result?: "Succeeded" | "Failed"; lastSuccess?: string; message?: string; isCancelled?: true; leftAtSources?: number; problem?: string; check?: "Pending" | "Rejected" | "Failed"; lastUnchecked?: string; backups?: ReadonlyArray<{ backup: string; archive: string; files: number; leftAtSources?: number }>; uncontinued?: ReadonlyArray<{ backup: string; archive: string; files: number; leftAtSources?: number }>; missingKey?: { archive: string; backup: string }; available?: ReadonlyArray<string>; requested?: { request: string; state: "Running" | "Succeeded" | "Failed"; backup?: string } }; running?: { begun: string; sentBytes: number } } };
   /** Take part in an offered campaign. */
   "campaign-accept": { input: { peer: string; campaign: string; acceptance: { name?: string; collection?: string; digest?: string; capacity?: number; limits?: { pages?: number; bytes?: number; seconds?: number }; acceptChanges?: boolean; networks?: ReadonlyArray<string>; browser?: boolean; keepAll?: boolean; minDelayMs?: number; session?: string; suspend?: boolean } }; result: string };
   /** Add seeds to a campaign. */
@@ -76,12 +76,16 @@ export type Operations = {
   "collection-image-remove": { input: { name: string }; result: boolean };
   /** Replace the image of a collection. */
   "collection-image-save": { input: { name: string; image: string }; result: null };
+  /** The rules in force, if a collection keeps restrictions of a backup or of an earlier collection. */
+  "collection-inherited": { input: { name: string }; result: { rules?: { access: "Public" | "Federation" | "Private"; embargoSeconds: number; exclude: ReadonlyArray<string>; visibilityRules?: ReadonlyArray<string>; networks?: ReadonlyArray<string> } } };
+  /** Lift the restrictions that a collection keeps of a backup or of an earlier collection. */
+  "collection-lift": { input: { name: string }; result: { lifted?: string } };
   /** All collections and mirrors, with the settings that apply to them. */
   "collection-list": { input: Record<string, never>; result: ReadonlyArray<{ key: string; owner: "operator" | "file" | "peer" | "user" | "group"; value: { name: string; publicName?: string; access: "Public" | "Federation" | "Private"; embargoSeconds: number; exclude: ReadonlyArray<string>; visibilityRules?: ReadonlyArray<string>; networks?: ReadonlyArray<string>; group?: string; custodians?: ReadonlyArray<string>; holders?: ReadonlyArray<string>; copies?: { minCopies?: number; targetCopies?: number; maxCopies?: number }; fullText?: boolean; quota?: number; aliases?: ReadonlyArray<string>; shortTimestamps?: "Start" | "End"; description?: { title?: string; text?: string; featured?: boolean; silent?: boolean }; publicNames?: ReadonlyArray<string>; mirror?: { owner: string; collection: string } } }> };
-  /** Get a deleted collection, or withdrawn files, back from the mirrors. */
-  "collection-recover": { input: { name: string; files?: ReadonlyArray<string> }; result: { withdrawnFiles: number } };
-  /** The deleted collections and withdrawn files that mirrors may still keep. */
-  "collection-recoverable": { input: Record<string, never>; result: ReadonlyArray<{ collection: string; isDeleted: boolean; isGivenUp: boolean; holders: ReadonlyArray<{ nodeId: string; name: string; files: number }>; files: ReadonlyArray<{ hash: string; filename?: string; withdrawnAt?: string }> }> };
+  /** Get a deleted collection, or withdrawn files, back from the trash, backups or mirrors. */
+  "collection-recover": { input: { name: string; files?: ReadonlyArray<string> }; result: { withdrawnFiles: number; missingFiles?: number; isInDoubt?: boolean; backupProblem?: string } };
+  /** The deleted collections and withdrawn files that the trash, backups or mirrors may still keep. */
+  "collection-recoverable": { input: Record<string, never>; result: ReadonlyArray<{ collection: string; isDeleted: boolean; keptIn?: "trash" | "backups"; keptFiles?: number; backupProblem?: string; isGivenUp: boolean; holders: ReadonlyArray<{ nodeId: string; name: string; files: number }>; files: ReadonlyArray<{ hash: string; filename?: string; withdrawnAt?: string; keptIn?: "trash" | "backups" }> }> };
   /** Free a former public name of a collection. */
   "collection-release-name": { input: { name: string }; result: boolean };
   /** Delete a collection, with its files, tags and description. */
@@ -90,7 +94,7 @@ export type Operations = {
   "collection-reopen": { input: { name: string }; result: boolean };
   /** Trust a mirror, and restore the collections that it keeps for this archive. */
   "collection-restore": { input: { address: string; nodeId?: string }; result: ReadonlyArray<string> };
-  /** The collections whose restore from mirrors has not finished. */
+  /** The collections whose recovery, or restore from mirrors, has not finished. */
   "collection-restores": { input: Record<string, never>; result: ReadonlyArray<{ collection: string; state: "Reading" | "Blocked" | "Copying" | "Restored"; problem?: string; isClosed?: boolean; files: number; totalFiles: number; holders: ReadonlyArray<{ nodeId: string; name: string; isTrusted: boolean }> }> };
   /** Create a collection, or replace its settings. */
   "collection-save": { input: { name: string; publicName?: string; access?: "Public" | "Federation" | "Private"; embargoSeconds?: number; exclude?: ReadonlyArray<string>; visibilityRules?: ReadonlyArray<string>; networks?: ReadonlyArray<string>; fullText?: boolean; quota?: "none" | number; group?: string; custodians?: ReadonlyArray<string>; holders?: "all" | ReadonlyArray<string>; copies?: { minCopies?: number; targetCopies?: number; maxCopies?: number }; description?: { title?: string; text?: string; language?: string; contact?: string; licence?: string; isFeatured?: boolean; isSilent?: boolean } }; result: { name: string; publicName?: string; access: "Public" | "Federation" | "Private"; embargoSeconds: number; exclude: ReadonlyArray<string>; visibilityRules: ReadonlyArray<string>; networks: ReadonlyArray<string>; fullText: boolean; quota?: "none" | number; group?: string; custodians: ReadonlyArray<string>; holders: "all" | ReadonlyArray<string>; copies: { minCopies?: number; targetCopies?: number; maxCopies?: number }; description: { title: string; text: string; language: string; contact: string; licence?: string; isFeatured?: boolean; isSilent?: boolean }; formerNames?: ReadonlyArray<string>; owner: "operator" | "file" | "peer" | "user" | "group"; isClosed: boolean } };
@@ -172,6 +176,8 @@ export type Operations = {
   "export-start": { input: { rows: "captures" | "texts" | "links"; collections: ReadonlyArray<string>; q?: string; from?: string; to?: string; sort?: "newest" | "oldest" }; result: string };
   /** The files of a collection, newest first. */
   "file-list": { input: { collection: string; limit?: number; after?: string }; result: { files: ReadonlyArray<{ hash: string; filename?: string; size: number; state: "captured" | "searchable" | "failed"; captures: number; receivedAt: string }>; next?: string } };
+  /** Write the marker into the configured folder of backups or files. */
+  "folder-init": { input: { use: "backups" | "files" }; result: { folder: string; isNew: boolean } };
   /** The copies that were deleted because peers keep the files. */
   "freed": { input: Record<string, never>; result: ReadonlyArray<{ collection: string; hash: string; size: number; freed_at: string; holders: ReadonlyArray<string> }> };
   /** Accept a collection that its owner offers to this archive. */

@@ -40,6 +40,7 @@ const SEE_PAGE = "Fix the cause that its page names.";
 export const PROBLEM_KINDS = {
   "storage-unwritable": error("storage", "the volume is full or read-only", "Enlarge or repair the volume."),
   "volume-low": warning("storage", "the volume is nearly full", "Enlarge it, or free space."),
+  "volume-split": error("storage", "blobs/ is on another mount than the data folder", "Move it onto the volume."),
   "index-damaged": error("storage", "the index of captures is damaged", "Run archive-node rebuild."),
   "bucket-failing": error("storage", "the bucket of the files fails", "Check the bucket and its credentials."),
   "folder-unresponsive": error("storage", "a mounted folder does not respond", "Check the file server."),
@@ -112,6 +113,11 @@ export const PROBLEM_KINDS = {
   ),
   "group-copies-too-few": error("federation", "a collection of a lost owner has too few copies", "Offer more space."),
 
+  "identity-missing": error(
+    "backups",
+    "the archive lacks the identity key of its backups",
+    "Restore it with that key, or supersede the backup to keep the new identity.",
+  ),
   "backup-failed": error("backups", "the last backup failed", "Fix the cause, then start a backup."),
   "backup-bucket-unusable": error("backups", "the bucket for backups cannot be used", "Check it and its credentials."),
   "backup-uncontinued": error("backups", "the archive lacks files of a backup", "Restore or supersede the backup."),

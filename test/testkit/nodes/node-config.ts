@@ -28,7 +28,7 @@ export interface ConfiguredNodeOptions {
   readonly objectStore?: NodeConfig["objectStore"];
   readonly backup?: NodeConfig["backup"];
   readonly primary?: NodeConfig["primary"];
-  readonly restoreFrom?: string;
+  readonly restoreFrom?: NodeConfig["restoreFrom"];
   readonly restoreBackup?: string;
   readonly archivedSites?: NodeConfig["archivedSites"];
 }

@@ -9,8 +9,7 @@ import { Readable } from "node:stream";
 import { READ_ONLY } from "../../archive/bucket/access.ts";
 import type { Bucket, StoredObject } from "../../archive/bucket/bucket.ts";
 import { copyConcurrently } from "../../archive/bucket/copy-concurrently.ts";
-import { openBucketOfSecret } from "../../archive/bucket/open-bucket.ts";
-import { optionalSetting } from "../../archive/bucket/secret-files.ts";
+import { namedArchive, openBucketOfSecret } from "../../archive/bucket/open-bucket.ts";
 import { type Edit, parseLine } from "../../archive/catalog/journal.ts";
 import type { JournalPosition } from "../../archive/catalog/journal-page.ts";
 import { editKey, finalState } from "../../archive/catalog/journal-state.ts";
@@ -22,6 +21,8 @@ import { isNameUnknown, type ReplicaSource } from "../../archive/replica/primary
 import type { SecretStore } from "../../archive/secrets/secret-store.ts";
 import type { BlobStore } from "../../archive/storage/blob-store.ts";
 import { createFileBlobStore } from "../../archive/storage/file-blob-store.ts";
+import { leftOutMessage } from "../../contract/backup-messages.ts";
+import type { BackupLocation } from "../../contract/bucket-fields.ts";
 import { storedRules } from "../../contract/collection-rules.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
@@ -36,7 +37,7 @@ import { draftRestore } from "./draft-restore.ts";
 import { BackupError } from "./errors.ts";
 import { editsIn, namesFiles } from "./journal-lines.ts";
 import { recordMissingFiles } from "./missing-files.ts";
-import { madeCollections, neededRules, requiredRules } from "./required-rules.ts";
+import { madeCollections, neededRules, type RestoredRules, requiredRules } from "./required-rules.ts";
 import { recordRestoredBackup } from "./restored-backup.ts";
 import type { RestoredSecrets } from "./restored-secrets.ts";
 import type { RestoredTakedowns } from "./restored-takedowns.ts";
@@ -44,10 +45,7 @@ import { selectBackup } from "./select-backup.ts";
 
 export interface RestoreParts {
   readonly config: NodeConfig;
-  /** The collections of the configuration file and the operator. */
-  readonly declared: readonly CollectionConfig[];
-  /** Folder with the settings of the bucket. */
-  readonly from: string;
+  readonly from: BackupLocation;
   readonly secrets: Pick<SecretStore, "merge" | "keepDamaged">;
   readonly nodeId: () => string;
   /** Opens connections to the pods that may be read replicas. */
@@ -59,11 +57,11 @@ const REPLICA_RESPONSE_MS = 10_000;
 
 /** @throws {BackupError} {BucketError} {PeerError} {StorageError} the archive must not start empty then */
 export async function restore(parts: RestoreParts, signal: AbortSignal): Promise<void> {
-  const { config, declared, from, nodeId, logger } = parts;
+  const { config, from, nodeId, logger } = parts;
   const { dataDir, limits } = config;
   const { journal } = dataFiles(dataDir);
   await using bucket = await openBucketOfSecret(from, READ_ONLY);
-  const named = await optionalSetting(from, "archive");
+  const named = await namedArchive(from);
   const reader = await readBackups(bucket, signal);
   const { name, namespace, restoreBackup: at, restoreIfPresent: ifPresent } = config;
   const own = { nodeId: nodeId(), name, namespace };
@@ -87,7 +85,8 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
   const filled = new Set(restored.copies().flatMap(({ type, collection }) => (type === "added" ? collection : [])));
   const { edits: deferredEdits } = await finalState(Readable.from(deferred, { objectMode: false }));
   const deferredRules = await requiredRules(reader, selected, madeCollections([...deferredEdits.values()]));
-  checkConfigured(declared, filled, [...required, ...deferredRules]);
+  const rules: RestoredRules = { filled: [...filled], required: [...required, ...deferredRules] };
+  await writeDurably(dataFiles(dataDir).restoredRules, JSON.stringify(rules));
   const blobs = createFileBlobStore({ dataDir, reserveBytes: limits.reserveBytes });
   await blobs.prepare();
   const missing = new Map(drafted.held);
@@ -105,7 +104,9 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
   await writeDurably(dataFiles(dataDir).restoredTakedowns, JSON.stringify(takedowns));
   // The backup may be older than the use of an invitation.
   await rm(dataFiles(dataDir).invitationEpoch, { force: true });
-  await recordRestoredBackup(dataDir, backup, await reader.summary(backup));
+  const { report } = drafted.later;
+  if (report.leftOut) logger.warn(leftOutMessage(report.leftOut));
+  await recordRestoredBackup(dataDir, backup, await reader.summary(backup), report);
   await rename(draft, journal);
   await syncFolder(dataDir);
   logger.info({ files: objects.size, missing: missing.size }, "restored the backup; indexing its files");
@@ -136,22 +137,6 @@ async function mayBeContinuedByReplica(
     }
   });
   return (await Promise.all(responses)).includes(true);
-}
-
-/**
- * The configuration overrides all other rules, so it must not publish what the backup restricts.
- *
- * @param filled - the collections that have files in the backup
- */
-function checkConfigured(
-  declared: readonly CollectionConfig[],
-  filled: ReadonlySet<string>,
-  required: readonly CollectionConfig[],
-): void {
-  for (const configured of declared.filter(({ name }) => filled.has(name))) {
-    const rules = neededRules(configured, required);
-    if (rules !== undefined) throw new BackupError("LESS_RESTRICTED", { collection: configured.name, rules });
-  }
 }
 
 /** Without a stored entry, the built-in `default` would be public, although the former configuration restricted it. */

@@ -3,7 +3,7 @@
 import { resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { AdminBackup } from "../../contract/admin-api.ts";
-import { uncontinuedMessage } from "../../contract/backup-messages.ts";
+import { leftOutMessage, missingKeyMessage, uncontinuedMessage } from "../../contract/backup-messages.ts";
 import { BACKUP_NAME_PATTERN, type RestoreReport } from "../../contract/backup-requests.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { parseHash } from "../../contract/hash-input.ts";
@@ -23,7 +23,8 @@ export const COMMANDS: Commands = {
       "Starts a backup and waits for it to finish. The running node writes it to the configured destination. " +
       "Ctrl-C does not cancel it.",
     options: {
-      "--supersede NAME...": "Supersedes this backup although the archive lacks some of its files. Repeatable.",
+      "--supersede NAME...":
+        "Supersedes this backup although the archive lacks some of its files, or its key. Repeatable.",
     },
     isInterruptible: true,
     run: async ({ supersede }, io) => {
@@ -31,7 +32,8 @@ export const COMMANDS: Commands = {
       const last = await runBackup(supersede, io);
       const { result, begun, message, uncontinued, leftAtSources } = last;
       const problems = [message, uncontinuedMessage(uncontinued)].filter((problem) => problem !== undefined);
-      for (const problem of problems) warn(`archive-node: ${problem}`);
+      for (const problem of [missingKeyMessage(last.missingKey) ?? [], problems].flat())
+        warn(`archive-node: ${problem}`);
       const left = leftAtSources === undefined ? "" : `not included: ${leftText(leftAtSources)}`;
       await io.show(last, result === "Succeeded" ? `backed up at ${begun}\n${left}` : "");
       return result === "Succeeded" && problems.length === 0 ? EXIT_CODES.ok : EXIT_CODES.damaged;
@@ -69,16 +71,17 @@ export const COMMANDS: Commands = {
       "--if-present": "Succeeds if the bucket can be read and has no backup of this archive.",
       "--archive NODE-ID": "Archive that made the backup. Default: this one, or the only one in the bucket.",
       "--from DIR": "Folder with the settings of a bucket. Default: `backup.destination`.",
+      "--from-folder DIR": "Folder that holds the backups, in place of a bucket.",
     },
     isInterruptible: true,
-    run: async ({ from, ifPresent, ...selection }, io) => {
+    run: async ({ from, fromFolder, ifPresent, ...selection }, io) => {
       if (selection.backup !== undefined) checkBackupName("--backup", selection.backup);
       const archive = parseHash(selection.archive ?? "");
       if (selection.archive !== undefined && archive === undefined) {
         throw badUsage("--archive: expected a node id; archive-node backups lists them");
       }
       const options = {
-        ...given({ backup: selection.backup, archive, from: from === undefined ? undefined : resolve(from) }),
+        ...given({ backup: selection.backup, archive, ...sourceOf(from, fromFolder) }),
         ifPresent,
       };
       requireRunning(await io.callIfRunning("restore-start", options));
@@ -91,7 +94,10 @@ export const COMMANDS: Commands = {
         leftAtSources === undefined
           ? ""
           : `not in the backup: ${leftText(leftAtSources)}; they return when it has been read`;
-      await io.show(report, state === "Failed" ? "" : `${summary}\n${left}`);
+      await io.show(
+        report,
+        state === "Failed" ? "" : [summary, leftOutMessage(report.leftOut), left].filter(Boolean).join("\n"),
+      );
       return state === "Succeeded" ? EXIT_CODES.ok : EXIT_CODES.damaged;
     },
   }),
@@ -100,6 +106,12 @@ export const COMMANDS: Commands = {
     run: cancelling("restore"),
   }),
 };
+
+function sourceOf(settings: string | undefined, folder: string | undefined) {
+  if (settings !== undefined && folder !== undefined) throw badUsage("give either --from or --from-folder");
+  const absolute = (path: string | undefined) => (path === undefined ? undefined : resolve(path));
+  return { from: absolute(settings), fromFolder: absolute(folder) };
+}
 
 function cancelling(task: "backup" | "restore") {
   return showing(`${task}-cancel`, ({ ending }) => {

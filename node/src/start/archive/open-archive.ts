@@ -39,6 +39,7 @@ import { createFileBlobStore } from "../../archive/storage/file-blob-store.ts";
 import { FileEvents } from "../../archive/storage/file-events.ts";
 import { LostObjects } from "../../archive/storage/lost-objects.ts";
 import { createVolumeMetrics } from "../../archive/storage/metrics.ts";
+import { splitVolumeProblem } from "../../archive/storage/split-volume.ts";
 import type { Hiding } from "../../archive/withdrawals/hidden-captures.ts";
 import { noteVersions } from "../../archive/withdrawals/known-versions.ts";
 import { WithdrawalCounts } from "../../archive/withdrawals/withdrawal-counts.ts";
@@ -87,7 +88,7 @@ export interface ArchiveParts {
 export interface Archive extends Component {
   readonly services: ArchiveServices;
   /** Only the primary starts it. */
-  readonly collectionHistory: Component & Pick<CollectionHistory, "hasInheritedRules">;
+  readonly collectionHistory: Component;
   /** Instead of `start`, for a short command: nothing runs in the background, and no file is recorded as missing. */
   readonly open: (signal: AbortSignal) => Promise<void>;
   /** After `open`, for a command that changes what searches find. */
@@ -137,6 +138,7 @@ export function openArchive(parts: ArchiveParts): Archive {
   });
   const blobs = createFileBlobStore({ dataDir, reserveBytes: config.limits.reserveBytes, locations });
   const reportVolume = state.reporter("storage-unwritable");
+  const reportSplit = state.reporter("volume-split");
   const reportIndex = state.reporter("index-damaged");
   const noteUndeclared = state.reporter("collection-undeclared");
   const volume = new VolumeWatch({
@@ -275,6 +277,9 @@ export function openArchive(parts: ArchiveParts): Archive {
   const recovery = (signal: AbortSignal) => recoveryDeps({ blobs, index, ingest, edited, report }, signal);
   const open = async (deps: RecoveryDeps, signal: AbortSignal): Promise<void> => {
     await blobs.prepare();
+    const split = await splitVolumeProblem(dataDir);
+    reportSplit(split);
+    if (split !== undefined) logger.error(split);
     await withReserve(dataDir, () => index.open(signal));
     // Also flushes the entry of the journal, which the index has just created.
     await syncFolder(dataDir);
@@ -332,6 +337,7 @@ export function openArchive(parts: ArchiveParts): Archive {
       peerMarks: new PeerMarks(edits),
       invitationStore: new InvitationStore(edits, config.dataDir),
       collectionList,
+      inheritedRules: collectionHistory.inheritedRules,
       hiddenCollections: new HiddenCollections({
         known: collectionList.withTrashed,
         namesWithFiles: () => index.read("namesWithFiles", undefined as never),
