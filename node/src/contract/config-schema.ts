@@ -80,7 +80,7 @@ const ObjectStoreConfigSchema = Type.Union(
   ],
   {
     description:
-      "A bucket or a folder that holds the archive files, while the volume keeps the indexes and recently read files.",
+      "A bucket (`endpoint` and `bucket`) or a `folder` that holds the archive files, while the volume keeps the indexes and recently read files.",
     "x-absent": "all archive files are on the volume",
   },
 );

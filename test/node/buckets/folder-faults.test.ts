@@ -90,14 +90,18 @@ test("a share that is new, full or hangs is reported, stops nothing else, and lo
   const share = cleanUp.use(await fileServer(disk.path, "rw"));
   const config = { ...backupTo(share.path), objectStore: { folder: share.path, freePercent: 100 } };
   const { dataDir, command, succeed, reports, start } = await serverWith(config, cleanUp);
-  const [early, late] = [fileOf("early"), fileOf("late")];
+  const [sent, early, late] = [fileOf("sent"), fileOf("early"), fileOf("late")];
   const { node, archive, replay } = await start();
   await reports(`has no file ${MARKER}`);
   expect(await readdir(disk.path)).toEqual([]);
   await succeed("folder", "init", "--for", "files");
 
+  // The share has this file, as if it had been sent earlier.
+  await mkdir(join(disk.path, "warcs", node.nodeId), { recursive: true });
+  await writeFile(join(disk.path, "warcs", node.nodeId, sent.sha256), sent.bytes);
   const free = await disk.fill(8_192);
-  expect((await archive.upload(early.bytes)).status).toBe(201);
+  for (const { bytes } of [early, sent]) expect((await archive.upload(bytes)).status).toBe(201);
+  await offloaded(dataDir, sent);
   await reports("is full");
   expect((await command("backup")).stderr).toContain(`the folder ${share.path} is full`);
   expect(isOnVolume(dataDir, early)).toBe(true);

@@ -90,6 +90,9 @@ export const BucketError = errorKind("BucketError", {
   /** The folder is new, or its share is not mounted. */
   NO_MARKER: ({ folder, marker }: { folder: string; marker: string }) =>
     `the folder ${folder} is unavailable, because it has no file ${marker}: mount its share; only if the folder is new, run the command "folder init", or create that file`,
+  /** A folder of backups was named where the settings of a bucket are expected. */
+  NOT_SETTINGS: ({ folder }: { folder: string }) =>
+    `${folder} is a folder for backups, and has no settings of a bucket: write ${JSON.stringify({ folder })} in the configuration, or use --from-folder`,
   /** A system call on the folder has not returned in time. */
   FOLDER_HANGS: ({ folder }: { folder: string }) =>
     `the folder ${folder} does not respond: check its file server and the network to it`,
@@ -110,6 +113,8 @@ export const BucketError = errorKind("BucketError", {
     `${endpoint} responded with ${status} for bucket ${bucket} (${reason}): check the endpoint, the provider and the region`,
 });
 export type BucketError = typeof BucketError.prototype;
+
+export const isFolderFull = (error: unknown): boolean => error instanceof BucketError && error.code === "FOLDER_FULL";
 
 export function refusal({ endpoint, bucket }: BucketLocation, status: number, reason: string): BucketError {
   return new BucketError("REFUSED", { endpoint, bucket, status, reason });

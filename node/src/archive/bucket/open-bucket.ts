@@ -1,5 +1,6 @@
 /** Opens buckets. A provider's library is loaded on first use: it takes memory and time, and most nodes need none. */
 import type { BackupLocation, BucketAddressing, BucketProvider } from "../../contract/bucket-fields.ts";
+import { MARKER } from "../locations/folders/object-names.ts";
 import type { Access } from "./access.ts";
 import { Bucket } from "./bucket.ts";
 import type { BucketService, BucketSettings, FolderSettings } from "./bucket-service.ts";
@@ -41,14 +42,16 @@ export async function namedArchive(location: BackupLocation): Promise<string | u
 /**
  * Opens the location of backups: a bucket whose settings are all in one Secret, or a folder.
  *
- * @throws {BucketError} `NO_SETTING`, `BAD_ENDPOINT`, `BAD_PROVIDER`, `BAD_ADDRESSING`
+ * @throws {BucketError} `NO_SETTING`, `NOT_SETTINGS`, `BAD_ENDPOINT`, `BAD_PROVIDER`, `BAD_ADDRESSING`
  */
 export async function openBucketOfSecret(location: BackupLocation, access: Access): Promise<Bucket> {
   return openBucket(typeof location === "string" ? await settingsIn(location) : { folder: location.folder }, access);
 }
 
 async function settingsIn(folder: string): Promise<BucketSettings> {
-  const endpoint = await setting(folder, "endpoint");
+  const endpoint = await setting(folder, "endpoint").catch(async (error: unknown) => {
+    throw (await optionalSetting(folder, MARKER)) === undefined ? error : new BucketError("NOT_SETTINGS", { folder });
+  });
   if (!/^https?:$/.test(URL.parse(endpoint)?.protocol ?? "")) throw new BucketError("BAD_ENDPOINT", {});
   const optional = (name: string) => optionalSetting(folder, name);
   return {

@@ -28,6 +28,7 @@ const MISTAKES: ReadonlySet<BucketError["code"]> = new Set([
   "DENIED",
   "KEY_UNUSABLE",
   "NO_SETTING",
+  "NOT_SETTINGS",
   "BAD_ENDPOINT",
   "BAD_PROVIDER",
   "HOST_NOT_NAMED",

@@ -2,6 +2,7 @@
  * Frees space on the volume by evicting the least recently read files, once their objects in the bucket are verified.
  */
 import type { HoldingQueries, OffloadService, StoredFiles } from "../../archive/archive.ts";
+import { isFolderFull } from "../../archive/bucket/errors.ts";
 import type { ArchiveFile, BucketCopies } from "./bucket-copies.ts";
 
 export interface EvictionDeps {
@@ -64,7 +65,10 @@ async function offload(
   const isIndexed = holders.every(({ blob }) => blob.state !== "captured" || blob.reason !== undefined);
   if (holders.length === 0) return "stays";
   if (!isIndexed) return "not indexed";
-  const mark = await copies.checked(file, signal);
+  const mark = await copies.checked(file, signal).catch((error: unknown) => {
+    if (isFolderFull(error)) return undefined;
+    throw error;
+  });
   if (mark === undefined || !(await offloads.offload(hash, mark))) return "stays";
   freed(size);
   return "freed";

@@ -1,6 +1,7 @@
 /** The component that keeps the archive's files in a bucket, and on the volume as many of them as fit. */
 
 import type { ArchiveServices } from "../../archive/archive.ts";
+import { isFolderFull } from "../../archive/bucket/errors.ts";
 import { openBucket } from "../../archive/bucket/open-bucket.ts";
 import type { AdminObjectStore } from "../../contract/admin-api.ts";
 import type { NodeConfig, ObjectStoreConfig } from "../../contract/config-schema.ts";
@@ -147,12 +148,19 @@ async function createPass(place: ObjectStoreConfig, parts: PartsWithSink): Promi
     const isMoreLost = await findLost({ ...services, copies, isTimeUp: clock() }, signal);
     const isTimeUp = clock();
     const { sent, deleted } = remembered;
-    const progress = await followCommits({ ...services, copies, remember, isTimeUp }, remembered, signal);
+    const evict = async (): Promise<boolean> => {
+      const lacking = (await volumeSpace(config.dataDir, place)).bytesToEvict;
+      return lacking > 0 && makeRoom({ ...services, copies, freed: sink.freed, isTimeUp: clock() }, lacking, signal);
+    };
+    const following = followCommits({ ...services, copies, remember, isTimeUp }, remembered, signal);
+    const progress = await following.catch(async (error: unknown) => {
+      // The files that a full folder has already can still make room for uploads.
+      if (isFolderFull(error)) await evict();
+      throw error;
+    });
     if (progress.sent === sent && progress.deleted === deleted) await copies.probe(signal);
     const isMore = (await sendCopied({ ...services, copies, isTimeUp }, signal)) || isTimeUp() || isMoreLost;
-    const lacking = (await volumeSpace(config.dataDir, place)).bytesToEvict;
-    const deps = { ...services, copies, freed: sink.freed, isTimeUp: clock() };
-    return (lacking > 0 && (await makeRoom(deps, lacking, signal))) || isMore;
+    return (await evict()) || isMore;
   };
 }
 

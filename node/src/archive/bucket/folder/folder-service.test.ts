@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { tempDir } from "../../../../../test/testkit/temp-dir.ts";
 import { DRAFTS, MARKER } from "../../locations/folders/object-names.ts";
 import { FULL_ACCESS } from "../access.ts";
-import { initializeFolder, openBucket } from "../open-bucket.ts";
+import { initializeFolder, openBucket, openBucketOfSecret } from "../open-bucket.ts";
 
 const { signal } = new AbortController();
 
@@ -21,7 +21,7 @@ async function folderBucket() {
     keys: () =>
       Readable.from(bucket.list("", signal))
         .map(({ key }: { key: string }) => key)
-        .toArray(),
+        .toArray() as Promise<string[]>,
   };
 }
 
@@ -72,4 +72,9 @@ test("the drafts of a crash are removed, but not those that another node is writ
   await utimes(join(drafts, "old"), 0, 0);
   await folder.write("one");
   expect((await readdir(folder.path, { recursive: true })).sort()).toEqual([DRAFTS, `${DRAFTS}/new`, MARKER, "one"]);
+});
+
+test("a plain path still means the settings of a bucket, and the error says how to name a folder", async () => {
+  await using folder = await folderBucket();
+  await expect(openBucketOfSecret(folder.path, FULL_ACCESS)).rejects.toThrow(`{"folder":"${folder.path}"}`);
 });
