@@ -206,3 +206,14 @@ test("what the listed objects of a namespace do not explain is still shown", () 
     "Also see archivecollection/news",
   ]);
 });
+
+test("a missing key explains the failures of the archive's other objects", () => {
+  const archive = object("ArchiveNode", `${READY}, BackupHealthy False IdentityMissing, CopiesSufficient False TooFew`);
+  const spec = { nodeRef: { name: "one" } };
+  const { items } = overview(
+    { ...archive, status: { ...archive.status, backup: { missingKey: {} } } },
+    object("ArchiveCollection", `${READY}, CopiesSufficient Unknown RestoreNeeded`, { spec }),
+    object("FederationGroup", "Ready True Member, MembersReady False Lost", { spec }),
+  );
+  expect(items.flatMap(({ causes }) => causes)).toMatchObject([{ reason: "IdentityMissing" }]);
+});

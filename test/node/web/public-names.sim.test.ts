@@ -128,3 +128,15 @@ test("a declared description applies again when it changes, and a difference is 
   expect(await described()).toMatchObject({ text: "From Git", contact: "desk@example.org" });
   expect(await node.statusPage()).not.toContain("differs from the declared");
 });
+
+test("the settings page shows the rules that a name inherits, and lifts them", async () => {
+  const page = "/collection?name=news";
+  await node.configure({ collections: [STAFF] });
+  await expect.poll(() => node.shows("news", PAGE), POLL).toBe(false);
+  await configure({ exclude: [] });
+  await untilProblem("removed exclusions: 1");
+  expect((await node.person.get(page)).text).toContain(HIDDEN);
+  expect(await node.shows("news", HIDDEN)).toBe(false);
+  expect(await node.person.send(page, "/collection/lift", { name: "news" })).toBe(303);
+  expect(await node.shows("news", HIDDEN)).toBe(true);
+});
