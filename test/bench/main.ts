@@ -12,6 +12,7 @@ const BENCHES: Readonly<Record<string, () => Promise<{ readonly run: () => Promi
   scale: () => import("./scale.ts"),
   "old-archive": () => import("./old-archive.ts"),
   "shared-engines": () => import("./shared-engines.ts"),
+  restore: () => import("./restore.ts"),
   "reader-start": () => import("./reader-start.ts"),
   relevance: () => import("./relevance.ts"),
   operator: () => import("./operator.ts"),

@@ -14,6 +14,7 @@ import { RestrictionRecovery } from "./backup/restriction-recovery.ts";
 import { type ConfiguredFolders, configuredFolders } from "./configured-folders.ts";
 import { createOffloadMetrics } from "./offload/metrics.ts";
 import { createOffloading, type Offloading, type OffloadingParts } from "./offload/offloading.ts";
+import { UnknownFiles } from "./offload/restore/unknown-files.ts";
 import { IndexSnapshots } from "./offload/snapshots/index-snapshots.ts";
 
 interface BucketsParts
@@ -27,6 +28,7 @@ export interface Buckets extends Pick<Offloading, "recover"> {
   readonly backupsOnDemand: Backups["onDemand"];
   /** Absent unless the archive has a bucket and may have read replicas. */
   readonly snapshots: IndexSnapshots | undefined;
+  readonly unknownFiles: UnknownFiles;
   readonly restores: Restores;
   readonly backupSource: BackupSource;
   /** Starts earlier than `components`. */
@@ -39,11 +41,19 @@ export interface Buckets extends Pick<Offloading, "recover"> {
 
 export function createBuckets({ services, registry, ...parts }: BucketsParts): Buckets {
   const { stored, collectionList } = services;
+  const { objectStore: store, primary, backup: place } = parts.config;
+  const snapshots = store && (primary ?? place) && new IndexSnapshots({ ...parts, services, objectStore: store });
+  const unknownFiles = new UnknownFiles({ ...parts, services });
   const restores: Restores = new Restores({
     ...parts,
     services,
     backupEnded: () => backups.idle(),
-    onRestored: () => backups.checkAgain(),
+    onRestored: async (signal) => {
+      backups.checkAgain();
+      await unknownFiles
+        .scan(signal)
+        .catch((err: unknown) => parts.logger.warn({ err }, "could not look for unknown files in the bucket"));
+    },
   });
   const guard = new ExpiryGuard();
   guard.holdWhile(() => restores.isActive);
@@ -53,18 +63,18 @@ export function createBuckets({ services, registry, ...parts }: BucketsParts): B
     stored,
     collectionList,
     isRestoring: guard.isHeld,
+    onBackedUp: snapshots?.afterBackup,
     recoverRestrictions: (signal) => restrictionRecovery.complete(signal),
     metrics: () => createBackupMetrics(registry),
   });
   const offloading = createOffloading({ ...parts, services, metrics: () => createOffloadMetrics(registry) });
-  const { objectStore, primary } = parts.config;
-  const snapshots = objectStore && primary && new IndexSnapshots({ ...parts, services, objectStore });
   return {
-    components: [restores, backups, offloading, ...(snapshots === undefined ? [] : [snapshots])],
+    components: [unknownFiles, restores, backups, offloading, ...(snapshots === undefined ? [] : [snapshots])],
     restores,
     backupSource: createBackupSource({ ...parts, services }, guard),
     restrictionRecovery,
-    snapshots,
+    snapshots: primary && snapshots,
+    unknownFiles,
     folders: configuredFolders(parts.config),
     recover: offloading.recover,
     backupsOnDemand: backups.onDemand,

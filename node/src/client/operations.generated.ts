@@ -394,6 +394,12 @@ export type Operations = {
   "trash-restore-collection": { input: { collection: string }; result: boolean };
   /** Return a file from the trash to its collection. */
   "trash-restore-file": { input: { collection: string; hash: string }; result: boolean };
+  /** The files in the archive's bucket that the restored backup does not know. */
+  "unknown-files": { input: Record<string, never>; result: ReadonlyArray<{ hash: string; sizeBytes: number; key: string }> };
+  /** Stop listing the unknown files. */
+  "unknown-files-dismiss": { input: Record<string, never>; result: { dismissed: number } };
+  /** Import the unknown files into a private collection. */
+  "unknown-files-import": { input: { collection?: string }; result: { collection: string; imported: number; failed: ReadonlyArray<string> } };
   /** Create a watch, and check it for the first time. */
   "watch-add": { input: { name: string; url?: string; query?: string; collections?: ReadonlyArray<string>; destinations?: ReadonlyArray<string>; pauseMinutes?: number }; result: { name: string; url?: string; query?: string; collections?: ReadonlyArray<string>; destinations?: ReadonlyArray<string>; pauseMinutes?: number; owner: "operator" | "file" | "peer" | "user" | "group"; checkedMs?: number; sentMs?: number; isWaiting: boolean; problems: ReadonlyArray<string> } };
   /** Check a watch now, and send what its pause allows. */

@@ -45,6 +45,7 @@ export const PROBLEM_KINDS = {
   "bucket-failing": error("storage", "the bucket of the files fails", "Check the bucket and its credentials."),
   "folder-unresponsive": error("storage", "a mounted folder does not respond", "Check the file server."),
   "file-damaged": error("storage", "a stored file is missing or damaged", "Upload or restore an intact copy."),
+  "files-unknown": warning("storage", "the bucket has files that the archive lacks", "Import or dismiss them."),
   "files-lost": error("storage", "the archive lacks files that it once had", "Upload or restore them."),
 
   "collection-undeclared": error("collections", "files are in no declared collection", "Declare the collection."),
@@ -63,6 +64,7 @@ export const PROBLEM_KINDS = {
 
   "opensearch-failing": error("search", "OpenSearch cannot be used", "Check its servers and credentials."),
   "opensearch-copying": warning("search", "the full text is being copied to OpenSearch", "Wait until it is done."),
+  "text-restoring": warning("search", "the full-text index is being restored", "Wait until it is done."),
   "text-not-indexed": warning("search", "the text of some files is not searchable", SEE_LOG),
 
   "crawl-failed": error("collecting", "a configured or scheduled crawl captured nothing", "See its report."),

@@ -54,6 +54,7 @@ import { statePageRoutes } from "./status/routes.ts";
 import { tagPageRoutes } from "./tags/routes.ts";
 import { tokenPageRoutes } from "./tokens/routes.ts";
 import { trashRoutes } from "./trash/routes.ts";
+import { unknownFileRoutes } from "./unknown-files/routes.ts";
 import { uploadRoutes } from "./uploads/api.ts";
 import { uploadPageRoutes } from "./uploads/routes.ts";
 import { partialUploadRoutes } from "./uploads/tus-api.ts";
@@ -98,6 +99,7 @@ const pageRoutes = async (): Promise<readonly Routes[]> => [
   identityPageRoutes,
   relayPageRoutes,
   restorePageRoutes,
+  unknownFileRoutes,
   loginRoutes,
   languageRoutes,
   homeRoutes,

@@ -37,6 +37,7 @@ import { STATUS_OPERATIONS } from "./status/operations.ts";
 import { TAG_OPERATIONS } from "./tags/operations.ts";
 import { TOKEN_OPERATIONS } from "./tokens/operations.ts";
 import { TRASH_OPERATIONS } from "./trash/operations.ts";
+import { UNKNOWN_FILE_OPERATIONS } from "./unknown-files/operations.ts";
 import { USER_SETTING_OPERATIONS } from "./user-settings/operations.ts";
 import { WATCH_OPERATIONS } from "./watches/operations.ts";
 import { WITHDRAWAL_REQUEST_OPERATIONS } from "./withdrawal-requests/operations.ts";
@@ -77,6 +78,7 @@ export const OPERATIONS = {
   ...TAG_OPERATIONS,
   ...TOKEN_OPERATIONS,
   ...TRASH_OPERATIONS,
+  ...UNKNOWN_FILE_OPERATIONS,
   ...USER_SETTING_OPERATIONS,
   ...WATCH_OPERATIONS,
   ...WITHDRAWAL_REQUEST_OPERATIONS,

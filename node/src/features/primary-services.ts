@@ -7,6 +7,7 @@ import type { Verification } from "../archive/integrity/verify-all.ts";
 import type { BackupsOnDemand } from "../buckets/backup/backups.ts";
 import type { Restores } from "../buckets/backup/restores.ts";
 import type { ConfiguredFolders } from "../buckets/configured-folders.ts";
+import type { UnknownFiles } from "../buckets/offload/restore/unknown-files.ts";
 import type { CrawlLifecycle } from "../collect/crawl/lifecycle/crawl-lifecycle.ts";
 import type { PeerChecks } from "../federation/diagnosis/peer-checks.ts";
 import type { IdentityExports } from "../federation/identity/identity-exports.ts";
@@ -109,6 +110,7 @@ export const ON_REPLICA = {
   collectionHolders:
     service<Pick<Holders, "report" | "admit" | "known" | "hasWithdrawals" | "custodyNeed" | "admittedUnder">>(),
   relayedPeers: service<() => readonly RelayedPeer[]>(),
+  unknownFiles: service<Pick<UnknownFiles, "list" | "importInto" | "dismiss">>(),
   restores: service<Pick<Restores, "begin" | "cancel" | "manual" | "requested" | "atStart">>(),
   reviews: service<Reviews>(),
   sources: service<SourceService>(),

@@ -6,6 +6,8 @@ import type { FullTextIndex } from "./query/reader-pool.ts";
 
 export interface FullTextEngine extends Indexing {
   readonly index: FullTextIndex;
+  /** Resolves when no restore is downloading the index. Absent if the start waits for that. */
+  readonly restored?: (signal: AbortSignal) => Promise<void>;
   /** The embedded index has the files up to this sequence number; `undefined` if there is no such index. */
   readonly embeddedUpTo: () => number | undefined;
 }

@@ -74,7 +74,7 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
   const components = [
     // Probes are served while the archive starts, which can take long after a crash, so that the pod is not killed.
     ...listeners.probes,
-    createRestore({ config, replicas: () => replicasOf(base), secrets, nodeId, logger }),
+    createRestore({ config, replicas: () => replicasOf(base), secrets, nodeId, identity: identity.keys, logger }),
     archive,
     createMissingFileCheck({ config, state, logger, holdings, offloads }),
     watcher,

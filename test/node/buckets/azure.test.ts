@@ -74,6 +74,7 @@ test("a node imports from a container, keeps its files in another, and is restor
   await using stored = await openBucketOfSecret(files.secrets.all, FULL_ACCESS);
   const hashes = () =>
     Readable.from(stored.list("warcs/", signal))
+      .filter(({ key }: { key: string }) => !key.includes("/snapshots/"))
       .map(({ key }: { key: string }) => key.slice(-64))
       .toArray();
   await expect.poll(hashes, { timeout: BUCKET_WAIT.deadlineMs }).toEqual([imported.sha256]);

@@ -89,6 +89,7 @@ export const SAMPLE_PAGES: readonly string[] = [
   "/archive-copies",
   "/identity",
   "/restore",
+  "/unknown-files",
   "/changes",
   "/state",
   "/_groups",

@@ -5,6 +5,9 @@
 import type { DatabaseSync } from "node:sqlite";
 import type { Withdrawal } from "./journal.ts";
 
+/** The collection id of withdrawals that only make the full-text index drop a file. See `rewind.ts`. */
+export const NO_COLLECTION = 0;
+
 /** @param withdrawal - sequence of the withdrawal for which the file is deleted */
 export function deleteBlob(database: DatabaseSync, sequence: number, withdrawal: number): void {
   database

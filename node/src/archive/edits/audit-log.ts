@@ -90,6 +90,8 @@ export type ChangeAction =
   | "cancel-backup"
   | "cancel-restore"
   | "initialize-folder"
+  | "import-unknown-files"
+  | "dismiss-unknown-files"
   | "restore-backup"
   | "save-session"
   | "remove-session"

@@ -63,6 +63,12 @@ export function followJournal(database: DatabaseSync, journal: Journal, end: num
   prepared(database, "UPDATE meta SET value = ? WHERE name = 'history_bytes'").run(String(end));
 }
 
+/** `followJournal` then begins again. */
+export function dropHistory(database: DatabaseSync): void {
+  database.exec(`DROP TABLE file_history; DROP TABLE collection_history; DROP TABLE former_files;
+    DELETE FROM meta WHERE name = 'history_bytes'`);
+}
+
 function memoryIn(database: DatabaseSync): DecoderMemory {
   const read = (sql: string, ...key: string[]): unknown => {
     const row = prepared(database, sql).get(...key);

@@ -32,6 +32,10 @@ export function recoveryDeps(
     },
     restore: (files) => ingest.replay(files, signal),
     skip: (journalEnd) => index.skip(journalEnd, signal),
+    lists: async ({ collection, hash, filename }) => {
+      const listed = await index.read("blob", { collection, hash }, signal);
+      return listed !== undefined && listed.reason === undefined && listed.filename === filename;
+    },
     exists: (hash) => blobs.locations.has(hash),
     report,
   };

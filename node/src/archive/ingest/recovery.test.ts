@@ -19,6 +19,7 @@ async function replayed(some: readonly Partial<UnappliedLine>[]): Promise<readon
     unsettled: async () => [],
     holds: async () => true,
     unread: async () => lines.splice(0),
+    lists: async () => false,
     exists: async (hash) => hash !== "absent",
     restore: async (files) => {
       if (files.some(({ entry }) => entry.hash === "failing")) throw new Error("the bucket failed");

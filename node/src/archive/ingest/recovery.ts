@@ -23,6 +23,8 @@ export interface RecoveryDeps {
   readonly withdraw: (withdrawal: Withdrawal, journalEnd: number) => Promise<void>;
   readonly edit: (edits: readonly Edit[], journalEnd: number) => Promise<void>;
   readonly skip: (journalEnd: number) => Promise<void>;
+  /** Whether the catalog has the file under this name already, as one from an index snapshot does. */
+  readonly lists: (entry: JournalEntry) => Promise<boolean>;
   readonly exists: (hash: string) => Promise<boolean>;
   readonly report: (event: RecoveryEvent) => void;
 }
@@ -108,7 +110,7 @@ async function replayFiles(run: readonly UnappliedLine[], runEnd: number, deps: 
   return found.length;
 }
 
-/** Leaves out those that a later line withdraws. */
+/** Leaves out those that a later line withdraws, and those that are indexed. */
 async function filesOf(
   run: readonly UnappliedLine[],
   deps: RecoveryDeps,
@@ -117,6 +119,8 @@ async function filesOf(
   const missing: string[] = [];
   for (const { entry, isSuperseded, end } of run) {
     if (entry === undefined || isSuperseded) continue;
+    const mayBeRenamed = found.some((file) => file.entry.hash === entry.hash);
+    if (!mayBeRenamed && (await deps.lists(entry))) continue;
     if (await deps.exists(entry.hash)) found.push({ entry, journalEnd: end });
     else missing.push(entry.hash);
   }

@@ -1,11 +1,19 @@
 /** Copies SQLite databases that are in use. This takes minutes for large ones, so it has its own thread. */
+
 import { LONGEST_TIMER_MS } from "../../platform/lifecycle/longest-timer.ts";
 import { ThreadPool } from "../../platform/threads/thread-pool.ts";
+import type { RewoundCatalog } from "../catalog/rewind.ts";
 
 export type DatabaseCopyCalls = {
   readonly copy: (input: { readonly from: string; readonly to: string }) => void;
   /** How much of the journal a catalog contains, and the sequence of its newest file. */
   readonly catalogEnd: (file: string) => { readonly journalBytes: number; readonly lastSequence: number };
+  /** Prepares a copy of the catalog for the journal at this path. */
+  readonly rewindCatalog: (input: {
+    readonly file: string;
+    readonly journal: string;
+    readonly missing: readonly string[];
+  }) => RewoundCatalog;
   /** The distinct files of a catalog, ordered by hash. */
   readonly catalogFiles: (input: {
     readonly file: string;

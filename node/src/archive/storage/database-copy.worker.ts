@@ -1,8 +1,13 @@
-/** A thread that copies SQLite databases while others write them, and reads what a copy of the catalog contains. */
+/** A thread that copies SQLite databases while others write them, and works on copies of the catalog. */
+
 import { DatabaseSync } from "node:sqlite";
 import { threadMain } from "../../platform/threads/this-thread.ts";
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
+import { Journal } from "../catalog/journal.ts";
 import { journalBytes } from "../catalog/journal-bytes.ts";
+import { rewindCatalog } from "../catalog/rewind.ts";
+import { MIGRATIONS } from "../catalog/schema.ts";
+import { inTransaction, openForWriting } from "./database.ts";
 import type { DatabaseCopyCalls } from "./database-copy.ts";
 import { storageErrorOf } from "./errors.ts";
 
@@ -18,6 +23,14 @@ const calls: DatabaseCopyCalls = {
     using database = open(file);
     const last = database.prepare("SELECT max(sequence) AS last FROM blobs").get();
     return { journalBytes: journalBytes(database), lastSequence: Number(last?.["last"] ?? 0) };
+  },
+  rewindCatalog: ({ file, journal, missing }) => {
+    using opened = new DisposableStack();
+    const database = opened.use(openForWriting(file, MIGRATIONS));
+    // The caller moves only this file, so no change may stay in a write-ahead log.
+    database.exec("PRAGMA journal_mode = DELETE");
+    const lines = opened.adopt(new Journal(journal), (one) => one.close()).linesFrom(0);
+    return inTransaction(database, () => rewindCatalog(database, lines, new Set(missing)));
   },
   catalogFiles: ({ file, afterHash, limit }) => {
     using database = open(file);

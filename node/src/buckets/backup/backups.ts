@@ -53,6 +53,8 @@ export interface BackupsParts {
   readonly isRestoring: () => boolean;
   /** Applies the restrictions that were added to the newest backup. @returns false while a lost volume is still empty */
   readonly recoverRestrictions: (signal: AbortSignal) => Promise<boolean>;
+  /** Is awaited after each complete backup. It does not throw. */
+  readonly onBackedUp?: ((signal: AbortSignal) => Promise<void>) | undefined;
   readonly state: NodeState;
   readonly logger: Logger;
 }
@@ -335,7 +337,9 @@ class ScheduledBackups implements Backups {
   async #attempt(run: Parameters<typeof attempt>[1], signal: AbortSignal): Promise<Outcome> {
     this.#checking?.abort();
     using _turn = await this.#lock.acquire();
-    return await attempt(this.#parts, run, signal);
+    const outcome = await attempt(this.#parts, run, signal);
+    if (outcome.result === "Succeeded") await this.#parts.onBackedUp?.(signal);
+    return outcome;
   }
 
   /** @returns the delay before a retry */

@@ -38,6 +38,8 @@ export const restrictionsKey = (archive: string, at: string): string => `backups
 export const successorKey = (archive: string, at: string): string => `backups/${archive}/${at}/successor.ndjson`;
 /** The journal of an archive that never had a file. The object at `journalKey` is empty then. */
 export const settingsKey = (archive: string, at: string): string => `backups/${archive}/${at}/settings.ndjson`;
+/** The digests of the index snapshot in the bucket of the files. It serves all backups of the archive. */
+export const snapshotRecordKey = (archive: string): string => `backups/${archive}/index-snapshot.json`;
 /** Written and deleted again to check the permissions. */
 export const probeKey = (archive: string): string => `checks/${archive}`;
 

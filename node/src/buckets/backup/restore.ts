@@ -7,8 +7,6 @@ import { createReadStream } from "node:fs";
 import { appendFile, rename, rm } from "node:fs/promises";
 import { Readable } from "node:stream";
 import { READ_ONLY } from "../../archive/bucket/access.ts";
-import type { Bucket, StoredObject } from "../../archive/bucket/bucket.ts";
-import { copyConcurrently } from "../../archive/bucket/copy-concurrently.ts";
 import { namedArchive, openBucketOfSecret } from "../../archive/bucket/open-bucket.ts";
 import { type Edit, parseLine } from "../../archive/catalog/journal.ts";
 import type { JournalPosition } from "../../archive/catalog/journal-page.ts";
@@ -19,8 +17,6 @@ import { outcomesOf } from "../../archive/history/merge-outcome.ts";
 import { closedIfDisputed } from "../../archive/history/merge-values.ts";
 import { isNameUnknown, type ReplicaSource } from "../../archive/replica/primary-recovery.ts";
 import type { SecretStore } from "../../archive/secrets/secret-store.ts";
-import type { BlobStore } from "../../archive/storage/blob-store.ts";
-import { createFileBlobStore } from "../../archive/storage/file-blob-store.ts";
 import { leftOutMessage } from "../../contract/backup-messages.ts";
 import type { BackupLocation } from "../../contract/bucket-fields.ts";
 import { storedRules } from "../../contract/collection-rules.ts";
@@ -32,12 +28,13 @@ import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts
 import { syncFolder } from "../../platform/files/folder-sync.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
+import type { Identity } from "../offload/own-folder.ts";
 import { readBackups } from "./backup-reader.ts";
 import { draftRestore } from "./draft-restore.ts";
-import { BackupError } from "./errors.ts";
 import { editsIn, namesFiles } from "./journal-lines.ts";
 import { recordMissingFiles } from "./missing-files.ts";
 import { madeCollections, neededRules, type RestoredRules, requiredRules } from "./required-rules.ts";
+import { restoreFiles } from "./restore-files.ts";
 import { recordRestoredBackup } from "./restored-backup.ts";
 import type { RestoredSecrets } from "./restored-secrets.ts";
 import type { RestoredTakedowns } from "./restored-takedowns.ts";
@@ -47,6 +44,7 @@ export interface RestoreParts {
   readonly config: NodeConfig;
   readonly from: BackupLocation;
   readonly secrets: Pick<SecretStore, "merge" | "keepDamaged">;
+  readonly identity: () => Identity;
   readonly nodeId: () => string;
   /** Opens connections to the pods that may be read replicas. */
   readonly replicas: () => readonly ReplicaSource[];
@@ -58,7 +56,7 @@ const REPLICA_RESPONSE_MS = 10_000;
 /** @throws {BackupError} {BucketError} {PeerError} {StorageError} the archive must not start empty then */
 export async function restore(parts: RestoreParts, signal: AbortSignal): Promise<void> {
   const { config, from, nodeId, logger } = parts;
-  const { dataDir, limits } = config;
+  const { dataDir } = config;
   const { journal } = dataFiles(dataDir);
   await using bucket = await openBucketOfSecret(from, READ_ONLY);
   const named = await namedArchive(from);
@@ -87,15 +85,8 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
   const deferredRules = await requiredRules(reader, selected, madeCollections([...deferredEdits.values()]));
   const rules: RestoredRules = { filled: [...filled], required: [...required, ...deferredRules] };
   await writeDurably(dataFiles(dataDir).restoredRules, JSON.stringify(rules));
-  const blobs = createFileBlobStore({ dataDir, reserveBytes: limits.reserveBytes });
-  await blobs.prepare();
-  const missing = new Map(drafted.held);
-  for await (const { hash, size } of blobs.list()) if (missing.get(hash) === size) missing.delete(hash);
-  const objects = new Map([...drafted.objects].filter(([hash]) => missing.delete(hash)));
-  await blobs.checkRoom([...objects.values()].reduce((sum, { sizeBytes }) => sum + sizeBytes, 0));
-  await copyConcurrently(objects, ([hash, object]) => fetchFile({ bucket, blobs, hash, object }, signal));
-  await blobs.stop();
-  await recordMissingFiles(dataDir, [...missing.keys()]);
+  const files = await restoreFiles({ ...parts, backups: bucket, selected, draft, drafted }, signal);
+  await recordMissingFiles(dataDir, files.missing);
   await appendFile(draft, defaultRulesLine(edits, required));
   await keepOwnValues(dataDir, draft, [...later, ...required.map(rulesEdit)], restored);
   await restoreSecrets(parts, drafted.secrets);
@@ -109,7 +100,8 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
   await recordRestoredBackup(dataDir, backup, await reader.summary(backup), report);
   await rename(draft, journal);
   await syncFolder(dataDir);
-  logger.info({ files: objects.size, missing: missing.size }, "restored the backup; indexing its files");
+  await files.installIndexes?.();
+  logger.info({ files: drafted.held.size, missing: files.missing.length }, "restored the backup; indexing its files");
 }
 
 async function restoreSecrets(parts: RestoreParts, { secrets, damaged }: RestoredSecrets): Promise<void> {
@@ -186,21 +178,4 @@ async function keepOwnValues(
   await appendFile(draft, stricter.map((edit) => `${JSON.stringify(edit)}\n`).join(""), { flush: true });
   // Its values came from a different journal.
   for (const suffix of ["", "-wal", "-shm"]) await rm(`${catalog}${suffix}`, { force: true });
-}
-
-interface Fetching {
-  readonly bucket: Bucket;
-  readonly blobs: BlobStore;
-  readonly hash: string;
-  readonly object: StoredObject;
-}
-
-async function fetchFile({ bucket, blobs, hash, object }: Fetching, signal: AbortSignal): Promise<void> {
-  const received = await blobs.receive(bucket.read(object, signal), signal);
-  if (received.hash !== hash) {
-    await received.discard({ named: false });
-    throw new BackupError("NOT_AS_STORED", { key: object.key });
-  }
-  await received.keep();
-  await received.settle();
 }

@@ -29,7 +29,7 @@ export interface RestoresParts extends Pick<RestoreMissingParts, "services" | "s
   /** Resolves when the backup that is running, if any, has ended: it may delete old backups. */
   readonly backupEnded: () => Promise<void>;
   /** Called after a restore that did not fail. */
-  readonly onRestored: () => void;
+  readonly onRestored: (signal: AbortSignal) => Promise<void>;
 }
 
 export interface RestoreOptions extends Omit<RestoreRequest, "request"> {
@@ -191,7 +191,7 @@ export class Restores implements Component {
       };
       const result = await restoreMissing(parts, signal);
       logger.info(result, "the backup is restored into the archive");
-      this.#parts.onRestored();
+      await this.#parts.onRestored(signal);
       return { request, state: result.failed === 0 ? "Succeeded" : "Incomplete", ...result };
     } catch (error) {
       const isAborted = isCausedBy(signal, error);

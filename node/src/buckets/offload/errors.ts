@@ -5,6 +5,8 @@ export const OffloadError = errorKind("OffloadError", {
   /** A download does not have the expected length or digest. */
   WRONG_CONTENT: ({ name }: { name: string }) =>
     `the download of ${name} does not have the expected content and is discarded`,
+  NOT_PRIVATE: ({ collection }: { collection: string }) =>
+    `"${collection}" is not a private collection that only this archive has: choose another name`,
 });
 export type OffloadError = typeof OffloadError.prototype;
 

@@ -31,4 +31,4 @@ export function possibleFolders({ nodeId, moves }: Identity): readonly string[] 
   return [nodeId, ...movesTo(nodeId, moves).map((move) => endsOf(move).old)].map(folderOf);
 }
 
-const folderOf = (nodeId: string): string => `warcs/${nodeId}/`;
+export const folderOf = (nodeId: string): string => `warcs/${nodeId}/`;

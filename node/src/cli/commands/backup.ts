@@ -9,7 +9,7 @@ import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { parseHash } from "../../contract/hash-input.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
-import { type ArchiveIo, archiveCommand, showing } from "../archive-command.ts";
+import { type ArchiveIo, archiveCommand, listing, showing } from "../archive-command.ts";
 import { print, redrawLine, warn } from "../command-io.ts";
 import type { Commands } from "../declaration.ts";
 import { given } from "../option-values.ts";
@@ -100,6 +100,25 @@ export const COMMANDS: Commands = {
       );
       return state === "Succeeded" ? EXIT_CODES.ok : EXIT_CODES.damaged;
     },
+  }),
+  "restore unknown": archiveCommand({
+    description: "Lists the files in the archive's bucket that the restored backup does not know.",
+    run: listing("unknown-files", { HASH: "hash", SIZE: ({ sizeBytes }) => FORMATS.en.size(sizeBytes) }),
+  }),
+  "restore import": archiveCommand({
+    description: "Imports the files that `restore unknown` lists. Run it again after an interruption.",
+    options: { "--collection NAME": "A private collection, which is created if necessary. Default: `found-files`." },
+    isInterruptible: true,
+    run: async ({ collection }, { call, show }) => {
+      const result = await call("unknown-files-import", given({ collection }));
+      for (const hash of result.failed) warn(`archive-node: ${hash} is damaged, or no longer in the bucket`);
+      await show(result, `${result.imported} files imported into ${result.collection}`);
+      return result.failed.length === 0 ? EXIT_CODES.ok : EXIT_CODES.damaged;
+    },
+  }),
+  "restore dismiss": archiveCommand({
+    description: "Empties the list of `restore unknown`. The files stay in the bucket.",
+    run: showing("unknown-files-dismiss", ({ dismissed }) => `${dismissed} files dismissed`),
   }),
   "restore cancel": archiveCommand({
     description: "Cancels the restore that `restore` started. The files that it has added stay.",

@@ -74,6 +74,8 @@ export const de: typeof en = {
     "cancel-backup": "Sicherung abgebrochen",
     "cancel-restore": "Wiederherstellung aus einer Sicherung abgebrochen",
     "initialize-folder": "Ordner eingerichtet",
+    "import-unknown-files": "Unbekannte Dateien importiert",
+    "dismiss-unknown-files": "Liste unbekannter Dateien verworfen",
     "restore-backup": "Wiederherstellung aus einer Sicherung gestartet",
     "save-session": "Website-Anmeldung gespeichert",
     "remove-session": "Website-Anmeldung gelöscht",

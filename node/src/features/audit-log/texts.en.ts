@@ -72,6 +72,8 @@ export const en = {
     "cancel-backup": "Backup cancelled",
     "cancel-restore": "Restore from a backup cancelled",
     "initialize-folder": "Folder initialized",
+    "import-unknown-files": "Unknown files imported",
+    "dismiss-unknown-files": "Unknown files dismissed",
     "restore-backup": "Restore from a backup started",
     "save-session": "Site login saved",
     "remove-session": "Site login deleted",

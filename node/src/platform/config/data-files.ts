@@ -228,6 +228,16 @@ export const FILE_STATES = {
     keep: "member",
     contents: "withdrawn files whose captures a restore has yet to look for in other files",
   }),
+  restoringText: defineState({
+    file: "restoring-text.json",
+    keep: "member",
+    contents: "the full-text index that a restore has yet to download",
+  }),
+  unknownFiles: defineState({
+    file: "unknown-files.json",
+    keep: "member",
+    contents: "files in the bucket that the restored backup does not know",
+  }),
   restoringSnapshot: defineState({
     file: "restoring-snapshot",
     keep: "member",

@@ -1,4 +1,5 @@
 /** Chooses the full-text engine, embedded or OpenSearch, and creates the searches over it. */
+
 import type { Registry } from "prom-client";
 import type { LeafSearchService, SearchService } from "../../archive/archive.ts";
 import type { AccessScope } from "../../archive/catalog/access.ts";
@@ -24,6 +25,7 @@ import { openOpenSearchIndex } from "../../search/opensearch/search-pool.ts";
 import { SCORING_SHARE } from "../../search/query/index-query.ts";
 import { type FullTextIndex, openFullTextIndex } from "../../search/query/reader-pool.ts";
 import { createIndexing, type IndexingParts } from "./indexing.ts";
+import { withRestoredText } from "./restoring-text.ts";
 
 export interface FullTextParts extends IndexingParts {
   readonly registry: Registry;
@@ -119,7 +121,7 @@ function embeddedEngine(parts: FullTextParts, metrics: FullTextMetrics): FullTex
     isReported: () => true,
   });
   const index = openFullTextIndex({ file, ...READERS, onDamage: rebuild });
-  return {
+  const engine: FullTextEngine = {
     ...indexing,
     index,
     embeddedUpTo: indexing.searchableUpTo,
@@ -128,6 +130,8 @@ function embeddedEngine(parts: FullTextParts, metrics: FullTextMetrics): FullTex
       await indexing.stop();
     },
   };
+  const mayStartEarly = parts.signer !== undefined && parts.config.openSearch === undefined;
+  return withRestoredText(engine, { ...parts, mayStartEarly });
 }
 
 /** Only a running primary writes to OpenSearch. It catches up with what commands changed while it was stopped. */

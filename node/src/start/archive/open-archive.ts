@@ -236,8 +236,11 @@ export function openArchive(parts: ArchiveParts): Archive {
     files: { sites: dataFiles(dataDir).sites, catalog: dataFiles(dataDir).catalog, locations: locationSettings },
     settings,
     withdrawnIn: (collection) => withdrawnPages.hiddenIn(collection),
-    catalogPosition: async (signal) =>
-      (await index.read("changes", { collection: "", after: 0, limit: 1 }, signal)).lastSequence,
+    catalogPosition: async (signal) => {
+      // The list reads a page of each site, and searches need the bucket first.
+      await fullText.restored?.(signal);
+      return (await index.read("changes", { collection: "", after: 0, limit: 1 }, signal)).lastSequence;
+    },
     nextChange: () => fileEvents.next,
     failed: (err) => logger.warn({ err }, "could not update the list of sites"),
   });

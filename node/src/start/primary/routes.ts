@@ -96,6 +96,7 @@ export async function createListeners(node: WithFeatures, recovery: ReturnType<t
       recovery: publishing.recovery,
       relayedPeers: () => node.reverse.relay.peers(),
       restores: buckets.restores,
+      unknownFiles: buckets.unknownFiles,
       snapshots: buckets.snapshots,
       verify: (signal) => verifyAll(services.stored, signal),
       withdrawalRequests: node.withdrawalRequests,

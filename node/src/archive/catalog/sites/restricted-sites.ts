@@ -2,10 +2,12 @@
  * Finds the sites of which this archive may withhold captures of peers (`withheld.ts`). A peer's totals for such a site
  * cannot be shown as they are. In doubt a site counts as restricted, which only costs time.
  */
+
 import type { DatabaseSync } from "node:sqlite";
 import { TRASH_GLOB } from "../../history/stored-names.ts";
 import { prepared } from "../../storage/database.ts";
 import type { KeyRange } from "../key-ranges.ts";
+import { NO_COLLECTION } from "../withdrawal.ts";
 import { rangesOfSite } from "./site-keys.ts";
 
 export interface RestrictedSitesInput {
@@ -21,7 +23,7 @@ const IS_HELD = `SELECT 1 FROM captures INDEXED BY captures_by_key
   WHERE collection = (SELECT id FROM collections WHERE name = ?) AND urlkey >= ? AND urlkey < ? LIMIT 1`;
 const WITHDRAWALS = "SELECT count(*) AS count, max(sequence) AS last FROM withdrawn";
 const OF_UNKNOWN_CONTENT = `SELECT 1 FROM withdrawn WHERE sequence NOT IN (SELECT DISTINCT withdrawal FROM withdrawn_captures)
-  AND collection NOT IN (SELECT id FROM collections WHERE name GLOB '${TRASH_GLOB}') LIMIT 1`;
+  AND collection <> ${NO_COLLECTION} AND collection NOT IN (SELECT id FROM collections WHERE name GLOB '${TRASH_GLOB}') LIMIT 1`;
 
 export function restrictedSites(database: DatabaseSync): (input: RestrictedSitesInput) => readonly boolean[] {
   let known = { withdrawals: "", hasUnknown: false };

@@ -7,9 +7,7 @@ import { createReadStream } from "node:fs";
 import { rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import { createInterface } from "node:readline";
-import { createGunzip } from "node:zlib";
 import { READ_ONLY } from "../../../archive/bucket/access.ts";
-import { BucketError } from "../../../archive/bucket/errors.ts";
 import { openBucket } from "../../../archive/bucket/open-bucket.ts";
 import { InPlaceFiles } from "../../../archive/locations/in-place/in-place-files.ts";
 import { adoptPlaces } from "../../../archive/locations/in-place/shared-places.ts";
@@ -26,8 +24,8 @@ import type { Report } from "../../../platform/lifecycle/node-state.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import { background } from "../../../platform/scheduling/background.ts";
 import { backoffMs } from "../../../platform/scheduling/backoff.ts";
-import { downloadVerified } from "../download-verified.ts";
 import { OffloadError, reasonOf } from "../errors.ts";
+import { downloadPart, isDamage } from "../snapshots/download-part.ts";
 import type { MarkLine } from "../snapshots/snapshot-marks.ts";
 
 export interface RestoreSnapshotParts {
@@ -73,11 +71,6 @@ export async function restoreSnapshot(parts: RestoreSnapshotParts, signal: Abort
   note(undefined);
 }
 
-function isDamage(error: unknown): boolean {
-  if (error instanceof BucketError) return error.code === "CHANGED";
-  return error instanceof OffloadError || String((error as NodeJS.ErrnoException).code).startsWith("Z_");
-}
-
 /** A folder with files and no journal is not empty: `archive-node rebuild` can still import them. */
 async function isEmpty(dataDir: string): Promise<boolean> {
   const { journal, blobs } = dataFiles(dataDir);
@@ -113,12 +106,7 @@ async function install({ dataDir, objectStore }: RestoreSnapshotParts, snapshot:
   await writeDurably(files.restoringSnapshot, `${snapshot.id}\n`);
   await removeIndexes(dataDir);
   await using bucket = await openBucket(objectStore, READ_ONLY);
-  const download = (part: SnapshotPart, path: string) =>
-    downloadVerified(
-      path,
-      decompressed(() => bucket.read(part, signal).compose(createGunzip()) as AsyncIterable<Uint8Array>),
-      part.content,
-    );
+  const download = (part: SnapshotPart, path: string) => downloadPart(bucket, part, path, signal);
   await download(snapshot.journal, files.journal);
   await download(snapshot.catalog, files.catalog);
   if (snapshot.fullText !== undefined) await download(snapshot.fullText, files.fullText);
@@ -126,11 +114,6 @@ async function install({ dataDir, objectStore }: RestoreSnapshotParts, snapshot:
   await createMarks(marksFile(dataDir), files, signal);
   await rm(marksFile(dataDir));
   await removeMarker(dataDir);
-}
-
-/** Opens the stream only when it is read: one that fails before that would have no listener for its error. */
-async function* decompressed(open: () => AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void> {
-  yield* open();
 }
 
 async function createMarks(

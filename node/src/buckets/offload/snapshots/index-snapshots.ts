@@ -1,11 +1,13 @@
 /**
- * Keeps one index snapshot in the bucket, once a read replica has requested one. A snapshot exists once `snapshot.json`
+ * Keeps one index snapshot in the bucket, for restores and for new read replicas. A snapshot exists once `snapshot.json`
  * on the volume names it; all other objects below `snapshots/` are left over and are deleted, also after a crash.
  */
 
+import { existsSync } from "node:fs";
 import packageJson from "../../../../package.json" with { type: "json" };
 import type { ArchiveServices } from "../../../archive/archive.ts";
-import { openBucket } from "../../../archive/bucket/open-bucket.ts";
+import { FULL_ACCESS } from "../../../archive/bucket/access.ts";
+import { openBucket, openBucketOfSecret } from "../../../archive/bucket/open-bucket.ts";
 import type { SnapshotSource } from "../../../archive/replica/primary.ts";
 import type { AdminObjectStore } from "../../../contract/admin-api.ts";
 import type { NodeConfig, ObjectStoreConfig } from "../../../contract/config-schema.ts";
@@ -46,8 +48,10 @@ interface Current {
   readonly keptUntilMs: number;
 }
 
-/** In `snapshot.json`, which exists once a replica has asked. */
+/** In `snapshot.json`. */
 interface Stored {
+  /** No read replica has asked for one. */
+  readonly isOnlyForBackups?: boolean;
   readonly current?: Current;
 }
 
@@ -59,6 +63,10 @@ const PAUSE = { shortestMs: 500, idleMs: 60_000 } as const;
 const RETRY = { firstMs: 15_000, maxMs: 240_000 } as const;
 /** How long to wait for the upload of files that arrived while the indexes were copied. */
 const SENDING_MS = 600_000;
+/** How long a backup waits for its snapshot, and a snapshot for the bucket of the backups. */
+const BACKUP_WAIT_MS = 30_000;
+/** A backup replaces the snapshot when the files that it lacks exceed this share of the catalog's download. */
+const LACKING_SHARE = 0.25;
 
 export class IndexSnapshots implements Component, SnapshotSource {
   readonly name = "index snapshots";
@@ -67,8 +75,12 @@ export class IndexSnapshots implements Component, SnapshotSource {
   readonly #lifetime = new AbortController();
   #running: Promise<void> = Promise.resolve();
   #requested = Promise.withResolvers<void>();
-  #isWanted = false;
-  #current: Current | undefined;
+  #hasReaders = false;
+  /** Set from the end of a backup until the snapshot is good enough for it. */
+  #backup: PromiseWithResolvers<void> | undefined;
+  /** The node id and the snapshot that the bucket of the backups has on record. */
+  #recorded: string | undefined;
+  #stored: Stored = {};
   #unusable: string | undefined;
   #hasLeftovers = true;
   /** The next snapshot waits until the files up to this sequence are in the bucket. */
@@ -81,6 +93,24 @@ export class IndexSnapshots implements Component, SnapshotSource {
     this.#file = dataFiles(parts.config.dataDir).snapshot;
   }
 
+  get #current(): Current | undefined {
+    return this.#stored.current;
+  }
+
+  get #isWanted(): boolean {
+    return this.#hasReaders || this.#parts.config.backup !== undefined;
+  }
+
+  /** Brings the snapshot up to date. A backup is complete without it, so this waits only for a short time. */
+  readonly afterBackup = async (signal: AbortSignal): Promise<void> => {
+    this.#backup = Promise.withResolvers();
+    this.#recorded = undefined;
+    this.#requested.resolve();
+    if (this.#failure !== undefined) return;
+    const limit = anySignal([signal, this.#lifetime.signal, AbortSignal.timeout(BACKUP_WAIT_MS)]);
+    await untilAborted(this.#backup.promise, limit);
+  };
+
   /** For the node's status; `undefined` while nothing fails. */
   get failure(): AdminObjectStore | undefined {
     if (this.#failure === undefined || !this.#isWanted) return undefined;
@@ -89,10 +119,11 @@ export class IndexSnapshots implements Component, SnapshotSource {
 
   async snapshot(unusable: string | undefined, signal: AbortSignal): Promise<SnapshotResponse> {
     const snapshot = this.#current?.snapshot;
+    this.#hasReaders ||= snapshot !== undefined;
     if (snapshot !== undefined && snapshot.id === unusable) this.#unusable = unusable;
     if (snapshot !== undefined && snapshot.id !== this.#unusable) return { state: "available", snapshot };
     if ((await this.#parts.services.holdings.lastSequence(signal)) === 0) return { state: "unneeded" };
-    this.#isWanted = true;
+    this.#hasReaders = true;
     this.#requested.resolve();
     const doing = this.#awaited === undefined ? "it is being created" : "files are still being sent to the bucket";
     return { state: "pending", message: this.failure?.message ?? doing };
@@ -100,8 +131,8 @@ export class IndexSnapshots implements Component, SnapshotSource {
 
   async start(): Promise<void> {
     const text = await readIfExists(this.#file);
-    this.#isWanted ||= text !== undefined;
-    this.#current = (JSON.parse(text ?? "{}") as Stored).current;
+    this.#stored = text === undefined ? { isOnlyForBackups: true } : (JSON.parse(text) as Stored);
+    this.#hasReaders ||= this.#stored.isOnlyForBackups !== true;
     this.#running = this.#run(this.#lifetime.signal);
   }
 
@@ -114,8 +145,9 @@ export class IndexSnapshots implements Component, SnapshotSource {
     while (!signal.aborted) {
       this.#requested = Promise.withResolvers();
       const changed = Promise.race([this.#requested.promise, this.#parts.services.holdings.nextChange()]);
+      const backup = this.#backup;
       const isWaiting = await this.#step(signal).then(
-        (waits) => this.#succeeded(waits),
+        (waits) => this.#succeeded(waits, backup),
         (error: unknown) => this.#failed(error, signal),
       );
       await background.pause(PAUSE.shortestMs, { signal }).catch(() => undefined);
@@ -123,7 +155,9 @@ export class IndexSnapshots implements Component, SnapshotSource {
     }
   }
 
-  #succeeded(isWaiting: boolean): boolean {
+  #succeeded(isWaiting: boolean, backup: PromiseWithResolvers<void> | undefined): boolean {
+    if (!isWaiting) backup?.resolve();
+    if (!isWaiting && backup === this.#backup) this.#backup = undefined;
     this.#failure = undefined;
     this.#failures = 0;
     return isWaiting;
@@ -134,6 +168,7 @@ export class IndexSnapshots implements Component, SnapshotSource {
     if (signal.aborted) return true;
     this.#failure = reasonOf(error);
     this.#parts.logger.warn({ err: error }, "index snapshots in the bucket could not be updated");
+    this.#backup?.resolve();
     this.#failures += 1;
     await background.pause(backoffMs(RETRY, this.#failures), { signal }).catch(() => undefined);
     return true;
@@ -142,17 +177,13 @@ export class IndexSnapshots implements Component, SnapshotSource {
   /** @returns whether it waits for something that no event announces */
   async #step(signal: AbortSignal): Promise<boolean> {
     const { offloads, holdings, withdrawals } = this.#parts.services;
+    if (await this.#mayBeNeededByRestore(signal)) return false;
     const { folder } = await readOffloadState(this.#parts);
     const origin = [packageJson.version, await offloads.epoch(signal), folder].join(" ");
-    const current = this.#current;
-    if (current !== undefined) {
-      const hasEngineChanged = (current.snapshot.fullText === undefined) !== (offloads.textUpTo() === undefined);
-      const isObsolete = current.origin !== origin || hasEngineChanged || current.snapshot.id === this.#unusable;
-      const hasWithdrawn = await this.#hasWithdrawalAfter(current.withdrawnUpTo, signal);
-      if (!isObsolete && hasWithdrawn && Date.now() < current.keptUntilMs) return true;
-      if (isObsolete || hasWithdrawn) await this.#store({});
-    }
+    if (await this.#retire(origin, signal)) return true;
+    if (this.#hasReaders && this.#stored.isOnlyForBackups) await this.#store(this.#stored);
     await this.#deleteLeftovers(folder, signal);
+    await this.#record(folder, signal);
     if (!(await this.#isDue(signal))) return false;
     this.#awaited ??= await holdings.lastSequence(signal);
     if (!(await this.#isSent(this.#awaited, signal))) return true;
@@ -160,21 +191,65 @@ export class IndexSnapshots implements Component, SnapshotSource {
     if (await this.#hasWithdrawalAfter(withdrawals.textRemovedUpTo(), signal)) return true;
     this.#awaited = undefined;
     await this.#create(folder, origin, signal);
+    await this.#record(folder, signal);
     await this.#deleteLeftovers(folder, signal);
-    return true;
+    // Looks at once whether a file was withdrawn meanwhile.
+    this.#requested.resolve();
+    return false;
+  }
+
+  /** The snapshot of a lost volume stays while the new one is empty, or is still downloading it. */
+  async #mayBeNeededByRestore(signal: AbortSignal): Promise<boolean> {
+    const { config, services } = this.#parts;
+    if (this.#current !== undefined) return false;
+    if (services.offloads.textUpTo() === 0 && existsSync(dataFiles(config.dataDir).restoringText)) return true;
+    return (await services.holdings.lastSequence(signal)) === 0 && !(await this.#hasWithdrawalAfter(0, signal));
+  }
+
+  /** Gives up a snapshot that is obsolete or has a withdrawn file. @returns whether that has to wait */
+  async #retire(origin: string, signal: AbortSignal): Promise<boolean> {
+    const current = this.#current;
+    if (current === undefined) return false;
+    const { offloads } = this.#parts.services;
+    const hasEngineChanged = (current.snapshot.fullText === undefined) !== (offloads.textUpTo() === undefined);
+    const isObsolete = current.origin !== origin || hasEngineChanged || current.snapshot.id === this.#unusable;
+    const hasWithdrawn = await this.#hasWithdrawalAfter(current.withdrawnUpTo, signal);
+    if (!isObsolete && hasWithdrawn && Date.now() < current.keptUntilMs) return true;
+    if (isObsolete || hasWithdrawn) await this.#store({});
+    return false;
+  }
+
+  /** The next step retries after a failure, which must delay neither read replicas nor takedowns. */
+  async #record(folder: string, signal: AbortSignal): Promise<void> {
+    const { config, identity, logger } = this.#parts;
+    const [{ nodeId }, snapshot] = [identity(), this.#current?.snapshot];
+    if (config.backup === undefined || snapshot === undefined || this.#recorded === nodeId + snapshot.id) return;
+    try {
+      const { writeSnapshotRecord } = await import("./snapshot-record.ts");
+      await using backups = await openBucketOfSecret(config.backup.destination, FULL_ACCESS);
+      const limit = anySignal([signal, AbortSignal.timeout(BACKUP_WAIT_MS)]);
+      await writeSnapshotRecord(backups, { nodeId, folder }, snapshot, limit);
+      this.#recorded = nodeId + snapshot.id;
+    } catch (error) {
+      signal.throwIfAborted();
+      logger.warn({ err: error }, "could not record the index snapshot beside the backups; will retry");
+    }
   }
 
   async #isDue(signal: AbortSignal): Promise<boolean> {
     const current = this.#current;
     if (current === undefined) return this.#isWanted;
-    if (Date.now() < current.keptUntilMs) return false;
+    const isAfterBackup = this.#backup !== undefined;
+    if (!isAfterBackup && (!this.#hasReaders || Date.now() < current.keptUntilMs)) return false;
     const { offloads } = this.#parts.services;
     const { filesUpTo, textUpTo = filesUpTo } = current;
     // A replica also reads the files whose text the snapshot lacks. A new one helps once the index has caught up.
     const hasCaughtUp = (offloads.textUpTo() ?? 0) >= filesUpTo;
     const from = hasCaughtUp ? Math.min(filesUpTo, textUpTo) : filesUpTo;
     const added = await offloads.filesAfter(from, REFRESH.files, signal);
-    if (added.length >= REFRESH.files || added.reduce((sum, { size }) => sum + size, 0) >= REFRESH.bytes) return true;
+    const bytes = added.reduce((sum, { size }) => sum + size, 0);
+    if (added.length >= REFRESH.files || bytes >= REFRESH.bytes) return true;
+    if (isAfterBackup) return bytes > LACKING_SHARE * current.snapshot.catalog.sizeBytes;
     return added.length > 0 && Date.now() >= current.createdAtMs + REFRESH.afterMs;
   }
 
@@ -199,9 +274,10 @@ export class IndexSnapshots implements Component, SnapshotSource {
     logger.info({ snapshot: snapshot.id }, "index snapshot written to the bucket");
   }
 
-  async #store(stored: Stored): Promise<void> {
+  async #store(changed: Stored): Promise<void> {
+    const stored = { ...changed, isOnlyForBackups: !this.#hasReaders };
     await writeDurably(this.#file, JSON.stringify(stored));
-    this.#current = stored.current;
+    this.#stored = stored;
     this.#hasLeftovers = true;
   }
 

@@ -1,0 +1,168 @@
+/** Reports the files that a restore has found in the bucket but not in the journal, until they are imported or dismissed. */
+import type { ArchiveServices } from "../../../archive/archive.ts";
+import { READ_ONLY } from "../../../archive/bucket/access.ts";
+import type { Bucket } from "../../../archive/bucket/bucket.ts";
+import { openBucket } from "../../../archive/bucket/open-bucket.ts";
+import { IngestError } from "../../../archive/ingest/errors.ts";
+import { pageWithdrawalEdit, pageWithdrawalIn, WITHDRAWN_PAGE } from "../../../archive/withdrawals/withdrawn-pages.ts";
+import type { NodeConfig } from "../../../contract/config-schema.ts";
+import type { Component } from "../../../platform/lifecycle/component.ts";
+import type { NodeState } from "../../../platform/lifecycle/node-state.ts";
+import { Semaphore } from "../../../platform/limits/semaphore.ts";
+import type { Logger } from "../../../platform/observability/logging.ts";
+import { Scheduler } from "../../../platform/scheduling/scheduler.ts";
+import { OffloadError } from "../errors.ts";
+import { readOffloadState } from "../offloading.ts";
+import type { Identity } from "../own-folder.ts";
+import { EMPTY_LIST, readUnknownList, type UnknownFile, unknownAmong, writeUnknownList } from "./unknown-list.ts";
+
+interface Parts {
+  readonly config: NodeConfig;
+  readonly identity: () => Identity;
+  readonly services: Pick<ArchiveServices, "history" | "uploads" | "collectionList" | "edits">;
+  readonly state: NodeState;
+  readonly logger: Logger;
+}
+
+interface ImportResult {
+  readonly imported: number;
+  /** Hashes of the files whose objects are gone or damaged. They stay in the list. */
+  readonly failed: readonly string[];
+}
+
+/** Mirrors, sources and users may add the files again. */
+const REVIEW_MS = 60_000;
+const PAGES_PER_CALL = 1_000;
+
+export class UnknownFiles implements Component {
+  readonly name = "unknown files in the bucket";
+  readonly #parts: Parts;
+  readonly #changing = new Semaphore();
+  readonly #reviews = new Scheduler({
+    schedule: { intervalMs: REVIEW_MS },
+    countsFromEnd: true,
+    run: async (signal) => void (await this.list(signal)),
+    onError: (err) => {
+      this.#parts.logger.warn({ err }, "could not review the unknown files of the bucket");
+      return undefined;
+    },
+  });
+  #stored = EMPTY_LIST;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+    parts.state.check("files-unknown", () => {
+      const { length } = this.#stored.files;
+      if (length === 0) return undefined;
+      return `the restored backup does not know ${length} of the files in the bucket, probably added after it: see the page /unknown-files, or run archive-node restore unknown`;
+    });
+  }
+
+  async start(signal: AbortSignal): Promise<void> {
+    if (this.#parts.config.objectStore === undefined) return;
+    this.#stored = await readUnknownList(this.#parts.config.dataDir);
+    await this.list(signal);
+    this.#reviews.start();
+  }
+
+  async stop(): Promise<void> {
+    await this.#reviews.stop(new DOMException("the node is stopping", "AbortError"));
+  }
+
+  async list(signal: AbortSignal): Promise<readonly UnknownFile[]> {
+    const known = await this.#knownOf(this.#stored.files, signal);
+    this.#stored = { ...this.#stored, files: this.#stored.files.filter(({ hash }) => !known.has(hash)) };
+    return this.#stored.files;
+  }
+
+  /** After a restore into the running archive. */
+  async scan(signal: AbortSignal): Promise<void> {
+    const { objectStore } = this.#parts.config;
+    if (objectStore === undefined) return;
+    using _turn = await this.#changing.acquire();
+    const { filesIn } = await import("./restore-in-bucket.ts");
+    await using bucket = await openBucket(objectStore, READ_ONLY);
+    const objects = await filesIn(bucket, (await readOffloadState(this.#parts)).folder, signal);
+    const { files, withdrawn } = this.#stored;
+    const found = unknownAmong(objects, new Set([...withdrawn, ...files.map(({ hash }) => hash)]));
+    const known = await this.#knownOf(found, signal);
+    await this.#store([...files, ...found.filter(({ hash }) => !known.has(hash))]);
+  }
+
+  /** The objects stay in the bucket. @returns the number of files */
+  async dismiss(signal: AbortSignal): Promise<number> {
+    using _turn = await this.#changing.acquire();
+    const { length } = await this.list(signal);
+    if (length > 0) await this.#store([]);
+    return length;
+  }
+
+  /** A repeated call continues. @throws {OffloadError} `NOT_PRIVATE`; what the bucket and the volume throw */
+  async importInto(collection: string, author: string, signal: AbortSignal): Promise<ImportResult> {
+    using _turn = await this.#changing.acquire();
+    const { objectStore } = this.#parts.config;
+    const files = await this.list(signal);
+    if (objectStore === undefined || files.length === 0) return { imported: 0, failed: [] };
+    await this.#prepare(collection, author, signal);
+    await using bucket = await openBucket(objectStore, READ_ONLY);
+    const result = { imported: 0, failed: [] as string[] };
+    for (const file of files) {
+      // It may have arrived, or been taken down, during the import of the others.
+      if ((await this.#knownOf([file], signal)).size > 0) continue;
+      this.#checkPrivate(collection);
+      if (await this.#import(bucket, file, collection, signal)) result.imported += 1;
+      else result.failed.push(file.hash);
+    }
+    await this.#store(await this.list(signal));
+    return result;
+  }
+
+  /** Nothing tells from which collection a file came, so the takedowns of pages in all collections apply. */
+  async #prepare(collection: string, author: string, signal: AbortSignal): Promise<void> {
+    const { collectionList, edits } = this.#parts.services;
+    if (!collectionList.isReserved(collection) && !collectionList.all().some(({ name }) => name === collection))
+      await collectionList.save(collection, { access: "Private", embargoSeconds: 0, exclude: [] }, author);
+    this.#checkPrivate(collection);
+    let after: string | undefined;
+    do {
+      const page = await edits.list({ kind: WITHDRAWN_PAGE, after, limit: PAGES_PER_CALL }, signal);
+      const others = page.flatMap((edit) => (edit.collection === collection ? [] : (pageWithdrawalIn(edit) ?? [])));
+      const copies = others.map((one) => pageWithdrawalEdit(collection, { ...one, by: "archive" }, author));
+      if (copies.length > 0) await edits.write(...copies);
+      after = page[PAGES_PER_CALL - 1]?.key;
+    } while (after !== undefined);
+  }
+
+  #checkPrivate(collection: string): void {
+    const found = this.#parts.services.collectionList.allAsWritten().find(({ name }) => name === collection);
+    const { access, mirror, group, custodians = [], networks = [] } = found ?? {};
+    const isShared = mirror !== undefined || group !== undefined || custodians.length + networks.length > 0;
+    if (access !== "Private" || isShared) throw new OffloadError("NOT_PRIVATE", { collection });
+  }
+
+  async #import(bucket: Bucket, file: UnknownFile, collection: string, signal: AbortSignal): Promise<boolean> {
+    const object = await bucket.find(file.key, signal);
+    if (object === undefined) return false;
+    const { contentOf } = await import("./link-files.ts");
+    const request = { collection, filename: undefined, sizeBytes: object.sizeBytes, sha256: file.hash, again: false };
+    try {
+      await this.#parts.services.uploads.upload(contentOf(bucket, object, signal), request, signal);
+      return true;
+    } catch (error) {
+      signal.throwIfAborted();
+      if (error instanceof IngestError) return false;
+      throw error;
+    }
+  }
+
+  /** Those that any collection has, keeps or has withdrawn. */
+  async #knownOf(files: readonly UnknownFile[], signal: AbortSignal): Promise<ReadonlySet<string>> {
+    const hashes = files.map(({ hash }) => hash);
+    return new Set((await this.#parts.services.history.everywhere(hashes, signal)).map(({ hash }) => hash));
+  }
+
+  async #store(files: readonly UnknownFile[]): Promise<void> {
+    await writeUnknownList(this.#parts.config.dataDir, { ...this.#stored, files });
+    this.#stored = { ...this.#stored, files };
+  }
+}
