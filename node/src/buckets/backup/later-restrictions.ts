@@ -100,7 +100,7 @@ export async function separatedRestrictions(reader: BackupReader, backup: Stored
 }
 
 /** An archive may go on beside a copy of it, so the lines of one must not end the restrictions of the other. */
-function branchesOf(backup: StoredBackup): readonly StoredBackup[] {
+export function branchesOf(backup: StoredBackup): readonly StoredBackup[] {
   if (backup.restrictions === undefined || backup.successor === undefined) return [backup];
   return [
     { ...backup, successor: undefined },

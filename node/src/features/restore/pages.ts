@@ -43,7 +43,7 @@ export function restorePage(page: RestorePage, language: Language): string {
 ${notices(page, language)}${restores.map((status) => section(status, page.formToken, language))}
 ${restores.length === 0 ? undefined : html`<p><a href="${progressPath(page.recovered)}">${t.refresh}</a></p>`}
 ${sections.length === 0 ? undefined : html`<h2>${t.deleted.heading}</h2><p>${t.deleted.introduction}</p>${sections}`}
-${restores.length + sections.length === 0 ? undefined : html`<h2>${restores.length === 0 ? t.rebuild : t.another}</h2>`}
+<h2>${restores.some(({ holders }) => holders.length > 0) ? t.another : t.rebuild}</h2>
 <p>${t.introduction}</p><p class="facts">${t.nodeId(urlText(page.nodeId))}</p>
 <form class="fields" method="post" action="${RESTORE_PATH}">${formTokenField(page.formToken)}
 ${inputField({ name: "address", label: t.address, hint: t.addressHint, attributes: html`required inputmode="url" maxlength="2048"` }, typed)}

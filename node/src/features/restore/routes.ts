@@ -61,7 +61,7 @@ export const restorePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asyn
     view: Partial<RestorePage> = {},
   ) => {
     try {
-      return reply.redirect(progressPath(await starting), 303);
+      return await reply.redirect(progressPath(await starting), 303);
     } catch (error) {
       if (!(error instanceof Error && "code" in error)) throw error;
       return show(reply.code(400), { ...view, refusal: messageOf(error) });

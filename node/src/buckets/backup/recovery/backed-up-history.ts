@@ -2,6 +2,7 @@
  * Reads what the journal and the backups know about withdrawn files. The journal usually contains every backup, and none is
  * downloaded then.
  */
+
 import type { Readable } from "node:stream";
 import type { Bucket } from "../../../archive/bucket/bucket.ts";
 import type { Edit } from "../../../archive/catalog/journal.ts";
@@ -13,6 +14,7 @@ import type { NodeConfig } from "../../../contract/config-schema.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";
 import { type BackupReader, readBackups, withRestrictions } from "../backup-reader.ts";
 import { readHistory } from "../history.ts";
+import { branchesOf } from "../later-restrictions.ts";
 import { OwnJournal } from "../own-journal.ts";
 import type { RestoreTarget } from "../restore-restrictions.ts";
 import { readRestoredBackup } from "../restored-backup.ts";
@@ -53,7 +55,7 @@ export async function readBackedUpHistory(
   const hashes = new Set([...named, ...(await leavingFiles(parts, journalPart(journal)))]);
   const otherEdits = [];
   let others = historyOf([]);
-  for (const backup of backups) {
+  for (const backup of backups.flatMap(branchesOf)) {
     if (await ownJournal.contains(reader, backup)) continue;
     const other = await readJournal(withRestrictions(reader, backup));
     others = mergeHistory(others, other.history());
