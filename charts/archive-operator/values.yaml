@@ -50,7 +50,7 @@ archiveDefaults:
   resources: {}
   # `size` and `className`, for new archives only.
   storage: {}
-  # `destinationRef`, `schedule`, `timeZone`, `retention` and `includeInPlace`.
+  # `destinationRef`, `schedule`, `timeZone`, `retention`, `drillDays` and `includeInPlace`.
   backup: {}
   login: {}
   notifications: {}

@@ -37,7 +37,7 @@ in an archive, all commands of archive-node, with ARCHIVE after their first word
   mirror ARCHIVE [COMMAND...]        lists or manages its mirrors; likewise source, campaign and copy
   group ARCHIVE [COMMAND...]         lists its groups; show GROUP: members and copies; invite GROUP: an invitation
   copies ARCHIVE [COLLECTION]        how many verified copies its files have, and where
-  backup ARCHIVE                     makes a backup now; backups lists them
+  backup ARCHIVE                     makes a backup now; backups lists them, backup drill tests one
 
 These use the token in --token-file FILE, ARCHIVE_TOKEN or ARCHIVE_TOKEN_FILE, or else the Secret ARCHIVE-access.
 

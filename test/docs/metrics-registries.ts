@@ -9,7 +9,7 @@ import { createCollectionMetrics } from "../../node/src/archive/collections/metr
 import { createIngestMetrics } from "../../node/src/archive/ingest/metrics.ts";
 import { createPeerReadMetrics, createReplicaMetrics } from "../../node/src/archive/replica/metrics.ts";
 import { createVolumeMetrics } from "../../node/src/archive/storage/metrics.ts";
-import { createBackupMetrics } from "../../node/src/buckets/backup/metrics.ts";
+import { createBackupMetrics, createDrillMetrics } from "../../node/src/buckets/backup/metrics.ts";
 import { createOffloadMetrics } from "../../node/src/buckets/offload/metrics.ts";
 import { createCrawlMetrics } from "../../node/src/collect/crawl/lifecycle/metrics.ts";
 import { createCampaignMetrics } from "../../node/src/features/campaigns/work/metrics.ts";
@@ -45,6 +45,7 @@ export function nodeMetrics(): Registry {
   createSourceMetrics(registry);
   createThumbnailMetrics(registry, { waiting: none, storedBytes: none });
   createBackupMetrics(registry);
+  createDrillMetrics(registry);
   createOffloadMetrics(registry);
   createReplicaMetrics(registry, { files: none, seconds: none });
   createPeerReadMetrics(registry);

@@ -107,6 +107,18 @@ export const backupResults = {
       },
     },
   ),
+  lastDrill: object(
+    { description: "The last restore drill that succeeded. The condition `BackupHealthy` reports one that failed." },
+    {
+      required: {
+        time: time({ description: "When it began." }),
+        backup: backupName({ description: "The backup that it tested." }),
+        files: count({ description: "Files that were present with their size." }),
+        sampledFiles: count({ description: "Files that were read and matched their hash." }),
+        replayedCaptures: count({ description: "Captures of these files that were replayed." }),
+      },
+    },
+  ),
   requested: object(
     { description: "The backup of `spec.backup.request`." },
     {

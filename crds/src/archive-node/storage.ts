@@ -319,6 +319,10 @@ export const backup = object(
         backupName({ description: "Name of a backup." }),
         { maxItems: 64 },
       ),
+      drillDays: integer(
+        { description: "Days between restore drills. 0: only with `kubectl archive backup drill`.", absent: "30." },
+        { minimum: 0, maximum: 3650 },
+      ),
       includeInPlace: boolean({
         description: "Also back up the files that stay at sources with `inPlace`.",
         absent: "Backups list these files and their withdrawals, but do not contain them.",

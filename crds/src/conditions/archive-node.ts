@@ -296,6 +296,8 @@ export const ARCHIVE_NODE_CONDITIONS = {
       NotContinued:
         "The archive lacks files or restrictions of an earlier backup, for example because its volume was lost. Add them with `spec.backup.restore`, or continue without them with `spec.backup.supersede`.",
       Failed: "The message says why. Fix the cause; the backup is retried within an hour.",
+      DrillFailed:
+        "The last restore drill failed. Fix the cause in the message, then run `kubectl archive backup drill`.",
       Incomplete:
         "Some files are damaged on the volume and not in the backup. Upload them again, or copy them from a peer.",
       SecretNotFound: "Create the Secret that the message names.",

@@ -138,7 +138,7 @@ export const LOG_LINE: Shape = {
 
 /** The result of `kubectl archive status ARCHIVE`. */
 export const ARCHIVE_STATUS: Shape = {
-  ...values("version phase collections files captures bytes lastBackupAt"),
+  ...values("version phase collections files captures bytes lastBackupAt lastDrillAt"),
   peers: values("total alive"),
   problems: { ...values("code severity"), subject: "name", ...all("message", "message remedy") },
 };

@@ -18,7 +18,7 @@ cookie coordinate coordinator copy correct corrupt could count cpu crash crawl c
 current custodian cut damaged data database date day dead deadline debug decide decision declare decline decoded
 default delay delegation delete deletion deliver demoted denied denies departure desc describe destination detach
 details detect dial did different differs digest digits dir direction directly discarded discovered disk divide dns do
-document does doesn domain done down download draining dropped drops dry due duplicated duration during eacces each
+document does doesn domain done down download draining drill dropped drops dry due duplicated duration during eacces each
 eaddrinuse eai earlier econnrefused econnreset edit effect ehostunreach eio election else elsewhere embargo embedded
 emfile empty enabled encrypt end endless endpoint enetunreach enforce engine enlarge enoent enospc enotfound enough
 enter entry environment eperm ephemeral epipe erofs err error etimedout evaluate event ever every everything evicted

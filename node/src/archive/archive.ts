@@ -203,7 +203,12 @@ export interface HoldingQueries {
   /** Resolves when the next file is committed, withdrawn, lost or repaired. */
   nextChange(): Promise<void>;
   /** The files added and withdrawn after a sequence. */
-  inventory(collection: string, after: number, signal: AbortSignal): Promise<CatalogInventory>;
+  inventory(
+    collection: string,
+    after: number,
+    signal: AbortSignal,
+    page?: { readonly limit: number; readonly withDamaged: boolean },
+  ): Promise<CatalogInventory>;
   /** The files of these hashes, one entry for each collection that holds one. */
   filesOf(hashes: readonly string[], signal: AbortSignal): Promise<readonly HeldFile[]>;
   /** One entry for each collection that holds the file. */

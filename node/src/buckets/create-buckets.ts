@@ -6,8 +6,13 @@ import type { BackupSource } from "../archive/trash/backup-source.ts";
 import type { AdminStatus } from "../contract/admin-api.ts";
 import type { Component } from "../platform/lifecycle/component.ts";
 import { type Backups, type BackupsParts, createBackups } from "./backup/backups.ts";
+import { Drills } from "./backup/drill/drills.ts";
+import type { OpenScratch } from "./backup/drill/replay-sample.ts";
 import { ExpiryGuard } from "./backup/expiry-guard.ts";
-import { createBackupMetrics } from "./backup/metrics.ts";
+import { folderLists, type WriteFolderLists } from "./backup/lists/folder-lists.ts";
+import { createLaterLists } from "./backup/lists/later-lists.ts";
+import { Survey } from "./backup/lists/survey.ts";
+import { createBackupMetrics, createDrillMetrics } from "./backup/metrics.ts";
 import { createBackupSource } from "./backup/recovery/create-backup-source.ts";
 import { Restores } from "./backup/restores.ts";
 import { RestrictionRecovery } from "./backup/restriction-recovery.ts";
@@ -18,10 +23,14 @@ import { UnknownFiles } from "./offload/restore/unknown-files.ts";
 import { IndexSnapshots } from "./offload/snapshots/index-snapshots.ts";
 
 interface BucketsParts
-  extends Omit<BackupsParts, "stored" | "collectionList" | "metrics" | "isRestoring" | "recoverRestrictions">,
+  extends Omit<
+      BackupsParts,
+      "stored" | "survey" | "collectionList" | "metrics" | "isRestoring" | "recoverRestrictions"
+    >,
     Pick<OffloadingParts, "identity"> {
   readonly services: ArchiveServices;
   readonly registry: Registry;
+  readonly openScratch: OpenScratch;
 }
 
 export interface Buckets extends Pick<Offloading, "recover"> {
@@ -30,6 +39,9 @@ export interface Buckets extends Pick<Offloading, "recover"> {
   readonly snapshots: IndexSnapshots | undefined;
   readonly unknownFiles: UnknownFiles;
   readonly restores: Restores;
+  /** Absent without backups. */
+  readonly drills: Drills | undefined;
+  readonly writeFolderLists: WriteFolderLists;
   readonly backupSource: BackupSource;
   /** Starts earlier than `components`. */
   readonly restrictionRecovery: Component;
@@ -58,8 +70,10 @@ export function createBuckets({ services, registry, ...parts }: BucketsParts): B
   const guard = new ExpiryGuard();
   guard.holdWhile(() => restores.isActive);
   const restrictionRecovery = new RestrictionRecovery({ ...parts, services });
+  const survey = new Survey(services);
   const backups = createBackups({
     ...parts,
+    survey,
     stored,
     collectionList,
     isRestoring: guard.isHeld,
@@ -67,9 +81,17 @@ export function createBuckets({ services, registry, ...parts }: BucketsParts): B
     recoverRestrictions: (signal) => restrictionRecovery.complete(signal),
     metrics: () => createBackupMetrics(registry),
   });
+  const ofBackups = parts.config.backup && { ...parts, backups, destination: parts.config.backup.destination };
+  const drills = ofBackups && new Drills({ ...ofBackups, stored, guard, metrics: createDrillMetrics(registry) });
+  const laterLists = ofBackups && createLaterLists({ ...ofBackups, services, survey });
   const offloading = createOffloading({ ...parts, services, metrics: () => createOffloadMetrics(registry) });
   return {
-    components: [unknownFiles, restores, backups, offloading, ...(snapshots === undefined ? [] : [snapshots])],
+    // Drills stop after the backups, because they may be waiting for one.
+    components: [unknownFiles, restores, drills, backups, laterLists, offloading, snapshots].filter(
+      (one) => one !== undefined,
+    ),
+    drills,
+    writeFolderLists: folderLists(services, parts.config.dataDir),
     restores,
     backupSource: createBackupSource({ ...parts, services }, guard),
     restrictionRecovery,
@@ -80,11 +102,12 @@ export function createBuckets({ services, registry, ...parts }: BucketsParts): B
     backupsOnDemand: backups.onDemand,
     status: () => {
       const backup = backups.status();
+      const drill = drills?.progress.last;
       const storing = offloading.status();
       const objectStore = (storing?.isWell === true ? snapshots?.failure : undefined) ?? storing;
       const { requested: restore, atStart: restoredFrom } = restores;
       return {
-        ...(backup && { backup }),
+        ...(backup && { backup: { ...backup, ...(drill && { drill }) } }),
         ...(restore && { restore }),
         ...(restoredFrom && { restoredFrom }),
         ...(objectStore && { objectStore }),

@@ -8,12 +8,18 @@ export type Operations = {
   "audit-list": { input: { limit?: number; after?: string }; result: { changes: ReadonlyArray<{ at: string; author: string; action: string; collection?: string; subject: string }>; next?: string } };
   /** Cancel the running backup. */
   "backup-cancel": { input: Record<string, never>; result: { ending: "cancelled" | "completed" | "failed" | "idle" } };
+  /** Start a restore drill, or queue one after the running one. */
+  "backup-drill": { input: Record<string, never>; result: number };
+  /** The result of the last restore drill. */
+  "backup-drill-status": { input: Record<string, never>; result: { ended: number; isRunning: boolean; last?: { time: string; result: "Succeeded" | "Failed"; message?: string; damagedFile?: string; lastSuccess?: { time: string; backup: string; files: number; secrets: number; sample: ReadonlyArray<string>; sampledBytes: number; replayedCaptures: number } } } };
   /** The backups of this archive. */
   "backup-list": { input: Record<string, never>; result: ReadonlyArray<{ backup: string; archive: string; files: number; leftAtSources?: number; isDefault: boolean; isUncontinued: boolean }> };
   /** Start a backup, or queue one after the running one. */
   "backup-start": { input: Record<string, never>; result: number };
   /** The result of the last backup, and the progress of the running one. */
-  "backup-status": { input: Record<string, never>; result: { ended: number; last: { begun?: string; result?: "Succeeded" | "Failed"; lastSuccess?: string; message?: string; isCancelled?: true; leftAtSources?: number; problem?: string; check?: "Pending" | "Rejected" | "Failed"; lastUnchecked?: string; backups?: ReadonlyArray<{ backup: string; archive: string; files: number; leftAtSources?: number }>; uncontinued?: ReadonlyArray<{ backup: string; archive: string; files: number; leftAtSources?: number }>; missingKey?: { archive: string; backup: string }; available?: ReadonlyArray<string>; requested?: { request: string; state: "Running" | "Succeeded" | "Failed"; backup?: string } }; running?: { begun: string; sentBytes: number } } };
+  "backup-status": { input: Record<string, never>; result: { ended: number; last: { begun?: string; result?: "Succeeded" | "Failed"; lastSuccess?: string; message?: string; drill?: { time: string; result: "Succeeded" | "Failed"; message?: string; damagedFile?: string; lastSuccess?: { time: string; backup: string; files: number; secrets: number; sample: ReadonlyArray<string>; sampledBytes: number; replayedCaptures: number } }; isCancelled?: true; leftAtSources?: number; problem?: string; check?: "Pending" | "Rejected" | "Failed"; lastUnchecked?: string; backups?: ReadonlyArray<{ backup: string; archive: string; files: number; leftAtSources?: number }>; uncontinued?: ReadonlyArray<{ backup: string; archive: string; files: number; leftAtSources?: number }>; missingKey?: { archive: string; backup: string }; available?: ReadonlyArray<string>; requested?: { request: string; state: "Running" | "Succeeded" | "Failed"; backup?: string } }; running?: { begun: string; sentBytes: number } } };
+  /** Write a README and plain lists of all files into the data folder. */
+  "backup-write-lists": { input: Record<string, never>; result: { readme: string } };
   /** Take part in an offered campaign. */
   "campaign-accept": { input: { peer: string; campaign: string; acceptance: { name?: string; collection?: string; digest?: string; capacity?: number; limits?: { pages?: number; bytes?: number; seconds?: number }; acceptChanges?: boolean; networks?: ReadonlyArray<string>; browser?: boolean; keepAll?: boolean; minDelayMs?: number; session?: string; suspend?: boolean } }; result: string };
   /** Add seeds to a campaign. */
@@ -369,7 +375,7 @@ export type Operations = {
   /** The status of a source, with the progress of a load. */
   "source-show": { input: { name: string }; result: { name: string; collection: string; location: string; managedBy: string; state: "checking" | "current" | "incomplete" | "failed" | "waiting"; checkedAt?: string; nextCheckAt?: string; importedFiles?: number; problems: ReadonlyArray<string>; inPlace?: { files: number; bytes: number; pendingFiles: number; pendingBytes: number; remainingSeconds?: number; growingFiles: number; changedFiles: number; missingFiles: number; unreachable?: string; copy?: { remainingSeconds?: number; problem?: string } } } };
   /** The size and the problems of the archive. */
-  "status": { input: Record<string, never>; result: { name: string; nodeId: string; version: string; phase: "Starting" | "Serving" | "Draining" | "Degraded"; collections: number; files: number; captures: number; bytes: number; peers: { total: number; alive: number }; lastBackupAt?: string; problems: ReadonlyArray<{ code: string; severity: "error" | "warning"; subject: string; message: string; remedy: string; command?: string; path?: string }> } };
+  "status": { input: Record<string, never>; result: { name: string; nodeId: string; version: string; phase: "Starting" | "Serving" | "Draining" | "Degraded"; collections: number; files: number; captures: number; bytes: number; peers: { total: number; alive: number }; lastDrillAt?: string; lastBackupAt?: string; problems: ReadonlyArray<{ code: string; severity: "error" | "warning"; subject: string; message: string; remedy: string; command?: string; path?: string }> } };
   /** Replace the tags of a page or a file. */
   "tag-save": { input: { collection: string; url?: string; file?: string; tags: ReadonlyArray<string> }; result: { tags: ReadonlyArray<string> } };
   /** The tags of a page or a file. */

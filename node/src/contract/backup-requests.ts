@@ -1,5 +1,7 @@
 /** Backups and restores that are requested through the federation document, and how the admin status reports them. */
+
 import Type, { type Static } from "typebox";
+import { DrillReportSchema } from "./backup-drill.ts";
 import { Sha256Hex } from "./sha256.ts";
 
 /** A backup is named by the time at which it began. */
@@ -69,6 +71,8 @@ export type RestoredBackup = Static<typeof RestoredBackupSchema>;
 
 /** Members of the backup status. */
 export const BACKUP_REPORT = {
+  /** The last restore drill. */
+  drill: Type.Optional(DrillReportSchema),
   /** The last backup failed because it was cancelled. It is not retried. */
   isCancelled: Type.Optional(Type.Literal(true)),
   /** Of the last backup. */

@@ -266,6 +266,13 @@ export const NodeConfigSchema = Type.Object({
             "x-absent": "no limit",
           }),
         ),
+        drillDays: Type.Optional(
+          Type.Integer({
+            minimum: 0,
+            description: "Days between [restore drills](../operate/test-backups.md). 0: only on request.",
+            "x-absent": "30",
+          }),
+        ),
         includeInPlace: Type.Optional(
           Type.Boolean({
             description: "Also back up the files that stay at sources with `inPlace`.",

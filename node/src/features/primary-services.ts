@@ -5,6 +5,8 @@ import type { AuditLog, AuditLogService } from "../archive/edits/audit-log.ts";
 import type { PartialUploads } from "../archive/ingest/partial-uploads.ts";
 import type { Verification } from "../archive/integrity/verify-all.ts";
 import type { BackupsOnDemand } from "../buckets/backup/backups.ts";
+import type { Drills } from "../buckets/backup/drill/drills.ts";
+import type { WriteFolderLists } from "../buckets/backup/lists/folder-lists.ts";
 import type { Restores } from "../buckets/backup/restores.ts";
 import type { ConfiguredFolders } from "../buckets/configured-folders.ts";
 import type { UnknownFiles } from "../buckets/offload/restore/unknown-files.ts";
@@ -56,6 +58,8 @@ export const ON_REPLICA = {
   archiveState: service<() => ArchiveState>(),
   /** Absent if no destination is configured. */
   backups: service<BackupsOnDemand | undefined>(),
+  drills: service<Pick<Drills, "begin" | "progress"> | undefined>(),
+  writeFolderLists: service<WriteFolderLists>(),
   campaigns: service<CampaignConsole>(),
   changes: service<AuditLogService & Pick<AuditLog, "page">>(),
   comparisons: service<Comparisons>(),

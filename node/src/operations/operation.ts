@@ -41,7 +41,7 @@ export interface HttpBinding<Result> {
 }
 
 /** The parts of a stopped archive that a command can open. */
-export type StoppedPart = "nothing" | "federation" | "invitations" | "withdrawals" | "sessions";
+export type StoppedPart = "nothing" | "federation" | "invitations" | "withdrawals" | "sessions" | "lists";
 
 interface Declaration<Needs, Input extends TObject, Result, PreviewNeeds> {
   /** One line in the imperative, or a noun phrase for what it returns. */

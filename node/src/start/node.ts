@@ -115,6 +115,7 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
     node.invitations,
     ...features.campaigns.components.exchange,
     node.loop,
+    node.incidents,
     // Before sync, which discards the partial downloads that its first plan does not want.
     ...node.mirrors.components,
     sync,

@@ -3435,6 +3435,12 @@ spec:
                           - rule: self.matches(r'^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$')
                             message: must be a time such as 2026-01-31T02:30:00Z
                             reason: FieldValueInvalid
+                    drillDays:
+                      type: integer
+                      format: int32
+                      minimum: 0
+                      maximum: 3650
+                      description: "Days between restore drills. 0: only with `kubectl archive backup drill`. Absent: 30."
                     includeInPlace:
                       type: boolean
                       description: "Also back up the files that stay at sources with `inPlace`. Absent: Backups list these files and their withdrawals, but do not contain them."
@@ -5727,6 +5733,12 @@ spec:
                               maxLength: 253
                               pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                               description: PersistentVolumeClaim in this namespace. All pods mount it, so several pods need `ReadWriteMany`.
+                        drillDays:
+                          type: integer
+                          format: int32
+                          minimum: 0
+                          maximum: 3650
+                          description: "Days between restore drills. 0: only with `kubectl archive backup drill`."
                         includeInPlace:
                           type: boolean
                           description: Also back up the files that stay at sources with `inPlace`.
@@ -6627,6 +6639,45 @@ spec:
                           maxLength: 20
                           pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
                           description: Its last backup.
+                    lastDrill:
+                      type: object
+                      required:
+                        - time
+                        - backup
+                        - files
+                        - sampledFiles
+                        - replayedCaptures
+                      description: The last restore drill that succeeded. The condition `BackupHealthy` reports one that failed.
+                      properties:
+                        time:
+                          type: string
+                          maxLength: 20
+                          pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
+                          format: date-time
+                          description: When it began.
+                        backup:
+                          type: string
+                          maxLength: 20
+                          pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
+                          description: The backup that it tested.
+                        files:
+                          type: integer
+                          format: int32
+                          minimum: 0
+                          maximum: 2147483647
+                          description: Files that were present with their size.
+                        sampledFiles:
+                          type: integer
+                          format: int32
+                          minimum: 0
+                          maximum: 2147483647
+                          description: Files that were read and matched their hash.
+                        replayedCaptures:
+                          type: integer
+                          format: int32
+                          minimum: 0
+                          maximum: 2147483647
+                          description: Captures of these files that were replayed.
                     requested:
                       type: object
                       required:

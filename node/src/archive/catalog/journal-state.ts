@@ -55,7 +55,7 @@ export async function* parsedLines(journal: Readable, kinds: Kinds): AsyncGenera
 }
 
 /** Only a line that spans chunks is copied. The last one may be incomplete. */
-async function* wholeLines(chunks: AsyncIterable<Buffer | string>): AsyncGenerator<Buffer, void> {
+export async function* wholeLines(chunks: AsyncIterable<Buffer | string>): AsyncGenerator<Buffer, void> {
   let rest: Buffer = Buffer.alloc(0);
   for await (const chunk of chunks) {
     const bytes = typeof chunk === "string" ? Buffer.from(chunk) : chunk;

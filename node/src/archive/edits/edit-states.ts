@@ -103,6 +103,12 @@ export const EDIT_STATES: readonly EditState[] = [
     liveRestore: "skipped",
     contents: "when the trash was last checked, by which a wrong clock is noticed",
   }),
+  defineState({
+    kind: "file-incident",
+    merge: latestWins,
+    liveRestore: "skipped",
+    contents: "damage and repairs of files",
+  }),
   defineState({ kind: "tags", merge: latestWins, liveRestore: "content", contents: "tags" }),
   defineState({ kind: "capture-review", merge: latestWins, liveRestore: "content", contents: "reviews of captures" }),
   defineState({ kind: "site", merge: latestWins, liveRestore: "settings", contents: "notes on sites" }),

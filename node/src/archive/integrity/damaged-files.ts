@@ -30,7 +30,7 @@ export interface DamagedFile {
 /** What other components may know about the list. */
 export type DamageList = Pick<
   DamagedFiles,
-  "has" | "find" | "size" | "hashes" | "listed" | "status" | "snapshot" | "nextChange"
+  "has" | "find" | "size" | "hashes" | "listed" | "status" | "snapshot" | "nextChange" | "onChange"
 >;
 
 /** A list is copied and written again after this time per entry, so that a mass loss or repair costs linear time. */
@@ -50,7 +50,7 @@ export class DamagedFiles {
   readonly #monotonicMs: () => number;
   readonly #entries = new Map<string, Entry>();
   readonly #events = new FileEvents();
-  readonly #changed: () => void;
+  readonly #listeners: ((hash: string) => void)[];
   #snapshot: { readonly hashes: ReadonlySet<string>; readonly atMs: number } = { hashes: new Set(), atMs: 0 };
   #isSnapshotOld = false;
   #isSaved = true;
@@ -61,7 +61,7 @@ export class DamagedFiles {
    * @param changed - called when a file is added or removed
    */
   constructor(file: string, monotonicMs: () => number, changed: () => void) {
-    this.#changed = changed;
+    this.#listeners = [changed];
     this.#file = file;
     this.#monotonicMs = monotonicMs;
   }
@@ -122,6 +122,11 @@ export class DamagedFiles {
     return example === undefined ? {} : { damaged: { files: this.#entries.size, example } };
   }
 
+  /** The listener gets each file that is added to the list or removed from it. */
+  onChange(listener: (hash: string) => void): void {
+    this.#listeners.push(listener);
+  }
+
   /** Resolves when a file is added to the list or removed from it. */
   nextChange(): Promise<void> {
     return this.#events.next;
@@ -139,7 +144,7 @@ export class DamagedFiles {
     this.#isSaved = false;
     this.#isSnapshotOld = true;
     this.#events.notify();
-    this.#changed();
+    for (const listener of this.#listeners) listener(hash);
     return true;
   }
 

@@ -16,6 +16,7 @@ import { keyOf } from "../../archive/catalog/superseded-lines.ts";
 import type { SealedSecret } from "../../archive/secrets/sealed-secrets.ts";
 import type { SecretStore } from "../../archive/secrets/secret-store.ts";
 import { StorageError } from "../../archive/storage/errors.ts";
+import { messageOf } from "../../contract/coded-error.ts";
 import { storedRules } from "../../contract/collection-rules.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
@@ -29,8 +30,11 @@ import {
   type Inspected,
 } from "./inspect-bucket.ts";
 import { firstFileAt, heldFiles, journalOfBackup, namesFiles, replacingFiles } from "./journal-lines.ts";
+import { sendLists } from "./lists/bucket-lists.ts";
+import type { Survey } from "./lists/survey.ts";
 import type { OwnJournal } from "./own-journal.ts";
 import { removeOldBackups } from "./remove-old.ts";
+import { reportedMessage } from "./requests.ts";
 import { type BackupOrigin, writeSummary } from "./summary.ts";
 
 export interface BackupParts extends Inspected {
@@ -38,6 +42,7 @@ export interface BackupParts extends Inspected {
   readonly collections: readonly CollectionConfig[];
   readonly stored: Pick<StoredFiles, "read" | "sizeOf" | "sourceOf">;
   readonly secrets: Pick<SecretStore, "all">;
+  readonly survey: Survey;
   /** RFC 3339, whole seconds. */
   readonly at: string;
   /** Names of the backups to supersede even if the archive does not continue them. */
@@ -55,6 +60,8 @@ interface Omissions {
   readonly damaged: readonly string[];
   /** Number of files that are not in it because they stay at a source: by the settings, or it was unreachable. */
   readonly leftAtSources: number;
+  /** Why it has no plain lists. */
+  readonly listsProblem: string | undefined;
 }
 
 interface MadeBackup extends Omissions {
@@ -147,8 +154,10 @@ async function sendArchive(parts: Sending, signal: AbortSignal): Promise<Sent> {
   const damaged: string[] = [];
   const gone = new Set<string>();
   let leftAtSources = 0;
+  const absent = new Set<string>();
   const sendOne = async ([hash, size]: readonly [string, number]): Promise<void> => {
     const outcome = await send(parts, { hash, size }, signal);
+    if (outcome !== "done") absent.add(hash);
     if (outcome === "damaged") damaged.push(hash);
     if (outcome === "gone") gone.add(hash);
     if (outcome === "left") leftAtSources += 1;
@@ -156,11 +165,16 @@ async function sendArchive(parts: Sending, signal: AbortSignal): Promise<Sent> {
   await copyConcurrently(missing, sendOne);
   const added = await sendLongerFiles(parts, gone, sendOne);
   const first = await firstFileAt(journalPart(journal, 0, end));
+  const longer = new Set(added.values());
+  const hasFile = (hash: string) => (held.has(hash) || longer.has(hash)) && !absent.has(hash);
+  const { lists, listsProblem } = await trySendingLists(parts, hasFile, signal);
   const summary = {
     files: held.size - damaged.length - leftAtSources,
     ...(leftAtSources > 0 && { leftAtSources }),
     ...(first === undefined ? {} : { firstFileAt: first }),
     copied: { bytes: end, sha256: await parts.ownJournal.digestOf(end) },
+    hasSecrets: parts.sealed.length > 0,
+    ...(lists && { lists }),
     origin,
   };
   await writeSummary(bucket, { archive, at }, summary, signal);
@@ -173,27 +187,43 @@ async function sendArchive(parts: Sending, signal: AbortSignal): Promise<Sent> {
   const hasFiles = await namesFiles(journalPart(journal, 0, end));
   if (!hasFiles && end > 0)
     await bucket.write(settingsKey(archive, at), inParts(journalPart(journal, 0, end), PART_BYTES), signal);
-  const journalParts = hasFiles ? journalOfBackup(journal, end, { gone, added }) : journalPart(journal, 0, 0);
+  const journalParts = hasFiles
+    ? journalOfBackup(journal, end, { gone, added: new Set(added.keys()) })
+    : journalPart(journal, 0, 0);
   await bucket.write(journalKey(archive, at), journalParts, signal, parts.previous?.journal);
-  return { damaged, leftAtSources, unheld };
+  return { damaged, leftAtSources, unheld, listsProblem };
+}
+
+/** The lists come from the catalog. A damaged catalog must not prevent the backup. */
+async function trySendingLists(
+  { bucket, survey, own, at }: Sending,
+  hasFile: (hash: string) => boolean,
+  signal: AbortSignal,
+): Promise<{ readonly lists?: string[]; readonly listsProblem?: string }> {
+  try {
+    return { lists: await sendLists({ bucket, survey, archive: own.nodeId, name: own.name, at, hasFile }, signal) };
+  } catch (error) {
+    signal.throwIfAborted();
+    return { listsProblem: reportedMessage(`the backup lacks its README and plain lists: ${messageOf(error)}`) };
+  }
 }
 
 /**
  * Otherwise the backup would have neither version of a file that has grown meanwhile.
  *
  * @param gone - `sendOne` may add to it
- * @returns the files by `keyOf`
+ * @returns their hashes by `keyOf`
  */
 async function sendLongerFiles(
   { journal, end }: Sending,
   gone: ReadonlySet<string>,
   sendOne: (file: readonly [hash: string, size: number]) => Promise<void>,
-): Promise<ReadonlySet<string>> {
-  const added = new Set<string>();
+): Promise<ReadonlyMap<string, string>> {
+  const added = new Map<string, string>();
   for (;;) {
     const longer = (await replacingFiles(journal, end, gone)).filter((entry) => !added.has(keyOf(entry)));
     if (longer.length === 0) return added;
-    for (const entry of longer) added.add(keyOf(entry));
+    for (const entry of longer) added.set(keyOf(entry), entry.hash);
     await copyConcurrently(new Map(longer.map(({ hash, size }) => [hash, size])), sendOne);
   }
 }

@@ -36,6 +36,7 @@ function backupsIn(dataDir: string, parts: Partial<BackupsParts>) {
   return createBackups({
     config: { dataDir, backup: { destination: dataDir } } as NodeConfig,
     secrets: new SecretStore(dataDir, () => []),
+    survey: undefined as never,
     collectionList: { declared: () => [] },
     stored: {
       damaged: new DamagedFiles(

@@ -28,6 +28,7 @@ import { BucketState } from "./bucket-state.ts";
 import type { BucketFindings, Inspected } from "./inspect-bucket.ts";
 import { namesFiles } from "./journal-lines.ts";
 import { keptUntil } from "./kept-until.ts";
+import type { Survey } from "./lists/survey.ts";
 import type { BackupMetrics } from "./metrics.ts";
 import { type Ending, parseReport, type RequestSource, reportedMessage } from "./requests.ts";
 import type { RestoreParts } from "./restore.ts";
@@ -39,6 +40,7 @@ export interface BackupsParts {
   readonly stored: ArchiveServices["stored"];
   readonly collectionList: Pick<ArchiveServices["collectionList"], "declared">;
   readonly secrets: SecretStore;
+  readonly survey: Survey;
   readonly nodeId: () => string;
   /** The node id of the archive, and its former ones. */
   readonly ownIds: () => readonly string[];
@@ -416,8 +418,8 @@ function reportAfter(
 }
 
 async function attempt(
-  { collectionList, stored, secrets, logger, isRestoring, recoverRestrictions }: BackupsParts,
-  run: Omit<BackupParts, "collections" | "stored" | "secrets" | "mayDeleteOld">,
+  { collectionList, stored, secrets, survey, logger, isRestoring, recoverRestrictions }: BackupsParts,
+  run: Omit<BackupParts, "collections" | "stored" | "secrets" | "survey" | "mayDeleteOld">,
   signal: AbortSignal,
 ): Promise<Outcome> {
   try {
@@ -426,8 +428,8 @@ async function attempt(
     const { backUp } = await import("./back-up.ts");
     const mayDeleteOld = () => !isRestoring() && secrets.damage === undefined;
     const collections = collectionList.declared();
-    const { name, damaged, leftAtSources } = await backUp(
-      { ...run, collections, stored, secrets, mayDeleteOld },
+    const { name, damaged, leftAtSources, listsProblem } = await backUp(
+      { ...run, collections, stored, secrets, survey, mayDeleteOld },
       signal,
     );
     const made = { result: "Succeeded", name, ...(leftAtSources > 0 && { leftAtSources }) } as const;
@@ -437,7 +439,7 @@ async function attempt(
         ...made,
         message: `${leftAtSources} files are not in the backup, because their source could not be read`,
       };
-    if (damaged.length === 0) return made;
+    if (damaged.length === 0) return { ...made, ...(listsProblem && { message: listsProblem }) };
     const message = `${damaged.length} files of the archive are damaged or missing and not in the backup, such as ${damaged[0]}: upload them again, or copy them from a peer`;
     return { ...made, message };
   } catch (error) {

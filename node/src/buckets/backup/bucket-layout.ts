@@ -24,6 +24,8 @@ export interface StoredBackup extends BackupId {
   readonly restrictions?: StoredObject | undefined;
   /** The same from an archive that was restored under another node id, until its own first backup. */
   readonly successor?: StoredObject | undefined;
+  /** For people, with `collectionsKey` beside it. Earlier versions wrote none. */
+  readonly readme?: StoredObject | undefined;
 }
 
 export const hasRestrictions = (backup: StoredBackup): boolean =>
@@ -36,6 +38,9 @@ export const summaryKey = (archive: string, at: string): string => `backups/${ar
 export const secretsKey = (archive: string, at: string): string => `backups/${archive}/${at}/secrets.json`;
 export const restrictionsKey = (archive: string, at: string): string => `backups/${archive}/${at}/restrictions.ndjson`;
 export const successorKey = (archive: string, at: string): string => `backups/${archive}/${at}/successor.ndjson`;
+export const readmeKey = (archive: string, at: string): string => `backups/${archive}/${at}/README.txt`;
+export const collectionsKey = (archive: string, at: string): string => `backups/${archive}/${at}/collections.tsv`;
+export const listsFolder = (archive: string): string => `lists/${archive}/`;
 /** The journal of an archive that never had a file. The object at `journalKey` is empty then. */
 export const settingsKey = (archive: string, at: string): string => `backups/${archive}/${at}/settings.ndjson`;
 /** The digests of the index snapshot in the bucket of the files. It serves all backups of the archive. */
@@ -59,6 +64,7 @@ export async function storedBackups(
       journal: objects.get(settingsKey(archive, at)) ?? journal,
       restrictions: objects.get(restrictionsKey(archive, at)),
       successor: objects.get(successorKey(archive, at)),
+      readme: objects.get(readmeKey(archive, at)),
       summary: objects.get(summaryKey(archive, at)),
       secrets: objects.get(secretsKey(archive, at)),
     };

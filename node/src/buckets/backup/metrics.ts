@@ -1,5 +1,7 @@
 /** Metrics of backups. */
+
 import { Gauge, type Registry } from "prom-client";
+import type { DrillReport } from "../../contract/backup-drill.ts";
 import { addCounter } from "../../platform/observability/metric-kinds.ts";
 
 export interface BackupMetrics {
@@ -31,4 +33,17 @@ export function createBackupMetrics(registry: Registry): BackupMetrics {
       success.set(lastSuccessMs / 1_000);
     },
   };
+}
+
+export interface DrillMetrics {
+  readonly ended: (last: DrillReport | undefined) => void;
+}
+
+export function createDrillMetrics(registry: Registry): DrillMetrics {
+  const success = new Gauge({
+    name: "archivestream_backup_drill_last_success_timestamp_seconds",
+    help: "When the last restore drill that succeeded began; 0: never",
+    registers: [registry],
+  });
+  return { ended: (last) => success.set(last?.lastSuccess ? Date.parse(last.lastSuccess.time) / 1_000 : 0) };
 }

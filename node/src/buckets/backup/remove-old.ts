@@ -7,9 +7,10 @@
 import type { Bucket } from "../../archive/bucket/bucket.ts";
 import type { BackupConfig } from "../../contract/config-schema.ts";
 import { type BackupReader, readBackups } from "./backup-reader.ts";
-import { fileKey, journalKey, type StoredBackup } from "./bucket-layout.ts";
+import { collectionsKey, fileKey, journalKey, type StoredBackup } from "./bucket-layout.ts";
 import { continues, finalFacts, type KnownFacts, knownFacts } from "./continuity.ts";
 import { heldFiles } from "./journal-lines.ts";
+import { removeOldLists } from "./lists/bucket-lists.ts";
 import type { OwnJournal } from "./own-journal.ts";
 
 export type Retention = Pick<BackupConfig, "copies" | "ageSeconds">;
@@ -55,6 +56,7 @@ export async function removeOldBackups(
   const kept = backups.filter((one) => !old.has(one));
   for (const hash of await unneeded(unheld, kept, reader, ownJournal))
     await bucket.delete(fileKey(archive, hash), signal);
+  await removeOldLists(bucket, reader, kept, signal);
 }
 
 /** Those of these files that none of the backups needs. */
@@ -77,9 +79,19 @@ async function unneeded(
 }
 
 /** The first key is the one that marks the backup as complete. */
-function keysOf({ archive, at, journal, restrictions, successor, secrets, summary }: StoredBackup): readonly string[] {
+function keysOf({
+  archive,
+  at,
+  readme,
+  journal,
+  restrictions,
+  successor,
+  secrets,
+  summary,
+}: StoredBackup): readonly string[] {
   const keys = [journal, restrictions, successor, secrets, summary].flatMap((object) => object?.key ?? []);
-  return [...new Set([journalKey(archive, at), ...keys])];
+  const plain = readme ? [readme.key, collectionsKey(archive, at)] : [];
+  return [...new Set([journalKey(archive, at), ...keys, ...plain])];
 }
 
 /** The backups that the newest one continues. */

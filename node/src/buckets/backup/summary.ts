@@ -47,6 +47,10 @@ const SummarySchema = Type.Object({
   firstFileAt: Type.Optional(Type.String()),
   /** The part of the archive's journal with which that of the backup begins. Absent if an earlier version made it. */
   copied: Type.Optional(Type.Object({ bytes: Type.Integer({ minimum: 0 }), sha256: Type.String() })),
+  /** By which a drill notices that their object is missing. */
+  hasSecrets: Type.Optional(Type.Boolean()),
+  /** The versions of its plain lists, which must not expire before it. */
+  lists: Type.Optional(Type.Array(Type.String())),
   /** Absent if an earlier version made the backup. */
   origin: Type.Optional(OriginSchema),
 });

@@ -3,6 +3,7 @@
 import { resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { AdminBackup } from "../../contract/admin-api.ts";
+import type { DrillEvidence, DrillReport } from "../../contract/backup-drill.ts";
 import { leftOutMessage, missingKeyMessage, uncontinuedMessage } from "../../contract/backup-messages.ts";
 import { BACKUP_NAME_PATTERN, type RestoreReport } from "../../contract/backup-requests.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
@@ -42,6 +43,25 @@ export const COMMANDS: Commands = {
   "backup cancel": archiveCommand({
     description: "Cancels the running backup. Earlier backups stay.",
     run: cancelling("backup"),
+  }),
+  "backup drill": archiveCommand({
+    description:
+      "Tests whether the default backup can be restored, and waits for the result. It changes neither the backup nor " +
+      "the archive. Ctrl-C does not cancel it.",
+    options: { "--last": "Shows the result of the last drill, and starts none." },
+    isInterruptible: true,
+    run: async ({ last }, io) => {
+      const report = await waitForDrill(last ? 0 : requireRunning(await io.callIfRunning("backup-drill", {})), io);
+      if (report?.result === "Failed") warn(`archive-node: the drill failed: ${report.message}`);
+      await io.show(report ?? null, evidenceText(report?.lastSuccess));
+      return report?.result === "Succeeded" ? EXIT_CODES.ok : EXIT_CODES.damaged;
+    },
+  }),
+  "backup write-lists": archiveCommand({
+    description:
+      "Writes a README and plain lists of all files into `lists/` of the data folder, so that a copy of the folder can " +
+      "be read without this software. The node may be running.",
+    run: showing("backup-write-lists", ({ readme }) => `lists written: see ${readme} in the data folder`),
   }),
   backups: archiveCommand({
     description: "Lists the backups in the bucket of the running node with their numbers of files, newest first.",
@@ -151,6 +171,22 @@ async function runBackup(
     if (ended >= begun) return last;
     await delay(POLL_MS, undefined, { signal });
   }
+}
+
+async function waitForDrill(count: number, { callIfRunning, signal }: ArchiveIo): Promise<DrillReport | undefined> {
+  for (; ; await delay(POLL_MS, undefined, { signal })) {
+    const { ended, isRunning, last } = requireRunning(await callIfRunning("backup-drill-status", {}));
+    if (ended >= count) return last;
+    if (!isRunning) throw badUsage("the node restarted; run the command again");
+  }
+}
+
+function evidenceText(evidence: DrillEvidence | undefined): string {
+  if (evidence === undefined) return "no drill has succeeded yet";
+  const { time, backup, files, secrets, sample, sampledBytes, replayedCaptures } = evidence;
+  return `last successful drill: ${time}, of the backup ${backup}
+files present: ${files}; secrets opened: ${secrets}
+files verified: ${sample.length} (${FORMATS.en.size(sampledBytes)}); captures replayed: ${replayedCaptures}`;
 }
 
 const leftText = (files: number): string => `${files} files that stay in place at a source`;

@@ -38,6 +38,13 @@ const PARTS: Readonly<Record<StoppedPart, (folder: StoppedFolder) => Promise<obj
   withdrawals: async ({ dataDir, opened }) =>
     (await import("./stopped-withdrawals.ts")).openStoppedWithdrawals(dataDir, opened),
 
+  lists: async (folder) => {
+    const { openStoppedArchive } = await import("./stopped-archive.ts");
+    const { folderLists } = await import("../../buckets/backup/lists/folder-lists.ts");
+    const { services } = folder.opened.use(await openStoppedArchive(folder.dataDir));
+    return { ...(await PARTS.nothing(folder)), writeFolderLists: folderLists(services, folder.dataDir, true) };
+  },
+
   sessions: async ({ dataDir, isManaged }) =>
     (await import("./stopped-sessions.ts")).openStoppedSessions(dataDir, isManaged),
 };

@@ -20,7 +20,8 @@ export function changesPage(changes: readonly Change[], language: Language): str
 
 function item({ at, action, author, subject, collection }: Change, language: Language): Html {
   const t = TEXTS[language];
-  const anonymous = action === "command" ? t.byCommand : t.byToken;
+  const unnamed = action === "command" ? t.byCommand : t.byToken;
+  const anonymous = action.startsWith("file-") ? t.byArchive : unnamed;
   return html`<li>${t.actions[action]}: <b>${subject}</b>
 <span class="facts">${joined([FORMATS[language].dateTime(at), author === "" ? anonymous : author, collection])}</span></li>`;
 }

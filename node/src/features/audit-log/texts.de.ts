@@ -9,6 +9,7 @@ export const de: typeof en = {
   download: "Alles als CSV herunterladen",
   empty: "Noch keine Änderungen.",
   byCommand: "Kommandozeile",
+  byArchive: "vom Archiv festgestellt",
   byToken: "Zugriffstoken",
   actions: {
     upload: "Hochgeladen",
@@ -71,6 +72,10 @@ export const de: typeof en = {
     "verify-copies": "Prüfung der Kopien gestartet",
     "free-copy": "Kopie freigegeben",
     "start-backup": "Sicherung gestartet",
+    "start-drill": "Wiederherstellungstest gestartet",
+    "file-missing": "Datei fehlt",
+    "file-damaged": "Datei beschädigt",
+    "file-repaired": "Datei repariert",
     "cancel-backup": "Sicherung abgebrochen",
     "cancel-restore": "Wiederherstellung aus einer Sicherung abgebrochen",
     "initialize-folder": "Ordner eingerichtet",

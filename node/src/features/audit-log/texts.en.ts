@@ -7,6 +7,7 @@ export const en = {
   download: "Download all as CSV",
   empty: "No changes yet.",
   byCommand: "command line",
+  byArchive: "recorded by the archive",
   byToken: "access token",
   actions: {
     upload: "Uploaded",
@@ -69,6 +70,10 @@ export const en = {
     "verify-copies": "Verification of copies started",
     "free-copy": "Copy freed",
     "start-backup": "Backup started",
+    "start-drill": "Restore drill started",
+    "file-missing": "File found missing",
+    "file-damaged": "File found damaged",
+    "file-repaired": "File repaired",
     "cancel-backup": "Backup cancelled",
     "cancel-restore": "Restore from a backup cancelled",
     "initialize-folder": "Folder initialized",

@@ -5,6 +5,7 @@ import { initializeFolder } from "../../archive/bucket/open-bucket.ts";
 import type { BackupsOnDemand } from "../../buckets/backup/backups.ts";
 import { ENDINGS, reportedMessage } from "../../buckets/backup/requests.ts";
 import { AdminBackupSchema } from "../../contract/admin-api.ts";
+import { DrillReportSchema } from "../../contract/backup-drill.ts";
 import {
   BackupRequestsSchema,
   ListedBackupSchema,
@@ -12,6 +13,7 @@ import {
   RestoreRequestSchema,
 } from "../../contract/backup-requests.ts";
 import { OperationError } from "../../operations/errors.ts";
+import { operationsWith } from "../../operations/operation.ts";
 import { operation } from "../declare.ts";
 import type { FeatureOptions } from "../options.ts";
 
@@ -55,7 +57,10 @@ export const BACKUP_OPERATIONS = {
       last: AdminBackupSchema,
       running: Type.Optional(Type.Object({ begun: Type.String(), sentBytes: Type.Integer({ minimum: 0 }) })),
     }),
-    run: async (needs) => backupsOf(needs).progress(),
+    run: async (needs) => {
+      const [progress, drill] = [backupsOf(needs).progress(), drillsOf(needs).progress.last];
+      return { ...progress, last: { ...progress.last, ...(drill && { drill }) } };
+    },
     http: "GET /api/v1/backups/status",
   }),
   "backup-list": operation.readOnly({
@@ -87,6 +92,33 @@ export const BACKUP_OPERATIONS = {
       return { folder, isNew: await initializeFolder(folder, signal).catch(refuse) };
     },
     audit: (_input, { folder, isNew }) => (isNew ? { action: "initialize-folder", subject: folder } : undefined),
+  }),
+  "backup-drill": operation({
+    summary: "Start a restore drill, or queue one after the running one",
+    description: "It tests the default backup, and changes neither the backup nor the archive.",
+    output: Type.Integer({ description: "The drill has ended when `ended` of its status reaches this number" }),
+    run: async (needs) => drillsOf(needs).begin(),
+    audit: (_input, _ended, { owner }) => ({ action: "start-drill", subject: owner.archive }),
+    http: { route: "POST /api/v1/backups/drill", status: 202 },
+  }),
+  "backup-drill-status": operation.readOnly({
+    summary: "The result of the last restore drill",
+    output: Type.Object({
+      ended: Type.Integer({ minimum: 0, description: "Drills that have ended since the node started" }),
+      isRunning: Type.Boolean(),
+      last: Type.Optional(DrillReportSchema),
+    }),
+    run: async (needs) => drillsOf(needs).progress,
+    http: "GET /api/v1/backups/drill",
+  }),
+  "backup-write-lists": operationsWith<Pick<FeatureOptions, "writeFolderLists" | "nodeId" | "changes">>().readOnly({
+    summary: "Write a README and plain lists of all files into the data folder",
+    output: Type.Object({ readme: Type.String({ description: "Its path in the data folder" }) }),
+    whenStopped: "lists",
+    timeoutMs: 30 * 60_000,
+    run: async (needs, _input, { signal }) => ({
+      readme: await needs.writeFolderLists(needs.nodeId() || "unknown", signal),
+    }),
   }),
   "restore-start": operation({
     summary: "Start to add the files of a backup that the archive lacks",
@@ -132,6 +164,11 @@ export const BACKUP_OPERATIONS = {
 function backupsOf({ backups }: FeatureOptions): BackupsOnDemand {
   if (backups === undefined) throw new OperationError("NO_BACKUPS", {});
   return backups;
+}
+
+function drillsOf({ drills }: FeatureOptions): NonNullable<FeatureOptions["drills"]> {
+  if (drills === undefined) throw new OperationError("NO_BACKUPS", {});
+  return drills;
 }
 
 function refuse(error: unknown): never {

@@ -1,6 +1,8 @@
 /** Connects the copy map to its pages, commands, metrics and notifications. */
+
 import type { Registry } from "prom-client";
 import packageJson from "../../../package.json" with { type: "json" };
+import type { IncidentLog } from "../../archive/integrity/incident-log.ts";
 import type { CollectionHolder } from "../../contract/collection-holders.ts";
 import type { CopyMapService } from "../../federation/copy-map/copy-map-service.ts";
 import type { NodeIdentity } from "../../federation/identity/node-identity.ts";
@@ -15,6 +17,7 @@ import type { CopyService } from "./service.ts";
 
 interface CopyReportingParts {
   readonly copyMap: CopyMapService;
+  readonly incidents: Pick<IncidentLog, "of">;
   readonly holdersOf: (collection: string) => readonly CollectionHolder[];
   readonly sync: Pick<Sync, "transfers" | "fetchReported" | "keeping">;
   readonly identity: Pick<NodeIdentity, "keys">;
@@ -40,6 +43,7 @@ export function createCopyReporting(parts: CopyReportingParts) {
       });
       return { ...map, holders, transfers: (await sync.transfers()).filter((one) => one.collection === collection) };
     },
+    incidents: (collection, signal) => parts.incidents.of(collection, signal),
     issuer: () => {
       const { nodeId, serviceKey, delegation } = identity.keys();
       return { nodeId, serviceKey, delegation, version: packageJson.version };

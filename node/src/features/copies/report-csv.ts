@@ -1,4 +1,5 @@
-/** The report about the copies of a collection as CSV: a line for each file, then the holders, the method and its limits. */
+/** The report about the copies of a collection as CSV: a line for each file, then damage and repairs, the holders, the method and its limits. */
+import type { Incident } from "../../archive/integrity/incident-log.ts";
 import type { CopyHolder, CopyMap, FileCopies } from "../../contract/copy-map.ts";
 import { csvLine } from "../../web/responses/csv.ts";
 import { COPY_TEXTS, findingOf } from "./map-items.ts";
@@ -23,6 +24,7 @@ export function csvColumns({ holders }: CopyMap): readonly string[] {
 export async function* reportCsv(
   { map, created, nodeId, version, csvStart }: CsvReport,
   pages: AsyncIterable<readonly FileCopies[]>,
+  incidents: AsyncIterable<Incident>,
 ): AsyncGenerator<string, void> {
   const { summary, holders } = map;
   const columns = csvColumns(map);
@@ -33,6 +35,8 @@ export async function* reportCsv(
     yield files.map((file) => fileLine(file, map)).join("");
   }
   const padding = columns.slice(COLUMNS.length).map(() => "");
+  for await (const { at, event, hash, filename = "", others } of incidents)
+    yield csvLine(["incident", filename, hash, "", "", "", `event=${event} at=${at} files=${others + 1}`, ...padding]);
   const line = (type: string, name: string, detail: string) =>
     csvLine([type, name, "", "", "", "", detail, ...padding]);
   const facts = {

@@ -1,14 +1,26 @@
 /** The report about the copies of a collection, as a document that needs no other file. Pure. */
+import type { Incident } from "../../archive/integrity/incident-log.ts";
 import type { CopyMap, FileCopiesPage } from "../../contract/copy-map.ts";
 import { STYLE } from "../../web/ui/assets.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { html, type Part } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
-import { banner, COPY_TEXTS, figures, fileTable, findingOf, holderTable, levelChart, levelOf } from "./map-items.ts";
+import {
+  banner,
+  COPY_TEXTS,
+  figures,
+  fileTable,
+  findingOf,
+  holderTable,
+  levelChart,
+  levelOf,
+  stackedTable,
+} from "./map-items.ts";
 
 interface ReportPage {
   readonly map: CopyMap;
   readonly atRisk: FileCopiesPage;
+  readonly incidents: { readonly listed: readonly Incident[]; readonly hasMore: boolean };
   /** RFC 3339. */
   readonly created: string;
   readonly nodeId: string;
@@ -16,7 +28,10 @@ interface ReportPage {
 }
 
 /** The optional end tags are left out, because the signature must be the last line. */
-export function reportPage({ map, atRisk, created, nodeId, version }: ReportPage, language: Language): string {
+export function reportPage(
+  { map, atRisk, incidents, created, nodeId, version }: ReportPage,
+  language: Language,
+): string {
   const { report: t, atRisk: ofFiles, mirrorOf } = COPY_TEXTS[language];
   const { summary, holders } = map;
   const title = t.title(summary.collection);
@@ -46,9 +61,22 @@ ${atRisk.next === undefined ? undefined : html`<p>${t.moreFiles}</p>`}`;
 ${banner(levelOf(summary), findingOf(summary, language), undefined)}${figures(map, language)}
 ${levelChart(map, language)}${holderTable(map, language, (holder) => id(holder.nodeId))}
 ${atRisk.files.length === 0 ? undefined : files}
+<h2>${t.incidents.heading}</h2>${incidentTable(incidents, language)}
 <h2>${t.methodHeading}</h2>${list(t.method)}
 <h2>${t.limitsHeading}</h2>${list(t.limits)}
 <h2>${t.signatureHeading}</h2><p>${t.signature}</p>
 <pre>archive-node copies check-report FILE --node-id ${nodeId}</pre>
 `.text;
+}
+
+function incidentTable({ listed, hasMore }: ReportPage["incidents"], language: Language): Part {
+  const t = COPY_TEXTS[language].report.incidents;
+  if (listed.length === 0) return html`<p>${t.none}</p>`;
+  const { dateTime, number } = FORMATS[language];
+  const rows = listed.map(({ at, event, hash, filename, others }) => [
+    html`<bdi>${filename}</bdi><span class="note hash">${hash}</span>${others > 0 ? t.others(number(others)) : undefined}`,
+    t.events[event],
+    dateTime(at),
+  ]);
+  return html`${stackedTable(t.heading, t.columns, rows)}${hasMore ? html`<p>${t.more}</p>` : undefined}`;
 }

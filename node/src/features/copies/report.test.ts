@@ -17,7 +17,10 @@ const FILES = ['=cmd|"/c calc"!A1', "<script>alert(1)</script>", "last.warc"].ma
 );
 
 /** One file on each page. */
-const copies: Pick<CopyService, "files" | "issuer"> = {
+const copies: Pick<CopyService, "files" | "issuer" | "incidents"> = {
+  incidents: async function* () {
+    for (const { hash, filename = "" } of FILES) yield { at: CREATED, event: "repaired", hash, filename, others: 0 };
+  },
   issuer: () => ({ nodeId, serviceKey: service.privateKey, delegation, version: "1.0.0" }),
   files: async (_collection, { after = "0", onlyAtRisk }) => {
     const at = Number(after);

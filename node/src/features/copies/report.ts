@@ -1,4 +1,5 @@
 /** Streams the signed report about the copies of a collection. */
+import type { Incident } from "../../archive/integrity/incident-log.ts";
 import type { CopyMap, FileCopies, FileCopiesPage } from "../../contract/copy-map.ts";
 import type { FileCopiesQuery } from "../../federation/copy-map/copy-map-service.ts";
 import { type ReportFormat, withSignature } from "../../protocol/report-signature.ts";
@@ -28,7 +29,7 @@ export function reportFileName({ map, created, format }: ReportRequest): string 
 
 /** A report that fails midway gets no signature. @throws {HttpProblem} */
 export async function* signedReport(
-  copies: Pick<CopyService, "files" | "issuer">,
+  copies: Pick<CopyService, "files" | "issuer" | "incidents">,
   request: ReportRequest,
   signal: AbortSignal,
 ): AsyncGenerator<string, void> {
@@ -42,11 +43,30 @@ export async function* signedReport(
   };
   const issuer = copies.issuer();
   const facts = { ...request, nodeId: issuer.nodeId, version: issuer.version };
+  const incidents = copies.incidents(collection, signal);
   const parts =
     format === "csv"
-      ? reportCsv(facts, allFiles(read))
-      : [reportPage({ ...facts, atRisk: await read({ onlyAtRisk: true, limit: PRINTED_FILES }) }, language)];
+      ? reportCsv(facts, allFiles(read), incidents)
+      : [
+          reportPage(
+            {
+              ...facts,
+              atRisk: await read({ onlyAtRisk: true, limit: PRINTED_FILES }),
+              incidents: await newest(incidents),
+            },
+            language,
+          ),
+        ];
   yield* withSignature(parts, { collection, created, format, columns: csvColumns(map).length }, issuer);
+}
+
+async function newest(all: AsyncIterable<Incident>) {
+  const listed: Incident[] = [];
+  for await (const incident of all) {
+    if (listed.length === PRINTED_FILES) return { listed, hasMore: true };
+    listed.push(incident);
+  }
+  return { listed, hasMore: false };
 }
 
 async function* allFiles(

@@ -161,6 +161,14 @@ export const de: typeof en = {
     origin: "Herkunft",
     software: "Software",
     moreFiles: "Weitere Dateien sind gefährdet. Der CSV-Bericht nennt alle.",
+    incidents: {
+      heading: "Schäden und Reparaturen",
+      columns: ["Datei", "Ereignis", "Datum"],
+      events: { missing: "Fehlte", damaged: "Beschädigt", repaired: "Repariert" },
+      others: (count) => `Weitere Dateien: ${count}`,
+      none: "Das ausstellende Archiv hat keine Schäden an seiner eigenen Kopie verzeichnet.",
+      more: "Der CSV-Bericht nennt auch die früheren Ereignisse.",
+    },
     methodHeading: "Methode",
     method: [
       "Jede Datei wird durch den SHA-256-Hash ihrer Bytes identifiziert. Ein Archiv prüft diesen Hash beim Empfang der Datei, danach regelmäßig und auf Anfrage.",
@@ -172,6 +180,7 @@ export const de: typeof en = {
     limits: [
       "Prüfungen sind Angaben der Archive. Stichproben bestätigen nur einen Teil der Dateien, und nur solche, die das ausstellende Archiv selbst hat.",
       "Die Archive melden Zeitpunkte für die ganze Sammlung: Das Datum einer Datei ist der früheste mögliche Zeitpunkt ihrer letzten Prüfung.",
+      "Genannt sind die Schäden und Reparaturen, die das ausstellende Archiv für seine eigene Kopie verzeichnet hat, ohne Lesereplikate.",
       "Der Bericht beweist nicht, dass Speicher, Standorte oder Personal der Archive voneinander unabhängig sind.",
       "Archive, die das ausstellende Archiv nicht kennt, fehlen. Dateien, die sich während der Erstellung ändern, können im alten oder neuen Zustand erscheinen.",
       "Der Bericht betrifft die Unversehrtheit der gespeicherten Bytes, nicht die Vollständigkeit oder Wiedergabe der Aufnahmen.",

@@ -158,6 +158,14 @@ export const en = {
     origin: "Origin",
     software: "Software",
     moreFiles: "More files are at risk. The CSV report lists all of them.",
+    incidents: {
+      heading: "Damage and repairs",
+      columns: ["File", "Event", "Date"],
+      events: { missing: "Found missing", damaged: "Found damaged", repaired: "Repaired" },
+      others: (count: string) => `Further files: ${count}`,
+      none: "The issuing archive has recorded no damage to its own copy.",
+      more: "The CSV report also lists the earlier events.",
+    },
     methodHeading: "Method",
     method: [
       "Each file is identified by the SHA-256 hash of its bytes. A holder checks this hash when it receives the file, periodically afterwards, and on request.",
@@ -169,6 +177,7 @@ export const en = {
     limits: [
       "Verifications are statements of the holders. Audits confirm only samples, and only of files that the issuing archive has itself.",
       "Holders report dates for the whole collection: the date given for a file is the earliest at which it can have been verified last.",
+      "Damage and repairs are those that the issuing archive has recorded for its own copy, without read replicas.",
       "Nothing here proves that holders use independent storage, sites or staff.",
       "Holders that the issuing archive does not know are not included. Files that change while the report is written may be shown in either state.",
       "The report covers the integrity of the stored bytes, not whether captures are complete or can be replayed.",

@@ -85,7 +85,12 @@ export function backupItems(page: FederationState, language: Language): readonly
       },
     }),
   );
-  return [...(problem === undefined ? [] : [bucket]), ...earlier, ...latestBackupItems(page, language)];
+  return [
+    ...(problem === undefined ? [] : [bucket]),
+    ...earlier,
+    ...latestBackupItems(page, language),
+    ...drillItems(page, language),
+  ];
 }
 
 function latestBackupItems({ status: { backup }, owner }: FederationState, language: Language): readonly StateItem[] {
@@ -106,6 +111,23 @@ function latestBackupItems({ status: { backup }, owner }: FederationState, langu
   const notice = failureNotice(backup);
   const command = commandsFor(owner).backUp;
   return [{ ...item, level: "backup-failed", reason: reasonOf(message), nextStep: t.step, command, notice }];
+}
+
+function drillItems({ status: { backup } }: FederationState, language: Language): readonly StateItem[] {
+  if (backup === undefined) return [];
+  const { drill: t, none, results } = STATE_TEXTS[language].backup;
+  if (backup.drill === undefined) return [{ name: t.name, state: none, level: "waiting" }];
+  const { dateTime, number, size } = FORMATS[language];
+  const { time, result, message, lastSuccess: shown } = backup.drill;
+  const facts = shown && [
+    t.shown(dateTime(shown.time), dateTime(shown.backup)),
+    t.sample(number(shown.sample.length), number(shown.files), size(shown.sampledBytes)),
+    t.replayed(number(shown.replayedCaptures)),
+  ];
+  const item = { name: t.name, state: results[result], facts: facts ?? [] };
+  if (result === "Succeeded") return [{ ...item, level: "good" }];
+  const notice = { event: "backup-failed", key: `drill ${time}`, text: `A restore drill failed: ${message}` } as const;
+  return [{ ...item, level: "backup-drill-failed", reason: reasonOf(message), nextStep: t.step, notice }];
 }
 
 function failureNotice({ result, begun = "", message = "see the log of the node" }: AdminBackup): StateItem["notice"] {

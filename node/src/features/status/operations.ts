@@ -27,6 +27,7 @@ export const STATUS_OPERATIONS = {
         bytes: sumOf("bytes"),
         peers: { total: peers.peers.length, alive: peers.peers.filter(({ state }) => state === "alive").length },
         lastBackupAt: status.backup?.lastSuccess,
+        lastDrillAt: status.backup?.drill?.lastSuccess?.time,
         problems: problems.map(({ code, severity, subject, state, cause, sharedCause, remedy, command, path }) => {
           const message = sharedCause ?? [state, textOf(cause)].filter(Boolean).join(": ");
           return { code, severity, subject, message, remedy: textOf(remedy), command, path };

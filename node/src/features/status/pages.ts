@@ -1,5 +1,5 @@
 /** The status page: everything that needs action, then peers, copies, files, backups and certificates. Pure. */
-import { joined } from "../../web/ui/elements.ts";
+import { formTokenField, joined } from "../../web/ui/elements.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
@@ -25,11 +25,15 @@ import { copyItems, peerItems } from "./federation-items.ts";
 import { backupItems, bucketItems, certificateItems, damagedItems, nodeItem, replayItems } from "./node-items.ts";
 import type { Problem } from "./problems.ts";
 
+export const DRILL_PATH = "/_drill";
+
 interface StatePage extends FederationState {
   readonly problems: readonly Problem[];
   readonly mirrors: readonly MirrorWithFiles[];
   readonly damage: Damage;
   readonly campaigns: CampaignList;
+  /** Absent without backups. */
+  readonly drill?: { readonly isRunning: boolean; readonly formToken: string } | undefined;
 }
 
 interface Section {
@@ -90,9 +94,20 @@ function sectionsOf(page: StatePage, language: Language): readonly Section[] {
     },
     ...(campaigns.length === 0 ? [] : [{ heading: CAMPAIGN_TEXTS[language].title, items: campaigns }]),
     { ...t.damaged, items: damagedItems(page.damage, language) },
-    { ...t.backup, items: backupItems(page, language), howToChange: howTo(commands.changeBackups) },
+    {
+      ...t.backup,
+      items: backupItems(page, language),
+      howToChange: html`${drillForm(page, language)}${howTo(commands.changeBackups)}`,
+    },
     { ...t.certificates, items: certificateItems(page, language), howToChange: howTo(commands.changeCertificate) },
   ];
+}
+
+function drillForm({ drill }: StatePage, language: Language): Html | undefined {
+  if (drill === undefined) return undefined;
+  const t = STATE_TEXTS[language].backup.drill;
+  if (drill.isRunning) return html`<p id="drill" role="status">${t.running}</p>`;
+  return html`<form id="drill" class="actions" method="post" action="${DRILL_PATH}">${formTokenField(drill.formToken)}<button>${t.start}</button></form>`;
 }
 
 function link(path: string, { text }: { readonly text: string }): Html {

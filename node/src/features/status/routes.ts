@@ -3,14 +3,16 @@
 import type { FastifyPluginAsync } from "fastify";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { languageOf } from "../../web/requests/language.ts";
-import { pageRoute } from "../../web/requests/page-routes.ts";
+import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
+import { perform } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
+import { BACKUP_OPERATIONS } from "../backups/operations.ts";
 import { allListed } from "../campaigns/listed.ts";
 import { readMirrors } from "../mirrors/status-items.ts";
 import type { FeatureOptions } from "../options.ts";
 import { STATE_TEXTS } from "./archive-state.ts";
-import { statePage } from "./pages.ts";
+import { DRILL_PATH, statePage } from "./pages.ts";
 import { readDamage, readFederationState } from "./read-state.ts";
 
 export const statePageRoutes: FastifyPluginAsync<FeatureOptions> = async (app, options) => {
@@ -26,7 +28,15 @@ export const statePageRoutes: FastifyPluginAsync<FeatureOptions> = async (app, o
         readDamage(options, state, signal),
         allListed(options.campaigns, "ofOtherPages"),
       ]);
-      return sendPage(reply, (language) => statePage({ ...state, problems, mirrors, damage, campaigns }, language));
+      const drill = options.drills && { isRunning: options.drills.progress.isRunning, formToken: request.formToken };
+      return sendPage(reply, (language) =>
+        statePage({ ...state, problems, mirrors, damage, campaigns, drill }, language),
+      );
     },
   );
+
+  app.post(DRILL_PATH, formRoute(ADMINISTRATION), async (request, reply) => {
+    await perform(options, request, BACKUP_OPERATIONS["backup-drill"], {});
+    return reply.redirect("/state#drill", 303);
+  });
 };

@@ -27,6 +27,7 @@ export const StatusSchema = Type.Object({
   captures: count("Their captures"),
   bytes: count("Size of their files"),
   peers: Type.Object({ total: count("Known peers"), alive: count("Those that respond") }),
+  lastDrillAt: Type.Optional(text("Start of the last successful restore drill, RFC 3339")),
   lastBackupAt: Type.Optional(text("Start of the last successful backup, RFC 3339")),
   problems: Type.Array(ProblemSchema, { description: "Everything that needs attention, errors first" }),
 });

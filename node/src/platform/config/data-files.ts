@@ -84,6 +84,11 @@ export const FILE_STATES = {
     keep: "cache",
     contents: "MD5 and SHA-1 of [listed files](../read/export.md#wasapi)",
   }),
+  lists: defineState({
+    file: "lists/",
+    keep: "cache",
+    contents: "[plain lists](../operate/test-backups.md#read-a-data-folder) for people, written on request",
+  }),
   incoming: defineState({ file: "incoming/", keep: "cache", contents: "files that are being received" }),
   uploads: defineState({
     file: "uploads/",
@@ -207,6 +212,8 @@ export const FILE_STATES = {
     contents: "which generation of the data in Redis it saw last",
   }),
   backup: defineState({ file: "backup.json", keep: "member", contents: "the time and result of the last backup" }),
+  drill: defineState({ file: "drill.json", keep: "member", contents: "the result of the last restore drill" }),
+  drillScratch: defineState({ file: "drill/", keep: "member", contents: "what a running restore drill has fetched" }),
   restore: defineState({ file: "restore.json", keep: "member", contents: "the result of the last requested restore" }),
   restoredBackup: defineState({
     file: "restored-backup.json",

@@ -130,9 +130,13 @@ export function heldFileQueries(engines: FileEngines): Pick<HoldingQueries, "cha
         withdrawn: found.withdrawn.filter(isOnPage).map(({ sequence, hash }) => ({ sequence, hash })),
       };
     },
-    inventory: async (collection, after, signal) => {
-      const found = await index.read("inventory", { collection, after, limit: INVENTORY_PER_CALL }, signal);
-      const omitted = damaged.snapshot;
+    inventory: async (collection, after, signal, page) => {
+      const found = await index.read(
+        "inventory",
+        { collection, after, limit: page?.limit ?? INVENTORY_PER_CALL },
+        signal,
+      );
+      const omitted = page?.withDamaged ? new Set<string>() : damaged.snapshot;
       return { ...without(found, omitted), epoch: epochs.current(omitted) };
     },
     heldOf: async (collection, hashes, signal) =>

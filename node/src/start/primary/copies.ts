@@ -1,5 +1,7 @@
 /** The third stage of a primary: copies of files in buckets, at peers and in mirrors, and the search across them. */
+
 import { exceptIntoMirrors } from "../../archive/ingest/except-into-mirrors.ts";
+import { IncidentLog } from "../../archive/integrity/incident-log.ts";
 import { createWithheld } from "../../archive/withdrawals/withheld.ts";
 import { createBuckets } from "../../buckets/create-buckets.ts";
 import type { IndexProgress } from "../../contract/copy-map.ts";
@@ -15,6 +17,7 @@ import { createSyncMetrics } from "../../federation/sync/metrics.ts";
 import type { CopyEvidence } from "../../federation/sync/replication/copy-evidence.ts";
 import { createSync } from "../../federation/sync/sync.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
+import { scratchArchives } from "../archive/scratch-archive.ts";
 import { connectCopyMap } from "../copy-map.ts";
 import { createPublishing } from "../create-publishing.ts";
 import { dividedCollections } from "../divided-collections.ts";
@@ -34,6 +37,7 @@ export function addCopies(node: WithPeers) {
   const buckets = createBuckets({
     ...{ ownIds, secrets, config, nodeId, state, logger, services, registry },
     identity: identity.keys,
+    openScratch: scratchArchives(config, logger),
     policy: node.ofOperator.delivered?.backupPolicy,
     requests: { current: () => document.current?.requests, onChange: (listener) => document.onChange(listener) },
   });
@@ -66,7 +70,13 @@ export function addCopies(node: WithPeers) {
     records: () => records,
     indexOf: (name): IndexProgress | undefined => mirrors.service.indexOf(name),
   });
+  const incidents = new IncidentLog({
+    ...services,
+    damaged: services.stored.damaged,
+    failed: (err) => logger.warn({ err }, "could not record damage or a repair; will retry"),
+  });
   const copies = createCopyReporting({
+    incidents,
     ...{ copyMap: copyMap.service, sync, identity, config, registry, logger },
     holdersOf: (collection) => publishing.holders.known(collection),
   });
@@ -128,7 +138,7 @@ export function addCopies(node: WithPeers) {
   return {
     ...node,
     ...{ buckets, sync, syncMetrics, copyMap, copies, withdrawalRequests, records, loop, mirrors, publishing },
-    ...{ dividedOf, withheld, search },
+    ...{ dividedOf, withheld, search, incidents },
     /** For files from crawls and sources. The archive owns them like uploads, even if a policy had copied them before. */
     owned: exceptIntoMirrors(sync.keeping.owning(services), services.collectionList),
     mirrorFiles: async (name: string) => mirrors.indexFilesOf(name) ?? sync.mirrors.filesOf(name),

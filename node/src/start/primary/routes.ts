@@ -72,6 +72,8 @@ export async function createListeners(node: WithFeatures, recovery: ReturnType<t
       archiveState: reports.archiveState,
       folders: buckets.folders,
       backups: buckets.backupsOnDemand,
+      drills: buckets.drills,
+      writeFolderLists: buckets.writeFolderLists,
       checkpoints: checkpointSource(config.dataDir, owned.intake),
       checkReplicas: recovery.checkReplicas,
       collectionHolders: publishing.holders,

@@ -110,11 +110,12 @@ function objectStoreOf({ spec }: EffectiveNode): Pick<NodeConfig, "objectStore">
 }
 
 export function backupPolicyOf(spec: EffectiveNode["spec"]): BackupPolicy {
-  const { includeInPlace, retention: { copies, age } = {} } = spec.backup ?? {};
+  const { includeInPlace, drillDays, retention: { copies, age } = {} } = spec.backup ?? {};
   return {
     ...timesForNode(spec.backup ?? {}),
     ...(copies === undefined ? {} : { copies }),
     ...(age === undefined ? {} : { ageSeconds: Math.ceil(durationMs(age) / 1_000) }),
+    ...(drillDays !== undefined && { drillDays }),
     ...(includeInPlace === true && { includeInPlace }),
   };
 }

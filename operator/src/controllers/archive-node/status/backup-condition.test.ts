@@ -17,6 +17,19 @@ test.each([
   expect(found).toMatchObject({ status, reason });
 });
 
+test("a failed drill is reported beside the last one that passed, and does not gate Ready", () => {
+  const shown = { time: lastSuccess, backup: lost.backup, files: 9, replayedCaptures: 5 };
+  const evidence = { ...shown, secrets: 0, sample: [lost.archive], sampledBytes: 1 };
+  const drill = { time: lastSuccess, result: "Failed", message: "a file is missing", lastSuccess: evidence } as const;
+  const status = statusOf({
+    spec,
+    observed: { facts: nodeFacts({ backup: { result: "Succeeded", lastSuccess, drill } }) },
+  });
+  expect(condition(status, "BackupHealthy")).toMatchObject({ status: "False", reason: "DrillFailed" });
+  expect(condition(status, "Ready")?.status).toBe("True");
+  expect(status.backup?.lastDrill).toEqual({ ...shown, sampledFiles: 1 });
+});
+
 test("the last success is kept while no pod reports", () => {
   const observed = { facts: nodeFacts({ backup: { begun: lastSuccess, result: "Succeeded", lastSuccess } }) };
   const stored = statusOf({ spec, observed });

@@ -118,7 +118,7 @@ function lossMessage({ backup, archive, files }: NonNullable<BackupReport["uncon
 }
 
 function fromLastRun(
-  { result, message, problem, leftAtSources, uncontinued: [lost] = [] }: BackupReport,
+  { result, message, problem, drill, leftAtSources, uncontinued: [lost] = [] }: BackupReport,
   restoredFrom: AdminStatus["restoredFrom"],
 ): Decision {
   if (problem !== undefined && result !== "Failed") {
@@ -126,6 +126,9 @@ function fromLastRun(
   }
   if (lost !== undefined && result !== "Failed") {
     return verdict("BackupHealthy", "False", "EarlierLoss", lossMessage(lost));
+  }
+  if (drill?.result === "Failed" && message === undefined) {
+    return verdict("BackupHealthy", "False", "DrillFailed", `the last restore drill failed: ${drill.message}`);
   }
   if (result === undefined) {
     const since = restoredFrom === undefined ? "yet" : `since the restore of backup ${restoredFrom.backup}`;
@@ -165,6 +168,7 @@ export function backupStatus(input: BackupInput, stored: ArchiveNodeStatus): Pic
   const backup = {
     ...kept,
     ...requestResults(input, stored.backup),
+    ...drillStatus(reported(input)),
     ...(available === undefined ? {} : { available }),
     ...(backups === undefined ? {} : { backups }),
     ...(uncontinued === undefined ? {} : { uncontinued }),
@@ -173,6 +177,12 @@ export function backupStatus(input: BackupInput, stored: ArchiveNodeStatus): Pic
     ...(lastSuccess === undefined ? {} : { lastSuccessTime: lastSuccess }),
   };
   return Object.keys(backup).length === 0 ? {} : { backup };
+}
+
+function drillStatus({ drill }: BackupReport = {}): Pick<NonNullable<ArchiveNodeStatus["backup"]>, "lastDrill"> {
+  if (drill?.lastSuccess === undefined) return {};
+  const { time, backup, files, sample, replayedCaptures } = drill.lastSuccess;
+  return { lastDrill: { time, backup, files, sampledFiles: sample.length, replayedCaptures } };
 }
 
 const reported = ({ node, observed }: BackupInput) => primaryResponse(node, observed)?.status.backup;
