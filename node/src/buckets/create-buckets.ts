@@ -53,8 +53,9 @@ export interface Buckets extends Pick<Offloading, "recover"> {
 
 export function createBuckets({ services, registry, ...parts }: BucketsParts): Buckets {
   const { stored, collectionList } = services;
-  const { objectStore: store, primary, backup: place } = parts.config;
-  const snapshots = store && (primary ?? place) && new IndexSnapshots({ ...parts, services, objectStore: store });
+  const { objectStore: store, primary } = parts.config;
+  // Also without backups and read replicas: a snapshot from earlier settings must not outlast a takedown.
+  const snapshots = store && new IndexSnapshots({ ...parts, services, objectStore: store });
   const unknownFiles = new UnknownFiles({ ...parts, services });
   const restores: Restores = new Restores({
     ...parts,

@@ -191,3 +191,12 @@ test("an older backup uses the snapshot of a newer one, and keeps the trash", as
   await archive.api.searchable(moss.sha256);
   await expectShown(moss);
 });
+
+test("a takedown deletes the snapshot also after backups were switched off", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { archive, place, keys } = await backedUp(stack);
+  await archive.restart(() => archive.configure({ backup: undefined }));
+  await place.ask("withdraw", { collection: "default", hash: moss.sha256 });
+  await world.pass("20s");
+  expect(await keys("/snapshots/")).toEqual([]);
+});
