@@ -86,3 +86,17 @@ test("an announcement during a run, which may have read the list already, starts
   clock.planNext();
   expect(clock.idleMs(undefined, 0)).toBe(HOUR_MS);
 });
+
+test.each([
+  [{ intervalSeconds: 30 }, 30_000],
+  [{ schedule: "0 3 * * *" }, 3 * HOUR_MS],
+])("runs continue after the clock is set back: %o", (policy, waitMs) => {
+  let nowMs = MIDNIGHT_MS + 240 * HOUR_MS;
+  const clock = new RunClock({ name: "p", ...policy }, { nowMs: () => nowMs, random: () => 0 });
+  clock.begin();
+  clock.planNext();
+  nowMs = MIDNIGHT_MS;
+  expect(clock.idleMs(undefined, 0)).toBe(waitMs);
+  nowMs += waitMs;
+  expect(clock.isDue).toBe(true);
+});

@@ -25,6 +25,8 @@ export class RunClock {
   readonly #policy: PolicyEntry;
   readonly #parts: ClockParts;
   readonly #timetable: Timetable;
+  /** The last reading of the clock. */
+  #readMs: number;
   #begunMs = 0;
   /** Whether `runEarly` was called since the last run began, which may have read the peer's list before that. */
   #isRequested = false;
@@ -35,10 +37,24 @@ export class RunClock {
     this.#policy = policy;
     this.#parts = parts;
     const nowMs = parts.nowMs();
+    this.#readMs = nowMs;
     const schedule = opensMs(policy, nowMs) === undefined ? {} : scheduleOf(policy);
     this.#timetable = new Timetable(schedule, nowMs, parts.random);
     // An interval starts immediately, a cron expression at its first match.
     if (schedule.intervalMs !== undefined) this.#timetable.moveTo(nowMs);
+  }
+
+  /** The plan follows a clock that was set back. Otherwise copying would stop until the former time is reached again. */
+  #now(): number {
+    const nowMs = this.#parts.nowMs();
+    const backMs = this.#readMs - nowMs;
+    this.#readMs = nowMs;
+    if (backMs <= 0 || !this.everRuns) return nowMs;
+    this.#begunMs -= backMs;
+    if (this.#openSinceMs !== undefined) this.#openSinceMs -= backMs;
+    if (this.#policy.intervalSeconds === undefined) this.#timetable.correctClock(nowMs);
+    else this.#timetable.moveTo(this.#nextMs - backMs);
+    return nowMs;
   }
 
   get #nextMs(): number {
@@ -51,12 +67,12 @@ export class RunClock {
   }
 
   get isDue(): boolean {
-    return this.#nextMs <= this.#parts.nowMs();
+    return this.#now() >= this.#nextMs;
   }
 
   /** Whether transfers may start now. */
   get isOpen(): boolean {
-    const nowMs = this.#parts.nowMs();
+    const nowMs = this.#now();
     return opensMs(this.#policy, nowMs) === nowMs;
   }
 
@@ -67,7 +83,7 @@ export class RunClock {
 
   begin(): void {
     this.#isRequested = false;
-    this.#begunMs = this.#parts.nowMs();
+    this.#begunMs = this.#now();
     this.#openSinceMs = this.isOpen ? this.#begunMs : undefined;
   }
 
@@ -83,12 +99,12 @@ export class RunClock {
   runEarly(): void {
     if (this.#policy.intervalSeconds === undefined) return;
     this.#isRequested = true;
-    this.#timetable.advanceTo(Math.max(this.#parts.nowMs(), this.#begunMs + MIN_INTERVAL_MS));
+    this.#timetable.advanceTo(Math.max(this.#now(), this.#begunMs + MIN_INTERVAL_MS));
   }
 
   /** Plans the next attempt after a failed run. */
   retryIn(waitMs: number): void {
-    this.#timetable.moveTo(this.#parts.nowMs() + waitMs);
+    this.#timetable.moveTo(this.#now() + waitMs);
   }
 
   /** Aborts at the run's deadline; `undefined` when it has none. */
@@ -104,7 +120,7 @@ export class RunClock {
    */
   leftMs(): number | undefined {
     const { deadlineSeconds } = this.#policy;
-    const nowMs = this.#parts.nowMs();
+    const nowMs = this.#now();
     if (this.isOpen) this.#openSinceMs ??= nowMs;
     if (deadlineSeconds === undefined || this.#openSinceMs === undefined) return undefined;
     return Math.max(0, this.#openSinceMs + deadlineSeconds * SECOND_MS - nowMs);
@@ -116,7 +132,7 @@ export class RunClock {
    * @param dueMs - when the next file may be tried, epoch milliseconds
    */
   idleMs(dueMs: number | undefined, minMs: number): number {
-    const nowMs = this.#parts.nowMs();
+    const nowMs = this.#now();
     const opens = opensMs(this.#policy, nowMs) ?? NEVER_MS;
     const dueInMs = dueMs === undefined ? NEVER_MS : Math.max(minMs, dueMs - nowMs, opens - nowMs);
     return Math.min(LONGEST_TIMER_MS, dueInMs, Math.max(0, this.#nextMs - nowMs));
