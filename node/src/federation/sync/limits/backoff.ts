@@ -1,5 +1,6 @@
 /** The retry delays of sync, which a policy can override. Pure. */
 import type { PolicyEntry } from "../../../contract/documents.ts";
+import { DAY_MS } from "../../../contract/time-units.ts";
 import { type Backoff, backoffMs } from "../../../platform/scheduling/backoff.ts";
 
 const SECOND_MS = 1_000;
@@ -37,4 +38,9 @@ export function itemRetryMs(pace: RetryInput): number {
 
 export function diskFullRetryMs({ failures, random }: RetryInput): number {
   return retryMs(DISK_FULL_RETRY, { failures, random });
+}
+
+/** No file waits longer, unless it stands by for many other holders. */
+export function longestWaitMs({ minSeconds = 0, maxSeconds = 0 }: PolicyEntry["backoff"] = {}): number {
+  return Math.max(DAY_MS, minSeconds * SECOND_MS, maxSeconds * SECOND_MS);
 }

@@ -20,7 +20,9 @@ export class ShortageWait {
 
   /** When the wait ends, epoch milliseconds; `undefined` if files may be fetched. */
   get untilMs(): number | undefined {
-    return this.#untilMs > this.#nowMs() ? this.#untilMs : undefined;
+    // More is left if the clock was set back.
+    const leftMs = this.#untilMs - this.#nowMs();
+    return leftMs > 0 && leftMs <= RETRY_MS ? this.#untilMs : undefined;
   }
 
   /** @param isWaiting - false if other files still found room */

@@ -197,6 +197,11 @@ export class TargetFiles {
     return this.#store.call("nextDue", this.#pair);
   }
 
+  /** @param latestMs - a later retry was planned while the clock was ahead, and is due now */
+  async limitWaits(latestMs: number): Promise<void> {
+    if (this.missing > 0) await this.#store.call("limitWaits", { pair: this.#pair, latestMs });
+  }
+
   /** Makes the files due that are missing for these reasons. */
   async recheck(...reasons: readonly MissingReason[]): Promise<void> {
     for (const reason of reasons) {

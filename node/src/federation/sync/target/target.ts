@@ -21,7 +21,7 @@ import { COPY_ACCESS_HEADER, type CollectionAccess } from "../../../protocol/syn
 import type { BatchFetch } from "../download/batch-fetch.ts";
 import type { ItemFetch, ItemOutcome } from "../download/item-fetch.ts";
 import { isPeerFault, missingReasonOf, retryAfterMsOf } from "../errors.ts";
-import { peerRetryMs } from "../limits/backoff.ts";
+import { longestWaitMs, peerRetryMs } from "../limits/backoff.ts";
 import type { DailyQuota } from "../limits/daily-quota.ts";
 import type { RunResult } from "../metrics.ts";
 import { chooseMirrorFiles, type MirrorChoiceParts } from "../mirrors/choose-files.ts";
@@ -477,9 +477,17 @@ export class Target implements ReportedTarget {
     }
   }
 
+  /** Ends the waits that were planned before the clock was set back. */
+  async #followClock(): Promise<void> {
+    const nowMs = this.#deps.nowMs();
+    this.#reviewedMs = Math.min(this.#reviewedMs, nowMs);
+    await this.#files.limitWaits(nowMs + longestWaitMs(this.planned.policy.backoff));
+  }
+
   /** Reads the peer's changes. If the peer fails, the run ends and a retry is scheduled. */
   async #checkPeer(signal: AbortSignal): Promise<void> {
     this.#clock.begin();
+    await this.#followClock();
     try {
       await this.#checkAccess();
       if (this.#hasFeed === true && this.#isOffered) await this.#readList(signal);

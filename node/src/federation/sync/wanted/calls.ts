@@ -206,6 +206,8 @@ export type WantedCalls = {
    * do.
    */
   readonly standingByUntil: (beforeMs: number) => number;
+  /** Makes the pair's files due that would wait beyond this time, unless they are abandoned or stand by. */
+  readonly limitWaits: (input: { readonly pair: number; readonly latestMs: number }) => void;
   /** Makes all `placed-elsewhere` files due. */
   readonly reconsider: () => void;
   /** The latest end of the promises that earlier releases made for the file; `undefined` if there was none. */

@@ -61,3 +61,18 @@ test("a file that an earlier version found unsound is tried once more", () => {
   calls.failed({ pair: 1, hash: UNSOUND, reason: "unsound", failures: 2, dueMs: NEVER_MS });
   expect(dueAfterStart()).toEqual([]);
 });
+
+test("a retry that a wrong clock has planned becomes due, and an abandoned file does not", () => {
+  using database = openForWriting(":memory:", MIGRATIONS);
+  const calls = wantedQueries(database);
+  const [pair = 0] = calls.load([{ peer: "p", collection: "web" }]).map(({ id }) => id);
+  const items = [UNSOUND, OTHER].map((hash) => ({ hash, size: 5, filename: undefined, reason: "queued" as const }));
+  calls.page({ pair, cursor: "e:2", held: 0, items });
+  calls.failed({ pair, hash: UNSOUND, reason: "unsound", failures: 1, dueMs: NEVER_MS });
+  calls.failed({ pair, hash: OTHER, reason: "holder-offline", failures: 1, dueMs: 1_000 });
+  const dueWithin = (latestMs: number) => {
+    calls.limitWaits({ pair, latestMs });
+    return calls.due({ pair, nowMs: 1, limit: 9, after: undefined }).map(({ hash }) => hash);
+  };
+  expect([dueWithin(1_000), dueWithin(999)]).toEqual([[], [OTHER]]);
+});

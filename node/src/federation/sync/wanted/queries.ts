@@ -172,6 +172,11 @@ function placements(
       ).get(beforeMs);
       return Number(row?.["count"] ?? 0);
     },
+    limitWaits: ({ pair, latestMs }) => {
+      const update = `UPDATE wanted INDEXED BY wanted_by_due SET due = 0
+        WHERE pair = ? AND due > ? AND due < ? AND reason <> 'standing-by'`;
+      prepared(database, update).run(pair, latestMs, NEVER_MS);
+    },
     reconsider: () => database.exec("UPDATE wanted SET due = 0 WHERE reason = 'placed-elsewhere'"),
   };
 }
