@@ -23,10 +23,7 @@ import { UnknownFiles } from "./offload/restore/unknown-files.ts";
 import { IndexSnapshots } from "./offload/snapshots/index-snapshots.ts";
 
 interface BucketsParts
-  extends Omit<
-      BackupsParts,
-      "stored" | "survey" | "collectionList" | "metrics" | "isRestoring" | "recoverRestrictions"
-    >,
+  extends Omit<BackupsParts, "stored" | "survey" | "collectionList" | "metrics" | "unlessRead" | "recoverRestrictions">,
     Pick<OffloadingParts, "identity"> {
   readonly services: ArchiveServices;
   readonly registry: Registry;
@@ -77,7 +74,7 @@ export function createBuckets({ services, registry, ...parts }: BucketsParts): B
     survey,
     stored,
     collectionList,
-    isRestoring: guard.isHeld,
+    unlessRead: guard.unlessHeld,
     onBackedUp: snapshots?.afterBackup,
     recoverRestrictions: (signal) => restrictionRecovery.complete(signal),
     metrics: () => createBackupMetrics(registry),

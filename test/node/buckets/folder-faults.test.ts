@@ -84,6 +84,43 @@ test(
   },
 );
 
+test("with files and backups in folders, a drill, a recovery and a restore from the snapshot work", LONG, async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const [folder, files] = [cleanUp.use(await tempDir("backups")).path, cleanUp.use(await tempDir("files")).path];
+  for (const path of [folder, files]) await runCommandInProcess("folder", "init", path);
+  const objectStore = { folder: files, freePercent: 100 };
+  const config = { ...backupTo(folder), objectStore, restoreFrom: { folder }, restoreIfPresent: true };
+  const [file, deleted] = [fileOf("kept"), sampleFile({ name: "deleted", pages: 2 })];
+  const lost = await serverWith(config, cleanUp);
+  const first = await lost.start();
+  await lost.succeed("collection", "add", "town", "--access", "Public");
+  await first.archive.upload(deleted.bytes, "town");
+  await first.archive.upload(file.bytes);
+  await first.archive.searchable(file.sha256);
+  await offloaded(lost.dataDir, file);
+  await lost.succeed("backup");
+  await lost.succeed("backup", "drill");
+  await lost.succeed("withdraw-page", deleted.urls[1] ?? "", "--collection", "town", "--reason", "law");
+  await lost.succeed("collection", "remove", "town");
+  await offloaded(lost.dataDir, deleted);
+  await lost.succeed("backup");
+  await lost.succeed("collection", "recover", "town");
+  await lost.succeed("backup");
+  await first.node.kill();
+
+  const next = await serverWith(config, cleanUp);
+  await rename(join(lost.dataDir, "keys"), join(next.dataDir, "keys"));
+  const { node, archive, replay } = await next.start();
+  expect(await replay(file.urls[0])).toBe(200);
+  expect(await Promise.all(deleted.urls.map((url) => archive.get(`/town/2026id_/${url}`)))).toMatchObject([
+    { status: 200 },
+    { status: 404 },
+  ]);
+  await archive.searchable(file.sha256);
+  expect(node.log()).toContain("restored the full-text index from the snapshot");
+  expect(isOnVolume(next.dataDir, file)).toBe(false);
+});
+
 test("a share that is new, full or hangs is reported, stops nothing else, and loses nothing", LONG, async () => {
   await using cleanUp = new AsyncDisposableStack();
   const disk = cleanUp.use(smallVolume(8 * 1024 ** 2));

@@ -60,7 +60,9 @@ test("a collection that was deleted three backups ago comes back with its last r
   await takeDown(owner, kept.urls[2]);
   await withdraw(owner, "news", illegal);
   await owner.upload("news", late);
-  expect((await collection(owner, "remove", "news", "--dry-run")).stdout).toMatch(/keep them until about \d{4}-07-01/);
+  expect((await collection(owner, "remove", "news", "--dry-run")).stdout).toMatch(
+    /keep them until about \d{4}-07-01.*undone only from a backup/s,
+  );
   await remove(owner, "news", kept, late);
   await backUp(owner, 3);
 
@@ -127,6 +129,18 @@ test.each(["new", "running"])(
     expect(await owner.shows("news", late.urls[0])).toBe(true);
   },
 );
+
+test.each([false, true])("a file that was in the trash stays deleted (collection in the trash: %s)", async (trash) => {
+  await using stack = new AsyncDisposableStack();
+  const { owner } = await MirrorArchive.startAll(stack, "owner");
+  await backedUpNews(stack, owner);
+  await owner.place.ask("withdraw", { collection: "news", hash: illegal.sha256, trash: true });
+  await world.pass("5s");
+  if (trash) await owner.place.ask("collection-remove", { name: "news", trash });
+  await remove(owner, "news", kept, illegal);
+  await recover(owner, "news");
+  expect(await shown(owner)).toEqual([true, true, true, false]);
+});
 
 test("a recovery takes the takedowns that only later backups know", async () => {
   await using stack = new AsyncDisposableStack();

@@ -22,6 +22,7 @@ import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import { readBackups } from "./backup-reader.ts";
 import { fileKey, filesFolder, journalKey, type StoredBackup, secretsKey, settingsKey } from "./bucket-layout.ts";
+import type { ExpiryStep } from "./expiry-guard.ts";
 import {
   type BucketFindings,
   type Comparison,
@@ -51,8 +52,7 @@ export interface BackupParts extends Inspected {
   /** Called before the files are sent, and again when the backup is complete. */
   readonly onFindings: (findings: BucketFindings) => void;
   readonly onComplete: () => void;
-  /** Called when the backup is complete. */
-  readonly mayDeleteOld: () => boolean;
+  readonly expire: ExpiryStep;
 }
 
 interface Omissions {
@@ -111,12 +111,10 @@ export async function backUp(parts: BackupParts, signal: AbortSignal): Promise<M
   const sending = { ...parts, at, bucket, end, sealed, origin, ownJournal, previous: backups.at(-1) };
   const { unheld, ...omissions } = await sendArchive(sending, signal);
   parts.onComplete();
-  if (parts.mayDeleteOld()) {
-    await removeOldBackups(
-      { bucket, archive, keep: place, at, ownJournal, unheld, nowMs: Date.parse(parts.at) },
-      signal,
-    );
-  }
+  await removeOldBackups(
+    { bucket, archive, keep: place, at, ownJournal, unheld, expire: parts.expire, nowMs: Date.parse(parts.at) },
+    signal,
+  );
   onFindings(
     await findingsOf({ reader: await readBackups(bucket, signal), uncontinued, missingKey, lastUnchecked }, archive),
   );

@@ -61,7 +61,7 @@ function backupsIn(dataDir: string, parts: Partial<BackupsParts>) {
     ownIds: () => [],
     requests: { current: () => undefined, onChange: () => undefined },
     recoverRestrictions: async () => true,
-    isRestoring: () => false,
+    unlessRead: (deletion) => deletion().then(() => true),
     state: new NodeState(),
     logger: createLogger("error", "test"),
     ...parts,

@@ -25,6 +25,7 @@ import { cronOf, scheduleProblem } from "../../platform/scheduling/schedule.ts";
 import { type ScheduledTask, Scheduler, WALL_CLOCK } from "../../platform/scheduling/scheduler.ts";
 import type { BackupParts } from "./back-up.ts";
 import { BucketState } from "./bucket-state.ts";
+import type { ExpiryStep } from "./expiry-guard.ts";
 import type { BucketFindings, Inspected } from "./inspect-bucket.ts";
 import { namesFiles } from "./journal-lines.ts";
 import { keptUntil } from "./kept-until.ts";
@@ -51,8 +52,8 @@ export interface BackupsParts {
   readonly policy?:
     | { readonly current: () => BackupPolicy; readonly onChange: (listener: () => void) => void }
     | undefined;
-  /** No backup is deleted while a restore may read it. */
-  readonly isRestoring: () => boolean;
+  /** No backup is deleted while a restore, recovery or drill may read it. */
+  readonly unlessRead: ExpiryStep;
   /** Applies the restrictions that were added to the newest backup. @returns false while a lost volume is still empty */
   readonly recoverRestrictions: (signal: AbortSignal) => Promise<boolean>;
   /** Is awaited after each complete backup. It does not throw. */
@@ -418,18 +419,18 @@ function reportAfter(
 }
 
 async function attempt(
-  { collectionList, stored, secrets, survey, logger, isRestoring, recoverRestrictions }: BackupsParts,
-  run: Omit<BackupParts, "collections" | "stored" | "secrets" | "survey" | "mayDeleteOld">,
+  { collectionList, stored, secrets, survey, logger, unlessRead, recoverRestrictions }: BackupsParts,
+  run: Omit<BackupParts, "collections" | "stored" | "secrets" | "survey" | "expire">,
   signal: AbortSignal,
 ): Promise<Outcome> {
   try {
     await recoverRestrictions(signal);
     // Loaded lazily: most nodes have no backups, and the S3 client takes memory and time to load.
     const { backUp } = await import("./back-up.ts");
-    const mayDeleteOld = () => !isRestoring() && secrets.damage === undefined;
+    const expire: ExpiryStep = async (deletion) => secrets.damage === undefined && unlessRead(deletion);
     const collections = collectionList.declared();
     const { name, damaged, leftAtSources, listsProblem } = await backUp(
-      { ...run, collections, stored, secrets, survey, mayDeleteOld },
+      { ...run, collections, stored, secrets, survey, expire },
       signal,
     );
     const made = { result: "Succeeded", name, ...(leftAtSources > 0 && { leftAtSources }) } as const;

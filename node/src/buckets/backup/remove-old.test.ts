@@ -5,6 +5,7 @@ import { Readable } from "node:stream";
 import { expect, test } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { fileKey, journalKey, restrictionsKey, summaryKey } from "./bucket-layout.ts";
+import { ExpiryGuard } from "./expiry-guard.ts";
 import { OwnJournal } from "./own-journal.ts";
 import { oldBackups, type Retention, removeOldBackups } from "./remove-old.ts";
 
@@ -48,6 +49,8 @@ async function leftOf(
     readonly unheld: readonly string[];
     readonly downloads: string[];
     readonly end?: number;
+    /** A recovery begins once this object is deleted. */
+    readonly heldAfter?: string;
   },
 ) {
   const files = [LOST, FIRST, LATER].map((hash) => [fileKey(NODE, hash), ""] as const);
@@ -61,7 +64,10 @@ async function leftOf(
   }
   await using folder = await tempDir("remove-old");
   await writeFile(join(folder.path, "journal"), own?.text ?? "");
+  const guard = new ExpiryGuard();
+  guard.holdWhile(() => own?.heldAfter !== undefined && !objects.has(own.heldAfter));
   const known = {
+    expire: guard.unlessHeld,
     ownJournal: new OwnJournal(join(folder.path, "journal")),
     unheld: own?.unheld ?? [LOST, FIRST, LATER],
   };
@@ -148,4 +154,13 @@ test.each([
   const own = { text, unheld: [LOST], downloads: [] };
   const { backups, files } = await leftOf([before, text], undefined, undefined, restrictions, own);
   expect({ backups, files }).toEqual({ backups: [1, 2], files: [LOST, FIRST, LATER] });
+});
+
+test.each([
+  [journalKey(NODE, "2026-12-01T00:00:00Z"), { backups: [2, 3], files: [LOST, FIRST, LATER] }],
+  [fileKey(NODE, LOST), { backups: [3], files: [FIRST, LATER] }],
+])("a recovery stops an expiry that has already deleted %s", async (heldAfter, left) => {
+  const text = journalOf(FIRST, LATER) + WITHDRAWN;
+  const own = { text, unheld: [LOST, FIRST], downloads: [], heldAfter };
+  expect(await leftOf(["", journalOf(FIRST), text], undefined, undefined, "", own)).toEqual(left);
 });

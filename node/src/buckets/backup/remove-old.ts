@@ -9,6 +9,7 @@ import type { BackupConfig } from "../../contract/config-schema.ts";
 import { type BackupReader, readBackups } from "./backup-reader.ts";
 import { collectionsKey, fileKey, journalKey, type StoredBackup } from "./bucket-layout.ts";
 import { continues, finalFacts, type KnownFacts, knownFacts } from "./continuity.ts";
+import type { ExpiryStep } from "./expiry-guard.ts";
 import { heldFiles } from "./journal-lines.ts";
 import { removeOldLists } from "./lists/bucket-lists.ts";
 import type { OwnJournal } from "./own-journal.ts";
@@ -39,10 +40,12 @@ interface Removal {
   readonly ownJournal: OwnJournal;
   /** Hashes of files in the bucket. None of them was held when that backup began, and no others are deleted. */
   readonly unheld: readonly string[];
+  /** The next expiry deletes what an interrupted one has left. */
+  readonly expire: ExpiryStep;
 }
 
 export async function removeOldBackups(
-  { bucket, archive, keep, at, nowMs, ownJournal, unheld }: Removal,
+  { bucket, archive, keep, at, nowMs, ownJournal, unheld, expire }: Removal,
   signal: AbortSignal,
 ): Promise<void> {
   const reader = await readBackups(bucket, signal);
@@ -52,10 +55,14 @@ export async function removeOldBackups(
   if (newest?.at !== at) return;
   const old = new Set(await continued(oldBackups(backups, keep, nowMs), newest, reader, ownJournal));
   if (old.size === 0) return;
-  for (const key of [...old].flatMap(keysOf)) await bucket.delete(key, signal);
+  const remove = (keys: readonly string[]) =>
+    expire(async () => {
+      for (const key of keys) await bucket.delete(key, signal);
+    });
+  for (const backup of old) if (!(await remove(keysOf(backup)))) return;
   const kept = backups.filter((one) => !old.has(one));
   for (const hash of await unneeded(unheld, kept, reader, ownJournal))
-    await bucket.delete(fileKey(archive, hash), signal);
+    if (!(await remove([fileKey(archive, hash)]))) return;
   await removeOldLists(bucket, reader, kept, signal);
 }
 

@@ -40,5 +40,8 @@ export const COMMANDS: Commands = {
     }),
   }),
   "trash restore": change("restore", "Restores a collection or a file from the trash."),
-  "trash erase": change("erase", "Erases a collection or a file in the trash at once. This cannot be undone."),
+  "trash erase": change(
+    "erase",
+    "Erases a collection or a file in the trash at once. This cannot be undone without a backup or a mirror.",
+  ),
 };

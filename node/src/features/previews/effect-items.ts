@@ -59,7 +59,10 @@ function linesOf(effects: ShownEffects, language: Language) {
 
 function undoText({ canUndo, partners, notes }: ShownEffects, t: typeof en): string {
   const has = (wanted: string) => partners.some(({ effect }) => effect === wanted);
-  if (!canUndo) return has("erases") || has("closes") ? t.onlyFromPartners : t.cannotUndo;
+  const isMirrored = has("erases") || has("closes");
+  const hasBackups = notes.some(({ code, subject }) => code === "bytes-erased" && subject !== undefined);
+  if (!canUndo && hasBackups) return isMirrored ? t.onlyFromCopies : t.onlyFromBackups;
+  if (!canUndo) return isMirrored ? t.onlyFromPartners : t.cannotUndo;
   const undo = has("hides") ? t.needsConsent : t.canUndo;
   return notes.some(({ code }) => code === "kept-in-trash") ? `${undo} ${t.unlessErased}` : undo;
 }

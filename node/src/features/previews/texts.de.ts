@@ -99,10 +99,15 @@ export const de: typeof en = {
   },
   canUndo: "Das lässt sich rückgängig machen.",
   needsConsent: "Das lässt sich hier rückgängig machen. Spiegel zeigen es erst wieder, wenn dort zugestimmt wird.",
-  unlessErased: "Wenn Sie es stattdessen sofort endgültig löschen, lässt sich das nicht rückgängig machen.",
+  unlessErased:
+    "Wenn Sie es stattdessen sofort endgültig löschen, lässt sich das ohne Sicherung oder Spiegel nicht rückgängig machen.",
   cannotUndo: "Das lässt sich nicht rückgängig machen.",
   onlyFromPartners:
     "Das lässt sich hier nicht rückgängig machen. Spiegel können es zurückgeben, bis sie ihre Kopien löschen.",
+  onlyFromBackups:
+    "Das lässt sich nur mit einer Sicherung rückgängig machen, die die Dateien enthält, und nur für eigene Sammlungen.",
+  onlyFromCopies:
+    "Das lässt sich nur mit einer Sicherung rückgängig machen, die die Dateien enthält, oder mit Spiegeln, bis diese ihre Kopien löschen.",
   nothing: "Dadurch geht nichts verloren.",
   confirm: "Bestätigen",
   cancel: "Abbrechen",

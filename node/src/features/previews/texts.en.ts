@@ -97,9 +97,13 @@ export const en = {
   } satisfies Record<PartnerEffect["effect"], string>,
   canUndo: "This can be undone.",
   needsConsent: "This can be undone here. Mirrors show it again only if their administrators consent.",
-  unlessErased: "If you erase it at once instead, that cannot be undone.",
+  unlessErased: "If you erase it at once instead, that cannot be undone without a backup or a mirror.",
   cannotUndo: "This cannot be undone.",
   onlyFromPartners: "This cannot be undone here. Until they erase their copies, mirrors can give it back.",
+  onlyFromBackups:
+    "This can be undone only from a backup that has the files, and only for this archive’s own collections.",
+  onlyFromCopies:
+    "This can be undone only from a backup that has the files, or from mirrors until they erase their copies.",
   nothing: "This takes nothing away.",
   confirm: "Confirm",
   cancel: "Cancel",

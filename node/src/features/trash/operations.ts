@@ -109,7 +109,8 @@ export const TRASH_OPERATIONS = {
   }),
   "trash-erase-file": operation({
     summary: "Erase a file that is in the trash, or in a collection that is",
-    description: "This cannot be undone. Its bytes stay while another collection, or its trash, holds the file.",
+    description:
+      "This cannot be undone without a backup or a mirror. Its bytes stay while another collection, or its trash, holds the file.",
     input: OfFile,
     output: Changed,
     role: "administrator",
@@ -167,7 +168,7 @@ export const TRASH_OPERATIONS = {
   }),
   "trash-erase-collection": operation({
     summary: "Erase a collection that is in the trash",
-    description: "This cannot be undone. Its files are erased in the background.",
+    description: "This cannot be undone without a backup or a mirror. Its files are erased in the background.",
     input: OfCollection,
     output: Changed,
     role: "administrator",

@@ -18,7 +18,7 @@ export const de: typeof en = {
   erase: "Endgültig löschen",
   confirm: (name) => html`${name} endgültig löschen?`,
   erasure:
-    "Das lässt sich nicht rückgängig machen. Der Inhalt wird gelöscht, sofern keine andere Sammlung oder deren Papierkorb ihn enthält. Sicherungen enthalten ihn, bis sie ablaufen, und in einer Quelle belassene Dateien werden dort nicht gelöscht.",
+    "Das lässt sich ohne Sicherung oder Spiegel nicht rückgängig machen. Der Inhalt wird gelöscht, sofern keine andere Sammlung oder deren Papierkorb ihn enthält. Sicherungen enthalten ihn, bis sie ablaufen, und in einer Quelle belassene Dateien werden dort nicht gelöscht.",
   back: "Zurück zum Papierkorb",
   done: {
     restore:
@@ -31,6 +31,9 @@ export const de: typeof en = {
       title: "Nach 30 Tagen",
       text: "Der Inhalt wird sofort verborgen. Bis dahin können Sie ihn aus dem Papierkorb wiederherstellen.",
     },
-    erase: { title: "Sofort", text: "Etwa auf gerichtliche Anordnung. Das lässt sich nicht rückgängig machen." },
+    erase: {
+      title: "Sofort",
+      text: "Etwa auf gerichtliche Anordnung. Das lässt sich ohne Sicherung oder Spiegel nicht rückgängig machen.",
+    },
   },
 };

@@ -16,7 +16,7 @@ export const en = {
   erase: "Erase now",
   confirm: (name: Html) => html`Erase ${name}?`,
   erasure:
-    "This cannot be undone. The bytes are erased unless another collection, or its trash, has them. Backups keep them until the backups expire, and files that stay in place at a source are not erased there.",
+    "This cannot be undone without a backup or a mirror. The bytes are erased unless another collection, or its trash, has them. Backups keep them until the backups expire, and files that stay in place at a source are not erased there.",
   back: "Back to the trash",
   done: {
     restore: "Restored. Mirrors show it again once their administrators consent, which some do in advance.",
@@ -25,6 +25,9 @@ export const en = {
   choice: {
     legend: "When to erase it",
     trash: { title: "After 30 days", text: "It is hidden at once. Until then you can restore it from the trash." },
-    erase: { title: "At once", text: "For a legal order, for example. This cannot be undone." },
+    erase: {
+      title: "At once",
+      text: "For a legal order, for example. This cannot be undone without a backup or a mirror.",
+    },
   },
 };

@@ -3,7 +3,7 @@
  * downloaded then.
  */
 
-import type { Readable } from "node:stream";
+import { addAbortSignal, type Readable } from "node:stream";
 import type { Bucket } from "../../../archive/bucket/bucket.ts";
 import type { Edit } from "../../../archive/catalog/journal.ts";
 import { journalPart, parsedLines } from "../../../archive/catalog/journal-state.ts";
@@ -33,9 +33,9 @@ export interface BackedUpHistory {
   readonly archives: readonly string[];
   readonly live: JournalHistory;
   readonly merged: History;
-  /** All values of `RECOVERED_KINDS` in the journal, in order, by collection. */
+  /** All values of `RECOVERED_KINDS` in the journal, in order, for each erased collection. */
   readonly edits: ReadonlyMap<string, readonly Edit[]>;
-  /** The same for each backup that has lines which the journal lacks, oldest first. */
+  /** Those of all wanted collections in each backup that has lines which the journal lacks, oldest first. */
   readonly otherEdits: readonly ReadonlyMap<string, readonly Edit[]>[];
   /** When the volume was filled from a backup. */
   readonly restoredAt: string | undefined;
@@ -52,7 +52,9 @@ export async function readBackedUpHistory(
   const reader = await readBackups(bucket, signal);
   const backups = await ownBackups(parts, reader, restored?.archive);
   const [ownJournal, names] = [new OwnJournal(journal), new Set(collections)];
-  const hashes = new Set([...named, ...(await leavingFiles(parts, journalPart(journal)))]);
+  const ownLines = () => addAbortSignal(signal, journalPart(journal));
+  const erased = new Set(collections.filter((name) => parts.services.collectionList.isErased(name)));
+  const hashes = new Set([...named, ...(await leavingFiles(parts, ownLines()))]);
   const otherEdits = [];
   let others = historyOf([]);
   for (const backup of backups.flatMap(branchesOf)) {
@@ -62,12 +64,12 @@ export async function readBackedUpHistory(
     for (const hash of other.hashes()) hashes.add(hash);
     otherEdits.push(await editsOf(names, withRestrictions(reader, backup)));
   }
-  const live = await readJournal(journalPart(journal), { hashes });
+  const live = await readJournal(ownLines(), { hashes });
   return {
     archives: [...new Set(backups.map(({ archive }) => archive).reverse())],
     live,
     merged: mergeHistory(live.history(), others),
-    edits: await editsOf(names, journalPart(journal)),
+    edits: erased.size === 0 ? new Map() : await editsOf(erased, ownLines()),
     otherEdits,
     restoredAt: restored?.time,
   };

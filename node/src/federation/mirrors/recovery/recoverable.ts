@@ -1,9 +1,17 @@
 /** Lists what was deleted from this archive's collections, and whether the trash, backups or holders have it. */
+
 import type { BackedUp, BackedUpFile } from "../../../archive/trash/backup-source.ts";
 import type { TrashItem } from "../../../archive/trash/trash.ts";
 import type { Recoverable } from "../../../contract/restore-status.ts";
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
+import type { FeedState } from "../records/feed-state.ts";
+import { ownRef } from "../records/record-store.ts";
+import { fileChanges, mergedFiles } from "./feed-files.ts";
+import { ASK_MS, type DeletedContentParts, offersOf, searchBackups } from "./recovery-sources.ts";
 
-export const MAX_LISTED = 100;
+const MAX_LISTED = 100;
+/** How long the backups are searched for a list. */
+const SEARCH_MS = 20_000;
 
 type ListedFile = Recoverable["files"][number];
 
@@ -21,8 +29,59 @@ const listed = ({ hash, filename, withdrawnAt }: BackedUpFile): ListedFile => ({
   ...(withdrawnAt && { withdrawnAt }),
 });
 
+export async function listRecoverable(
+  parts: DeletedContentParts,
+  signal: AbortSignal,
+): Promise<readonly Recoverable[]> {
+  const { services, store, returning, nameOf } = parts;
+  const deleted = services.collectionList.deleted();
+  const collections = [...deleted, ...services.collectionList.own().map(({ name }) => name)].sort();
+  const trash = Map.groupBy(await services.trash.list(signal), ({ collection }) => collection);
+  const within = anySignal([signal, AbortSignal.timeout(SEARCH_MS)]);
+  const { backedUp, ...problem } = await searchBackups(parts, { collections }, within);
+  const found: Omit<Recoverable, "holders">[] = [];
+  for (const collection of collections) {
+    const feed = await store.feed(ownRef(collection), signal);
+    const isDeleted = deleted.includes(collection);
+    const published = isDeleted ? [] : await withdrawnIn(parts, collection, feed, signal);
+    const kept = recoverableOf({
+      isDeleted,
+      published,
+      trash: trash.get(collection) ?? [],
+      backedUp: backedUp.get(collection),
+    });
+    const isGivenUp = returning.isGivenUp(collection);
+    if (isDeleted || isGivenUp || kept.files.length > 0 || problem.backupProblem)
+      found.push({ collection, isDeleted, isGivenUp, ...kept, ...problem });
+  }
+  const offers = found.length === 0 ? [] : await offersOf(parts, [], ASK_MS.list, signal);
+  return found.flatMap((one) => {
+    const holders = offers
+      .filter(({ collection }) => collection === one.collection)
+      .map(({ peer, files }) => ({ nodeId: peer, name: nameOf(peer), files }));
+    const mayBeKept = (one.keptIn ?? one.backupProblem ?? holders[0] ?? store.own(one.collection)) !== undefined;
+    return mayBeKept || !one.isDeleted ? { ...one, holders } : [];
+  });
+}
+
+async function withdrawnIn(
+  parts: DeletedContentParts,
+  collection: string,
+  feed: FeedState,
+  signal: AbortSignal,
+): Promise<Recoverable["files"]> {
+  const { services } = parts;
+  const { disputed } = await mergedFiles(services, collection, fileChanges(feed, false), signal);
+  const hashes = [...feed.withdrawnFiles(), ...disputed].slice(-MAX_LISTED).reverse();
+  const names = hashes.length === 0 ? undefined : await services.withdrawals.namesIn(collection);
+  return Array.from(await services.history.states(collection, hashes, signal), ([hash, { withdrawal }]) => {
+    const [filename, withdrawnAt] = [names?.get(hash), !withdrawal?.isDateUnknown && withdrawal?.at];
+    return { hash, ...(filename && { filename }), ...(withdrawnAt && { withdrawnAt }) };
+  });
+}
+
 /** For one collection. Pure. */
-export function recoverableOf({
+function recoverableOf({
   isDeleted,
   trash,
   backedUp,

@@ -19,7 +19,9 @@ import type { PublishOptions } from "../owner/publisher.ts";
 import { RecordError } from "../records/errors.ts";
 import { ownRef } from "../records/record-store.ts";
 import { CollectionRestorer, type RestoreRequest, refused } from "./collection-restorer.ts";
-import { DeletedContent, type DeletedContentParts } from "./deleted-content.ts";
+import { DeletedContent } from "./deleted-content.ts";
+import { listRecoverable } from "./recoverable.ts";
+import type { DeletedContentParts } from "./recovery-sources.ts";
 import { awaitsFiles } from "./returning-files.ts";
 import type { RollbackCheck } from "./rollback-check.ts";
 
@@ -207,7 +209,7 @@ export class Recovery implements Component {
   };
 
   /** What was deleted here, and may still be in the trash, the backups or the mirrors. */
-  readonly recoverable = (signal: AbortSignal): Promise<readonly Recoverable[]> => this.#deleted.list(signal);
+  readonly recoverable = (signal: AbortSignal): Promise<readonly Recoverable[]> => listRecoverable(this.#parts, signal);
 
   /**
    * Undoes the deletion of a collection, or of some of its files. Resolves when its settings are back. The files follow.
