@@ -66,6 +66,7 @@ describe.skipIf(S3_PROGRAM === undefined)("with a bucket", () => {
     const listed: unknown = JSON.parse((await node.command("backups", "--json")).stdout);
     const row = { archive: source.nodeId, files: 3, isUncontinued: false };
     expect(listed).toEqual([newest, older].map((name) => ({ ...row, backup: name, isDefault: name === newest })));
+    expect((await node.command("backup", "drill")).stdout).toMatch(/files verified: 3 .* captures replayed: 6/);
   });
 
   test("a new archive is restored from a selected backup, without what was withdrawn later", async () => {

@@ -134,12 +134,15 @@ async function missingFiles(
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   const missing: string[] = [];
+  // A file at a source may have been replaced by a longer one since the backup.
+  const hasOwnCopy = async (hash: string): Promise<boolean> =>
+    (await stored.sourceOf(hash)) === undefined && (await stored.sizeOf(hash, signal)) !== undefined;
   let excused = 0;
   for (const [hash, size] of held) {
     signal.throwIfAborted();
     if (objects.get(hash)?.sizeBytes === size) continue;
     const mayBeLeft = excused < leftAtSources && !objects.has(hash);
-    if (mayBeLeft && (await stored.sourceOf(hash)) !== undefined) excused += 1;
+    if (mayBeLeft && !(await hasOwnCopy(hash))) excused += 1;
     else missing.push(hash);
   }
   return missing;
