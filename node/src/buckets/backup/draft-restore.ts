@@ -8,7 +8,12 @@ import { type JournalPosition, journalPosition } from "../../archive/catalog/jou
 import type { BackupReader } from "./backup-reader.ts";
 import { filesFolder, hasRestrictions } from "./bucket-layout.ts";
 import { heldFiles } from "./journal-lines.ts";
-import { type LaterRestrictions, laterBackups, laterRestrictions, separatedRestrictions } from "./later-restrictions.ts";
+import {
+  type LaterRestrictions,
+  laterBackups,
+  laterRestrictions,
+  separatedRestrictions,
+} from "./later-restrictions.ts";
 import { type RestoredSecrets, restoredSecrets } from "./restored-secrets.ts";
 import type { SelectedBackup } from "./select-backup.ts";
 

@@ -133,7 +133,7 @@ export function wantedQueries(database: DatabaseSync): WantedCalls {
 /** Queries for replication policies. */
 function placements(
   database: DatabaseSync,
-): Pick<WantedCalls, "copies" | "place" | "arrived" | "standingBy" | "standingByUntil" | "reconsider"> {
+): Pick<WantedCalls, "copies" | "place" | "arrived" | "standingBy" | "standingByUntil" | "reconsider" | "limitWaits"> {
   return {
     arrived: (hashes) => {
       const update = "UPDATE wanted SET due = 0 WHERE due > 0 AND hash IN (SELECT value FROM json_each(?))";
