@@ -2,7 +2,7 @@ import { Readable } from "node:stream";
 import { expect, test } from "vitest";
 import { finalState } from "../../archive/catalog/journal-state.ts";
 import { readBackups } from "./backup-reader.ts";
-import { journalKey, restrictionsKey, successorKey, summaryKey } from "./bucket-layout.ts";
+import { journalKey, restrictionsKey, type StoredBackup, successorKey, summaryKey } from "./bucket-layout.ts";
 import { knownFacts } from "./continuity.ts";
 import { lastUncheckedBackup, readHeads, readHistory } from "./history.ts";
 import { laterRestrictions } from "./later-restrictions.ts";
@@ -422,4 +422,13 @@ test("a copy of an archive does not end the restrictions that the archive has ad
   const reader = await readerOf(objects);
   const chosen = (await selectBackup(reader, as("a"), "bucket")) ?? expect.unreachable();
   expect((await laterRestrictions(reader, chosen)).withdrawals).toMatch(/"Private".*\n.*withdrawnAt/);
+});
+
+test.each(["a", "c"])("the newest backup is selected although its summary is damaged (node id %s)", async (letter) => {
+  const intact = await bucketWith(["a", files("1"), L], ["a", files("12"), L], ["a", files("123"), L]);
+  const reader = {
+    ...intact,
+    origin: async (one: StoredBackup) => (one.at === time(3) ? undefined : intact.origin(one)),
+  };
+  expect((await selectBackup(reader, as(letter), "bucket"))?.backup.at).toBe(time(3));
 });
