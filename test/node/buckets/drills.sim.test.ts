@@ -100,6 +100,16 @@ test.each([
   expect(stdout).toContain("last successful drill");
 });
 
+test.each(["journal.ndjson", "restrictions.ndjson", "summary.json"])("a restore refuses a damaged %s", async (name) => {
+  const object = (await objects()).findLast(({ key }) => key.endsWith(name))!;
+  const intact = await buffer(bucket.read(object, signal));
+  await put(object.key, cut(intact));
+  const { exitCode, stderr } = await command("restore");
+  await put(object.key, intact);
+  expect([exitCode, stderr]).toEqual([1, expect.stringContaining(`${name} of the backup is damaged`)]);
+  expect((await command("restore")).exitCode).toBe(0);
+});
+
 test("a failure is a problem until the backup is repaired", async () => {
   expect(await lastDrill()).toMatchObject({ damagedFile: moss.sha256 });
   expect(await statePage()).toContain('data-problem="backup-drill-failed"');

@@ -17,6 +17,8 @@ export interface BackupReader {
   readonly secrets: (backup: StoredBackup) => Promise<string>;
   /** Computed from the journal if none is stored. */
   readonly summary: (backup: StoredBackup) => Promise<BackupSummary>;
+  /** Whether one is stored and readable. */
+  readonly hasSummary: (backup: StoredBackup) => Promise<boolean>;
   readonly origin: (backup: StoredBackup) => Promise<BackupOrigin | undefined>;
   readonly copied: (backup: StoredBackup) => Promise<BackupSummary["copied"]>;
 }
@@ -42,6 +44,7 @@ export async function readBackups(bucket: Pick<Bucket, "list" | "read">, signal:
       (await linesOf(backup.restrictions)) + (isLast(backup) ? await linesOf(backup.successor) : ""),
     secrets: async ({ secrets }) => (secrets === undefined ? "[]" : text(bucket.read(secrets, signal))),
     summary: async (backup) => (await stored(backup)) ?? computed(backup),
+    hasSummary: async (backup) => (await stored(backup)) !== undefined,
     origin: async (backup) => (await stored(backup))?.origin,
     copied: async (backup) => (await stored(backup))?.copied,
   };

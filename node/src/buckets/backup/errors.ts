@@ -20,6 +20,8 @@ export const BackupError = errorKind("BackupError", {
   /** The configuration would show more of a collection than the archive did. `rules`: what it needs at least. */
   LESS_RESTRICTED: ({ collection, rules }: { collection: string; rules: CollectionRules }) =>
     `the collection "${collection}" is less restricted than in the backup: configure it as strictly until it is restored (${rulesText(rules)})`,
+  DAMAGED_RECORD: ({ key, dispensable }: { key: string; dispensable: string }) =>
+    `${key} of the backup is damaged, so files or restrictions may be missing: get an intact copy, or delete ${dispensable} to restore the rest, and then check takedowns and access rules`,
   RESTORE_RUNNING: () => "another restore is running: wait until it has ended",
   RESTORE_REQUESTED: () =>
     "the running restore was requested in spec.backup.restore, and cannot be cancelled: wait until it has ended",

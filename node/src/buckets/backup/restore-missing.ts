@@ -23,6 +23,7 @@ import type { RestoreReport, RestoreRequest } from "../../contract/backup-reques
 import type { BackupLocation } from "../../contract/bucket-fields.ts";
 import { type BackupReader, readBackups } from "./backup-reader.ts";
 import { filesFolder, type StoredBackup } from "./bucket-layout.ts";
+import { checkIntact } from "./check-intact.ts";
 import type { ArchiveIdentity } from "./history.ts";
 import { type LaterRestrictions, laterRestrictions } from "./later-restrictions.ts";
 import { leftOutOf } from "./left-out.ts";
@@ -126,6 +127,7 @@ async function prepare(
 ): Promise<RestorePlan> {
   const { backup } = selected;
   const kinds = kindsWhere(({ liveRestore }) => liveRestore !== "skipped");
+  await checkIntact(reader, selected, () => reader.journal(selected.backup));
   const later = await laterRestrictions(reader, selected, kinds);
   const live = await readJournal(createReadStream(parts.journal));
   const subjects = new Set([...later.subjects, ...withdrawnSubjects(live, later.restored)]);

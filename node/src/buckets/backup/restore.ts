@@ -30,6 +30,7 @@ import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { Identity } from "../offload/own-folder.ts";
 import { readBackups } from "./backup-reader.ts";
+import { checkIntact } from "./check-intact.ts";
 import { draftRestore } from "./draft-restore.ts";
 import { editsIn, namesFiles } from "./journal-lines.ts";
 import { recordMissingFiles } from "./missing-files.ts";
@@ -75,6 +76,7 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
   const draft = `${journal}.restored`;
   const mayBeContinued = (end: JournalPosition) => mayBeContinuedByReplica(parts, end, signal);
   const drafted = await draftRestore({ bucket, reader, selected, draft, mayBeContinued }, signal);
+  await checkIntact(reader, selected, () => createReadStream(draft));
   const { deferred } = drafted;
   const { edits: later, files: withdrawn, restored } = drafted.later;
   const collections = await editsIn(createReadStream(draft), new Set([COLLECTIONS.editKind]));

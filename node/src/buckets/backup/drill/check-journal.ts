@@ -1,10 +1,10 @@
 /** Finds the damage in a backup's journal that a restore would skip. */
 import { createReadStream } from "node:fs";
 import { Readable } from "node:stream";
-import { parseLine } from "../../../archive/catalog/journal.ts";
 import { wholeLines } from "../../../archive/catalog/journal-state.ts";
 import type { BackupReader } from "../backup-reader.ts";
 import type { StoredBackup } from "../bucket-layout.ts";
+import { isReadable } from "../check-intact.ts";
 import { OwnJournal } from "../own-journal.ts";
 import { DrillError } from "./errors.ts";
 
@@ -28,8 +28,7 @@ async function checkLines(content: Readable, key: string): Promise<void> {
   for await (const lines of wholeLines(content)) {
     for (const text of lines.toString().match(/[^\n]*\n|[^\n]+/g) ?? []) {
       line += 1;
-      const { entry, withdrawal, edit } = parseLine(text);
-      if (!(entry ?? withdrawal ?? edit) && text.trim() !== "") throw new DrillError("UNREADABLE_LINE", { key, line });
+      if (!isReadable(text)) throw new DrillError("UNREADABLE_LINE", { key, line });
     }
   }
 }
