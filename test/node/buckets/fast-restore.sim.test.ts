@@ -14,6 +14,7 @@ import { type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import { bucketProxy } from "../../testkit/networks/bucket-proxy.ts";
 import { isOnVolume } from "../../testkit/nodes/stored-files.ts";
+import { grown, sourceFolder } from "../../testkit/samples/source-folder.ts";
 import { simulatedBucket } from "../../testkit/simulation/bucket.ts";
 import { world } from "../../testkit/simulation/world.ts";
 
@@ -199,4 +200,33 @@ test("a takedown deletes the snapshot also after backups were switched off", asy
   await place.ask("withdraw", { collection: "default", hash: moss.sha256 });
   await world.pass("20s");
   expect(await keys("/snapshots/")).toEqual([]);
+});
+
+test("a file that grows costs no snapshot, and the download of the text outlasts an outage", async () => {
+  await using stack = new AsyncDisposableStack();
+  const folder = stack.use(await sourceFolder(late));
+  const { archive, proxy, keys, backUp, lose, expectShown, unknown } = await backedUp(stack);
+  await archive.configure({ sources: [{ ...folder.source, inPlace: false }] });
+  await archive.untilShown("default", late.urls[0]);
+  await world.pass("10s");
+  await backUp();
+  const before = await keys("/snapshots/");
+  const longer = grown(late, "more");
+  await folder.put(longer);
+  await archive.place.ask("source-check", { name: folder.source.name });
+  await archive.untilShown("default", longer.urls.at(-1));
+  await world.pass("70s");
+  expect(await keys(`warcs/${archive.id}/${late.sha256}`)).toEqual([]);
+  expect(await keys("/snapshots/")).toEqual(before);
+
+  proxy.fail("fulltext.db");
+  await lose({ config: { sources: [] } });
+  await world.pass("180s");
+  proxy.fail(undefined);
+  await world.pass("60s");
+  expect(archive.node.log()).toContain("restored the full-text index from the snapshot");
+  expect(proxy.bytes(fern.sha256)).toBeLessThan(fern.bytes.length);
+  await expectShown(late);
+  await expectShown(fern, fern.urls.slice(1));
+  expect(await unknown()).toEqual([longer.sha256]);
 });

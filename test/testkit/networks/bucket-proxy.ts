@@ -1,4 +1,4 @@
-/** An HTTP proxy in front of a local S3 service. It counts the bytes of responses, and can delay downloads. */
+/** An HTTP proxy in front of a local S3 service. It counts the bytes of responses, and can delay or fail downloads. */
 import { once } from "node:events";
 import { createServer, request as forward } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -11,11 +11,14 @@ export interface BucketProxy extends Disposable {
   readonly reset: () => void;
   /** Delays the downloads whose path contains this, until the result is called. */
   readonly hold: (part: string) => () => void;
+  /** Responds with 503 to the requests whose path contains this. `undefined` ends that. */
+  readonly fail: (part: string | undefined) => void;
 }
 
 export async function bucketProxy(target: string): Promise<BucketProxy> {
   const counts = new Map<string, number>();
   let held = { part: "", released: Promise.resolve() };
+  let failing: string | undefined;
   const server = createServer((request, response) => {
     const { method, url: path = "", headers } = request;
     const [key = ""] = path.split("?");
@@ -32,7 +35,8 @@ export async function bucketProxy(target: string): Promise<BucketProxy> {
         () => {},
       );
     };
-    if (method === "GET" && key.includes(held.part)) void held.released.then(pass);
+    if (failing !== undefined && key.includes(failing)) response.writeHead(503).end();
+    else if (method === "GET" && key.includes(held.part)) void held.released.then(pass);
     else pass();
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
@@ -40,6 +44,9 @@ export async function bucketProxy(target: string): Promise<BucketProxy> {
     endpoint: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
     bytes: (part = "") => [...counts].reduce((sum, [key, bytes]) => sum + (key.includes(part) ? bytes : 0), 0),
     reset: () => counts.clear(),
+    fail: (part) => {
+      failing = part;
+    },
     hold: (part) => {
       const { promise, resolve } = Promise.withResolvers<void>();
       held = { part, released: promise };

@@ -19,7 +19,7 @@ async function replayed(some: readonly Partial<UnappliedLine>[]): Promise<readon
     unsettled: async () => [],
     holds: async () => true,
     unread: async () => lines.splice(0),
-    lists: async () => false,
+    lists: async ({ hash }) => hash === "listed",
     exists: async (hash) => hash !== "absent",
     restore: async (files) => {
       if (files.some(({ entry }) => entry.hash === "failing")) throw new Error("the bucket failed");
@@ -56,4 +56,9 @@ test("the lines before a file that fails are applied, and none after it", async 
     ...["1 files to 1", "skip to 2", "missing absent"],
     "the bucket failed",
   ]);
+});
+
+test("files that the catalog lists already cost no transactions of their own", async () => {
+  const listed = file("listed", 1024 ** 3);
+  expect(await replayed([listed, listed, file("a"), listed, listed])).toEqual(["1 files to 3", "skip to 5"]);
 });

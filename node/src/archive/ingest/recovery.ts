@@ -47,7 +47,7 @@ export async function recover(deps: RecoveryDeps, signal: AbortSignal): Promise<
   for (let lines = await deps.unread(); lines.length > 0; lines = await deps.unread()) {
     for (const run of runsOf(lines)) {
       signal.throwIfAborted();
-      restored += await replayRun(run, deps);
+      restored += await replayRun(run, deps, run.at(-1) !== lines.at(-1));
     }
   }
   for (const blob of await deps.unsettled()) {
@@ -78,10 +78,10 @@ function* runsOf(lines: readonly UnappliedLine[]): Generator<readonly UnappliedL
   }
 }
 
-/** @returns how many files were indexed */
-async function replayRun(run: readonly UnappliedLine[], deps: RecoveryDeps): Promise<number> {
+/** @param hasNext - another run follows, whose transaction can record the offset @returns how many files were indexed */
+async function replayRun(run: readonly UnappliedLine[], deps: RecoveryDeps, hasNext: boolean): Promise<number> {
   const { entry, withdrawal, edit, end } = run.at(-1) as UnappliedLine;
-  if (entry !== undefined) return replayFiles(run, end, deps);
+  if (entry !== undefined) return replayFiles(run, end, deps, hasNext);
   if (edit !== undefined) {
     const edits = run.flatMap((line) => line.edit ?? []);
     await deps.edit(edits, end);
@@ -95,8 +95,15 @@ async function replayRun(run: readonly UnappliedLine[], deps: RecoveryDeps): Pro
   return 0;
 }
 
-async function replayFiles(run: readonly UnappliedLine[], runEnd: number, deps: RecoveryDeps): Promise<number> {
+async function replayFiles(
+  run: readonly UnappliedLine[],
+  runEnd: number,
+  deps: RecoveryDeps,
+  hasNext = false,
+): Promise<number> {
   const { found, missing } = await filesOf(run, deps);
+  // With a catalog from a snapshot, there would be a flushed transaction for each large file.
+  if (hasNext && found.length + missing.length === 0 && !run.some((line) => line.isSuperseded)) return 0;
   let reasons: readonly (string | undefined)[] = [];
   try {
     if (found.length > 0) reasons = await deps.restore(found);

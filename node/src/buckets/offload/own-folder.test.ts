@@ -2,7 +2,7 @@ import { generateKeyPairSync } from "node:crypto";
 import { expect, test } from "vitest";
 import { nodeIdOf } from "../../contract/node-id.ts";
 import { signSuccession } from "../../contract/succession.ts";
-import { inOwnFolder } from "./own-folder.ts";
+import { inOwnFolder, lastUsed } from "./own-folder.ts";
 
 const before = generateKeyPairSync("ed25519");
 const now = generateKeyPairSync("ed25519");
@@ -19,4 +19,10 @@ test("a node that moved to a new identity keeps using its folder", () => {
 test("a node on a copy of another node's volume leaves that node's folder alone", () => {
   expect(inOwnFolder(remembered, { nodeId, moves: [] })).toEqual(begun);
   expect(inOwnFolder(undefined, { nodeId, moves })).toEqual(begun);
+});
+
+test("a restore continues in the recorded folder, also if that of a former key has more files", () => {
+  const folders = [0, 2, 3].map((size) => ({ folder: `with ${size}`, objects: { size } }));
+  expect(lastUsed(folders, "with 2").folder).toBe("with 2");
+  for (const recorded of [undefined, "foreign", "with 0"]) expect(lastUsed(folders, recorded).folder).toBe("with 3");
 });

@@ -31,4 +31,16 @@ export function possibleFolders({ nodeId, moves }: Identity): readonly string[] 
   return [nodeId, ...movesTo(nodeId, moves).map((move) => endsOf(move).old)].map(folderOf);
 }
 
+/**
+ * Which of the possible folders a lost volume has used. The fullest one may be that of an identity from which an earlier
+ * restore has copied the files, so the recorded one takes precedence.
+ */
+export function lastUsed<T extends { readonly folder: string; readonly objects: { readonly size: number } }>(
+  possible: readonly T[],
+  recorded: string | undefined,
+): T {
+  const fullest = possible.reduce((most, one) => (one.objects.size > most.objects.size ? one : most));
+  return possible.find(({ folder, objects }) => folder === recorded && objects.size > 0) ?? fullest;
+}
+
 export const folderOf = (nodeId: string): string => `warcs/${nodeId}/`;

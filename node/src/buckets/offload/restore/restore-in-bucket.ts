@@ -9,7 +9,7 @@ import { writeDurably } from "../../../platform/files/durable-file.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import type { DraftRestore } from "../../backup/draft-restore.ts";
 import type { SelectedBackup } from "../../backup/select-backup.ts";
-import { folderOf, type Identity, inOwnFolder, possibleFolders } from "../own-folder.ts";
+import { folderOf, type Identity, inOwnFolder, lastUsed, possibleFolders } from "../own-folder.ts";
 import { readSnapshotRecord } from "../snapshots/snapshot-record.ts";
 import { linkFiles } from "./link-files.ts";
 import { prepareCatalog, verifiedEtags } from "./restore-indexes.ts";
@@ -47,7 +47,7 @@ export async function restoreInBucket(
   // After a change of the key, the files are still in the folder of an earlier one.
   const possible = possibleFolders(identity());
   const listings = await Promise.all(possible.map(list));
-  const own = listings.reduce((most, one) => (one.objects.size > most.objects.size ? one : most));
+  const own = lastUsed(listings, record?.folder);
   const named = [...archives].map(folderOf).concat(record?.folder ?? []);
   for (const folder of new Set(named.filter((one) => !possible.includes(one)))) {
     // The access key may be limited to the archive's own folder.

@@ -17,7 +17,7 @@ import { readIfExists, writeDurably } from "../../../platform/files/durable-file
 import { syncFolder } from "../../../platform/files/folder-sync.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import { parseReport } from "../../backup/requests.ts";
-import { downloadWithRetries } from "../snapshots/download-part.ts";
+import { ATTEMPTS, downloadWithRetries } from "../snapshots/download-part.ts";
 import type { MarkLine } from "../snapshots/snapshot-marks.ts";
 import { PartSchema, type SnapshotRecord } from "../snapshots/snapshot-record.ts";
 
@@ -91,7 +91,11 @@ export function prepareCatalog(
 }
 
 /** Call it while the full-text index is closed. @throws the signal's reason; the next start then begins again */
-export async function restoreText(target: Target, epoch: string, signal: AbortSignal): Promise<void> {
+export async function restoreText(
+  target: Target & { readonly mayStartEarly: boolean },
+  epoch: string,
+  signal: AbortSignal,
+): Promise<void> {
   const { config, logger } = target;
   const { incoming, fullText, restoringText } = dataFiles(config.dataDir);
   await unlessUnusable(target, signal, async () => {
@@ -99,7 +103,8 @@ export async function restoreText(target: Target, epoch: string, signal: AbortSi
     if (pending?.epoch !== epoch || config.objectStore === undefined) return;
     await using bucket = await openBucket(config.objectStore, READ_ONLY);
     const file = `${incoming}/fulltext.db`;
-    await downloadWithRetries(bucket, pending.part, file, signal);
+    const attempts = target.mayStartEarly ? ATTEMPTS.inBackground : ATTEMPTS.atStart;
+    await downloadWithRetries(bucket, pending.part, file, signal, attempts);
     await replaceDatabase(config, file, fullText);
     logger.info("restored the full-text index from the snapshot");
   });

@@ -11,7 +11,9 @@ import { OffloadError } from "../errors.ts";
 
 type Source = Pick<Bucket, "read">;
 
-const RETRY = { firstMs: 1_000, maxMs: 30_000, attempts: 6 } as const;
+const RETRY = { firstMs: 1_000, maxMs: 30_000 } as const;
+/** About half a minute while a start waits, and an hour while the archive serves. */
+export const ATTEMPTS = { atStart: 6, inBackground: 120 } as const;
 
 /** After a failure, the caller removes the file. */
 export function downloadPart(bucket: Source, part: SnapshotPart, path: string, signal: AbortSignal): Promise<void> {
@@ -22,19 +24,21 @@ export function downloadPart(bucket: Source, part: SnapshotPart, path: string, s
   return downloadVerified(path, content(), part.content);
 }
 
-/** Outlasts a short outage, because the alternative is to read every file. A failure leaves no file. */
+/** Outlasts an outage, because the alternative is to read every file. A failure leaves no file. */
 export async function downloadWithRetries(
   bucket: Source,
   part: SnapshotPart,
   path: string,
   signal: AbortSignal,
+  maxAttempts: number = ATTEMPTS.atStart,
 ): Promise<void> {
   for (let attempts = 1; ; attempts += 1) {
     try {
       return await downloadPart(bucket, part, path, signal);
     } catch (error) {
       await rm(path, { force: true });
-      if (isDamage(error) || attempts === RETRY.attempts) throw error;
+      const isVolumeFull = ["ENOSPC", "EDQUOT"].includes(String((error as NodeJS.ErrnoException).code));
+      if (isDamage(error) || isVolumeFull || attempts === maxAttempts) throw error;
     }
     await background.pause(backoffMs(RETRY, attempts), { signal });
   }

@@ -23,12 +23,16 @@ import { backoffMs } from "../../../platform/scheduling/backoff.ts";
 import { reasonOf } from "../errors.ts";
 import { readOffloadState } from "../offloading.ts";
 import type { Identity } from "../own-folder.ts";
+import { RemovedContent } from "./removed-content.ts";
 import { snapshotsIn, writeSnapshot } from "./write-snapshot.ts";
 
 export interface IndexSnapshotsParts {
   readonly config: NodeConfig;
   readonly objectStore: ObjectStoreConfig;
-  readonly services: Pick<ArchiveServices, "stored" | "inPlace" | "offloads" | "intake" | "holdings" | "withdrawals">;
+  readonly services: Pick<
+    ArchiveServices,
+    "stored" | "inPlace" | "offloads" | "intake" | "holdings" | "withdrawals" | "history"
+  >;
   readonly identity: () => Identity;
   readonly logger: Logger;
 }
@@ -72,6 +76,7 @@ export class IndexSnapshots implements Component, SnapshotSource {
   readonly name = "index snapshots";
   readonly #parts: IndexSnapshotsParts;
   readonly #file: string;
+  readonly #removed: RemovedContent;
   readonly #lifetime = new AbortController();
   #running: Promise<void> = Promise.resolve();
   #requested = Promise.withResolvers<void>();
@@ -90,6 +95,7 @@ export class IndexSnapshots implements Component, SnapshotSource {
 
   constructor(parts: IndexSnapshotsParts) {
     this.#parts = parts;
+    this.#removed = new RemovedContent(parts.services);
     this.#file = dataFiles(parts.config.dataDir).snapshot;
   }
 
@@ -213,10 +219,16 @@ export class IndexSnapshots implements Component, SnapshotSource {
     const { offloads } = this.#parts.services;
     const hasEngineChanged = (current.snapshot.fullText === undefined) !== (offloads.textUpTo() === undefined);
     const isObsolete = current.origin !== origin || hasEngineChanged || current.snapshot.id === this.#unusable;
-    const hasWithdrawn = await this.#hasWithdrawalAfter(current.withdrawnUpTo, signal);
-    if (!isObsolete && hasWithdrawn && Date.now() < current.keptUntilMs) return true;
+    const hasWithdrawn = !isObsolete && (await this.#hasWithdrawn(current, signal));
+    if (hasWithdrawn && Date.now() < current.keptUntilMs) return true;
     if (isObsolete || hasWithdrawn) await this.#store({});
     return false;
+  }
+
+  /** A restore drops the files that its journal lacks, so a crawl whose files keep growing need not cost snapshots. */
+  #hasWithdrawn({ withdrawnUpTo }: Current, signal: AbortSignal): Promise<boolean> {
+    if (this.#hasReaders) return this.#hasWithdrawalAfter(withdrawnUpTo, signal);
+    return this.#removed.existsAfter(withdrawnUpTo, signal);
   }
 
   /** The next step retries after a failure, which must delay neither read replicas nor takedowns. */

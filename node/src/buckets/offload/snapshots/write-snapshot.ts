@@ -49,12 +49,14 @@ export async function writeSnapshot(deps: WriteSnapshotDeps, signal: AbortSignal
     uploadPart(deps.bucket, { key: `${snapshotsIn(deps.folder)}${id}/${name}.gz`, content, maxBytes }, signal);
   const uploadDatabase = async (name: string, from: string): Promise<SnapshotPart> => {
     await rm(copy, { force: true });
-    const bytes = ((await sizeOf(from)) ?? 0) + ((await sizeOf(`${from}-wal`)) ?? 0);
+    const bytes = await databaseBytes(from);
     await deps.services.intake.checkRoom(bytes);
     await copier.run("copy", { from, to: copy }, signal);
     return upload(name, createReadStream(copy), (await sizeOf(copy)) ?? bytes);
   };
 
+  // Otherwise each retry would upload the full-text index before it fails.
+  await deps.services.intake.checkRoom(await databaseBytes(files.catalog));
   const hasFullText = (await sizeOf(files.fullText)) !== undefined;
   const fullText = hasFullText ? await uploadDatabase("fulltext.db", files.fullText) : undefined;
   const catalog = await uploadDatabase("catalog.db", files.catalog);
@@ -64,6 +66,10 @@ export async function writeSnapshot(deps: WriteSnapshotDeps, signal: AbortSignal
   await deps.untilSent(lastSequence, signal);
   const marks = await upload("marks.ndjson", markLines(deps, filesOf(copier, copy, signal), signal), journalBytes);
   return { id, journal, catalog, fullText, marks };
+}
+
+async function databaseBytes(file: string): Promise<number> {
+  return ((await sizeOf(file)) ?? 0) + ((await sizeOf(`${file}-wal`)) ?? 0);
 }
 
 async function* filesOf(copier: DatabaseCopier, file: string, signal: AbortSignal) {
