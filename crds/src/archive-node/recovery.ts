@@ -171,6 +171,9 @@ export const restoredFrom = object(
     },
     optional: {
       leftOut,
+      isKeyMissing: boolean({
+        description: "Only without backups: another identity with this name made it, and the archive lacks that key.",
+      }),
       name: string(
         { description: "Namespace and name of that archive, as far as the backup records them." },
         { maxLength: 320 },

@@ -4,6 +4,7 @@ import type { Registry } from "prom-client";
 import type { ArchiveServices } from "../archive/archive.ts";
 import type { BackupSource } from "../archive/trash/backup-source.ts";
 import type { AdminStatus } from "../contract/admin-api.ts";
+import { missingKeyMessage } from "../contract/backup-messages.ts";
 import type { Component } from "../platform/lifecycle/component.ts";
 import { type Backups, type BackupsParts, createBackups } from "./backup/backups.ts";
 import { Drills } from "./backup/drill/drills.ts";
@@ -14,6 +15,7 @@ import { createLaterLists } from "./backup/lists/later-lists.ts";
 import { Survey } from "./backup/lists/survey.ts";
 import { createBackupMetrics, createDrillMetrics } from "./backup/metrics.ts";
 import { createBackupSource } from "./backup/recovery/create-backup-source.ts";
+import { asReported } from "./backup/restored-backup.ts";
 import { Restores } from "./backup/restores.ts";
 import { RestrictionRecovery } from "./backup/restriction-recovery.ts";
 import { type ConfiguredFolders, configuredFolders } from "./configured-folders.ts";
@@ -44,6 +46,8 @@ export interface Buckets extends Pick<Offloading, "recover"> {
   readonly restrictionRecovery: Component;
   readonly components: readonly Component[];
   readonly folders: ConfiguredFolders;
+  /** The archive lacks the identity key of its backups, so nothing may be reported as safe. */
+  readonly isKeyMissing: () => boolean;
   /** Their part of the status. */
   readonly status: () => Pick<AdminStatus, "backup" | "restore" | "restoredFrom" | "objectStore">;
 }
@@ -83,7 +87,11 @@ export function createBuckets({ services, registry, ...parts }: BucketsParts): B
   const drills = ofBackups && new Drills({ ...ofBackups, stored, guard, metrics: createDrillMetrics(registry) });
   const laterLists = ofBackups && createLaterLists({ ...ofBackups, services, survey });
   const offloading = createOffloading({ ...parts, services, metrics: () => createOffloadMetrics(registry) });
+  const restored = () => restores.atStart && asReported(restores.atStart, parts.config, parts.ownIds());
+  const missingKey = () => (restored()?.isKeyMissing ? restores.atStart : backups.status()?.missingKey);
+  parts.state.check("identity-missing", () => missingKeyMessage(missingKey(), ofBackups !== undefined));
   return {
+    isKeyMissing: () => missingKey() !== undefined,
     // Drills stop after the backups, because they may be waiting for one.
     components: [unknownFiles, restores, drills, backups, laterLists, offloading, snapshots].filter(
       (one) => one !== undefined,
@@ -103,7 +111,7 @@ export function createBuckets({ services, registry, ...parts }: BucketsParts): B
       const drill = drills?.progress.last;
       const storing = offloading.status();
       const objectStore = (storing?.isWell === true ? snapshots?.failure : undefined) ?? storing;
-      const { requested: restore, atStart: restoredFrom } = restores;
+      const [restore, restoredFrom] = [restores.requested, restored()];
       return {
         ...(backup && { backup: { ...backup, ...(drill && { drill }) } }),
         ...(restore && { restore }),

@@ -118,7 +118,7 @@ export const PROBLEM_KINDS = {
   "identity-missing": error(
     "backups",
     "the archive lacks the identity key of its backups",
-    "Restore it with that key, or supersede the backup to keep the new identity.",
+    "Restore it with that key, or keep the new identity as the message says.",
   ),
   "backup-failed": error("backups", "the last backup failed", "Fix the cause, then start a backup."),
   "backup-drill-failed": error("backups", "the last restore drill failed", "Fix the cause, then start a drill."),

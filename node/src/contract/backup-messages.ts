@@ -12,10 +12,11 @@ export function uncontinuedMessage(uncontinued: readonly CountedBackup[] = []): 
   return `this archive lacks files or restrictions of its backup ${names.join(", ")}, which new backups do not supersede: add them with archive-node restore --backup ${first.backup} --archive ${first.archive}, or continue without them with archive-node backup --supersede ${first.backup}`;
 }
 
-export function missingKeyMessage(missing: MissingKey | undefined): string | undefined {
+export function missingKeyMessage(missing: MissingKey | undefined, hasBackups = true): string | undefined {
+  const step = hasBackups ? `with archive-node backup --supersede ${missing?.backup}` : "by removing restoreFrom";
   return (
     missing &&
-    `the identity key is missing: the backups of this archive were made by node ${missing.archive}, and its peers know only that id: import that key and restore into an empty volume, or keep the new identity with archive-node backup --supersede ${missing.backup}`
+    `the identity key is missing: the backups of this archive were made by node ${missing.archive}, and its peers know only that id: import that key and restore into an empty volume, or keep the new identity ${step}`
   );
 }
 

@@ -64,6 +64,8 @@ export const RestoredBackupSchema = Type.Object({
   name: Type.Optional(Type.String({ maxLength: 320 })),
   files: Count,
   leftOut: Type.Optional(LeftOut),
+  /** Another identity with this archive's name made it. An archive with backups reports `missingKey` instead. */
+  isKeyMissing: Type.Optional(Type.Boolean()),
   /** When the restore ended, RFC 3339 in whole seconds. */
   time: Type.String({ pattern: BACKUP_NAME_PATTERN }),
 });

@@ -86,6 +86,7 @@ export const GroupViewSchema = Type.Object({
   name: text("Its name at this archive"),
   state: GroupStateSchema,
   message: optionalText("In English: what is wrong, and what to do"),
+  isKeyMissing: Type.Optional(flag("This archive lacks the identity key of its backups, so more may be at risk")),
   id: optionalText("The same at all members"),
   coordinator: optionalText("Node id"),
   successors: list(Type.String(), "Members that offer to replace a lost coordinator"),

@@ -14,6 +14,10 @@ const backupReason = (status: ArchiveNodeStatus | undefined): string | undefined
 
 export function lossOf(node: Pick<ArchiveNode, "metadata" | "status"> | undefined): ArchiveLoss | undefined {
   if (node === undefined) return undefined;
+  if (node.status?.restoredFrom?.isKeyMissing) {
+    const message = `ArchiveNode ${keyText(node.metadata)} lacks the identity key of the backup that it restored (restore it with that key, or remove spec.restoreFrom to keep the new identity)`;
+    return { lacksFiles: false, message };
+  }
   const lacksFiles = backupReason(node.status) === "NotContinued";
   const lacking = [node.status?.backup?.missingKey && "the identity key", lacksFiles && "files"].filter(Boolean);
   if (lacking.length === 0) return undefined;
@@ -22,9 +26,12 @@ export function lossOf(node: Pick<ArchiveNode, "metadata" | "status"> | undefine
 }
 
 /** Whether its node id may be the result of a lost key: the pod says so, or has not looked for earlier backups yet. */
-export function hasProvisionalId({ status }: ArchiveNode): boolean {
+export function hasProvisionalId({ spec, status }: ArchiveNode): boolean {
   const { missingKey, backups, lastSuccessTime } = status?.backup ?? {};
-  if (missingKey !== undefined) return true;
+  if (missingKey !== undefined || status?.restoredFrom?.isKeyMissing) return true;
+  const isReady = status?.conditions?.some((one) => one.type === "Ready" && one.status === "True");
+  const hasReported = (status?.restoredFrom ?? backups) !== undefined || isReady;
+  if ((spec.restoreFrom?.backupRef ?? spec.restoreFrom?.volume) && !hasReported) return true;
   // Released pods may never list the backups.
   return (backups ?? lastSuccessTime) === undefined && ![undefined, "NeverRan"].includes(backupReason(status));
 }

@@ -131,6 +131,7 @@ const CHECKING = { conditions: [{ type: "BackupHealthy", reason: "Checking" }] }
 test.each([
   ["has not read its bucket", CHECKING, true],
   ["lacks its key", { backup: { backups: [], missingKey: {} } }, true],
+  ["was restored without its key", { restoredFrom: { isKeyMissing: true } }, true],
   ["keeps its new identity", { backup: { backups: [] } }, false],
   ["has changed its key", { ...CHECKING, formerNodeIDs: [id("9")] }, false],
   ["has no backups", {}, false],

@@ -6,6 +6,8 @@
 import { cp, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { groupPath } from "../../../node/src/features/groups/paths.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { sampleFile } from "../../testkit/clients/uploads.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import { simulatedBucket } from "../../testkit/simulation/bucket.ts";
@@ -84,4 +86,26 @@ test("a missing key is reported until it is back, or its backup is superseded", 
   await archive.restart();
   await world.pass("20s");
   expect(await status()).not.toContain("identity-missing");
+});
+
+test("an archive that only restores reports a missing key too, and nothing as safe", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { archive, lose, status } = await backedUp(stack);
+  const printed = async (...args: readonly string[]) =>
+    (await runCommandInProcess(...args, "--data", archive.place.dataDir)).stdout;
+  const doubts = async () => {
+    const user = await archive.user();
+    const texts = [await printed("copies", "default"), await printed("group", "show", "heritage")];
+    for (const path of ["/copies", groupPath("heritage")]) texts.push((await user.get(path)).text);
+    return texts.map((text) => text.includes("copies cannot be confirmed"));
+  };
+  await lose(false, { backup: undefined });
+  await printed("group", "create", "heritage", "--space", "1GB");
+  await world.pass("20s");
+  expect(await status()).toContain("keep the new identity by removing restoreFrom");
+  expect(await doubts()).toEqual([true, true, true, true]);
+  await archive.restart(() => archive.configure({ restoreFrom: undefined }));
+  await world.pass("20s");
+  expect(await status()).not.toContain("identity-missing");
+  expect(await doubts()).toEqual([false, false, false, false]);
 });

@@ -151,3 +151,16 @@ test("damage and repairs are in the audit log and the signed report, and an eras
   expect((await report("csv")).match(/event=\w+/g)).toEqual(["event=repaired", "event=damaged"]);
   expect(await report("html")).toMatch(/Repaired.*Found damaged/s);
 });
+
+test("the drill of an archive without files passes", async () => {
+  const destination = cleanUp.use(await simulatedBucket()).secrets.all;
+  await archive.restart(async () => {
+    await rm(archive.place.dataDir, { recursive: true });
+    await archive.configure({ backup: { destination } });
+  });
+  await world.pass("20s");
+  expect(await command("backup", "drill")).toMatchObject({ exitCode: 0, stderr: "" });
+  await archive.declare({ name: "letters", access: "Private" });
+  await command("backup");
+  expect(await command("backup", "drill")).toMatchObject({ exitCode: 0, stderr: "" });
+});

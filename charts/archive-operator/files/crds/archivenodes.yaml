@@ -6847,6 +6847,9 @@ spec:
                           isDeleted:
                             type: boolean
                             description: The whole collection is deleted.
+                    isKeyMissing:
+                      type: boolean
+                      description: "Only without backups: another identity with this name made it, and the archive lacks that key."
                     name:
                       type: string
                       maxLength: 320

@@ -59,3 +59,15 @@ test("a restored private collection keeps its exclusions until they are declared
   node.settings.declare("operator", { collections: [former] });
   expect(node.history.inheritedRules.of("default")).toBeUndefined();
 });
+
+test("a collection that is declared only after the restore keeps the rules of the backup", async () => {
+  await using folder = await tempDir("history");
+  await using node = await started(editsInMemory(), folder.path);
+  const declared = { ...DEFAULT_COLLECTION, name: "letters", access: "Private" } as const;
+  node.settings.declare("operator", { collections: [{ ...declared, exclude: ["a.example"] }] });
+  await node.history.beforeFile("letters");
+  node.settings.declare("operator", { collections: [] });
+  await node.history.inheritedRules.keep("letters", [{ ...declared, exclude: ["b.example"] }]);
+  node.settings.declare("operator", { collections: [declared] });
+  expect(node.settings.get("collections", "letters")?.value.exclude).toEqual(["a.example", "b.example"]);
+});

@@ -99,16 +99,18 @@ export class EarlierRules {
     return { rules: rulesOf(value), summary: liftedRestrictions(value, entry.value).join(", ") };
   }
 
-  /** Keeps the rules of a backup in force where a declared collection is less strict. */
+  /** Keeps the rules of a backup in force where a declared collection is less strict, or is declared only later. */
   keeping(name: string, required: readonly Remembered["rules"][]): readonly NewEdit[] {
     const entry = this.#wanted.get(name);
-    if (entry === undefined || entry.owner === "user" || entry.value.mirror !== undefined) return [];
+    if (entry === undefined) {
+      // Without remembered rules, its files become private.
+      const last = this.#remembered(name);
+      return last ? [restoredEdit(name, [last.rules, ...required])] : [];
+    }
+    if (entry.owner === "user" || entry.value.mirror !== undefined) return [];
     const earlier = isTooLong(entry.value) ? this.#inherited(entry) : this.#remembered(name);
     const unmet = [...(earlier ? [earlier.rules] : []), ...required].filter((one) => !areAsStrict(entry.value, one));
-    if (unmet.length === 0) return [];
-    const all = unmet.reduce((one, other) => ({ ...stricterRules(one, other), ...narrowerCustody(one, other) }));
-    const rules = { ...(isTooLong(all) ? CLOSED_RULES : rulesOf(all)), ...custodyOf(all) };
-    return [internalEdit(EARLIER_RULES, name, { rules, owner: "nobody", isRestored: true })];
+    return unmet.length === 0 ? [] : [restoredEdit(name, unmet)];
   }
 
   /** Lets the entry apply as it is written. */
@@ -174,6 +176,12 @@ export class EarlierRules {
   #remembered(name: string): Remembered | undefined {
     return rememberedIn(this.#stored.get(name));
   }
+}
+
+function restoredEdit(name: string, kept: readonly Remembered["rules"][]): NewEdit {
+  const all = kept.reduce((one, other) => ({ ...stricterRules(one, other), ...narrowerCustody(one, other) }));
+  const rules = { ...(isTooLong(all) ? CLOSED_RULES : rulesOf(all)), ...custodyOf(all) };
+  return internalEdit(EARLIER_RULES, name, { rules, owner: "nobody", isRestored: true });
 }
 
 function rememberedIn(edit: NewEdit | undefined): Remembered | undefined {

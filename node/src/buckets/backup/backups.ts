@@ -6,7 +6,7 @@ import { journalBytes } from "../../archive/catalog/journal-bytes.ts";
 import type { SecretStore } from "../../archive/secrets/secret-store.ts";
 import { openForReading } from "../../archive/storage/database.ts";
 import { type AdminBackup, AdminBackupSchema } from "../../contract/admin-api.ts";
-import { bucketMessage, missingKeyMessage } from "../../contract/backup-messages.ts";
+import { bucketMessage } from "../../contract/backup-messages.ts";
 import type { ListedBackup, RestoredBackup } from "../../contract/backup-requests.ts";
 import type { BackupConfig, NodeConfig } from "../../contract/config-schema.ts";
 import type { BackupPolicy } from "../../contract/settings-document.ts";
@@ -218,7 +218,6 @@ class ScheduledBackups implements Backups {
     });
     this.#last = parseReport(AdminBackupSchema, await readIfExists(this.#file)) ?? {};
     this.#restored = await readRestoredBackup(this.#parts.config.dataDir);
-    state.check("identity-missing", () => missingKeyMessage(this.#bucket.report.missingKey));
     this.#backups = scheduleBackups(this.#place, this.#last, {
       run: (signal) => this.#run(signal),
       onError: (error) => {

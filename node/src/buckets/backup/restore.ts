@@ -99,7 +99,7 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
   await rm(dataFiles(dataDir).invitationEpoch, { force: true });
   const { report } = drafted.later;
   if (report.leftOut) logger.warn(leftOutMessage(report.leftOut));
-  await recordRestoredBackup(dataDir, backup, await reader.summary(backup), report);
+  await recordRestoredBackup(dataDir, backup, await reader.summary(backup), report, own);
   await rename(draft, journal);
   await syncFolder(dataDir);
   await files.installIndexes?.();

@@ -7,6 +7,7 @@ import {
   type FileCopies,
 } from "../../contract/copy-map.ts";
 import type { CollectionCopies } from "../../features/copies/service.ts";
+import { en } from "../../features/copies/texts.en.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { printable } from "../printable.ts";
 import { tableOf } from "../table.ts";
@@ -36,7 +37,8 @@ export function overviewText(maps: readonly CollectionCopies[]): string {
 
 export function mapText({ summary, verified, holders, indexes, transfers }: CollectionCopies): string {
   const { collection, state, minCopies, filesAtRisk } = summary;
-  const heading = `${collection}: ${COPY_STATES[state]}\nminimum: ${known(minCopies)}, files at risk: ${known(filesAtRisk)}\n`;
+  const finding = summary.isKeyMissing ? en.findings.keyMissing : COPY_STATES[state];
+  const heading = `${collection}: ${finding}\nminimum: ${known(minCopies)}, files at risk: ${known(filesAtRisk)}\n`;
   const levels = tableOf<CopyLevel>(verified, {
     "VERIFIED COPIES": "copies",
     FILES: "files",

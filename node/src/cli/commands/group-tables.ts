@@ -1,6 +1,7 @@
 /** What `archive-node group` prints. Pure. */
 import type { Consequence, GroupCollection, GroupView, WhatIf } from "../../contract/group-view.ts";
 import { shortId } from "../../contract/peer-name.ts";
+import { en as copyTexts } from "../../features/copies/texts.en.ts";
 import { en } from "../../features/groups/texts.en.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Columns, tableOf } from "../table.ts";
@@ -12,7 +13,8 @@ export const GROUP_COLUMNS: Columns<GroupView> = {
   STATE: ({ state }) => state,
   MEMBERS: ({ members }) => String(members.length),
   COLLECTIONS: ({ collections }) => String(collections.length),
-  "AT RISK": ({ collections }) => String(collections.filter(({ isAtRisk }) => isAtRisk).length),
+  "AT RISK": ({ collections, isKeyMissing }) =>
+    String(collections.filter(({ isAtRisk }) => isAtRisk).length || (isKeyMissing ? "?" : 0)),
   OFFERED: ({ space }) => size(space.offered),
   USED: ({ space }) => size(space.used),
   MISSING: ({ space }) => size(space.missing),
@@ -32,10 +34,11 @@ const COLLECTION: Columns<GroupCollection | Consequence> = {
 const copiesText = (some: number, wanted: number): string =>
   some > wanted ? `${some} (${wanted} wanted)` : `${some} of ${wanted}`;
 
-function verdictOf({ state, members, collections }: GroupView): string {
+function verdictOf({ state, members, collections, isKeyMissing }: GroupView): string {
   if (state !== "Member") return en.states[state];
   const atRisk = collections.filter(({ isAtRisk }) => isAtRisk).length;
   if (atRisk > 0) return en.findings.atRisk(atRisk, collections.length);
+  if (isKeyMissing) return copyTexts.findings.keyMissing;
   if (members.length === 1) return en.findings.alone;
   return collections.length === 0 ? en.findings.noCollections : en.findings.safe(collections.length);
 }
@@ -59,7 +62,7 @@ export function groupText(group: GroupView): string {
     ...COLLECTION,
     VERIFIED: ({ verifiedCopies, copies }) =>
       verifiedCopies === undefined ? `? of ${copies}` : copiesText(verifiedCopies, copies),
-    "AT RISK": ({ isAtRisk }) => (isAtRisk ? "yes" : "no"),
+    "AT RISK": ({ isAtRisk }) => (isAtRisk ? "yes" : group.isKeyMissing ? "?" : "no"),
     HOLDERS: ({ holders }) =>
       holders.map(({ nodeId, state }) => `${nameOf(nodeId)} (${state ?? "unknown"})`).join(", ") || "-",
   });

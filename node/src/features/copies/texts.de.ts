@@ -26,6 +26,8 @@ export const de: typeof en = {
     Unattainable: "Zu wenige Archive",
   },
   findings: {
+    keyMissing:
+      "Die Kopien lassen sich nicht bestätigen, weil diesem Archiv der Identitätsschlüssel seiner Sicherungen fehlt.",
     unknown: "Die Kopien wurden noch nicht gezählt.",
     empty: "Diese Sammlung hat keine Dateien.",
     enough: (fewest) => `Jede Datei hat mindestens ${copies(fewest)}.`,

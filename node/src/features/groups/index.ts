@@ -16,9 +16,14 @@ export const GROUPS = {
       return views.flatMap((view) => groupProblems(view, language));
     },
   },
-  create({ nodeId, ownIds, peers, registry }: Needs, loaded: LoadedGroups, summaries: () => readonly CopySummary[]) {
+  create(
+    { nodeId, ownIds, peers, registry }: Needs,
+    loaded: LoadedGroups,
+    summaries: () => readonly CopySummary[],
+    isKeyMissing: () => boolean,
+  ) {
     const presentId = (id: string): string => (ownIds().includes(id) ? nodeId() : peers.successions.current(id));
-    const groups = groupService(loaded, { nodeId, presentId, summaries, nameOf: peers.names.of });
+    const groups = groupService(loaded, { nodeId, presentId, summaries, isKeyMissing, nameOf: peers.names.of });
     createGroupMetrics(registry, groups.views);
     return { services: { groups } };
   },

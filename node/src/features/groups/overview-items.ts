@@ -7,7 +7,7 @@ import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { copiesPath } from "../../web/ui/paths.ts";
-import { meter, note, stackedTable } from "../copies/map-items.ts";
+import { COPY_TEXTS, meter, note, stackedTable } from "../copies/map-items.ts";
 import { groupPath } from "./paths.ts";
 import { GROUP_TEXTS, named, namesIn } from "./task-items.ts";
 
@@ -52,6 +52,7 @@ export function findingOf(group: GroupView, language: Language): Finding {
     };
   }
   if (collections.some(({ isAtRisk }) => isAtRisk)) return riskOf(group, missing, language);
+  if (group.isKeyMissing) return { level: "waiting", text: COPY_TEXTS[language].findings.keyMissing, detail: missing };
   if (members.length === 1) return { level: "waiting", text: t.alone, detail: t.invite };
   if (collections.length === 0) return { level: "waiting", text: t.noCollections, detail: t.add };
   return { level: "good", text: t.safe(collections.length), detail: missing ?? t.verified };
@@ -185,7 +186,8 @@ export function collectionTable(
 function copiesCell(group: GroupView, one: GroupCollection, language: Language): Html {
   const t = GROUP_TEXTS[language].collections;
   const { copies, verifiedCopies, reportedCopies, missingBytes, local } = one;
-  const level = one.isAtRisk ? (isUnderWay(group, one) ? "waiting" : "attention") : "good";
+  const best = group.isKeyMissing ? "waiting" : "good";
+  const level = one.isAtRisk ? (isUnderWay(group, one) ? "waiting" : "attention") : best;
   const dots = Array.from(
     { length: copies > SHOWN.copies ? 0 : copies },
     (_dot, at) => html`<i${at < (verifiedCopies ?? 0) ? html` class="on"` : undefined}></i>`,

@@ -179,6 +179,17 @@ export function backupStatus(input: BackupInput, stored: ArchiveNodeStatus): Pic
   return Object.keys(backup).length === 0 ? {} : { backup };
 }
 
+/** A later primary may not know of the restore, so the spec can end a stored `isKeyMissing`. */
+export function restoredStatus(
+  { node, observed }: BackupInput,
+  stored: ArchiveNodeStatus,
+): Pick<ArchiveNodeStatus, "restoredFrom"> {
+  const last = primaryResponse(node, observed)?.status.restoredFrom ?? stored.restoredFrom;
+  if (last === undefined) return {};
+  const { isKeyMissing: _key, ...settled } = last;
+  return { restoredFrom: node.spec.restoreFrom === undefined || hasBackups(node.spec) ? settled : last };
+}
+
 function drillStatus({ drill }: BackupReport = {}): Pick<NonNullable<ArchiveNodeStatus["backup"]>, "lastDrill"> {
   if (drill?.lastSuccess === undefined) return {};
   const { time, backup, files, sample, replayedCaptures } = drill.lastSuccess;

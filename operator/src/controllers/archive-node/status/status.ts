@@ -22,7 +22,7 @@ import { podResponses, primaryResponse, reportOf } from "../observed.ts";
 import { primaryStatus } from "../promotion/promotion-status.ts";
 import { hasMtls } from "../resources/ports.ts";
 import { missingPods } from "./available-condition.ts";
-import { backupGate, backupStatus } from "./backup-condition.ts";
+import { backupGate, backupStatus, restoredStatus } from "./backup-condition.ts";
 import { type ConditionInput, decideConditions } from "./conditions.ts";
 import { sourcesStatus } from "./sources.ts";
 import { roundedSize, smallestCapacity } from "./storage-conditions.ts";
@@ -63,7 +63,7 @@ export function archiveNodeStatus(object: ArchiveNode, input: ConditionInput): A
     formerNodeIDs: _f,
     ...kept
   } = stored;
-  const backup = backupStatus(input, stored);
+  const backup = { ...backupStatus(input, stored), ...restoredStatus(input, stored) };
   const conditions = conditionsOf(object, input, backup);
   const loss = lossOf({ metadata: object.metadata, status: { ...backup, conditions } });
   const collections = input.copies?.status.collections?.map((one) => ({
@@ -104,7 +104,6 @@ export function archiveNodeStatus(object: ArchiveNode, input: ConditionInput): A
     ...sourcesStatus(input, stored),
     storage: storageStatus(input, stored),
     ...backup,
-    ...defined("restoredFrom", primaryResponse(node, observed)?.status.restoredFrom),
     ...primaryStatus(input, stored.primary, input.now),
     conditions,
   };
@@ -154,7 +153,7 @@ export function interruptedStatus(object: ArchiveNode, input: SyncInput & { read
 function conditionsOf(
   object: ArchiveNode,
   input: ConditionInput,
-  backup: Pick<Stored, "backup">,
+  backup: Pick<Stored, "backup" | "restoredFrom">,
 ): ArchiveNodeCondition[] {
   const context = { generation: object.metadata.generation ?? 0, now: input.now };
   const stored = object.status?.conditions ?? [];
