@@ -8,6 +8,7 @@ import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { CollectionCause, NodeState, Report } from "../../platform/lifecycle/node-state.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
+import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { background } from "../../platform/scheduling/background.ts";
 import type { EditService, NewEdit } from "../edits/edits.ts";
@@ -47,6 +48,7 @@ export class CollectionHistory implements Component {
   readonly #pins: CollectionPins;
   readonly #rules: EarlierRules;
   readonly #report: Report;
+  readonly #lock = new Semaphore();
   readonly #lifetime = new AbortController();
   /** Collections that count as having files, although the first may not be in the catalog yet. */
   readonly #receiving = new Set<string>();
@@ -86,16 +88,16 @@ export class CollectionHistory implements Component {
    */
   async beforeFile(collection: string): Promise<void> {
     this.#receiving.add(collection);
-    if (this.#isStarted) await this.#write(this.#rules.unsavedOf(collection));
+    if (this.#isStarted) await this.#update(() => this.#rules.unsavedOf(collection));
   }
 
   readonly inheritedRules: InheritedRules = {
     of: (name) => this.#rules.inheritanceOf(name),
     keep: (name, required) => {
       const own = required.filter((one) => one.name === name);
-      return this.#write(this.#rules.keeping(name, own));
+      return this.#update(() => this.#rules.keeping(name, own));
     },
-    lift: (name) => this.#write(this.#rules.lifting(name)),
+    lift: (name) => this.#update(() => this.#rules.lifting(name)),
   };
 
   readonly lastRulesOf = (name: string): CollectionRules | undefined => this.#rules.of(name);
@@ -137,7 +139,7 @@ export class CollectionHistory implements Component {
     for (const { key } of this.#rules.unsaved()) {
       if (this.#rules.has(key) || (await this.#parts.hasFiles(key)) || this.#receiving.has(key)) due.push(key);
     }
-    await this.#write(due.flatMap((name) => this.#rules.unsavedOf(name)));
+    await this.#update(() => due.flatMap((name) => this.#rules.unsavedOf(name)));
   }
 
   async #closeUndeclared(): Promise<void> {
@@ -149,6 +151,12 @@ export class CollectionHistory implements Component {
       await writeDurably(markFile, "").catch(() => undefined);
     }
     this.#isMarked = true;
+  }
+
+  /** The edits derive from the stored rules, so they must not overwrite one that is still being written. */
+  async #update(next: () => readonly NewEdit[]): Promise<void> {
+    using _turn = this.#lock.tryAcquire() ?? (await this.#lock.acquire());
+    await this.#write(next());
   }
 
   async #write(edits: readonly NewEdit[]): Promise<void> {
