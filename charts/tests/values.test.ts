@@ -67,7 +67,8 @@ it("the defaults of archives have the fields of an ArchiveNode", async () => {
     return [path, ...Object.entries(properties).flatMap(([name, field]) => fieldsOf(field, `${path}.${name}`))].sort();
   };
   expect(fieldsOf(chart.properties?.["archiveDefaults"] ?? {}, "")).toEqual(
-    fieldsOf(ArchiveDefaultsSchema as Schema, ""),
+    // A claim belongs to one namespace, so the operator refuses it as a default.
+    fieldsOf(ArchiveDefaultsSchema as Schema, "").filter((path) => !path.startsWith(".backup.volume")),
   );
 });
 
