@@ -11,7 +11,7 @@ interface Finished {
 export class CampaignModel {
   /** The owner was rolled back, which can lose seeds. */
   mayHaveLostSeeds = false;
-  /** A rolled back owner takes the participants' definition, which does not invite those that it had blocked. */
+  /** A restored or rolled back owner takes the participants' definition, which lacks those that it had blocked. */
   readonly mayBeUninvited = new Set<number>();
   /** Sites that are not in the backup from which the owner started again. A restore while it runs brings back no campaigns. */
   readonly lostInRestore = new Set<string>();
@@ -41,6 +41,7 @@ export class CampaignModel {
 
   restoreOwner(sites: readonly string[]): void {
     for (const site of sites.slice(this.#sitesInBackup)) this.lostInRestore.add(site);
+    for (const at of this.#onceBlocked) this.mayBeUninvited.add(at);
   }
 
   blockAtOwner(at: number): void {

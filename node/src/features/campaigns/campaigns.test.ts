@@ -26,6 +26,7 @@ class Archive {
   readonly audit: string[] = [];
   /** The present ids of peers that have changed their keys. */
   readonly moves = new Map<string, string>();
+  readonly distrusted = new Set<string>();
   readonly id: string;
   blocksFetched = 0;
   readonly #keys;
@@ -88,7 +89,7 @@ class Archive {
       now: () => new Date(),
     });
     const settings = new Settings({ edits, failed: () => expect.unreachable() });
-    const isTrusted = (id: string) => Archive.all.has(id);
+    const isTrusted = (id: string) => Archive.all.has(id) && !this.distrusted.has(id);
     const campaigns = connectCampaigns({
       ...{ settings, edits, keys: () => this.#keys, ownIds: () => [this.id], hasAllEntries: () => true },
       peers: {
@@ -301,6 +302,27 @@ test("a restored owner continues with the definition of its participants", async
   await owner.start();
   await soon(() => owner.held?.definition).toEqual(careful.held?.definition);
   expect(owner.settings.get("crawls", NAME)?.value.campaign?.capacity).toBe(0);
+});
+
+test("an archive that the owner had blocked before its restore returns with a new invitation", async () => {
+  const { owner, careful, trusting } = await threeArchives();
+  const backup = new Map(owner.rows);
+  owner.distrusted.add(trusting.id);
+  await owner.service.addSeeds(NAME, ["https://c.org/"], "ann");
+  await soon(() => careful.sites).toContain("c.org");
+  await soon(() => trusting.held?.ended).toBe("uninvited");
+  for (const archive of [owner, trusting]) await archive.stop();
+
+  owner.rows = backup;
+  await owner.start();
+  await soon(() => owner.sites).toContain("c.org");
+  owner.distrusted.clear();
+  await owner.service.addSeeds(NAME, ["https://d.org/"], "ann");
+  expect(owner.held?.members).toEqual([owner.id, careful.id]);
+
+  await owner.change({ action: "invite", peers: [trusting.id] });
+  await trusting.start();
+  await soon(() => trusting.seedsOf("d.org")).toEqual(["https://d.org/"]);
 });
 
 test("a restored owner keeps a participant that has changed its key meanwhile", async () => {
