@@ -62,7 +62,7 @@ syntax table taint take taken tcp tell template ten terminated terminates termin
 them themselves then there these they this those thread throttled throttles throttling through thumbnail time timeout
 timestamp tls to together token too trash tries true truncated trust try tunnel two type unable unattainable
 unauthorized unavailable unblock unbound unchanged unconfirmed uncontinued undeclared undefined under undo undone
-unexpectedly unhealthy uninstall unknown unlisted unpack unreachable unreadable unresponsive unschedulable until
+unexpectedly unhealthy uninstall unknown unlisted unpack unreachable unreadable unresponsive unschedulable untested until
 untolerated unusable unwanted unwritable up update upgrade upload upwards url use used user username utc valid value
 verbs verification verify version victims virtual visibility visible volume vouch wacz wait wake wall want warc warn
 was watch wave way web webhook wedged week went were what when where whether which whichever while who whole whose why

@@ -46,8 +46,8 @@ export interface Buckets extends Pick<Offloading, "recover"> {
   readonly restrictionRecovery: Component;
   readonly components: readonly Component[];
   readonly folders: ConfiguredFolders;
-  /** The archive lacks the identity key of its backups, so nothing may be reported as safe. */
-  readonly isKeyMissing: () => boolean;
+  /** The archive lacks files or the identity key of its backups, so nothing may be reported as safe. */
+  readonly isUnconfirmed: () => boolean;
   /** Their part of the status. */
   readonly status: () => Pick<AdminStatus, "backup" | "restore" | "restoredFrom" | "objectStore">;
 }
@@ -62,6 +62,7 @@ export function createBuckets({ services, registry, ...parts }: BucketsParts): B
     ...parts,
     services,
     backupEnded: () => backups.idle(),
+    beforeWithdrawals: (restored, signal) => unknownFiles.protect(restored, signal),
     onRestored: async (signal) => {
       backups.checkAgain();
       await unknownFiles
@@ -86,12 +87,17 @@ export function createBuckets({ services, registry, ...parts }: BucketsParts): B
   const ofBackups = parts.config.backup && { ...parts, backups, destination: parts.config.backup.destination };
   const drills = ofBackups && new Drills({ ...ofBackups, stored, guard, metrics: createDrillMetrics(registry) });
   const laterLists = ofBackups && createLaterLists({ ...ofBackups, services, survey });
-  const offloading = createOffloading({ ...parts, services, metrics: () => createOffloadMetrics(registry) });
+  const offloading = createOffloading({
+    ...parts,
+    services,
+    postponements: unknownFiles,
+    metrics: () => createOffloadMetrics(registry),
+  });
   const restored = () => restores.atStart && asReported(restores.atStart, parts.config, parts.ownIds());
   const missingKey = () => (restored()?.isKeyMissing ? restores.atStart : backups.status()?.missingKey);
   parts.state.check("identity-missing", () => missingKeyMessage(missingKey(), ofBackups !== undefined));
   return {
-    isKeyMissing: () => missingKey() !== undefined,
+    isUnconfirmed: () => missingKey() !== undefined || needsRestore(backups.status(), parts.config),
     // Drills stop after the backups, because they may be waiting for one.
     components: [unknownFiles, restores, drills, backups, laterLists, offloading, snapshots].filter(
       (one) => one !== undefined,
@@ -120,4 +126,14 @@ export function createBuckets({ services, registry, ...parts }: BucketsParts): B
       };
     },
   };
+}
+
+/** Not after the restore of a chosen backup, or for a loss from before backups were compared. */
+function needsRestore(
+  backup: AdminStatus["backup"],
+  { restoreBackup, restoreIfPresent }: BucketsParts["config"],
+): boolean {
+  const { uncontinued = [], lastUnchecked = "" } = backup ?? {};
+  const isChosen = restoreBackup !== undefined && restoreIfPresent !== true;
+  return !isChosen && uncontinued.some((one) => one.backup >= lastUnchecked);
 }

@@ -122,6 +122,11 @@ export const PROBLEM_KINDS = {
   ),
   "backup-failed": error("backups", "the last backup failed", "Fix the cause, then start a backup."),
   "backup-drill-failed": error("backups", "the last restore drill failed", "Fix the cause, then start a drill."),
+  "backup-untested": warning(
+    "backups",
+    "the last restore drill could not test the backup",
+    "Raise the memory limit, then start a drill.",
+  ),
   "backup-bucket-unusable": error("backups", "the bucket for backups cannot be used", "Check it and its credentials."),
   "backup-uncontinued": error("backups", "the archive lacks files of a backup", "Restore or supersede the backup."),
   "backup-lacks-restrictions": error("backups", "recent restrictions are not backed up", SEE_LOG),

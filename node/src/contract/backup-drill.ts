@@ -18,8 +18,10 @@ export type DrillEvidence = Static<typeof DrillEvidenceSchema>;
 
 export const DrillReportSchema = Type.Object({
   time: Time,
-  result: Type.Union([Type.Literal("Succeeded"), Type.Literal("Failed")]),
-  message: Type.Optional(Type.String({ maxLength: 1024, description: "Why it failed" })),
+  result: Type.Union([Type.Literal("Succeeded"), Type.Literal("Failed"), Type.Literal("Untested")], {
+    description: "`Untested`: it lacked memory, or the node was killed",
+  }),
+  message: Type.Optional(Type.String({ maxLength: 1024, description: "Why it did not succeed" })),
   /** Every drill reads this file, until one succeeds. */
   damagedFile: Type.Optional(Sha256Hex),
   lastSuccess: Type.Optional(DrillEvidenceSchema),

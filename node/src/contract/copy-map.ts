@@ -30,7 +30,9 @@ export const CopySummarySchema = Type.Object({
   state: stateOf(COPY_STATES),
   /** Too few copies of a mirror are reported by its owner, not by this archive. */
   isMirror: flag("It mirrors the collection of another archive"),
-  isKeyMissing: Type.Optional(flag("The state is `Unknown` because the archive lacks the identity key of its backups")),
+  isUnconfirmed: Type.Optional(
+    flag("The state is `Unknown` because the archive lacks files or the identity key of its backups"),
+  ),
   minCopies: Type.Optional(count("Copies that every file must have")),
   targetCopies: Type.Optional(count("Copies that the holders aim for")),
   holders: Type.Optional(count("Trusted archives that keep it, including this one and those that do not respond")),

@@ -86,7 +86,9 @@ export const GroupViewSchema = Type.Object({
   name: text("Its name at this archive"),
   state: GroupStateSchema,
   message: optionalText("In English: what is wrong, and what to do"),
-  isKeyMissing: Type.Optional(flag("This archive lacks the identity key of its backups, so more may be at risk")),
+  isUnconfirmed: Type.Optional(
+    flag("This archive lacks files or the identity key of its backups, so more may be at risk"),
+  ),
   id: optionalText("The same at all members"),
   coordinator: optionalText("Node id"),
   successors: list(Type.String(), "Members that offer to replace a lost coordinator"),
@@ -141,5 +143,8 @@ export const WhatIfSchema = Type.Object({
   member: text("Node id of the member that disappears"),
   collections: list(ConsequenceSchema, "Those that it owns or keeps, the worst outcome first"),
   missingBytes: count("Space that the group would lack for them"),
+  isUnconfirmed: Type.Optional(
+    flag("This archive lacks files or the identity key of its backups, so more may be lost"),
+  ),
 });
 export type WhatIf = ValueOf<typeof WhatIfSchema>;

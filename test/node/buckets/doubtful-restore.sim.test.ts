@@ -109,3 +109,18 @@ test("an archive that only restores reports a missing key too, and nothing as sa
   expect(await status()).not.toContain("identity-missing");
   expect(await doubts()).toEqual([false, false, false, false]);
 });
+
+test("with its key but without its files, an archive reports nothing as safe until it is restored", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { archive, lose } = await backedUp(stack);
+  const printed = async (line: string) =>
+    (await runCommandInProcess(...line.split(" "), "--data", archive.place.dataDir)).stdout;
+  const lines = ["copies default", "group show heritage", `group what-if heritage ${archive.id}`];
+  await lose(true, { restoreFrom: undefined });
+  await printed("group create heritage --space 1GB");
+  await world.pass("20s");
+  for (const line of lines) expect(await printed(line), line).toContain("copies cannot be confirmed");
+  await printed("restore");
+  await world.pass("20s");
+  for (const line of lines) expect(await printed(line), line).not.toContain("copies cannot be confirmed");
+});

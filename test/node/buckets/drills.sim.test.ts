@@ -7,7 +7,7 @@ import { existsSync } from "node:fs";
 import { rm, writeFile } from "node:fs/promises";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { FULL_ACCESS } from "../../../node/src/archive/bucket/access.ts";
 import type { Bucket, StoredObject } from "../../../node/src/archive/bucket/bucket.ts";
 import { openBucketOfSecret } from "../../../node/src/archive/bucket/open-bucket.ts";
@@ -110,7 +110,13 @@ test.each(["journal.ndjson", "restrictions.ndjson", "summary.json"])("a restore 
   expect((await command("restore")).exitCode).toBe(0);
 });
 
+async function drillWithoutMemory() {
+  using _limit = vi.spyOn(process, "constrainedMemory").mockReturnValue(1);
+  return await command("backup", "drill");
+}
+
 test("a failure is a problem until the backup is repaired", async () => {
+  await drillWithoutMemory();
   expect(await lastDrill()).toMatchObject({ damagedFile: moss.sha256 });
   expect(await statePage()).toContain('data-problem="backup-drill-failed"');
   await bucket.delete(`files/${archive.id}/${moss.sha256}`, signal);
@@ -119,6 +125,14 @@ test("a failure is a problem until the backup is repaired", async () => {
   await archive.until("the drill", async () => (await lastDrill())?.result === "Succeeded");
   expect(await statePage()).not.toContain("backup-drill-failed");
   expect((await command("backup", "drill", "--last")).exitCode).toBe(0);
+});
+
+test("a drill that lacks memory only warns that the backup is untested", async () => {
+  expect((await drillWithoutMemory()).stderr).toContain("the backup was not tested");
+  expect(await statePage()).toContain('data-problem="backup-untested"');
+  expect(await statePage()).not.toContain("backup-drill-failed");
+  await command("backup", "drill");
+  expect(await statePage()).not.toContain("backup-untested");
 });
 
 test("plain lists are shared between backups, and expire with the last of them", async () => {

@@ -230,3 +230,34 @@ test("a file that grows costs no snapshot, and the download of the text outlasts
   await expectShown(fern, fern.urls.slice(1));
   expect(await unknown()).toEqual([longer.sha256]);
 });
+
+test.each(["an empty volume", "the running archive"])(
+  "a restore into %s keeps and lists deleted files that were uploaded again",
+  async (target) => {
+    await using stack = new AsyncDisposableStack();
+    const { archive, place, lose, keys, backUp, unknown } = await backedUp(stack);
+    await archive.declare({ name: "letters", access: "Private" });
+    const erase = async ({ sha256: hash }: SampleFile) => {
+      await place.ask("withdraw", { trash: true, collection: "default", hash });
+      await place.ask("trash-erase-file", { collection: "default", hash });
+    };
+    await erase(fern);
+    await backUp();
+    await erase(moss);
+    await archive.upload("letters", fern, moss);
+    const isRunning = target === "the running archive";
+    await lose({ config: isRunning ? { restoreFrom: undefined } : {} });
+    if (isRunning) await place.ask("restore-start", {});
+    await world.pass("70s");
+    await archive.restart();
+    const objects = async () => (await keys(`warcs/${archive.id}/`)).filter((key) => !key.includes("snapshot"));
+    expect((await unknown()).sort()).toEqual([fern.sha256, moss.sha256].sort());
+    expect(await objects()).toHaveLength(2);
+
+    await place.ask(isRunning ? "unknown-files-dismiss" : "unknown-files-import", {});
+    await world.pass("70s");
+    expect(await unknown()).toEqual([]);
+    expect(await objects()).toHaveLength(isRunning ? 0 : 2);
+    if (!isRunning) expect(await archive.api.search(fern.word, "found-files")).toEqual(fern.urls.slice(1));
+  },
+);

@@ -11,14 +11,15 @@ import { deleteBlob, NO_COLLECTION, recordWithdrawal } from "./withdrawal.ts";
 export interface RewoundCatalog {
   /** A new one, because the lost catalog may have given the next sequence numbers to other files. */
   readonly epoch: string;
-  /** Hashes of the files that the copy knew as withdrawn. */
+  /** Hashes of the files that the copy knew as taken down or quarantined. */
   readonly withdrawn: readonly string[];
 }
 
 const NO_FILE = { collection: "", hash: "0".repeat(64), withdrawnAt: "1970-01-01T00:00:00Z" };
 const OF_ENTRY = `SELECT sequence FROM blobs WHERE hash = :hash AND received_at = :receivedAt AND reason IS NULL
   AND collection = (SELECT id FROM collections WHERE name = :collection)`;
-const WITHDRAWN = "SELECT DISTINCT hash FROM file_history WHERE memory ->> '$.withdrawal.cause' <> 'freed'";
+const WITHDRAWN = `SELECT DISTINCT hash FROM file_history
+  WHERE memory ->> '$.withdrawal.cause' IN ('takedown', 'quarantined')`;
 const NEW_EPOCH = "UPDATE meta SET value = lower(hex(randomblob(16))) WHERE name = 'epoch' RETURNING value";
 
 /** Call it in a transaction. @param missing - hashes of the files whose bytes are gone */

@@ -71,3 +71,18 @@ test("a collection that is declared only after the restore keeps the rules of th
   node.settings.declare("operator", { collections: [declared] });
   expect(node.settings.get("collections", "letters")?.value.exclude).toEqual(["a.example", "b.example"]);
 });
+
+test.each(["Private", "Federation", "Public"] as const)(
+  "a declaration that is corrected after the restore keeps the backup's access %s",
+  async (access) => {
+    await using folder = await tempDir("history");
+    await using node = await started(editsInMemory(), folder.path);
+    const declared = { ...DEFAULT_COLLECTION, name: "letters" };
+    node.settings.declare("operator", { collections: [{ ...declared, embargoSeconds: -1 }] });
+    await node.history.beforeFile("letters");
+    await node.history.inheritedRules.keep("letters", [{ ...declared, access }]);
+    await node.history.beforeFile("letters");
+    node.settings.declare("operator", { collections: [declared] });
+    expect(node.accessOf("letters")).toBe(access);
+  },
+);

@@ -99,7 +99,7 @@ export class EarlierRules {
     return { rules: rulesOf(value), summary: liftedRestrictions(value, entry.value).join(", ") };
   }
 
-  /** Keeps the rules of a backup in force where a declared collection is less strict, or is declared only later. */
+  /** Keeps the rules of a backup in force where a declared collection is less strict, invalid, or declared only later. */
   keeping(name: string, required: readonly Remembered["rules"][]): readonly NewEdit[] {
     const entry = this.#wanted.get(name);
     if (entry === undefined) {
@@ -108,8 +108,11 @@ export class EarlierRules {
       return last ? [restoredEdit(name, [last.rules, ...required])] : [];
     }
     if (entry.owner === "user" || entry.value.mirror !== undefined) return [];
-    const earlier = isTooLong(entry.value) ? this.#inherited(entry) : this.#remembered(name);
-    const unmet = [...(earlier ? [earlier.rules] : []), ...required].filter((one) => !areAsStrict(entry.value, one));
+    const isInvalid = isFallback(entry.value);
+    const earlier = isInvalid || isTooLong(entry.value) ? this.#inherited(entry) : this.#remembered(name);
+    const unmet = [...(earlier ? [earlier.rules] : []), ...required].filter((one) =>
+      isInvalid ? isRestricted(one) : !areAsStrict(entry.value, one),
+    );
     return unmet.length === 0 ? [] : [restoredEdit(name, unmet)];
   }
 
@@ -155,9 +158,7 @@ export class EarlierRules {
     // A take-over may end before the earlier files have moved out.
     if (value.mirror !== undefined) return this.#remembered(name);
     const inherited = this.#inherited(entry);
-    // An invalid entry is closed in this form. That is nobody's decision, so correcting it must not open the files.
-    const isFallback = value.access === "Private" && value.networks?.length === 0;
-    if (inherited !== undefined && (isFallback || isBound(entry, inherited))) return inherited;
+    if (inherited !== undefined && (isFallback(value) || isBound(entry, inherited))) return inherited;
     return this.#own(entry);
   }
 
@@ -194,6 +195,9 @@ function rememberedIn(edit: NewEdit | undefined): Remembered | undefined {
     ...(isRestored === true && { isRestored }),
   };
 }
+
+/** An invalid entry is closed in this form. That is nobody's decision, so correcting it must not open the files. */
+const isFallback = ({ access, networks }: CollectionRules): boolean => access === "Private" && networks?.length === 0;
 
 const isTooLong = (rules: CollectionRules): boolean => Buffer.byteLength(JSON.stringify(rules)) > MAX_RULE_BYTES;
 

@@ -45,6 +45,8 @@ export interface RestoreMissingParts extends Omit<RestoreRequest, "request">, Re
   readonly ownIds: readonly string[];
   /** Whether it is no error if the archive has no backup. */
   readonly ifPresent?: boolean;
+  /** Recording a withdrawal deletes the object of that file in the archive's bucket. */
+  readonly beforeWithdrawals?: ((restored: JournalHistory, signal: AbortSignal) => Promise<void>) | undefined;
   readonly onProgress: (progress: RestoreProgress) => void;
 }
 
@@ -129,6 +131,7 @@ async function prepare(
   const kinds = kindsWhere(({ liveRestore }) => liveRestore !== "skipped");
   await checkIntact(reader, selected, () => reader.journal(selected.backup));
   const later = await laterRestrictions(reader, selected, kinds);
+  await parts.beforeWithdrawals?.(later.restored, signal);
   const live = await readJournal(createReadStream(parts.journal));
   const subjects = new Set([...later.subjects, ...withdrawnSubjects(live, later.restored)]);
   const merged = [later.merged, later.restored.history(subjects)].reduce(mergeHistory, live.history(subjects));

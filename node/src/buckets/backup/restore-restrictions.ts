@@ -152,12 +152,13 @@ export async function prepareCollection(
   if (collectionList.deleted().includes(name)) return `the collection "${name}" was deleted, so it is not restored`;
   if (current === undefined) return `the archive has no collection "${name}": add it and restore again`;
   const rules = neededRules(current, required);
+  // Also if it is strict enough, which it may be only while its declaration is invalid.
+  if (collectionList.isDeclared(name)) await inheritedRules.keep(name, required);
   if (rules === undefined) return undefined;
   if (!collectionList.isDeclared(name)) {
     await collectionList.save(name, rules, "");
     return undefined;
   }
-  await inheritedRules.keep(name, required);
   // A mirror inherits none.
   if (inheritedRules.of(name) !== undefined) return undefined;
   return reportedMessage(new BackupError("LESS_RESTRICTED", { collection: name, rules }));

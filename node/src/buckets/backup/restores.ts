@@ -20,7 +20,7 @@ import { type Ending, parseReport, type RequestSource, reportedMessage } from ".
 import type { RestoreMissingParts, RestoreProgress } from "./restore-missing.ts";
 import { readRestoredBackup } from "./restored-backup.ts";
 
-export interface RestoresParts extends Pick<RestoreMissingParts, "services" | "secrets"> {
+export interface RestoresParts extends Pick<RestoreMissingParts, "services" | "secrets" | "beforeWithdrawals"> {
   readonly config: NodeConfig;
   readonly nodeId: () => string;
   readonly ownIds: () => readonly string[];
@@ -188,6 +188,7 @@ export class Restores implements Component {
         services,
         secrets,
         onProgress,
+        beforeWithdrawals: this.#parts.beforeWithdrawals,
       };
       const result = await restoreMissing(parts, signal);
       logger.info(result, "the backup is restored into the archive");

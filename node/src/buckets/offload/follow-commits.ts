@@ -17,7 +17,16 @@ export interface Progress {
   readonly deleted: number;
 }
 
+/** After a restore, the object of a withdrawn file may be the only copy of a later upload. */
+export interface Postponements {
+  /** @returns those whose objects must stay for now */
+  postpone(hashes: readonly string[], signal: AbortSignal): Promise<ReadonlySet<string>>;
+  /** Passes on those that need not stay any longer. */
+  release(remove: (hashes: readonly string[]) => Promise<void>): Promise<void>;
+}
+
 export interface FollowDeps {
+  readonly postponements?: Postponements | undefined;
   readonly offloads: Pick<OffloadService, "epoch" | "filesAfter" | "withdrawnAfter" | "markOf" | "offload">;
   readonly holdings: Pick<HoldingQueries, "filesOf">;
   readonly copies: Pick<BucketCopies, "keyOf" | "ensure" | "checked" | "delete">;
@@ -36,24 +45,33 @@ const FILES_PER_STEP = 64;
 export async function followCommits(deps: FollowDeps, before: Progress, signal: AbortSignal): Promise<Progress> {
   const epoch = await deps.offloads.epoch(signal);
   const begun = before.epoch === epoch ? before : { epoch, sent: 0, deleted: 0 };
+  await deps.postponements?.release((hashes) => deleteUnused(deps, hashes, signal));
   return sendNew(deps, await deleteWithdrawn(deps, begun, signal), signal);
 }
 
-async function deleteWithdrawn(
-  { offloads, holdings, copies, remember }: FollowDeps,
-  before: Progress,
-  signal: AbortSignal,
-): Promise<Progress> {
+async function deleteWithdrawn(deps: FollowDeps, before: Progress, signal: AbortSignal): Promise<Progress> {
+  const { offloads, remember } = deps;
   for (let progress = before; ; ) {
     const withdrawn = await offloads.withdrawnAfter(progress.deleted, FILES_PER_STEP, signal);
     const last = withdrawn.at(-1);
     if (last === undefined) return progress;
-    const hashes = [...new Set(withdrawn.map(({ hash }) => hash))];
-    const held = new Set((await holdings.filesOf(hashes, signal)).map(({ hash }) => hash));
-    const gone = hashes.filter((hash) => !held.has(hash));
-    await copyConcurrently(gone, (hash) => copies.delete(hash, signal));
+    await deleteUnused(deps, [...new Set(withdrawn.map(({ hash }) => hash))], signal);
     progress = { ...progress, deleted: last.sequence };
     await remember(progress);
+  }
+}
+
+async function deleteUnused(
+  { holdings, copies, postponements }: FollowDeps,
+  all: readonly string[],
+  signal: AbortSignal,
+): Promise<void> {
+  for (let at = 0; at < all.length; at += FILES_PER_STEP) {
+    const hashes = all.slice(at, at + FILES_PER_STEP);
+    const spared = await postponements?.postpone(hashes, signal);
+    const held = new Set((await holdings.filesOf(hashes, signal)).map(({ hash }) => hash));
+    const gone = hashes.filter((hash) => !held.has(hash) && !spared?.has(hash));
+    await copyConcurrently(gone, (hash) => copies.delete(hash, signal));
   }
 }
 

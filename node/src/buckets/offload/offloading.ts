@@ -14,7 +14,7 @@ import type { Logger } from "../../platform/observability/logging.ts";
 import type { ArchiveFile } from "./bucket-copies.ts";
 import { BucketProbe } from "./bucket-probe.ts";
 import { reasonOf } from "./errors.ts";
-import type { Progress } from "./follow-commits.ts";
+import type { Postponements, Progress } from "./follow-commits.ts";
 import type { OffloadMetrics } from "./metrics.ts";
 import { type Identity, inOwnFolder, type OffloadState } from "./own-folder.ts";
 import { volumeSpace } from "./volume-space.ts";
@@ -23,6 +23,7 @@ export interface OffloadingParts {
   readonly config: NodeConfig;
   readonly services: Pick<ArchiveServices, "stored" | "holdings" | "offloads">;
   readonly identity: () => Identity;
+  readonly postponements?: Postponements;
   /** Called only when there is a bucket. */
   readonly metrics: () => OffloadMetrics;
   readonly logger: Logger;
@@ -128,7 +129,7 @@ type OffloadPass = (signal: AbortSignal) => Promise<boolean>;
 type PartsWithSink = OffloadingParts & { readonly sink: OffloadMetrics };
 
 async function createPass(place: ObjectStoreConfig, parts: PartsWithSink): Promise<OffloadPass> {
-  const { config, services, sink } = parts;
+  const { config, services, sink, postponements } = parts;
   const file = dataFiles(config.dataDir).objectStore;
   let remembered = await readOffloadState(parts);
   const remember = async (progress: Progress): Promise<void> => {
@@ -152,7 +153,7 @@ async function createPass(place: ObjectStoreConfig, parts: PartsWithSink): Promi
       const lacking = (await volumeSpace(config.dataDir, place)).bytesToEvict;
       return lacking > 0 && makeRoom({ ...services, copies, freed: sink.freed, isTimeUp: clock() }, lacking, signal);
     };
-    const following = followCommits({ ...services, copies, remember, isTimeUp }, remembered, signal);
+    const following = followCommits({ ...services, copies, postponements, remember, isTimeUp }, remembered, signal);
     const progress = await following.catch(async (error: unknown) => {
       // The files that a full folder has already can still make room for uploads.
       if (isFolderFull(error)) await evict();

@@ -53,6 +53,7 @@ export const COMMANDS: Commands = {
     run: async ({ last }, io) => {
       const report = await waitForDrill(last ? 0 : requireRunning(await io.callIfRunning("backup-drill", {})), io);
       if (report?.result === "Failed") warn(`archive-node: the drill failed: ${report.message}`);
+      if (report?.result === "Untested") warn(`archive-node: ${report.message}`);
       await io.show(report ?? null, evidenceText(report?.lastSuccess));
       return report?.result === "Succeeded" ? EXIT_CODES.ok : EXIT_CODES.damaged;
     },
@@ -137,7 +138,8 @@ export const COMMANDS: Commands = {
     },
   }),
   "restore dismiss": archiveCommand({
-    description: "Empties the list of `restore unknown`. The files stay in the bucket.",
+    description:
+      "Empties the list of `restore unknown`. The files stay in the bucket, except those that the backup records as deleted or freed.",
     run: showing("unknown-files-dismiss", ({ dismissed }) => `${dismissed} files dismissed`),
   }),
   "restore cancel": archiveCommand({

@@ -37,7 +37,7 @@ export function overviewText(maps: readonly CollectionCopies[]): string {
 
 export function mapText({ summary, verified, holders, indexes, transfers }: CollectionCopies): string {
   const { collection, state, minCopies, filesAtRisk } = summary;
-  const finding = summary.isKeyMissing ? en.findings.keyMissing : COPY_STATES[state];
+  const finding = summary.isUnconfirmed ? en.findings.unconfirmed : COPY_STATES[state];
   const heading = `${collection}: ${finding}\nminimum: ${known(minCopies)}, files at risk: ${known(filesAtRisk)}\n`;
   const levels = tableOf<CopyLevel>(verified, {
     "VERIFIED COPIES": "copies",

@@ -13,8 +13,8 @@ export const GROUP_COLUMNS: Columns<GroupView> = {
   STATE: ({ state }) => state,
   MEMBERS: ({ members }) => String(members.length),
   COLLECTIONS: ({ collections }) => String(collections.length),
-  "AT RISK": ({ collections, isKeyMissing }) =>
-    String(collections.filter(({ isAtRisk }) => isAtRisk).length || (isKeyMissing ? "?" : 0)),
+  "AT RISK": ({ collections, isUnconfirmed }) =>
+    String(collections.filter(({ isAtRisk }) => isAtRisk).length || (isUnconfirmed ? "?" : 0)),
   OFFERED: ({ space }) => size(space.offered),
   USED: ({ space }) => size(space.used),
   MISSING: ({ space }) => size(space.missing),
@@ -34,11 +34,11 @@ const COLLECTION: Columns<GroupCollection | Consequence> = {
 const copiesText = (some: number, wanted: number): string =>
   some > wanted ? `${some} (${wanted} wanted)` : `${some} of ${wanted}`;
 
-function verdictOf({ state, members, collections, isKeyMissing }: GroupView): string {
+function verdictOf({ state, members, collections, isUnconfirmed }: GroupView): string {
   if (state !== "Member") return en.states[state];
   const atRisk = collections.filter(({ isAtRisk }) => isAtRisk).length;
   if (atRisk > 0) return en.findings.atRisk(atRisk, collections.length);
-  if (isKeyMissing) return copyTexts.findings.keyMissing;
+  if (isUnconfirmed) return copyTexts.findings.unconfirmed;
   if (members.length === 1) return en.findings.alone;
   return collections.length === 0 ? en.findings.noCollections : en.findings.safe(collections.length);
 }
@@ -62,7 +62,7 @@ export function groupText(group: GroupView): string {
     ...COLLECTION,
     VERIFIED: ({ verifiedCopies, copies }) =>
       verifiedCopies === undefined ? `? of ${copies}` : copiesText(verifiedCopies, copies),
-    "AT RISK": ({ isAtRisk }) => (isAtRisk ? "yes" : group.isKeyMissing ? "?" : "no"),
+    "AT RISK": ({ isAtRisk }) => (isAtRisk ? "yes" : group.isUnconfirmed ? "?" : "no"),
     HOLDERS: ({ holders }) =>
       holders.map(({ nodeId, state }) => `${nameOf(nodeId)} (${state ?? "unknown"})`).join(", ") || "-",
   });
@@ -102,9 +102,10 @@ export function leavingText({ leaving, space, handovers = [] }: GroupView): stri
   return `leaving: ${collections - remaining} of ${count(collections, "collection", "collections")} verified elsewhere${rest}${lack}${own}`;
 }
 
-export function whatIfText({ member, collections, missingBytes }: WhatIf, group: GroupView): string {
+export function whatIfText({ member, collections, missingBytes, isUnconfirmed }: WhatIf, group: GroupView): string {
   const nameOf = namesIn(group);
-  if (collections.length === 0) return `${nameOf(member)} owns and keeps no collection of the group`;
+  const doubt = isUnconfirmed ? `${copyTexts.findings.unconfirmed}\n` : "";
+  if (collections.length === 0) return `${doubt}${nameOf(member)} owns and keeps no collection of the group`;
   const table = tableOf(collections, {
     ...COLLECTION,
     REMAINING: ({ remainingCopies, copies }) => copiesText(remainingCopies, copies),
@@ -112,5 +113,5 @@ export function whatIfText({ member, collections, missingBytes }: WhatIf, group:
     "COPIED BY": ({ repairedBy }) => repairedBy.map(nameOf).join(", ") || "-",
   });
   const lack = missingBytes > 0 ? `The group would lack ${size(missingBytes)}. ` : "";
-  return `${table}${lack}This is an estimate from what the members report.`;
+  return `${doubt}${table}${lack}This is an estimate from what the members report.`;
 }

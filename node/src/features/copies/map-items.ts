@@ -42,7 +42,7 @@ export function worstFirst(summaries: readonly CopySummary[]): readonly CopySumm
 export function findingOf(summary: CopySummary, language: Language): string {
   const t = COPY_TEXTS[language].findings;
   const { state, files, filesAtRisk = 0, minCopies = 1, fewestCopies = 0, holders = 0 } = summary;
-  if (summary.isKeyMissing) return t.keyMissing;
+  if (summary.isUnconfirmed) return t.unconfirmed;
   if (state === "Unattainable") return t.unattainable(minCopies, holders);
   if (state === "Unknown" || files === undefined) return t.unknown;
   if (state === "Unverified") return t.unverified(minCopies);

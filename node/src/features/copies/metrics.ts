@@ -24,7 +24,9 @@ export function createCopyMetrics(registry: Registry, summaries: () => readonly 
     ({ minCopies }) => minCopies,
   );
   gauge("copies_min", "Verified copies that every file of such a collection has", ({ fewestCopies }) => fewestCopies);
-  gauge("files_at_risk", "Files with fewer verified copies than the minimum", ({ filesAtRisk }) => filesAtRisk);
+  gauge("files_at_risk", "Files with fewer verified copies than the minimum", ({ filesAtRisk, isUnconfirmed }) =>
+    isUnconfirmed && filesAtRisk === 0 ? undefined : filesAtRisk,
+  );
   gauge(
     "copies_unreachable",
     "1 if fewer archives keep the collection than its minimum number of copies",

@@ -39,8 +39,8 @@ function overallFinding(summaries: readonly CopySummary[], language: Language): 
   const t = COPY_TEXTS[language].overview;
   const counted = Map.groupBy(summaries, levelOf);
   const [bad, open, good] = [counted.get("attention"), counted.get("waiting"), counted.get("good")];
-  const isKeyMissing = summaries.some((one) => one.isKeyMissing);
-  const detail = isKeyMissing ? COPY_TEXTS[language].findings.keyMissing : open && t.undecided(open.length);
+  const isUnconfirmed = summaries.some((one) => one.isUnconfirmed);
+  const detail = isUnconfirmed ? COPY_TEXTS[language].findings.unconfirmed : open && t.undecided(open.length);
   if (bad !== undefined) return banner("attention", t.tooFew(bad.length, summaries.length), detail);
   const isSettled = good !== undefined && (open ?? []).every(({ state }) => state === "NoMinimum");
   return banner(isSettled ? "good" : "waiting", t.enough(good?.length ?? 0, summaries.length), detail);

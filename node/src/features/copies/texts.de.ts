@@ -26,8 +26,8 @@ export const de: typeof en = {
     Unattainable: "Zu wenige Archive",
   },
   findings: {
-    keyMissing:
-      "Die Kopien lassen sich nicht bestätigen, weil diesem Archiv der Identitätsschlüssel seiner Sicherungen fehlt.",
+    unconfirmed:
+      "Die Kopien lassen sich nicht bestätigen, weil diesem Archiv Dateien oder der Identitätsschlüssel seiner Sicherungen fehlen.",
     unknown: "Die Kopien wurden noch nicht gezählt.",
     empty: "Diese Sammlung hat keine Dateien.",
     enough: (fewest) => `Jede Datei hat mindestens ${copies(fewest)}.`,

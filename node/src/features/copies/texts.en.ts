@@ -25,7 +25,7 @@ export const en = {
     Unattainable: "Too few holders",
   },
   findings: {
-    keyMissing: "The copies cannot be confirmed, because this archive lacks the identity key of its backups.",
+    unconfirmed: "The copies cannot be confirmed, because this archive lacks files or the identity key of its backups.",
     unknown: "The copies have not been counted yet.",
     empty: "This collection has no files.",
     enough: (fewest: number) => `Every file has at least ${copies(fewest)}.`,

@@ -20,10 +20,10 @@ export const GROUPS = {
     { nodeId, ownIds, peers, registry }: Needs,
     loaded: LoadedGroups,
     summaries: () => readonly CopySummary[],
-    isKeyMissing: () => boolean,
+    isUnconfirmed: () => boolean,
   ) {
     const presentId = (id: string): string => (ownIds().includes(id) ? nodeId() : peers.successions.current(id));
-    const groups = groupService(loaded, { nodeId, presentId, summaries, isKeyMissing, nameOf: peers.names.of });
+    const groups = groupService(loaded, { nodeId, presentId, summaries, isUnconfirmed, nameOf: peers.names.of });
     createGroupMetrics(registry, groups.views);
     return { services: { groups } };
   },

@@ -29,6 +29,9 @@ export function createGroupMetrics(registry: Registry, views: () => readonly Gro
     "collections_at_risk",
     "Collections of all members that are not known to have their verified copies",
     [],
-    ({ collections }) => [[collections.filter(({ isAtRisk }) => isAtRisk).length]],
+    ({ collections, isUnconfirmed }) => {
+      if (!isUnconfirmed) return [[collections.filter(({ isAtRisk }) => isAtRisk).length]];
+      return collections.length === 0 ? [] : [[collections.length]];
+    },
   );
 }

@@ -52,7 +52,8 @@ export function findingOf(group: GroupView, language: Language): Finding {
     };
   }
   if (collections.some(({ isAtRisk }) => isAtRisk)) return riskOf(group, missing, language);
-  if (group.isKeyMissing) return { level: "waiting", text: COPY_TEXTS[language].findings.keyMissing, detail: missing };
+  if (group.isUnconfirmed)
+    return { level: "waiting", text: COPY_TEXTS[language].findings.unconfirmed, detail: missing };
   if (members.length === 1) return { level: "waiting", text: t.alone, detail: t.invite };
   if (collections.length === 0) return { level: "waiting", text: t.noCollections, detail: t.add };
   return { level: "good", text: t.safe(collections.length), detail: missing ?? t.verified };
@@ -107,6 +108,7 @@ function verdictOf({ collections }: WhatIf) {
 
 export function memberTable(group: GroupView, whatIf: (member: string) => WhatIf, language: Language): Html {
   const { members: t, whatIf: w, self, coordinator } = GROUP_TEXTS[language];
+  const best = group.isUnconfirmed ? mark("waiting", w.brief.unconfirmed) : mark("good", w.brief.safe);
   const rows = group.members.map((member, at) => {
     const { nodeId, name, isSelf, isCoordinator, site, awaySince } = member;
     const result = whatIf(nodeId);
@@ -119,7 +121,7 @@ export function memberTable(group: GroupView, whatIf: (member: string) => WhatIf
       html`${memberMarks(member, language)}${note(awaySince && t.since(FORMATS[language].dateTime(awaySince)))}`,
       spaceOf(member, language),
       t.collections(own, result.collections.length - own),
-      lost + short > 0 ? mark("attention", brief) : mark("good", w.brief.safe),
+      lost + short > 0 ? mark("attention", brief) : best,
     ];
   });
   return html`<div class="group-members">${stackedTable(t.heading, t.columns, rows)}</div>`;
@@ -128,6 +130,9 @@ export function memberTable(group: GroupView, whatIf: (member: string) => WhatIf
 export function whatIfAnswer(group: GroupView, result: WhatIf, language: Language): Html {
   const { whatIf: t, collections: c, tasks } = GROUP_TEXTS[language];
   const { lost, short } = verdictOf(result);
+  if (result.isUnconfirmed && lost === 0)
+    return html`<p class="notice">${COPY_TEXTS[language].findings.unconfirmed}</p>`;
+  const best = result.isUnconfirmed ? "waiting" : "good";
   const { collections, missingBytes } = result;
   const nameOf = namesIn(group);
   const safe = collections.length === 0 ? t.unaffected : t.repaired;
@@ -135,7 +140,7 @@ export function whatIfAnswer(group: GroupView, result: WhatIf, language: Languag
   const items = collections.map((one) => {
     const { outcome, repairedBy } = one;
     const copiers = repairedBy.length === 0 ? undefined : t.copiedBy(joined(repairedBy.map(nameOf).map(named), ", "));
-    const level = outcome === "repaired" || outcome === "enough" ? "good" : "attention";
+    const level = outcome === "repaired" || outcome === "enough" ? best : "attention";
     return html`<li><b>${one.collection ?? c.unnamed}</b> ${one.owner === result.member ? undefined : c.of(named(one.ownerName))} ${mark(level, t.outcomes[outcome])}<span class="facts">${joined([t.remaining(one.remainingCopies, one.copies), copiers])}</span></li>`;
   });
   const rest = items.slice(SHOWN.consequences);
@@ -186,7 +191,7 @@ export function collectionTable(
 function copiesCell(group: GroupView, one: GroupCollection, language: Language): Html {
   const t = GROUP_TEXTS[language].collections;
   const { copies, verifiedCopies, reportedCopies, missingBytes, local } = one;
-  const best = group.isKeyMissing ? "waiting" : "good";
+  const best = group.isUnconfirmed ? "waiting" : "good";
   const level = one.isAtRisk ? (isUnderWay(group, one) ? "waiting" : "attention") : best;
   const dots = Array.from(
     { length: copies > SHOWN.copies ? 0 : copies },

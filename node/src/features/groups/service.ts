@@ -46,12 +46,12 @@ export interface LoadedGroups {
 interface Surroundings extends Pick<GroupFacts, "nameOf" | "presentId"> {
   readonly nodeId: () => PresentNodeId;
   readonly summaries: () => readonly CopySummary[];
-  readonly isKeyMissing: () => boolean;
+  readonly isUnconfirmed: () => boolean;
 }
 
 export function groupService(
   groups: LoadedGroups,
-  { nodeId, nameOf, presentId, summaries, isKeyMissing }: Surroundings,
+  { nodeId, nameOf, presentId, summaries, isUnconfirmed }: Surroundings,
 ): GroupService {
   const factsOf = ({ statuses, placements, keeping, handovers }: GroupParts, held: HeldGroup): GroupFacts => {
     const [group, self] = [held.setting.name, nodeId()];
@@ -62,7 +62,7 @@ export function groupService(
       own: placements.report(group, self),
       kept: keeping.all(group),
       verifiedHere: (local) => summaries().find(({ collection }) => collection === local)?.fewestCopies,
-      isKeyMissing: isKeyMissing(),
+      isUnconfirmed: isUnconfirmed(),
       usedBytes: keeping.report(group, self).used,
       leaving: keeping.leaving(group),
       handovers: handovers.list(group),

@@ -135,6 +135,7 @@ export const de: typeof en = {
       enough: "genug Kopien",
     },
     brief: {
+      unconfirmed: "nicht bestätigt",
       safe: "kein Verlust",
       short: (all) => `${number(all)} mit zu wenigen Kopien`,
       lost: (all) => `${number(all)} verloren`,

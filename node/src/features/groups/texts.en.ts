@@ -131,6 +131,7 @@ export const en = {
       enough: "enough copies",
     },
     brief: {
+      unconfirmed: "not confirmed",
       safe: "nothing lost",
       short: (all: number) => `${number(all)} short of copies`,
       lost: (all: number) => `${number(all)} lost`,

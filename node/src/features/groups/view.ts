@@ -22,7 +22,7 @@ export interface GroupFacts {
   readonly kept: readonly KeptCopy[];
   /** The verified copies that every file of a mirror has, by this archive's copy map. */
   readonly verifiedHere: (local: string) => number | undefined;
-  readonly isKeyMissing?: boolean;
+  readonly isUnconfirmed?: boolean;
   readonly usedBytes: number;
   readonly leaving: GroupView["leaving"];
   readonly handovers?: GroupView["handovers"];
@@ -66,7 +66,7 @@ export function groupViewOf(facts: GroupFacts): GroupView {
     missingApprovals: missingApprovalsOf(reported, offering, approves),
     handovers: facts.handovers,
     leaving: facts.leaving,
-    ...(facts.isKeyMissing && { isKeyMissing: true }),
+    ...(facts.isUnconfirmed && { isUnconfirmed: true }),
   };
 }
 

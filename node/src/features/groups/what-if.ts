@@ -27,6 +27,7 @@ export function whatIfOf(view: GroupView, approves: Approves, member: string, st
     });
   return {
     member,
+    ...(view.isUnconfirmed && { isUnconfirmed: true }),
     collections: collections
       .map(({ consequence }) => consequence)
       .toSorted((a, b) => WORST_FIRST.indexOf(a.outcome) - WORST_FIRST.indexOf(b.outcome)),

@@ -124,7 +124,9 @@ function drillItems({ status: { backup } }: FederationState, language: Language)
     t.sample(number(shown.sample.length), number(shown.files), size(shown.sampledBytes)),
     t.replayed(number(shown.replayedCaptures)),
   ];
-  const item = { name: t.name, state: results[result], facts: facts ?? [] };
+  const item = { name: t.name, state: result === "Untested" ? t.untested : results[result], facts: facts ?? [] };
+  if (result === "Untested")
+    return [{ ...item, level: "backup-untested", reason: reasonOf(message), nextStep: t.step }];
   if (result === "Succeeded") return [{ ...item, level: "good" }];
   const notice = { event: "backup-failed", key: `drill ${time}`, text: `A restore drill failed: ${message}` } as const;
   return [{ ...item, level: "backup-drill-failed", reason: reasonOf(message), nextStep: t.step, notice }];

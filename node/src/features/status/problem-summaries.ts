@@ -44,6 +44,7 @@ const DISCLOSED: Readonly<Partial<Record<ProblemCode, "state" | "cause">>> = {
   "other-archive-failing": "state",
   "site-login-unusable": "state",
   "watch-failing": "state",
+  "backup-untested": "state",
   "backup-drill-failed": "state",
   "backup-uncontinued": "state",
   "certificate-expiring": "state",

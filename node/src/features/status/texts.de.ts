@@ -226,6 +226,7 @@ export const de: typeof en = {
     step: "Beheben Sie die Ursache und starten Sie dann eine Sicherung.",
     drill: {
       name: "Wiederherstellungstest",
+      untested: "Sicherung nicht getestet",
       shown: (time, backup) => html`Zuletzt bestanden am ${time}, mit der Sicherung vom ${backup}`,
       sample: (sampled, files, size) => `Geprüfte Dateien: ${sampled} von ${files} (${size})`,
       replayed: (count) => `Wiedergegebene Aufnahmen: ${count}`,

@@ -207,6 +207,7 @@ export const en = {
     step: "Fix the cause, then start a backup.",
     drill: {
       name: "Restore drill",
+      untested: "Backup not tested",
       shown: (time: Html, backup: Html) => html`Last passed on ${time}, with the backup of ${backup}`,
       sample: (sampled: string, files: string, size: string) => `Files verified: ${sampled} of ${files} (${size})`,
       replayed: (count: string) => `Captures replayed: ${count}`,

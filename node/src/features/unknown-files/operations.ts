@@ -38,7 +38,7 @@ export const UNKNOWN_FILE_OPERATIONS = {
   }),
   "unknown-files-dismiss": operation({
     summary: "Stop listing the unknown files",
-    description: "Their objects stay in the bucket.",
+    description: "Their objects stay in the bucket, except those that the backup records as deleted or freed.",
     output: Type.Object({ dismissed: Type.Integer({ minimum: 0 }) }),
     run: async ({ unknownFiles }, _input, { signal }) => ({ dismissed: await unknownFiles.dismiss(signal) }),
     audit: (_input, { dismissed }) =>

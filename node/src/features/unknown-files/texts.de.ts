@@ -11,7 +11,8 @@ export const de: typeof en = {
   hint: "Sie wird bei Bedarf angelegt. Seiten, die in einer Sammlung zurückgenommen sind, bleiben auch in ihr verborgen.",
   submit: "Dateien importieren",
   dismiss: "Liste verwerfen",
-  dismissHint: "Wenn Sie die Liste verwerfen, bleiben die Dateien im Bucket.",
+  dismissHint:
+    "Wenn Sie die Liste verwerfen, bleiben die Dateien im Bucket, außer denen, die laut Sicherung gelöscht oder freigegeben wurden.",
   imported: (files, collection) => `In ${collection} importierte Dateien: ${files}`,
   failed: "Die übrigen Dateien sind beschädigt oder nicht mehr im Bucket.",
 };

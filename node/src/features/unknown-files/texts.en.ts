@@ -9,7 +9,8 @@ export const en = {
   hint: "It is created if necessary. Pages that are withdrawn in any collection are hidden in it, too.",
   submit: "Import files",
   dismiss: "Dismiss the list",
-  dismissHint: "If you dismiss the list, the files stay in the bucket.",
+  dismissHint:
+    "If you dismiss the list, the files stay in the bucket, except those that the backup records as deleted or freed.",
   imported: (files: string, collection: string) => `Files imported into ${collection}: ${files}`,
   failed: "The remaining files are damaged, or no longer in the bucket.",
 };

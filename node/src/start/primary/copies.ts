@@ -6,7 +6,7 @@ import { createWithheld } from "../../archive/withdrawals/withheld.ts";
 import { createBuckets } from "../../buckets/create-buckets.ts";
 import type { IndexProgress } from "../../contract/copy-map.ts";
 import { createCopyReporting } from "../../features/copies/create-copy-reporting.ts";
-import { doubtingWithoutKey } from "../../features/copies/missing-key.ts";
+import { doubtingAfterLoss } from "../../features/copies/unconfirmed.ts";
 import { copySites } from "../../federation/copy-sites.ts";
 import { createSearch } from "../../federation/create-search.ts";
 import { createMirrors } from "../../federation/mirrors/follow/create-mirrors.ts";
@@ -78,7 +78,7 @@ export function addCopies(node: WithPeers) {
   });
   const copies = createCopyReporting({
     incidents,
-    copyMap: doubtingWithoutKey(copyMap.service, buckets.isKeyMissing),
+    copyMap: doubtingAfterLoss(copyMap.service, buckets.isUnconfirmed),
     ...{ sync, identity, config, registry, logger },
     holdersOf: (collection) => publishing.holders.known(collection),
   });

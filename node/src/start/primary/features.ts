@@ -71,7 +71,7 @@ export function addFeatures(node: WithGroups, routes: () => Omit<PublicAppOption
     notifications,
     archiveCopies: ARCHIVE_COPIES.create(core),
     coverage: COVERAGE.create(core),
-    groups: GROUPS.create(core, node.groups, node.copyMap.service.summaries, node.buckets.isKeyMissing),
+    groups: GROUPS.create(core, node.groups, node.copyMap.service.summaries, node.buckets.isUnconfirmed),
     sources: SOURCES.create(core),
     thumbnails: THUMBNAILS.create(core, () => openOwnReplaySource(routes(), services)),
     watches: WATCHES.create(core, notifications.channels),

@@ -91,7 +91,10 @@ export class Drills implements Component {
     using _held = guard.hold();
     const time = wholeSeconds(new Date());
     const failed = { ...this.#last, time, result: "Failed" } as const;
-    await this.#save({ ...failed, message: INTERRUPTED });
+    // Only a drill that succeeds ends an earlier failure.
+    const untested = (message: string): DrillReport =>
+      this.#last?.result === "Failed" ? failed : { ...failed, result: "Untested", message };
+    await this.#save(untested(INTERRUPTED));
     try {
       const { runDrill } = await import("./run-drill.ts");
       const known = { lastBackup: backups.status()?.lastSuccess, damagedFile: this.#last?.damagedFile };
@@ -99,6 +102,10 @@ export class Drills implements Component {
       logger.info(evidence, "the restore drill succeeded");
       return { time, result: "Succeeded", lastSuccess: { time, ...evidence } };
     } catch (error) {
+      if (error instanceof DrillError && error.code === "NO_MEMORY") {
+        logger.warn(error.message);
+        return untested(reportedMessage(error));
+      }
       if (!signal.aborted) logger.error({ err: error }, "the restore drill failed");
       const damagedFile = error instanceof DrillError && "hash" in error.details && String(error.details.hash);
       return { ...failed, message: reportedMessage(error), ...(damagedFile && { damagedFile }) };

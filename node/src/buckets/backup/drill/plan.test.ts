@@ -32,3 +32,9 @@ test("samples change, keep to the budget, and include a file that was damaged", 
   expect(choose(35, 0.5, "gone").restored.size).toBe(3);
   expect([...choose(35, 0).oversized.keys()]).toEqual(["0"]);
 });
+
+test.each([9, 0, -1])("one file is verified although none fits a budget of %i bytes", (budgetBytes) => {
+  const files = new Map(["a", "b"].map((hash) => [hash, { sizeBytes: 10 }]));
+  const { restored, oversized } = chooseSample(files, { budgetBytes, first: undefined, random: () => 0.5 });
+  expect([restored.size, oversized.size]).toEqual([0, 1]);
+});

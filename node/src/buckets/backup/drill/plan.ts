@@ -19,7 +19,7 @@ export function isDrillDue({ last, lastBackup, drillDays = DEFAULT_DAYS, nowMs }
   const ageMs = nowMs - Date.parse(last.time);
   // The real age of a drill that is dated in the future is unknown.
   if (ageMs < 0) return true;
-  return last.result === "Failed" ? lastBackup > last.time || ageMs >= DAY_MS : ageMs >= drillDays * DAY_MS;
+  return last.result !== "Succeeded" ? lastBackup > last.time || ageMs >= DAY_MS : ageMs >= drillDays * DAY_MS;
 }
 
 interface Sampling {

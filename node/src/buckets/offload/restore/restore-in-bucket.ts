@@ -13,7 +13,7 @@ import { folderOf, type Identity, inOwnFolder, lastUsed, possibleFolders } from 
 import { readSnapshotRecord } from "../snapshots/snapshot-record.ts";
 import { linkFiles } from "./link-files.ts";
 import { prepareCatalog, verifiedEtags } from "./restore-indexes.ts";
-import { unknownAmong, writeUnknownList } from "./unknown-list.ts";
+import { unaccountedIn, unknownAmong, writeUnknownList } from "./unknown-list.ts";
 
 export interface FileRestore {
   readonly config: NodeConfig;
@@ -64,7 +64,8 @@ export async function restoreInBucket(
   const state = { ...inOwnFolder(undefined, identity()), folder: own.folder };
   await writeDurably(dataFiles(dataDir).objectStore, JSON.stringify(state));
   const catalog = snapshot && (await prepareCatalog(snapshot, { journal: draft, missing }, signal));
-  const known = drafted.later.restored.hashes();
+  const known = new Set(drafted.later.restored.hashes());
+  for (const hash of unaccountedIn(drafted.later.restored)) known.delete(hash);
   const withdrawn = catalog?.withdrawn.filter((hash) => !known.has(hash)) ?? [];
   const found = new Map([...former, own].flatMap(({ objects }) => [...objects]));
   await writeUnknownList(dataDir, { files: unknownAmong(found, new Set([...known, ...withdrawn])), withdrawn });

@@ -1,8 +1,9 @@
-/** Reports the files that a restore has found in the bucket but not in the journal, until they are imported or dismissed. */
+/** Reports the files that a restore has found in the bucket but in no collection, and keeps them until they are imported or dismissed. */
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { READ_ONLY } from "../../../archive/bucket/access.ts";
 import type { Bucket } from "../../../archive/bucket/bucket.ts";
 import { openBucket } from "../../../archive/bucket/open-bucket.ts";
+import type { JournalHistory } from "../../../archive/history/merge-journal.ts";
 import { IngestError } from "../../../archive/ingest/errors.ts";
 import { pageWithdrawalEdit, pageWithdrawalIn, WITHDRAWN_PAGE } from "../../../archive/withdrawals/withdrawn-pages.ts";
 import type { NodeConfig } from "../../../contract/config-schema.ts";
@@ -12,9 +13,19 @@ import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import { Scheduler } from "../../../platform/scheduling/scheduler.ts";
 import { OffloadError } from "../errors.ts";
+import type { Postponements } from "../follow-commits.ts";
 import { readOffloadState } from "../offloading.ts";
 import type { Identity } from "../own-folder.ts";
-import { EMPTY_LIST, readUnknownList, type UnknownFile, unknownAmong, writeUnknownList } from "./unknown-list.ts";
+import {
+  EMPTY_LIST,
+  isAccountedFor,
+  readUnknownList,
+  type UnknownFile,
+  type UnknownList,
+  unaccountedIn,
+  unknownAmong,
+  writeUnknownList,
+} from "./unknown-list.ts";
 
 interface Parts {
   readonly config: NodeConfig;
@@ -34,10 +45,11 @@ interface ImportResult {
 const REVIEW_MS = 60_000;
 const PAGES_PER_CALL = 1_000;
 
-export class UnknownFiles implements Component {
+export class UnknownFiles implements Component, Postponements {
   readonly name = "unknown files in the bucket";
   readonly #parts: Parts;
   readonly #changing = new Semaphore();
+  readonly #writing = new Semaphore();
   readonly #reviews = new Scheduler({
     schedule: { intervalMs: REVIEW_MS },
     countsFromEnd: true,
@@ -71,12 +83,23 @@ export class UnknownFiles implements Component {
 
   async list(signal: AbortSignal): Promise<readonly UnknownFile[]> {
     const known = await this.#knownOf(this.#stored.files, signal);
-    this.#stored = { ...this.#stored, files: this.#stored.files.filter(({ hash }) => !known.has(hash)) };
+    if (known.size === 0) return this.#stored.files;
+    // A full volume must not keep the node from starting.
+    await this.#store({ files: this.#stored.files.filter(({ hash }) => !known.has(hash)) }).catch((err: unknown) =>
+      this.#parts.logger.warn({ err }, "could not save the list of unknown files"),
+    );
     return this.#stored.files;
   }
 
-  /** After a restore into the running archive. */
-  async scan(signal: AbortSignal): Promise<void> {
+  /** Before a restore into the running archive records the withdrawals of this journal. */
+  async protect(restored: JournalHistory, signal: AbortSignal): Promise<void> {
+    if (this.#parts.config.objectStore === undefined) return;
+    const hashes = unaccountedIn(restored);
+    if (hashes.size > 0) await this.scan(signal, hashes);
+  }
+
+  /** Adds the files of which the running archive has no record. */
+  async scan(signal: AbortSignal, only?: ReadonlySet<string>): Promise<void> {
     const { objectStore } = this.#parts.config;
     if (objectStore === undefined) return;
     using _turn = await this.#changing.acquire();
@@ -84,16 +107,37 @@ export class UnknownFiles implements Component {
     await using bucket = await openBucket(objectStore, READ_ONLY);
     const objects = await filesIn(bucket, (await readOffloadState(this.#parts)).folder, signal);
     const { files, withdrawn } = this.#stored;
-    const found = unknownAmong(objects, new Set([...withdrawn, ...files.map(({ hash }) => hash)]));
-    const known = await this.#knownOf(found, signal);
-    await this.#store([...files, ...found.filter(({ hash }) => !known.has(hash))]);
+    const listed = new Set([...withdrawn, ...files.map(({ hash }) => hash)]);
+    const found = unknownAmong(objects, listed).filter(({ hash }) => only?.has(hash) ?? true);
+    const known = await this.#knownOf(found, signal, () => true);
+    await this.#store({ files: [...this.#stored.files, ...found.filter(({ hash }) => !known.has(hash))] });
   }
 
-  /** The objects stay in the bucket. @returns the number of files */
+  async postpone(hashes: readonly string[], signal: AbortSignal): Promise<ReadonlySet<string>> {
+    const asked = new Set(hashes);
+    const listed = this.#stored.files.filter(({ hash }) => asked.has(hash));
+    const spared = new Set(listed.map(({ hash }) => hash));
+    for (const hash of await this.#knownOf(listed, signal)) spared.delete(hash);
+    const { postponed = [] } = this.#stored;
+    if (spared.size > 0) await this.#store({ postponed: [...new Set([...postponed, ...spared])] });
+    return spared;
+  }
+
+  async release(remove: (hashes: readonly string[]) => Promise<void>): Promise<void> {
+    const { files, postponed = [] } = this.#stored;
+    if (postponed.length === 0) return;
+    const listed = new Set(files.map(({ hash }) => hash));
+    const due = postponed.filter((hash) => !listed.has(hash));
+    if (due.length === 0) return;
+    await remove(due);
+    await this.#store({ postponed: postponed.filter((hash) => listed.has(hash)) });
+  }
+
+  /** The objects stay in the bucket, unless their deletion was postponed. @returns the number of files */
   async dismiss(signal: AbortSignal): Promise<number> {
     using _turn = await this.#changing.acquire();
     const { length } = await this.list(signal);
-    if (length > 0) await this.#store([]);
+    if (length > 0) await this.#store({ files: [] });
     return length;
   }
 
@@ -113,7 +157,7 @@ export class UnknownFiles implements Component {
       if (await this.#import(bucket, file, collection, signal)) result.imported += 1;
       else result.failed.push(file.hash);
     }
-    await this.#store(await this.list(signal));
+    await this.list(signal);
     return result;
   }
 
@@ -155,14 +199,19 @@ export class UnknownFiles implements Component {
     }
   }
 
-  /** Those that any collection has, keeps or has withdrawn. */
-  async #knownOf(files: readonly UnknownFile[], signal: AbortSignal): Promise<ReadonlySet<string>> {
+  async #knownOf(
+    files: readonly UnknownFile[],
+    signal: AbortSignal,
+    counts = isAccountedFor,
+  ): Promise<ReadonlySet<string>> {
     const hashes = files.map(({ hash }) => hash);
-    return new Set((await this.#parts.services.history.everywhere(hashes, signal)).map(({ hash }) => hash));
+    const states = await this.#parts.services.history.everywhere(hashes, signal);
+    return new Set(states.filter(counts).map(({ hash }) => hash));
   }
 
-  async #store(files: readonly UnknownFile[]): Promise<void> {
-    await writeUnknownList(this.#parts.config.dataDir, { ...this.#stored, files });
-    this.#stored = { ...this.#stored, files };
+  async #store(change: Partial<UnknownList>): Promise<void> {
+    this.#stored = { ...this.#stored, ...change };
+    using _turn = await this.#writing.acquire();
+    await writeUnknownList(this.#parts.config.dataDir, this.#stored);
   }
 }

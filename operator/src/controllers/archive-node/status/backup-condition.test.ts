@@ -138,3 +138,10 @@ test.each<[NonNullable<AdminStatus["backup"]>, string]>([
     reason,
   );
 });
+
+test("a drill that lacks memory leaves the backups healthy", () => {
+  const drill = { time: lastSuccess, result: "Untested", message: "it was not tested" } as const;
+  const facts = nodeFacts({ backup: { result: "Succeeded", lastSuccess, drill } });
+  const healthy = condition(statusOf({ spec, observed: { facts } }), "BackupHealthy");
+  expect(healthy).toMatchObject({ status: "True", message: "the last backup succeeded; it was not tested" });
+});

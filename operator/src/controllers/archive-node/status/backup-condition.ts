@@ -148,10 +148,15 @@ function fromLastRun(
     );
   }
   if (message !== undefined) return verdict("BackupHealthy", "False", "Incomplete", message);
+  return succeeded(leftAtSources, drill);
+}
+
+function succeeded(leftAtSources: number | undefined, drill: BackupReport["drill"]): Decision {
   const note = leftAtSources
     ? `; it does not contain ${leftAtSources} files that stay in place at their sources (see spec.backup.includeInPlace)`
     : "";
-  return verdict("BackupHealthy", "True", "Succeeded", `the last backup succeeded${note}`);
+  const untested = drill?.result === "Untested" ? `; ${drill.message}` : "";
+  return verdict("BackupHealthy", "True", "Succeeded", `the last backup succeeded${note}${untested}`);
 }
 
 export function backupStatus(input: BackupInput, stored: ArchiveNodeStatus): Pick<ArchiveNodeStatus, "backup"> {
