@@ -183,3 +183,43 @@ describe("a recovery does not show a page that was taken down while only erased 
     await owner.place.ask("withdrawal-request-decide", { peer: peer.id, id: request.id, decision: "accept" });
   }
 });
+
+test("a deletion that has replaced a lost record reaches a holder after a change of keys", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, holder, absent } = await MirrorArchive.startAll(stack, "owner", "holder", "absent");
+  await mirrored(owner, holder, "news", fern);
+  await absent.addMirror("news", owner);
+  await absent.untilShown("news", shown);
+  await absent.stop();
+  const rollBack = await owner.snapshot();
+  await remove(owner, "news", fern);
+  await holder.untilShown("news", shown, false);
+  await rollBack();
+  await world.pass("10s");
+  await remove(owner, "news", fern);
+  await holder.restart();
+  await world.pass("10s");
+  await owner.restart(() => owner.place.command("identity", "rotate"));
+  await absent.start();
+  await absent.untilShown("news", shown, false);
+});
+
+test("a holder is asked about a file that it never had, once the owner has given up its withdrawal", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, holder } = await MirrorArchive.startAll(stack, "owner", "holder");
+  await mirrored(owner, holder, "news", fern);
+  await holder.stop();
+  await owner.upload("news", moss);
+  await world.pass("2s");
+  const rollBack = await owner.snapshot();
+  await owner.api.withdraw(moss.sha256, "news");
+  await holder.start();
+  await owner.untilHolder("news", holder, { state: "confirmed" });
+  await holder.stop();
+  await rollBack();
+  await owner.restart(() => owner.place.command("identity", "rotate"));
+  await owner.place.ask("collection-reopen", { name: "news" });
+  await holder.start();
+  await holder.consent("news", await holder.untilPending("news", { kind: "opening", files: 1 }));
+  await holder.untilShown("news", moss.urls[0]);
+});

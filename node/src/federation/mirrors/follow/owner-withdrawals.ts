@@ -109,8 +109,11 @@ export class OwnerWithdrawals {
     };
     for await (const kept of services.history.keptFiles(name, "quarantine", signal))
       await end(kept.map((one) => one.hash));
-    // An index-only mirror keeps nothing of a withdrawn file.
-    if (services.mirrorStates.all.get(name)?.isIndexOnly === true) for await (const files of listed()) await end(files);
+    // The quarantine lacks the files that were erased, or withdrawn before they were copied.
+    for await (const files of listed()) {
+      const states = [...(await services.history.states(name, files, signal)).values()];
+      await end(states.flatMap((one) => (one.withdrawal?.by === "owner" && !one.hasBytes ? one.hash : [])));
+    }
   }
 
   /** @param isDeleted - the owner has deleted the whole collection */

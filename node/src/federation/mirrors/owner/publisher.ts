@@ -303,13 +303,13 @@ export class Publisher implements Component {
     return last && collectionList.handovers.of(name).offer?.signed && relayedEntry(entry, last);
   }
 
-  /** Signing a deletion again, as after a change of keys, would replace a lost record that has undone it. */
+  /** Signing a deletion again, as after a change of keys, would replace a later, lost record that has undone it. */
   #deletionOf(last: CollectionRecord): RecordContent | undefined {
     const { overrides, handovers } = this.#parts.services.collectionList;
     // A former owner that deletes its mirror deletes only its own copy.
     if (handovers.of(last.collection).offer?.signed !== undefined) return undefined;
-    const awaited = overrides.awaitedVersion(last.collection);
-    return last.deleted === true && awaited !== undefined ? undefined : deletedContent(last);
+    const awaited = overrides.awaitedVersion(last.collection) ?? 0;
+    return last.deleted === true && awaited > last.version ? undefined : deletedContent(last);
   }
 
   async #extendFeed(name: string, signal: AbortSignal): Promise<ExtendedFeed> {
