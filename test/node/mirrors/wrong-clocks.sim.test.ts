@@ -4,7 +4,7 @@
  * @module-tag system
  */
 import { expect, test } from "vitest";
-import { DeclaredCampaign } from "../../testkit/federation/campaign-archives.ts";
+import { DeclaredCampaign, startSites } from "../../testkit/federation/campaign-archives.ts";
 import { formGroup, GROUP, untilGroup, untilMember } from "../../testkit/federation/group-archives.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import { world } from "../../testkit/simulation/world.ts";
@@ -141,4 +141,36 @@ test("a coordinator whose clock is ahead keeps its role, because it could not si
   world.setClockOffset(founder.place, "0d");
   await handOver();
   await untilGroup(heir, { coordinator: heir.id });
+});
+
+test("a rollback undoes no takedown whose version is still ahead", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, holder } = await MirrorArchive.startAll(stack, "owner", "holder");
+  await mirrored(owner, holder, "news", file);
+  const rollBack = await owner.snapshot();
+  await restartAt(owner, "1d");
+  await restartAt(holder, "1d");
+  expect(await takeDown(owner, first)).toBe("confirmed");
+  for (const archive of [owner, holder]) await restartAt(archive, "0d");
+  await rollBack();
+  await world.pass("20s");
+  await owner.restart();
+  await owner.untilHolder("news", holder, { state: "confirmed" });
+  expect([await owner.shows("news", first), await owner.shows("news", second)]).toEqual([false, true]);
+});
+
+test("the owner of a campaign reports its copies after its clock is set back", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, partner } = await MirrorArchive.startAll(stack, "owner", "partner");
+  const seeds = (await startSites(stack, 2)).map(({ seed }) => seed);
+  const campaign = new DeclaredCampaign(owner);
+  await campaign.declare({ seeds: seeds.slice(0, 1), campaign: { invite: [partner.id], capacity: 0 } });
+  await campaign.join(partner);
+  await campaign.until([owner], { done: 1 });
+  world.setClockOffset(owner.place, "1d");
+  await owner.upload("default", file);
+  await world.pass("1s");
+  world.setClockOffset(owner.place, "0d");
+  await campaign.declare({ seeds });
+  await campaign.until([owner], { done: 2 });
 });

@@ -43,3 +43,10 @@ test("a reset during a trial call, which began too early, allows one more at onc
   breaker.failed(8_000, "late");
   expect(breaker.enter(8_000)).toMatchObject({ waitMs: 20_000 });
 });
+
+test("a pause ends when the clock is set back", () => {
+  const breaker = new Breaker();
+  for (let call = 0; call < 3; call += 1) breaker.failed(86_400_000, "no response");
+  expect(breaker.refusesCalls(86_400_000)).toBe(true);
+  expect(breaker.enter(0)).toBeUndefined();
+});

@@ -25,18 +25,18 @@ export class Breaker {
 
   state(nowMs: number): BreakerState {
     if (this.#openUntilMs === undefined) return "closed";
-    return this.#isProbing || nowMs >= this.#openUntilMs ? "half_open" : "open";
+    return this.#isProbing || this.#waitMs(nowMs) <= 0 ? "half_open" : "open";
   }
 
   /** Whether a call would be refused now. */
   refusesCalls(nowMs: number): boolean {
-    return this.#openUntilMs !== undefined && (this.#isProbing || nowMs < this.#openUntilMs);
+    return this.#openUntilMs !== undefined && (this.#isProbing || this.#waitMs(nowMs) > 0);
   }
 
   /** Whether a call may be made now; when it may not, for how long and why. In half-open state the first caller is the probe. */
   enter(nowMs: number): { readonly waitMs: number; readonly last: string } | undefined {
     if (this.#openUntilMs === undefined) return undefined;
-    const waitMs = this.#openUntilMs - nowMs;
+    const waitMs = this.#waitMs(nowMs);
     if (waitMs > 0 || this.#isProbing) return { waitMs: Math.max(1, waitMs), last: this.#last };
     this.#isProbing = true;
     this.#wasReset = false;
@@ -78,6 +78,12 @@ export class Breaker {
     this.#wasReset = true;
     this.#failures = Math.min(this.#failures, FAILURES - 1);
     if (this.#openUntilMs !== undefined && !this.#isProbing) this.#openUntilMs = nowMs;
+  }
+
+  /** A longer wait than any pause means that the clock was set back. */
+  #waitMs(nowMs: number): number {
+    const waitMs = (this.#openUntilMs ?? nowMs) - nowMs;
+    return waitMs > PAUSE.maxMs ? 0 : waitMs;
   }
 
   #note(isFailure: boolean): void {

@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { aborted } from "../lifecycle/unless-aborted.ts";
 import { lastRunMs, nextRunMs } from "./schedule.ts";
 import { type ScheduledTask, Scheduler } from "./scheduler.ts";
+import { Timetable } from "./timetable.ts";
 
 const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;
@@ -139,4 +140,12 @@ test("stopping aborts the run, waits for it and leaves no timer", async () => {
   await scheduler.stop();
   scheduler.runNow();
   expect([scheduler.isRunning, timers.size]).toEqual([false, 0]);
+});
+
+test.each([0, HOUR])("a requested run keeps its delay when the clock is set back (last run at %i)", (lastMs) => {
+  const timetable = new Timetable({}, lastMs);
+  timetable.advanceTo(HOUR + MINUTE);
+  timetable.correctClock(HOUR);
+  timetable.correctClock(MINUTE);
+  expect(timetable.dueMs).toBe(2 * MINUTE);
 });

@@ -24,6 +24,7 @@ export class CampaignWork implements Component {
   readonly #heldFiles: HeldFiles;
   readonly #claims: Scheduler;
   readonly #files: Scheduler;
+  /** Monotonic. */
   #filesDueMs = 0;
   /** `undefined`: it is to be found out. */
   #browserCheck: Promise<boolean> | undefined;
@@ -74,7 +75,7 @@ export class CampaignWork implements Component {
   #wake(): void {
     if (this.#parts.definitions.all().length + this.#workers.size === 0) return;
     this.#claims.runNow();
-    this.#files.runBy(Math.max(this.#filesDueMs, this.#parts.nowMs()));
+    this.#files.runBy(this.#parts.nowMs() + Math.max(0, Math.ceil(this.#filesDueMs - performance.now())));
   }
 
   async #followFiles(): Promise<void> {
@@ -88,7 +89,7 @@ export class CampaignWork implements Component {
 
   async #reportFiles(signal: AbortSignal): Promise<undefined> {
     const count = await this.#heldFiles.report(signal);
-    if (count > 0) this.#filesDueMs = this.#parts.nowMs() + FILES_PAUSE.leastMs + count * FILES_PAUSE.msPerFile;
+    if (count > 0) this.#filesDueMs = performance.now() + FILES_PAUSE.leastMs + count * FILES_PAUSE.msPerFile;
     return undefined;
   }
 

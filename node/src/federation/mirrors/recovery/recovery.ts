@@ -14,6 +14,7 @@ import type { Logger } from "../../../platform/observability/logging.ts";
 import { ReconcileQueue, type Requeue } from "../../../platform/scheduling/reconcile-queue.ts";
 import type { CollectionOffer, RecordQuery } from "../../../protocol/collection-messages.ts";
 import { isDeletion, knownHolders, trustedMirrors } from "../../../protocol/collection-record.ts";
+import { isAhead } from "../../../protocol/signed-versions.ts";
 import { isKnownVersion, versionEdit } from "../owner/known-versions.ts";
 import type { PublishOptions } from "../owner/publisher.ts";
 import { RecordError } from "../records/errors.ts";
@@ -477,8 +478,11 @@ export class Recovery implements Component {
 
   /** A version that this archive has lost was signed before the start, and some mirror has had it since. */
   #mayBeLost(collection: string, peer: string, version: number): boolean {
-    const mirrors = this.#mirrorsOf(collection);
-    return version <= this.#startedMs && [peer, ...mirrors].some((id) => !this.#confirmed.has(`${collection} ${id}`));
+    const isUnconfirmed = (id: string) => !this.#confirmed.has(`${collection} ${id}`);
+    if (version <= this.#startedMs) return [peer, ...this.#mirrorsOf(collection)].some(isUnconfirmed);
+    // Versions stay ahead after the correction of a clock that was fast.
+    const hasGoneBack = this.#parts.rollback.hasGoneBack || this.#isClosed(collection);
+    return hasGoneBack && isUnconfirmed(peer) && !isAhead(version, this.#startedMs);
   }
 
   /** Somebody else signs with this archive's key. Such a record must not delete files here, or add custodians. */
