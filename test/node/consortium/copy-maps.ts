@@ -13,7 +13,12 @@ interface Subject {
   readonly withholds?: (at: number, file: number) => boolean;
 }
 
-const keptOf = ({ keptFiles }: Consortium): Subject => ({ nameAt: keptName, samples: keptFiles });
+const keptOf = ({ keptFiles, model }: Consortium): Subject => ({
+  nameAt: keptName,
+  samples: keptFiles,
+  // In a group, a holder that blocks the owner closes its mirror.
+  withholds: (at) => model.of(at).blocked.has(OWNER),
+});
 const newsOf = ({ files, model }: Consortium): Subject => ({
   nameAt: () => "news",
   samples: files,
