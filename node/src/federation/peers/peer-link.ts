@@ -83,7 +83,7 @@ export class PeerLink {
   #peerOriginMs: number | undefined;
   #opening: Promise<OutgoingSession> | undefined;
   /** Why no handshake is attempted, and until when. */
-  #pause: { readonly untilMs: number; readonly error: PeerError } | undefined;
+  #pause: { readonly sinceMs: number; readonly untilMs: number; readonly error: PeerError } | undefined;
   #refusals = 0;
   /** Of the last session. */
   #route: PeerRoute | undefined;
@@ -251,7 +251,9 @@ export class PeerLink {
       const reason = admission.kind === "pending" ? "it has not been added as a peer" : `refused (${admission.reason})`;
       throw new PeerError("NOT_TRUSTED", { nodeId: this.#nodeId, reason });
     }
-    if (this.#pause !== undefined && nowMs() < this.#pause.untilMs) throw this.#pause.error;
+    // A clock that is set back ends the pause.
+    if (this.#pause !== undefined && nowMs() >= this.#pause.sinceMs && nowMs() < this.#pause.untilMs)
+      throw this.#pause.error;
     const closed = this.#breaker.enter(nowMs());
     // Its outcome is not recorded, because the breaker would take it for that of its trial call.
     if (closed !== undefined && ignoresBreaker) return work();
@@ -284,7 +286,7 @@ export class PeerLink {
     if (failure !== undefined) table.failed(this.#nodeId, failure);
     if (known.code === "NOT_ADMITTED" || known.code === "TOO_MANY") {
       const { retryAfterMs } = known.details as { readonly retryAfterMs?: number };
-      this.#pause = { untilMs: nowMs() + (retryAfterMs ?? this.#pauseAfterRefusal()), error: known };
+      this.#pause = { sinceMs: nowMs(), untilMs: nowMs() + (retryAfterMs ?? this.#pauseAfterRefusal()), error: known };
       // The peer answered, so it does not count as unreachable.
       this.#breaker.succeeded();
     } else if (failure === undefined) this.#breaker.left();

@@ -14,6 +14,7 @@ import type { Logger } from "../../../platform/observability/logging.ts";
 import { ReconcileQueue, type Requeue } from "../../../platform/scheduling/reconcile-queue.ts";
 import type { CollectionOffer, RecordQuery } from "../../../protocol/collection-messages.ts";
 import { isDeletion, knownHolders, trustedMirrors } from "../../../protocol/collection-record.ts";
+import { ASFP_LIMITS } from "../../../protocol/limits.ts";
 import { isAhead } from "../../../protocol/signed-versions.ts";
 import { isKnownVersion, versionEdit } from "../owner/known-versions.ts";
 import type { PublishOptions } from "../owner/publisher.ts";
@@ -59,7 +60,7 @@ export class Recovery implements Component {
   readonly #deleted: DeletedContent;
   /** Its runs wait for peers, so they are not part of the loop that applies takedowns. */
   readonly #queue: ReconcileQueue;
-  readonly #startedMs = Date.now();
+  readonly #monotonicStartMs = performance.now();
   /** Nothing is signed for these collections. */
   readonly #pending = new Map<string, Pending>();
   /** `COLLECTION PEER`, for the mirrors that have shown a known version since the start. */
@@ -290,7 +291,7 @@ export class Recovery implements Component {
 
   async #isAhead({ nodeId, isTrusted }: PeerCaller, { collection, after }: RecordQuery): Promise<boolean> {
     if (after === undefined || this.#parts.services.collectionList.isErased(collection)) return false;
-    if (isTrusted) return Date.now() < (this.#heldBackUntilMs.get(`${collection} ${nodeId}`) ?? 0);
+    if (isTrusted) return performance.now() < (this.#heldBackUntilMs.get(`${collection} ${nodeId}`) ?? 0);
     // Nothing is restored from a peer that is not trusted, but neither is it sent an older state.
     const { store, services } = this.#parts;
     return after > (store.own(collection)?.version ?? 0) && !(await isKnownVersion(services.edits, collection, after));
@@ -368,7 +369,7 @@ export class Recovery implements Component {
     if (this.#parts.store.own(collection) === undefined || this.#checked.has(`${collection} ${peer}`)) return;
     const signal = anySignal([this.#queue.lifetime, AbortSignal.timeout(SURVEY_MS)]);
     this.#parts.resetBackoff(peer);
-    await this.#restorer.checkNotice({ collection, peer }, this.#startedMs, signal).then(
+    await this.#restorer.checkNotice({ collection, peer }, this.#startedMs + ASFP_LIMITS.clockSlackMs, signal).then(
       () => this.#checked.add(`${collection} ${peer}`),
       () => undefined,
     );
@@ -460,7 +461,8 @@ export class Recovery implements Component {
       // The mirror is up, and a backoff from its absence could outlast the time for which it keeps its record.
       this.#parts.resetBackoff(peer);
       const exists = services.settings.get("collections", collection) !== undefined;
-      if (exists && !this.#heldBackUntilMs.has(key)) this.#heldBackUntilMs.set(key, Date.now() + FETCH_RECORD_MS);
+      if (exists && !this.#heldBackUntilMs.has(key))
+        this.#heldBackUntilMs.set(key, performance.now() + FETCH_RECORD_MS);
       if (this.#pending.has(collection)) return;
       this.#pending.set(collection, { request: { collection, peer } });
       this.#queue.schedule(collection);
@@ -476,13 +478,17 @@ export class Recovery implements Component {
     );
   }
 
+  /** By the present clock, which may have been corrected since. */
+  get #startedMs(): number {
+    return Math.round(Date.now() - (performance.now() - this.#monotonicStartMs));
+  }
+
   /** A version that this archive has lost was signed before the start, and some mirror has had it since. */
   #mayBeLost(collection: string, peer: string, version: number): boolean {
     const isUnconfirmed = (id: string) => !this.#confirmed.has(`${collection} ${id}`);
     if (version <= this.#startedMs) return [peer, ...this.#mirrorsOf(collection)].some(isUnconfirmed);
-    // Versions stay ahead after the correction of a clock that was fast.
-    const hasGoneBack = this.#parts.rollback.hasGoneBack || this.#isClosed(collection);
-    return hasGoneBack && isUnconfirmed(peer) && !isAhead(version, this.#startedMs);
+    // Versions stay ahead after the correction of a clock that was fast. A thief gains nothing: it could date its record earlier.
+    return isUnconfirmed(peer) && !isAhead(version, this.#startedMs);
   }
 
   /** Somebody else signs with this archive's key. Such a record must not delete files here, or add custodians. */

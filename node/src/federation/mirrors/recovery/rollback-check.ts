@@ -74,11 +74,6 @@ export class RollbackCheck implements Component {
     this.#unsaved = undefined;
   }
 
-  /** Whether this start has found a journal that may have lost its end. */
-  get hasGoneBack(): boolean {
-    return this.#lostBeforeMs > 0;
-  }
-
   /** The collections that are closed until their holders respond. */
   waiting(): readonly string[] {
     return this.#parts.store.allOwn().flatMap(({ ref }) => (this.isWaiting(ref.collection) ? ref.collection : []));
