@@ -14,7 +14,7 @@ export class UndoModel {
   #snapshot: ReadonlySet<Deletable> = new Set();
   /** Since the archives last settled, the owner has gone back to an earlier state, so it may have other deletions. */
   isDisturbed = false;
-  /** In that time, a replica took over while the collection was deleted, so it may come back private. */
+  /** In that time, a replica took over. An erased collection comes back private if its holders have not responded since. */
   hasFailedOver = false;
 
   /** Nothing but the owner's request for exactly this ends a deletion. */
@@ -45,7 +45,7 @@ export class UndoModel {
   }
 
   promote(): void {
-    this.hasFailedOver ||= this.isDeleted("collection");
+    this.hasFailedOver = true;
   }
 
   settle(): void {
