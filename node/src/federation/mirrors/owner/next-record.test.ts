@@ -27,3 +27,13 @@ test.each<[string, Partial<RecordFacts>, version: number | undefined, rulesVersi
   const record = nextRecord({ ...FACTS, ...facts });
   expect([record?.version, record?.rules_version]).toEqual([version, rulesVersion]);
 });
+
+test("a restored record that is ahead of the clock is followed by a version above those that may be lost", () => {
+  const version = NOW + DAY_MS;
+  const restored = { ...FACTS, before: { ...before, version }, earlier: [version], isRestored: true };
+  const nextAt = (nowMs: number) => nextRecord({ ...restored, draft: extended, nowMs })?.version ?? 0;
+  expect(nextRecord(restored)).toBeUndefined();
+  expect(nextAt(NOW)).toBeGreaterThan(version + 100_000);
+  expect(nextAt(NOW + 60_000)).toBeGreaterThan(nextAt(NOW) + 100);
+  expect(nextAt(NOW)).toBeLessThan(NOW + 2 * DAY_MS);
+});

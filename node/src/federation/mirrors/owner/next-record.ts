@@ -1,11 +1,14 @@
 /** Decides whether a collection needs a new record, and which versions that has. Pure. */
 import { isDeepStrictEqual } from "node:util";
 import { type CollectionRecord, rulesVersionOf } from "../../../protocol/collection-record.ts";
+import { ASFP_LIMITS } from "../../../protocol/limits.ts";
 import { isAhead, needsNewVersion, nextVersion } from "../../../protocol/signed-versions.ts";
 
 export interface RecordFacts {
   /** The record that was signed last. */
   readonly before: CollectionRecord | undefined;
+  /** It came from a backup or a holder, so later ones may be lost. */
+  readonly isRestored?: boolean;
   readonly draft: Omit<CollectionRecord, "version" | "rules_version" | "delegation">;
   /** Whether withdrawals were added or ended since `before`. */
   readonly hasWithdrawals: boolean;
@@ -19,13 +22,21 @@ export interface RecordFacts {
 /** @returns `undefined` if the last record stays */
 export function nextRecord(facts: RecordFacts): CollectionRecord | undefined {
   const { before, draft, delegation } = facts;
-  const next = { ...draft, version: nextVersion(facts.earlier, facts.nowMs), delegation };
+  const next = { ...draft, version: nextVersion([...facts.earlier, lostVersionLimit(facts)], facts.nowMs), delegation };
   // A holder with a replaced version may lack the rules of a lower one, so all must confirm them again.
   if (before === undefined || isMisdated(before, facts)) return next;
   const { version: _version, rules_version: _rulesVersion, delegation: _delegation, ...signedBefore } = before;
   if (isDeepStrictEqual(draft, signedBefore) && !facts.isForced) return undefined;
   const hasSameRules = !facts.hasWithdrawals && isDeepStrictEqual(before.rules, draft.rules);
   return hasSameRules ? { ...next, rules_version: rulesVersionOf(before) } : next;
+}
+
+/** Versions that are ahead of the clock only count up, so after a restore they would repeat those that were lost. */
+function lostVersionLimit({ before, isRestored, nowMs }: RecordFacts): number {
+  if (isRestored !== true || before === undefined || before.version <= nowMs || isAhead(before.version, nowMs))
+    return 0;
+  // The gap grows with time, so that a second restore of the same record exceeds the first.
+  return before.version + Math.ceil((nowMs + ASFP_LIMITS.clockSlackMs - before.version) / 100);
 }
 
 function isMisdated(last: CollectionRecord, facts: RecordFacts): boolean {

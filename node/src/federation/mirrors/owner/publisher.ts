@@ -30,7 +30,7 @@ import { ownRef, type RecordStore } from "../records/record-store.ts";
 import { PUBLISHED_KINDS } from "./change-edits.ts";
 import type { Confirmations } from "./confirmations.ts";
 import { FeedTracker, type TrackerParts } from "./feed-tracker.ts";
-import { versionEdit, versionsAbove } from "./known-versions.ts";
+import { unconfirmedPart, versionEdit, versionsAbove } from "./known-versions.ts";
 import { nextRecord } from "./next-record.ts";
 import {
   contributorsOf,
@@ -217,6 +217,7 @@ export class Publisher implements Component {
     try {
       const before = store.own(name);
       const earlier = await this.#earlierVersions(before);
+      const isRestored = await this.#isRestoredAhead(before);
       const { feed, hasWithdrawals } = await this.#extendFeed(name, signal);
       // Read after the files, so that no file is published under rules that are older than it.
       const content = this.#contentOf(name, options);
@@ -225,7 +226,16 @@ export class Publisher implements Component {
       const id = before?.id ?? randomBytes(16).toString("hex");
       const draft = { owner, collection: name, id, ...content, ...(feed && { feed }) };
       const isForced = options.isForced === true;
-      const record = nextRecord({ before, draft, hasWithdrawals, earlier, delegation, isForced, nowMs: Date.now() });
+      const record = nextRecord({
+        before,
+        isRestored,
+        draft,
+        hasWithdrawals,
+        earlier,
+        delegation,
+        isForced,
+        nowMs: Date.now(),
+      });
       if (record === undefined) return;
       const { version } = record;
       const signed = signCollectionRecord(record, serviceKey);
@@ -239,6 +249,11 @@ export class Publisher implements Component {
       this.#active.set(name, undefined);
       throw error;
     }
+  }
+
+  async #isRestoredAhead(last: CollectionRecord | undefined): Promise<boolean> {
+    if (last === undefined || last.version <= Date.now()) return false;
+    return (await unconfirmedPart(this.#parts.services.edits, last.collection))?.version === last.version;
   }
 
   /** Those that the next version may have to exceed. */
