@@ -46,7 +46,9 @@ for (const [provider, start] of [...Object.entries(SERVERS), ["Folder", undefine
     let server: EmptyBucket;
     let folder: string | undefined;
     /** `folder-faults.test.ts` has what can go wrong with a folder. */
-    const overNetwork = test.skipIf(start === undefined);
+    const overNetwork = (name: string, run: () => Promise<void>): void => {
+      if (start !== undefined) test(name, run);
+    };
     beforeAll(async () => {
       if (start === undefined) {
         folder = cleanUp.use(await tempDir("bucket")).path;

@@ -67,7 +67,11 @@ test.skipIf(S3_PROGRAM === undefined)(
     for (const sample of [placed, uploaded]) await replays(second.archive, sample);
     await replays(second.archive, secret, 404);
     expect(isOnVolume(second.dataDir, placed)).toBe(false);
-    await waitUntil("nothing to be lacking", async () => (await second.status()).message === "", BUCKET_WAIT);
+    await waitUntil(
+      "only the key to be lacking",
+      async () => /^the identity key is missing[^;]*$/.test((await second.status()).message),
+      BUCKET_WAIT,
+    );
 
     await using third = await startNode({});
     expect(await third.command("restore", "--from", s3.secrets.all)).toMatchObject({
