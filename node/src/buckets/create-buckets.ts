@@ -72,7 +72,11 @@ export function createBuckets({ services, registry, ...parts }: BucketsParts): B
   });
   const guard = new ExpiryGuard();
   guard.holdWhile(() => restores.isActive);
-  const restrictionRecovery = new RestrictionRecovery({ ...parts, services });
+  const restrictionRecovery = new RestrictionRecovery({
+    ...parts,
+    services,
+    beforeErasing: (hashes) => unknownFiles.noteRepeated(hashes),
+  });
   const survey = new Survey(services);
   const backups = createBackups({
     ...parts,

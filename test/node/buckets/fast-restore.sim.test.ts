@@ -4,7 +4,7 @@
  * @module-tag system
  */
 import { randomBytes } from "node:crypto";
-import { readdir, rm } from "node:fs/promises";
+import { cp, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { expect, test } from "vitest";
@@ -261,3 +261,22 @@ test.each(["an empty volume", "the running archive"])(
     if (!isRunning) expect(await archive.api.search(fern.word, "found-files")).toEqual(fern.urls.slice(1));
   },
 );
+
+test("a rollback of the volume keeps and lists a deleted file that was uploaded again, but not one taken down", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { archive, place, lose, keys, unknown } = await backedUp(stack);
+  await archive.declare({ name: "letters", access: "Private" });
+  const copy = `${place.dataDir}-copy`;
+  stack.defer(() => rm(copy, { recursive: true }));
+  await archive.restart(() => cp(place.dataDir, copy, { recursive: true }));
+  await place.ask("withdraw", { collection: "default", hash: fern.sha256 });
+  await place.ask("withdraw", { trash: true, collection: "default", hash: moss.sha256 });
+  await place.ask("trash-erase-file", { collection: "default", hash: moss.sha256 });
+  await archive.upload("letters", moss);
+  await lose({ config: { restoreFrom: undefined }, meanwhile: () => cp(copy, place.dataDir, { recursive: true }) });
+  await world.pass("70s");
+  expect(await archive.shows("default", moss.urls[0])).toBe(false);
+  expect(await unknown()).toEqual([moss.sha256]);
+  expect(await keys(`warcs/${archive.id}/${fern.sha256}`)).toEqual([]);
+  expect(await place.ask("unknown-files-import", {})).toMatchObject({ imported: 1 });
+});

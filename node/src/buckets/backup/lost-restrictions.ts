@@ -23,7 +23,11 @@ import { type RestoreTarget, restoreSettings } from "./restore-restrictions.ts";
 const RECENT_BYTES = 8 * 1024 ** 2;
 
 /** Unlike a restore, this removes files. @returns those whose withdrawal was repeated */
-export async function applyRestrictions(target: RestoreTarget, lines: string): Promise<readonly FileName[]> {
+export async function applyRestrictions(
+  target: RestoreTarget,
+  lines: string,
+  beforeErasing?: (hashes: readonly string[]) => Promise<void>,
+): Promise<readonly FileName[]> {
   const { journal, services } = target;
   // This runs at each start, and nothing is lost as a rule.
   const recent = Math.max(0, (await stat(journal)).size - RECENT_BYTES);
@@ -44,6 +48,7 @@ export async function applyRestrictions(target: RestoreTarget, lines: string): P
       return removal;
     return removal.before.isShown ? { ...removal, state: "hidden", isDisputed: true } : [];
   });
+  await beforeErasing?.(removals.flatMap(({ state, hash }) => (state === "erased" ? hash : [])));
   for (const removal of removals) {
     for (const mark of marksFor(removal, new Date().toISOString())) await services.edits.write(mark);
     // Does not wait for the search index, which may be rebuilding.

@@ -18,6 +18,8 @@ import type { RestoreTarget } from "./restore-restrictions.ts";
 interface Parts extends Pick<RestoreTarget, "services"> {
   readonly config: Pick<NodeConfig, "dataDir" | "backup" | "name" | "namespace">;
   readonly ownIds: () => readonly string[];
+  /** Erasing a file deletes its object in the archive's bucket. */
+  readonly beforeErasing: (hashes: readonly string[]) => Promise<void>;
   readonly logger: Pick<Logger, "warn">;
 }
 
@@ -102,9 +104,13 @@ export class RestrictionRecovery implements Component {
 
   async #apply(lines: string): Promise<void> {
     if (lines === "") return;
-    const { config, services, logger } = this.#parts;
+    const { config, services, beforeErasing, logger } = this.#parts;
     const { applyRestrictions } = await import("./lost-restrictions.ts");
-    const withdrawn = await applyRestrictions({ journal: dataFiles(config.dataDir).journal, services }, lines);
+    const withdrawn = await applyRestrictions(
+      { journal: dataFiles(config.dataDir).journal, services },
+      lines,
+      beforeErasing,
+    );
     for (const file of withdrawn) logger.warn(file, "repeated a withdrawal that only the backup had");
   }
 }

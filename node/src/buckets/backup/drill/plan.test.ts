@@ -4,6 +4,8 @@ import { chooseSample, isDrillDue, SAMPLE } from "./plan.ts";
 const at = (day: string) => `2027-${day}T00:00:00Z`;
 const passed = (day: string) => ({ time: at(day), result: "Succeeded" }) as const;
 const failed = (day: string) => ({ time: at(day), result: "Failed" }) as const;
+const nothing = { backup: "", files: 0, secrets: 0, sample: [], sampledBytes: 0, replayedCaptures: 0 };
+const empty = (day: string) => ({ ...passed(day), lastSuccess: { time: at(day), ...nothing } });
 
 test.each([
   ["the first", {}, true],
@@ -13,6 +15,8 @@ test.each([
   ["after 30 days", { last: passed("03-01") }, true],
   ["weekly", { last: passed("03-24"), drillDays: 7 }, true],
   ["after one that a wrong clock dated", { last: passed("12-01") }, true],
+  ["after one without files", { last: empty("03-30") }, false],
+  ["after one without files, and a backup", { last: empty("03-28") }, true],
   ["just after a failure", { last: failed("03-31") }, false],
   ["a day after a failure", { last: failed("03-30") }, true],
   ["after a failure and a backup", { last: failed("03-31"), lastBackup: "2027-03-31T00:30:00Z" }, true],

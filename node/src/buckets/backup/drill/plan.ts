@@ -6,7 +6,7 @@ const DEFAULT_DAYS = 30;
 export const SAMPLE = { files: 20, bytes: 2 * 1024 ** 3 } as const;
 
 interface Timing {
-  readonly last: Pick<DrillReport, "time" | "result"> | undefined;
+  readonly last: DrillReport | undefined;
   /** Start of the last successful backup. */
   readonly lastBackup: string | undefined;
   readonly drillDays?: number | undefined;
@@ -19,6 +19,8 @@ export function isDrillDue({ last, lastBackup, drillDays = DEFAULT_DAYS, nowMs }
   const ageMs = nowMs - Date.parse(last.time);
   // The real age of a drill that is dated in the future is unknown.
   if (ageMs < 0) return true;
+  // The first backup of a new archive is empty, and says nothing about the files that follow.
+  if (last.lastSuccess?.files === 0 && lastBackup > last.time) return true;
   return last.result !== "Succeeded" ? lastBackup > last.time || ageMs >= DAY_MS : ageMs >= drillDays * DAY_MS;
 }
 

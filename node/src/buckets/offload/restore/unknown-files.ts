@@ -72,7 +72,7 @@ export class UnknownFiles implements Component, Postponements {
 
   async start(signal: AbortSignal): Promise<void> {
     if (this.#parts.config.objectStore === undefined) return;
-    this.#stored = await readUnknownList(this.#parts.config.dataDir);
+    await this.#load();
     await this.list(signal);
     this.#reviews.start();
   }
@@ -98,6 +98,15 @@ export class UnknownFiles implements Component, Postponements {
     if (hashes.size > 0) await this.scan(signal, hashes);
   }
 
+  /** Before the archive repeats deletions that it has lost. Also works before the start, and while the bucket is down. */
+  async noteRepeated(hashes: readonly string[]): Promise<void> {
+    if (this.#parts.config.objectStore === undefined || hashes.length === 0) return;
+    await this.#load();
+    await this.#store({ repeated: [...new Set([...(this.#stored.repeated ?? []), ...hashes])] }).catch((err: unknown) =>
+      this.#parts.logger.warn({ err }, "could not save the list of unknown files"),
+    );
+  }
+
   /** Adds the files of which the running archive has no record. */
   async scan(signal: AbortSignal, only?: ReadonlySet<string>): Promise<void> {
     const { objectStore } = this.#parts.config;
@@ -115,6 +124,7 @@ export class UnknownFiles implements Component, Postponements {
 
   async postpone(hashes: readonly string[], signal: AbortSignal): Promise<ReadonlySet<string>> {
     const asked = new Set(hashes);
+    await this.#listRepeated(asked, signal);
     const listed = this.#stored.files.filter(({ hash }) => asked.has(hash));
     const spared = new Set(listed.map(({ hash }) => hash));
     for (const hash of await this.#knownOf(listed, signal)) spared.delete(hash);
@@ -159,6 +169,29 @@ export class UnknownFiles implements Component, Postponements {
     }
     await this.list(signal);
     return result;
+  }
+
+  async #load(): Promise<void> {
+    if (this.#stored === EMPTY_LIST) this.#stored = await readUnknownList(this.#parts.config.dataDir);
+  }
+
+  async #listRepeated(asked: ReadonlySet<string>, signal: AbortSignal): Promise<void> {
+    const { objectStore } = this.#parts.config;
+    const due = new Set(this.#stored.repeated?.filter((hash) => asked.has(hash)));
+    if (objectStore === undefined || due.size === 0) return;
+    await using bucket = await openBucket(objectStore, READ_ONLY);
+    const { folder } = await readOffloadState(this.#parts);
+    const found: UnknownFile[] = [];
+    for (const hash of due) {
+      const object = await bucket.find(folder + hash, signal);
+      if (object !== undefined) found.push({ hash, sizeBytes: object.sizeBytes, key: object.key });
+    }
+    const known = await this.#knownOf(found, signal);
+    const { files, repeated = [] } = this.#stored;
+    await this.#store({
+      files: [...files.filter(({ hash }) => !due.has(hash)), ...found.filter(({ hash }) => !known.has(hash))],
+      repeated: repeated.filter((hash) => !due.has(hash)),
+    });
   }
 
   /** Nothing tells from which collection a file came, so the takedowns of pages in all collections apply. */

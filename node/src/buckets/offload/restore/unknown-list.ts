@@ -22,6 +22,8 @@ const ListSchema = Type.Object({
   withdrawn: Type.Immutable(Type.Array(Type.String())),
   /** Withdrawn files whose objects are deleted once they have left `files`, unless a collection has them then. */
   postponed: Type.Optional(Type.Immutable(Type.Array(Type.String()))),
+  /** Files whose deletion was repeated after a rollback. An object that still exists belongs to a later upload. */
+  repeated: Type.Optional(Type.Immutable(Type.Array(Type.String()))),
 });
 export type UnknownList = Static<typeof ListSchema>;
 export const EMPTY_LIST: UnknownList = { files: [], withdrawn: [] };
