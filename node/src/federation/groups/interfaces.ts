@@ -214,3 +214,45 @@ export interface Handovers {
     signal: AbortSignal,
   ) => Promise<string>;
 }
+
+/** A collection here whose owner is lost, or that another member says it has adopted. */
+export interface Orphan {
+  /** It need not be a member any more. This archive's own id if another member has adopted a collection of it. */
+  readonly owner: string;
+  /** The owner's name for it. */
+  readonly collection: string;
+  readonly local: string;
+  /**
+   * `open`: an administrator has to decide. `adopting`: this archive gets the newest record and missing files, and then owns
+   * it. `confirmed`: the copy follows the first of `adopters` once that has all its files.
+   */
+  readonly state: "open" | "adopting" | "confirmed";
+  /** The approved members that claim it. */
+  readonly adopters: readonly string[];
+  /** This archive has restored it from a backup of `owner`, without that key. */
+  readonly isRestored: boolean;
+}
+
+/** Changes of owner without its signature. The methods write the audit log, and can be repeated. @throws {GroupError} {MirrorError} */
+export interface Adoptions {
+  readonly list: (group: string) => readonly Orphan[];
+  /**
+   * Adopts the collections of a member that this archive keeps, stands by for, or has restored. If files are missing, that
+   * continues in the background. @returns their local names
+   */
+  readonly adopt: (group: string, member: string, author: string, signal: AbortSignal) => Promise<readonly string[]>;
+  /** The same for one mirror. @returns `false` if no group keeps it here */
+  readonly adoptMirror: (local: string, author: string, signal: AbortSignal) => Promise<boolean>;
+  /**
+   * Accepts the claims to a member's collections. With this archive's own id, they become mirrors of the adopter.
+   *
+   * @param choice - `adopter` is needed if several members claim one collection
+   * @returns their local names
+   */
+  readonly confirm: (
+    group: string,
+    choice: { readonly member: string; readonly adopter?: string | undefined },
+    author: string,
+    signal: AbortSignal,
+  ) => Promise<readonly string[]>;
+}
