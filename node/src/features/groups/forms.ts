@@ -77,12 +77,13 @@ export function spaceInput(fields: Fields, language: Language): Html {
   return textField({ name: "space", label: t.space, hint: t.spaceHint, value: fields["space"], isRequired: true });
 }
 
-/** All choices but the space. @param more - further fields under "Advanced" */
+/** All choices but the space. A consent that is given is never folded away. @param more - further fields under "Advanced" */
 export function choiceInputs(fields: Fields, language: Language, more?: Html): Html {
   const t = GROUP_TEXTS[language].fields;
   const box = (name: string, label: string) => checkbox(name, label, fields[name] !== undefined);
+  const hasConsent = ["approveAll", ...GROUP_CONSENTS].some((name) => fields[name] !== undefined);
   return html`${selectField({ name: "show", label: t.show }, Object.entries(t.shown), { show: fields["show"] ?? "Unlisted" })}
-<fieldset class="choices"><legend>${t.inAdvance}</legend>${box("approveAll", t.approveAll)}${GROUP_CONSENTS.map((kind) => box(kind, t.consent[kind]))}<p class="hint">${t.consentHint}</p></fieldset>
+<details class="how"${hasConsent ? html` open` : undefined}><summary>${t.inAdvance}</summary><fieldset class="choices" aria-label="${t.inAdvance}">${box("approveAll", t.approveAll)}${GROUP_CONSENTS.map((kind) => box(kind, t.consent[kind]))}<p class="hint">${t.consentHint}</p></fieldset></details>
 ${advancedFields(html`${textField({ name: "site", label: t.site, hint: t.siteHint, value: fields["site"] })}${more}`, language)}`;
 }
 

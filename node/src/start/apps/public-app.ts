@@ -67,6 +67,7 @@ import {
 } from "../../web/requests/primary-forwarding.ts";
 import { resolvePublicNames } from "../../web/requests/public-names.ts";
 import { refuseDryRuns } from "../../web/requests/refuse-dry-runs.ts";
+import { addShownNames } from "../../web/requests/shown-names.ts";
 import { addSignedRequests, type SignedRequests } from "../../web/requests/signed-requests.ts";
 import { isLocalHost, type SiteHosts } from "../../web/requests/site-request.ts";
 import { addStrictJson } from "../../web/requests/strict-json.ts";
@@ -183,6 +184,7 @@ export function addArchiveHooks(app: FastifyInstance, options: PublicAppOptions)
   addStrictJson(app);
   refuseDryRuns(app);
   resolvePublicNames(app, options);
+  addShownNames(app, options);
   if (options.primary !== undefined) addPrimaryForwarding(app, options.primary, options.isDividedMirror);
   refuseWhileOutdated(app, options);
   if (options.certificates !== undefined) addClientCertificates(app, options.certificates);

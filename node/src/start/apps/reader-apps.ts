@@ -24,6 +24,7 @@ import { redirectForeignLinks } from "../../web/requests/foreign-links.ts";
 import { refuseWhileOutdated } from "../../web/requests/outdated-replica.ts";
 import { addPrimaryForwarding } from "../../web/requests/primary-forwarding.ts";
 import { resolvePublicNames } from "../../web/requests/public-names.ts";
+import { addShownNames } from "../../web/requests/shown-names.ts";
 import { watchMethods } from "../../web/requests/wrong-methods.ts";
 import { PEER_BUDGET_BYTES } from "../../web/responses/header-budget.ts";
 import {
@@ -107,6 +108,7 @@ export async function createReplayApp(
   keepResponsesPrivate(app, options.logins, options.access);
   reportUnlistedProxies(app, options);
   resolvePublicNames(app, options);
+  addShownNames(app, options);
   redirectForeignLinks(app, options);
   if (options.primary !== undefined) addPrimaryForwarding(app, options.primary, options.isDividedMirror);
   refuseWhileOutdated(app, options);

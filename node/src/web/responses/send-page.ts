@@ -4,10 +4,12 @@ import type { FastifyReply, FastifyRequest } from "fastify";
 import { withPrefixedLinks } from "../links.ts";
 import { appearanceOf } from "../requests/appearance.ts";
 import { LANGUAGE_HEADERS, languageOf } from "../requests/language.ts";
+import { shownNamesOf } from "../requests/shown-names.ts";
 import { viewerOf } from "../requests/viewer.ts";
 import { contentSecurityPolicy } from "../ui/assets.ts";
 import type { Language } from "../ui/language.ts";
 import { completePage } from "../ui/layout.ts";
+import { withShownNames } from "../ui/slots.ts";
 
 declare module "fastify" {
   interface FastifyContextConfig {
@@ -30,7 +32,8 @@ export function sendPage(
   const { request } = reply;
   const [language, appearance] = [languageOf(request), appearanceOf(request)];
   const viewer = viewerOf(request);
-  const text = completePage(typeof page === "string" ? page : page(language), { language, appearance, viewer });
+  const named = withShownNames(typeof page === "string" ? page : page(language), shownNamesOf(request));
+  const text = completePage(named, { language, appearance, viewer });
   const vary = reply.getHeader("vary");
   return reply
     .headers({

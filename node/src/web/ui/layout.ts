@@ -61,7 +61,7 @@ function footerLinks({ links }: Appearance, language: Language): Html | undefine
 export interface Page {
   readonly language?: Language;
   /** The name of the site is appended. Empty: the home page. */
-  readonly title: string;
+  readonly title: string | Html;
   readonly main: Html;
   /** The content of the header's search field. Absent if the page has its own search field. */
   readonly query?: string | undefined;
@@ -98,14 +98,20 @@ function languageSwitch(current: Language): Html {
  * @param title - the name of the archive is appended
  * @param kind - a class for the whole page
  */
-export function documentOf(title: string, body: Html, kind = "page", language: Language = "en", head?: Html): string {
+export function documentOf(
+  title: string | Html,
+  body: Html,
+  kind = "page",
+  language: Language = "en",
+  head?: Html,
+): string {
   return html`<!doctype html>
 <html lang="${language}" class="${kind}">
 <head>
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width">
 <meta name="color-scheme" content="light dark">
-<title>${title === "" ? undefined : `${title} – `}${ARCHIVE_NAME}</title>
+<title>${title === "" ? undefined : html`${title} – `}${ARCHIVE_NAME}</title>
 <style>${STYLE}</style>
 ${slot("head")}${head}
 </head>

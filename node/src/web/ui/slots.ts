@@ -15,3 +15,18 @@ export function slot(name: string): Html {
 export function withSlots(page: string, contents: Readonly<Record<string, () => Part>>): string {
   return page.replace(SLOT, (_slot, name: string) => html`${contents[name]?.()}`.text);
 }
+
+const SHOWN_NAME = /<!--collection-->([^<]*)<!--\/collection-->/g;
+
+/**
+ * The name by which the viewer sees a collection of this archive, as text for an element or a quoted attribute.
+ * `plainText` gives the stored name, which commands and programs need.
+ */
+export function shownName(stored: string): Html {
+  return html`<!--collection-->${stored}<!--/collection-->`;
+}
+
+export function withShownNames(page: string, nameOf: (stored: string) => string): string {
+  // Text that is not a name is already escaped.
+  return page.replace(SHOWN_NAME, (_slot, name: string) => (name.includes("&") ? name : html`${nameOf(name)}`.text));
+}

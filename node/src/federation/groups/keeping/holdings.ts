@@ -2,7 +2,7 @@
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { MirrorState } from "../../../archive/collections/mirror-states.ts";
 import type { Shelf } from "../../../archive/history/file-state.ts";
-import { NAME } from "../../../contract/settings/fields.ts";
+import { copyNameOf } from "../../../contract/copy-name.ts";
 import type { MirrorSetting } from "../../../contract/settings/mirrors.ts";
 import { freeName } from "../../mirrors/follow/binding.ts";
 import type { Mirrors } from "../../mirrors/follow/mirrors.ts";
@@ -22,7 +22,6 @@ export interface HoldingParts extends RequestParts {
   readonly filesOf: (mirror: string) => Promise<MirrorFiles | undefined>;
 }
 
-const OWNER_CHARS = 8;
 /** An owner announces the size of a collection about half a minute after its new files, and the quota follows that. */
 const SIZE_LAG_MS = 75_000;
 
@@ -123,9 +122,8 @@ function isLimited({ sites, from, to, suspend, indexOnly, participation }: Mirro
 /** It ends with the owner's id, so that the name of the collection stays free for this archive and for other owners. */
 export function mirrorName({ services }: HoldingParts, request: Request, chosen: ReadonlySet<string>): string {
   const { settings, mirrorStates } = services;
-  const stem = request.collection.slice(0, NAME.maxLength - OWNER_CHARS - 5);
   return freeName(
-    `${stem}-${request.ownerId.slice(0, OWNER_CHARS)}`,
+    copyNameOf({ owner: request.ownerId, collection: request.collection }),
     (name) =>
       chosen.has(name) ||
       mirrorStates.all.has(name) ||
