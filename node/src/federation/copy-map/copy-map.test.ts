@@ -286,6 +286,26 @@ test("a mirror accepts a refusal only for a hidden file that has not failed othe
   expect(await b.unreliable(1)).toEqual([owner.nodeId]);
 });
 
+test(
+  "a hidden file that was absent counts again when its holder has it, although no audit can pass",
+  SLOW,
+  async () => {
+    const network = await archives();
+    const owner = network.create("owner").add([1]);
+    const b = network.mirror("b", owner).add([1]);
+    b.hidden.add(hashOf(1));
+    await network.start();
+    await expectLevels(b, { state: "NoMinimum", 2: 1 });
+    owner.auditOutcome = "absent";
+    network.skippedMs += 3_600_000;
+    await expectHolder(b, owner, { audits: { failedFiles: 1 } });
+    owner.auditOutcome = "refused";
+    network.skippedMs += 3_600_000;
+    await expectHolder(b, owner, { audits: { failedFiles: 0 } });
+    await expectLevels(b, { state: "NoMinimum", 2: 1 });
+  },
+);
+
 test("a holder that denies the collection for a while returns with its failures", SLOW, async () => {
   const network = await archives();
   const [a, b] = [network.create("a").add([1]), network.create("b").add([1])];

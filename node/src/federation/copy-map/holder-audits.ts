@@ -68,7 +68,7 @@ export class HolderAudits {
     if (outcome === "wrong") return "failed";
     // Software without copy lists need not answer audits.
     if (holder.stateAt(monotonicMs()) === "unverified") return undefined;
-    if (outcome === "absent") return "failed";
+    if (outcome === "absent") return "absent";
     if (outcome !== "refused") return undefined;
     // A mirror serves every file to its owner.
     if (collection.owner === nodeId() && !holder.isSameName) return "refused";
@@ -94,8 +94,9 @@ export class HolderAudits {
     if (!(await collection.call("recordAudit", { ...at, result, atMs: nowMs() }))) return;
     collection.noteStored();
     if (result === "unanswered") holder.audits.unanswered(monotonicMs());
-    if (result !== "failed" && result !== "refused") return;
+    if (result !== "failed" && result !== "absent" && result !== "refused") return;
     holder.audits.failed(monotonicMs());
-    logger.warn(at, `a copy no longer counts, because its holder ${result} an audit of it`);
+    const verb = result === "refused" ? result : "failed";
+    logger.warn(at, `a copy no longer counts, because its holder ${verb} an audit of it`);
   }
 }

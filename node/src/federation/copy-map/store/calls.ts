@@ -61,8 +61,11 @@ export interface OwnPage extends OwnTimes {
   readonly more: boolean;
 }
 
-/** `refused` is a failure. `exempt` is a refusal that the restrictions justify: it undoes any failure but `failed`. */
-export type AuditResult = "passed" | "failed" | "unanswered" | "refused" | "exempt";
+/**
+ * `absent` and `refused` are failures. `exempt` is a refusal that the restrictions justify. A holder refuses only for a
+ * file that it has, and no such audit can pass, so it undoes any failure but `failed`, which is a wrong digest.
+ */
+export type AuditResult = "passed" | "failed" | "absent" | "unanswered" | "refused" | "exempt";
 
 export interface AuditCounts {
   readonly slot: number;

@@ -10,7 +10,7 @@ import type { PatternFile } from "./calls.ts";
  * disk pages. `own` repeats the first mark of the pattern for an index, and `seq` is the position in the own list.
  * `patterns` has the totals of `files`. An audit's `claim` is the mark that a failed audit replaced. An audit that
  * has not passed has failed, unless `unanswered` still counts the attempts without a usable answer. A failure is
- * `conclusive` if the holder sent a wrong digest or denied having the file.
+ * `conclusive` if the holder sent a wrong digest.
  */
 export const MIGRATIONS: readonly Migration[] = [
   `CREATE TABLE collections (
