@@ -189,11 +189,18 @@ export class Consortium implements AsyncDisposable {
     const before = await Promise.all(this.files.map((file) => member.onDisk(file)));
     if (await this.#life.run(step, member)) this.model.lose(step.at, (file) => before[file] !== "intact");
     if (step.kind === "back-up") this.model.backUp(step.at);
-    if (step.kind === "restore") for (const lift of this.model.liftedSinceBackup(step.at)) await this.#perform(lift);
+    if (step.kind === "restore") await this.#liftAgain(step.at);
     if (step.at !== OWNER) return;
     const sites = this.campaign.sites.map(({ site }) => site);
     if (step.kind === "back-up") this.campaign.model.backUpOwner(sites);
     if (step.kind === "restore") this.campaign.model.restoreOwner(sites);
+  }
+
+  async #liftAgain(at: number): Promise<void> {
+    for (const lift of this.model.liftedSinceBackup(at)) await this.#perform(lift);
+    // A declared collection inherits the stricter rules of its backup.
+    if (this.model.isWiderThanBackup(at, "news"))
+      await sendNodeCommand(this.member(at).dataDir, "collection-lift", { name: "news" });
   }
 
   async #connect(from: Member, to: Member): Promise<void> {

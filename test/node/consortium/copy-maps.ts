@@ -1,5 +1,6 @@
 /** Compares the copy maps of the archives with their disks. Each function returns the differences. */
 import type { CopyMap, FileCopies, FileCopiesPage } from "../../../node/src/contract/copy-map.ts";
+import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
 import type { SampleFile } from "../../testkit/clients/uploads.ts";
 import type { Consortium } from "./consortium.ts";
 import type { Member } from "./member.ts";
@@ -71,7 +72,18 @@ export async function unsettledMaps(consortium: Consortium): Promise<readonly st
     const copies = await Promise.all(all.map((at) => copiesAt(consortium, subject, at)));
     for (const at of all) found.push(...(await wrongMap(consortium, subject, at, copies)));
   }
+  if (found.length > 0) await openMirrors(consortium);
   return [...found, ...(await wrongMirrors(consortium))];
+}
+
+/** A mirror that the owner has admitted again is private, and refuses the audits of other holders, until its holder consents. */
+async function openMirrors({ members }: Consortium): Promise<void> {
+  for (const [at, { dataDir }] of members.entries()) {
+    const mirrors = await sendNodeCommand(dataDir, "mirror-list", {});
+    const kept = mirrors.find(({ status }) => status.collection === keptName(OWNER));
+    const opening = kept?.status.pending.find(({ kind }) => kind === "opening");
+    if (opening !== undefined) await sendNodeCommand(dataDir, "mirror-consent", { name: keptName(at), id: opening.id });
+  }
 }
 
 async function wrongMap(

@@ -86,8 +86,13 @@ export class Model {
       .filter((peer) => !now.blocked.has(peer))
       .map((peer): Step => ({ kind: "approve", at, peer }));
     const { access } = now.own;
-    const isWider = LEVELS.indexOf(access) < LEVELS.indexOf(then.own.access);
+    const isWider = this.isWiderThanBackup(at, "own");
     return isWider ? [...approvals, { kind: "set-access", at, collection: "own", access }] : approvals;
+  }
+
+  isWiderThanBackup(at: number, collection: Collection): boolean {
+    const then = this.#backups.get(at) as ArchiveState;
+    return LEVELS.indexOf(this.of(at)[collection].access) < LEVELS.indexOf(then[collection].access);
   }
 
   arePeers(one: number, other: number): boolean {
