@@ -64,6 +64,8 @@ type StoredCollection = CollectionRules & Custody & CollectionCosts;
 /** Shows no capture to anyone, in every release. */
 export const CLOSED_RULES: CollectionRules = { access: "Private", embargoSeconds: 365_000 * 86_400, exclude: [] };
 
+export const areClosed = (rules: CollectionRules): boolean => rules.embargoSeconds >= CLOSED_RULES.embargoSeconds;
+
 /** Stored for a deleted collection. Released nodes see a closed collection, so they keep its name, too. */
 export const DELETED_COLLECTION = { ...CLOSED_RULES, isDeleted: true } as const;
 

@@ -24,6 +24,9 @@ const PendingConsentSchema = Type.Union([
   consent("opening", {
     from: CollectionRulesSchema,
     to: CollectionRulesSchema,
+    fromTrash: Type.Optional(
+      Type.Boolean({ description: "The owner restored the collection from its trash. `from` applied before that." }),
+    ),
     pages: Count,
     files: Count,
     restrictedFiles: Type.Optional(

@@ -29,7 +29,8 @@ describe("a collection that is recovered after a stale deletion is private, with
     const rollBack = await owner.snapshot();
     await recover(owner);
     await untilStored(owner, moss);
-    await holder.consent("news", await holder.untilPending("news", { kind: "opening" }));
+    if (!trash) await holder.consent("news", await holder.untilPending("news", { kind: "opening" }));
+    await holder.untilShown("news", takenDown);
     await owner.api.withdraw(moss.sha256, "news");
     await owner.place.ask("collection-save", { name: "news", exclude: [excluded] });
     await owner.place.ask("withdraw-page", { collection: "news", address: takenDown, reason: "asked" });

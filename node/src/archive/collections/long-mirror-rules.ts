@@ -20,8 +20,8 @@ export function splitRules(
   state: Members | null,
   stored: Chunks,
 ): { readonly value: Members | null; readonly edits: readonly NewEdit[] } {
-  const { rules, layers, localRules, takingOver, ...others } = state ?? {};
-  const text = JSON.stringify({ rules, layers, localRules, takingOver });
+  const { rules, layers, localRules, takingOver, beforeTrash, ...others } = state ?? {};
+  const text = JSON.stringify({ rules, layers, localRules, takingOver, beforeTrash });
   const count = text.length > CHUNK_CHARS ? Math.ceil(text.length / CHUNK_CHARS) : 0;
   const before = chunksOf(name, stored);
   const edits = Array.from({ length: Math.max(count, before.length) }, (_, at) => ({

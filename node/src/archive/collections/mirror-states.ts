@@ -61,6 +61,19 @@ const MirrorStateSchema = Type.Object({
   isDeleted: Type.Optional(Type.Boolean()),
   /** The version of the last applied record in which the collection was neither deleted nor in the trash. */
   liveVersion: Type.Optional(Type.Integer()),
+  /** The accepted terms and all later restrictions, while the mirror is closed because its owner trashed the collection. */
+  beforeTrash: Type.Optional(
+    Type.Object({
+      owner: NodeId,
+      rules: CollectionRulesSchema,
+      layers: Type.Optional(Type.Array(CollectionRulesSchema)),
+      custodians: Type.Array(NodeId),
+      /** By this archive's clock. */
+      sinceMs: Type.Number(),
+      /** The last one in which it was in the trash. */
+      version: Type.Integer(),
+    }),
+  ),
   /** Closes the collection: a new owner hides more, and the holder has not consented to following it. */
   isOvertaken: Type.Optional(Type.Boolean()),
   ownFilesIn: Type.Optional(Type.String()),

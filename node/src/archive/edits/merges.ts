@@ -201,6 +201,8 @@ export const stricterMirrorState: Merge = {
       localRules: stricterLocalRules,
       // Without them `rules` apply, which hide at least as much.
       layers: (own, others) => (isDeepStrictEqual(own, others) ? own : undefined),
+      // An undo would lift what only the other history has restricted.
+      beforeTrash: (own, others) => (isDeepStrictEqual(own, others) ? own : undefined),
       enforcers: commonNodes(presentId),
       // An older record would lift the restrictions again where the holder has consented in advance.
       ...(isSameOwner && { version: latestSet, signer: latestSet, movedTo: latestSet, holders: latestSet }),

@@ -36,7 +36,7 @@ export const de: typeof en = {
     "other-copies": () =>
       "Spiegel bei Archiven, denen Sie nicht vertrauen, werden unter Umständen geschlossen. Kopien außerhalb von Spiegeln bleiben bestehen.",
     "kept-in-trash": () =>
-      "Der Inhalt lässt sich 30 Tage lang aus dem Papierkorb wiederherstellen und wird erst dann endgültig gelöscht. Sicherungen enthalten die Dateien, bis sie ablaufen.",
+      "Der Inhalt lässt sich 30 Tage lang aus dem Papierkorb wiederherstellen und wird erst dann endgültig gelöscht. Der Papierkorb ist keine Sperrung: Nach dem Wiederherstellen zeigen Spiegel den Inhalt ohne Rückfrage wieder. Sicherungen enthalten die Dateien, bis sie ablaufen.",
     "erased-from-trash": () => "Was davon im Papierkorb liegt, wird endgültig gelöscht.",
     "bytes-erased": (until) =>
       `Die Dateien werden gelöscht, sofern keine andere Sammlung sie enthält und sie nicht in einer Quelle belassen sind. ${keptUntil(until)}`,

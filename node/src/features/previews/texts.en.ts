@@ -25,7 +25,7 @@ const notes: Readonly<Record<EffectNote["code"], (subject: string, filename?: st
     "The stored files keep hidden captures. Only logged-in users can download these files, and only custodians can copy them.",
   "other-copies": () => "Mirrors at archives that you do not trust may close. Copies outside of mirrors stay.",
   "kept-in-trash": () =>
-    "It can be restored from the trash for 30 days, and is erased only then. Backups keep the files until the backups expire.",
+    "It can be restored from the trash for 30 days, and is erased only then. The trash is no takedown: after a restore, mirrors show it again without asking their holders. Backups keep the files until the backups expire.",
   "erased-from-trash": () => "This erases what is in the trash for it.",
   "bytes-erased": (until) =>
     `The files are erased, unless another collection has them or they stay in place at a source. Backups keep them ${keptUntil(until)}.`,

@@ -47,7 +47,7 @@ export const de: typeof en = {
     leftOut: (names) =>
       `Die letzte Wiederherstellung hat ausgelassen, was nach ihrer Sicherung gelöscht oder zurückgezogen wurde: ${names}.`,
     noHolder: "Zurzeit antwortet kein Spiegel.",
-    hint: "Sie kommt mit ihren letzten Regeln zurück. Zuvor zurückgezogene Dateien und Seiten bleiben zurückgezogen. Jeder Spiegel öffnet wieder, sobald sein Archiv zustimmt.",
+    hint: "Sie kommt mit ihren letzten Regeln zurück. Zuvor zurückgezogene Dateien und Seiten bleiben zurückgezogen. Kommt sie nicht aus dem Papierkorb, öffnet jeder Spiegel erst wieder, wenn sein Archiv zustimmt.",
     recover: "Sammlung zurückholen",
     unknownDate: "Datum unbekannt",
     recoverFile: "Zurückholen",

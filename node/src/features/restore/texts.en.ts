@@ -41,7 +41,7 @@ export const en = {
     inDoubt: "The collection is private, because later restrictions may be lost. Check its rules before you open it.",
     leftOut: (names: string) => `The last restore left out what was deleted or withdrawn after its backup: ${names}.`,
     noHolder: "No holder responds at the moment.",
-    hint: "It comes back with its last rules. Files and pages that were withdrawn before stay withdrawn. Each mirror opens again when its holder agrees.",
+    hint: "It comes back with its last rules. Files and pages that were withdrawn before stay withdrawn. Unless it comes from the trash, each mirror opens again only when its holder agrees.",
     recover: "Recover collection",
     unknownDate: "Date unknown",
     recoverFile: "Recover",

@@ -90,7 +90,7 @@ export const TRASH_OPERATIONS = {
   }),
   "trash-restore-file": operation({
     summary: "Return a file from the trash to its collection",
-    description: "It is indexed again. Mirrors show it once their holders consent.",
+    description: "It is indexed again. Within 30 days, mirrors show it again without consent.",
     input: OfFile,
     output: Changed,
     role: "administrator",
@@ -147,7 +147,7 @@ export const TRASH_OPERATIONS = {
     summary: "Restore a collection from the trash, with its rules, tags and settings",
     description:
       "What was withdrawn from another collection meanwhile stays hidden: such pages are withdrawn, and such files go " +
-      "into the trash. Its mirrors open once their holders consent.",
+      "into the trash. Within 30 days, its mirrors reopen without consent.",
     input: OfCollection,
     output: Changed,
     role: "administrator",

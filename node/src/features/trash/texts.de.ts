@@ -22,7 +22,7 @@ export const de: typeof en = {
   back: "Zurück zum Papierkorb",
   done: {
     restore:
-      "Wiederhergestellt. Spiegel zeigen den Inhalt wieder, sobald dort zugestimmt wird, was auch im Voraus möglich ist.",
+      "Wiederhergestellt. Spiegel zeigen den Inhalt wieder. Nach mehr als 30 Tagen oder mit einer älteren Version muss dort erst zugestimmt werden.",
     erase: "Endgültig gelöscht. Die Dateien einer Sammlung werden im Hintergrund entfernt.",
   },
   choice: {

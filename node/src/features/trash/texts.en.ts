@@ -19,7 +19,8 @@ export const en = {
     "This cannot be undone without a backup or a mirror. The bytes are erased unless another collection, or its trash, has them. Backups keep them until the backups expire, and files that stay in place at a source are not erased there.",
   back: "Back to the trash",
   done: {
-    restore: "Restored. Mirrors show it again once their administrators consent, which some do in advance.",
+    restore:
+      "Restored. Mirrors show it again. After more than 30 days, or with an older version, they ask their administrators first.",
     erase: "Erased. The files of a collection are erased in the background.",
   },
   choice: {

@@ -15,18 +15,21 @@ import {
   recordDescription,
 } from "../../../protocol/collection-record.ts";
 import type { CollectionRecords, StoredRecord } from "../records/interfaces.ts";
-import { type Terms, termsInForce, termsOf } from "./consent.ts";
+import { opens, type Terms, termsInForce, termsOf } from "./consent.ts";
 import { followSiteNotes } from "./follow-site-notes.ts";
+import type { GuardedFiles } from "./guarded-files.ts";
 import type { OwnerWithdrawals } from "./owner-withdrawals.ts";
 import type { PlacedMirrors } from "./placed-mirrors.ts";
 import type { Reopenings } from "./reopenings.ts";
 import type { ReplacedFiles } from "./replaced-files.ts";
 import { moveOwnFiles, type TakeOverParts } from "./take-over.ts";
+import { afterUndo, isInTrash, nextBeforeTrash } from "./trash-undo.ts";
 
 export interface ApplyParts extends TakeOverParts {
   readonly records: CollectionRecords;
   readonly withdrawals: OwnerWithdrawals;
   readonly reopenings: Reopenings;
+  readonly guarded: GuardedFiles;
   readonly replaced: ReplacedFiles;
   readonly placed: Pick<PlacedMirrors, "all" | "showOf">;
   readonly nodeId: () => PresentNodeId;
@@ -86,8 +89,9 @@ export async function applyRecord(
   if (before === undefined) return false;
   const { record } = stored;
   const wanted = wantedTerms(parts, name, stored);
+  const beforeTrash = nextBeforeTrash(before, stored, parts.presentId, Date.now());
   if (before.version !== undefined)
-    await updateState(services, name, termsInForce(before, wanted, NO_CONSENT, nodeId()));
+    await updateState(services, name, { ...termsInForce(before, wanted, NO_CONSENT, nodeId()), beforeTrash });
   // A restore can bring back the state of a newer record than the stored one.
   if (isOutdated(record, before, parts.presentId)) return false;
   const hasWithdrawals = await applyChanges(parts, name, before, record, signal);
@@ -97,8 +101,11 @@ export async function applyRecord(
   await moveOwnFiles(parts, name, signal);
   const hasOwnFiles = await reopenOwnFiles(parts, name, before, record, signal);
   if (before.version !== record.version) await describe(parts, name, refOf(before), record, signal);
+  const base = await undoTrash(parts, name, { ...before, beforeTrash }, stored, signal);
+  const terms = termsInForce(base, wanted, accepted, nodeId());
   await updateState(services, name, {
-    ...termsInForce(before, wanted, accepted, nodeId()),
+    ...terms,
+    beforeTrash: isInTrash(stored) || opens(terms.rules, wanted.rules) ? base.beforeTrash : undefined,
     version: record.version,
     feedHead: record.feed?.head,
     ...ofFiles,
@@ -109,6 +116,20 @@ export async function applyRecord(
     transition: undefined,
   });
   return hasWithdrawals || hasDropped || hasReplaced || hasOwnFiles;
+}
+
+/** A closed mirror may have copied files that another collection restricts. Only a person can publish those. */
+async function undoTrash(
+  { guarded }: ApplyParts,
+  name: string,
+  { beforeTrash, ...rest }: Omit<MirrorState, "beforeTrash"> & Pick<StateChange, "beforeTrash">,
+  stored: StoredRecord,
+  signal: AbortSignal,
+): Promise<MirrorState> {
+  if (beforeTrash === undefined) return rest;
+  const state = { ...rest, beforeTrash };
+  const undone = afterUndo(state, stored, Date.now());
+  return undone === state || (await guarded.count(name, signal)).files > 0 ? state : undone;
 }
 
 /** The owner can add a file that a take-over has moved out. @returns whether it has */
@@ -227,7 +248,7 @@ async function applyChanges(
       total.bytes += (await services.blobs.blob(name, change.file, signal))?.size ?? 0;
       const isSlow = total.files > WHILE_OPEN.files || total.bytes > WHILE_OPEN.bytes;
       if (isSlow && change.withdrawn) await updateState(services, name, { isHiding: true });
-      await withdrawals.applyFile(name, change, signal);
+      await withdrawals.applyFile(name, change, signal, state.feedHead !== undefined);
       await withdrawals.noteReturn(name, change, continuesFeed);
     }
     const replaced = changes.filter((change) => change.type === "file-replacement");

@@ -6,7 +6,7 @@
 import { createHash, hash } from "node:crypto";
 import type { MirrorState } from "../../../archive/collections/mirror-states.ts";
 import { canonicalJson } from "../../../contract/canonical-json.ts";
-import { areAsStrict, CLOSED_RULES, type CollectionRules } from "../../../contract/collection-rules.ts";
+import { areAsStrict, areClosed, CLOSED_RULES, type CollectionRules } from "../../../contract/collection-rules.ts";
 import type { PendingConsent } from "../../../contract/mirror-status.ts";
 import type { PresentId } from "../../../contract/present-id.ts";
 import { type LayeredRules, validLayers, withLayer } from "../../../contract/rule-layers.ts";
@@ -169,12 +169,24 @@ function openingConsent(
 ): readonly PendingConsent[] {
   const lifted = validLayers({ ...state, rules: state.rules ?? to })?.slice(0, -1);
   // The merged lists may hide more than the layers, so they are shown only if there are several.
-  const from = (lifted?.length === 1 ? lifted[0] : state.rules) ?? to;
+  const inForce = (lifted?.length === 1 ? lifted[0] : state.rules) ?? to;
+  const beforeTrash = opens(inForce, to) ? state.beforeTrash : undefined;
+  const from = beforeTrash?.rules ?? inForce;
   const { files, pages, examples, digest, restrictedFiles } = reopenings;
-  if (!opens(from, to) && files + pages === 0) return [];
-  const summary = [...(opens(from, to) ? [rulesChange(from, to)] : []), ...reopened(reopenings)].join(", and ");
-  const counts = { files, pages, ...(restrictedFiles > 0 && { restrictedFiles }) };
-  return [{ kind: "opening", id: changeId(name, "opening", from, to, digest), summary, from, to, ...counts, examples }];
+  if (!opens(inForce, to) && files + pages === 0) return [];
+  const restored = beforeTrash ? ["show the collection again, which its owner restored from its trash"] : [];
+  const summary = [...restored, ...(opens(from, to) ? [rulesChange(from, to)] : []), ...reopened(reopenings)].join(
+    ", and ",
+  );
+  const details = {
+    ...(beforeTrash && { fromTrash: true }),
+    files,
+    pages,
+    ...(restrictedFiles > 0 && { restrictedFiles }),
+  };
+  return [
+    { kind: "opening", id: changeId(name, "opening", from, to, digest), summary, from, to, ...details, examples },
+  ];
 }
 
 export function handoverConsent(name: string, { owner: peer, collection }: CollectionRef): PendingConsent {
@@ -204,6 +216,7 @@ function higher(one: Copies, other: Copies): Copies {
 }
 
 function rulesChange(from: CollectionRules, to: CollectionRules): string {
+  if (areClosed(from)) return `reopen the closed mirror with access ${to.access}`;
   const lists = (rules: CollectionRules) => canonicalJson([rules.exclude, rules.visibilityRules ?? []]);
   const changes = [
     from.access === to.access ? [] : `access ${to.access} instead of ${from.access}`,

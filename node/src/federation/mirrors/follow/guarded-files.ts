@@ -50,6 +50,13 @@ export class GuardedFiles {
     loop.queue.add(name, BATCH_MS);
   }
 
+  /** For a file that enters the mirror without the check before a transfer. @throws {StorageError} */
+  async addIfRestricted(name: string, hash: string, signal: AbortSignal): Promise<void> {
+    const { services } = this.#parts;
+    const known = await services.history.everywhere([hash], signal);
+    await this.add(name, [...(await exposedByOpening(services, name, known, signal)).keys()]);
+  }
+
   /** Those that still belong to the mirror, and are still restricted elsewhere. */
   async count(name: string, signal: AbortSignal): Promise<Backlog> {
     const { blobs, collectionList, withdrawnPages, mirrorStates } = this.#parts.services;

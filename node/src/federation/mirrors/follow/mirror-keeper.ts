@@ -18,7 +18,6 @@ import { type ApplyParts, applyRecord, refOf, updateState, wantedTerms } from ".
 import { type Binding, bindingOf, follows } from "./binding.ts";
 import { type Backlogs, handoverConsent, opens, pendingConsents, withGuarded } from "./consent.ts";
 import { MirrorError } from "./errors.ts";
-import type { GuardedFiles } from "./guarded-files.ts";
 import { isDeletedByOwner } from "./mirror-condition.ts";
 import { type MirrorAction, type ObservedMirror, planMirror } from "./mirror-plan.ts";
 import { followNewOwner, hidesMore, type NewOwner, newOwnerOf, newOwnerRefOf } from "./new-owner.ts";
@@ -27,7 +26,6 @@ import { beginTakeOver } from "./take-over.ts";
 
 export interface KeeperParts extends ApplyParts {
   readonly services: ApplyParts["services"] & Pick<ArchiveServices, "collections" | "holdings" | "withdrawals">;
-  readonly guarded: GuardedFiles;
   readonly loop: CollectionLoop;
   readonly federation: { readonly allowsUserEntries: boolean };
   readonly trust: Pick<Trust, "memberOf" | "isPartner">;

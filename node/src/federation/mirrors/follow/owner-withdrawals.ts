@@ -56,7 +56,8 @@ export class OwnerWithdrawals {
     await Promise.all(changes.map(apply));
   }
 
-  async applyFile(name: string, change: FileWithdrawal, signal: AbortSignal): Promise<void> {
+  /** @param isUndo - the end of a withdrawal is a decision of the owner that the mirror already follows */
+  async applyFile(name: string, change: FileWithdrawal, signal: AbortSignal, isUndo = false): Promise<void> {
     const { services, withdraw, reopenings, indexFiles } = this.#parts;
     const { file } = change;
     if (change.withdrawn) {
@@ -67,7 +68,7 @@ export class OwnerWithdrawals {
       return;
     }
     const { mayCopyHere, kept } = await services.history.state({ collection: name, hash: file }, signal);
-    if (!mayCopyHere) await reopenings.set(name, file, { file, label: kept.quarantine?.filename ?? file });
+    if (!mayCopyHere) await reopenings.set(name, file, { file, label: kept.quarantine?.filename ?? file, isUndo });
   }
 
   /**

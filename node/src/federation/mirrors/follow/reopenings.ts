@@ -9,6 +9,7 @@ import type { CollectionLoop } from "../loop/collection-loop.ts";
 import { type Backlogs, Tally } from "./consent.ts";
 import type { GuardedFiles } from "./guarded-files.ts";
 import { WITHOUT_WAITING } from "./stored-files.ts";
+import { mayUndoFile } from "./trash-undo.ts";
 
 export interface ReopeningsParts {
   readonly services: Pick<
@@ -24,7 +25,10 @@ export interface ReopeningsParts {
 
 /** The key is the mirror and a subject: the hash of the file, or that of the page's address and period. */
 const REOPENING = "mirror-reopening";
-type Reopening = { readonly label: string } & ({ readonly file: string } | { readonly page: string });
+type Reopening = { readonly label: string } & (
+  | { readonly file: string; readonly isUndo?: boolean }
+  | { readonly page: string }
+);
 type Waiting = Reopening & { readonly subject: string; readonly restrictedIn: string | undefined };
 
 const PAGE = 1_000;
@@ -70,7 +74,7 @@ export class Reopenings {
       if (restrictedIn !== undefined) {
         restricted.add(subject);
         tally.add("files", `${id} restricted`, `${label} (${restrictedIn})`, 0);
-      } else if (!(await this.#dropIfAllowed(name, waiting)))
+      } else if (!(await this.#dropIfAllowed(name, waiting, signal)))
         tally.add("file" in waiting ? "files" : "pages", id, label, 0);
     }
     if (restricted.size > 0) this.#counted.set(name, { restricted, rules });
@@ -145,15 +149,19 @@ export class Reopenings {
     }
   }
 
-  /** A file that only another collection held back needs no consent once that restriction has ended. */
-  async #dropIfAllowed(name: string, waiting: Waiting): Promise<boolean> {
+  /** No consent is needed for a timely return from the trash, or once another collection no longer holds a file back. */
+  async #dropIfAllowed(name: string, waiting: Waiting, signal: AbortSignal): Promise<boolean> {
     if ("page" in waiting) return false;
     const {
       services: { history },
       guarded,
     } = this.#parts;
-    const { cause, mayCopyHere, kept } = await history.state({ collection: name, hash: waiting.file });
-    if (cause === "moved") {
+    const state = await history.state({ collection: name, hash: waiting.file });
+    const { cause, mayCopyHere, kept } = state;
+    if (waiting.isUndo === true && mayUndoFile(state, Date.now())) {
+      await guarded.addIfRestricted(name, waiting.file, signal);
+      await this.#admit(name, waiting.file);
+    } else if (cause === "moved") {
       await guarded.add(name, [waiting.file]);
       await history.readmit(name, [waiting.file]);
     } else if (!mayCopyHere || kept.quarantine !== undefined) return false;
