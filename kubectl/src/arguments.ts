@@ -74,7 +74,7 @@ export function commandLineOf(args: readonly string[]): CommandLine {
 
 /** These stand for the commands of `peer`. */
 export const INVITATION_WORDS: readonly string[] = ["invite", "invitations", "revoke"];
-const LISTED_BY_DEFAULT: readonly string[] = ["mirror", "source", "campaign", "copy", "group"];
+const LISTED_BY_DEFAULT: readonly string[] = ["mirror", "source", "campaign", "copy", "group", "decision"];
 
 /** The arguments of `archive-node`. */
 export function nodeArguments({ word, rest }: Pick<CommandLine, "word" | "rest">): readonly string[] {

@@ -9,6 +9,7 @@ export const DRY_RUN = { "--dry-run": "Only show what it would do. Needs a runni
 
 /** What commands read before their change. No other operation is sent under its own name. */
 export const LOOKUPS: ReadonlySet<OperationName> = new Set([
+  "decision-list",
   "peer-list",
   "peer-list-all",
   "peer-self",

@@ -5,6 +5,7 @@ import type { Commands } from "./declaration.ts";
 const GROUPS: Readonly<Record<string, () => Promise<{ readonly COMMANDS: Commands }>>> = {
   "serve rebuild": () => import("./commands/serve.ts"),
   "status audit settings": () => import("./commands/status.ts"),
+  decision: () => import("./commands/decision.ts"),
   upload: () => import("./commands/upload.ts"),
   crawl: () => import("./commands/crawl.ts"),
   session: () => import("./commands/session.ts"),

@@ -64,6 +64,12 @@ export const MirrorStatusSchema = Type.Object({
    * - `Removed`: the entry is gone. The files are kept, and the owner's restrictions still apply.
    */
   state: Type.Enum(["Waiting", "Following", "OwnerUnreachable", "Refused", "Closed", "Conflict", "Removed"]),
+  reason: Type.Optional(
+    Type.Enum(
+      ["trashed", "deleted", "owner-left", "new-owner", "revoked", "unknown-rule", "unsupported", "not-custodian"],
+      { description: "Why it is closed or copies nothing, where the state does not tell. Releases add new ones." },
+    ),
+  ),
   /** In English: what is wrong, and what to do. */
   message: Type.Optional(Type.String()),
   suspended: Type.Boolean(),

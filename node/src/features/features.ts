@@ -22,6 +22,7 @@ import { copyPageRoutes } from "./copies/routes.ts";
 import { sessionPageRoutes } from "./crawl-sessions/routes.ts";
 import { crawlPageRoutes } from "./crawls/routes.ts";
 import { urlListRoutes } from "./crawls/url-lists-api.ts";
+import { decisionRoutes } from "./decisions/routes.ts";
 import type { Routes } from "./feature.ts";
 import { warcRoutes } from "./files/api.ts";
 import { damagedFileRoutes } from "./files/damaged-api.ts";
@@ -77,6 +78,7 @@ const pageRoutes = async (): Promise<readonly Routes[]> => [
   collectionDeletionRoutes,
   collectionImageRoutes,
   collectionImageFormRoutes,
+  copyPageRoutes,
   peerRoutes,
   invitationPageRoutes,
   connectedRoutes,
@@ -84,8 +86,8 @@ const pageRoutes = async (): Promise<readonly Routes[]> => [
   mirrorRoutes,
   mirrorOfferRoutes,
   policyRoutes,
-  copyPageRoutes,
   statePageRoutes,
+  decisionRoutes,
   withdrawPageRoutes,
   trashRoutes,
   withdrawnPagesRoutes,

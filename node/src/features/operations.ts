@@ -14,6 +14,7 @@ import { COPY_OPERATIONS } from "./copies/operations.ts";
 import { COVERAGE_OPERATIONS } from "./coverage/operations.ts";
 import { SESSION_OPERATIONS } from "./crawl-sessions/operations.ts";
 import { CRAWL_OPERATIONS } from "./crawls/operations.ts";
+import { DECISION_OPERATIONS } from "./decisions/operations.ts";
 import { EXPORT_OPERATIONS } from "./exports/operations.ts";
 import { FILE_OPERATIONS } from "./files/operations.ts";
 import { GROUP_OPERATIONS } from "./groups/operations.ts";
@@ -56,6 +57,7 @@ export const OPERATIONS = {
   ...COVERAGE_OPERATIONS,
   ...SESSION_OPERATIONS,
   ...CRAWL_OPERATIONS,
+  ...DECISION_OPERATIONS,
   ...EXPORT_OPERATIONS,
   ...FILE_OPERATIONS,
   ...OMISSION_OPERATIONS,

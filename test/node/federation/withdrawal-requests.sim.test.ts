@@ -50,7 +50,11 @@ test(
     const decide = (id: string, decision: string, note: string) =>
       person.send(REQUESTS, REQUESTS, { peer: peer.nodeId, id: id.repeat(32), decision, note });
     expect(await decide("a", "accept", "")).toBe(303);
-    expect(await decide("b", "reject", "we have a licence")).toBe(303);
+    const [waiting] = (await sendNodeCommand(node.dataDir, "decision-list", {})).decisions;
+    const form = { id: waiting?.id ?? "", note: "we have a licence" };
+    // Accepting only leads to the preview.
+    expect(await person.send(REQUESTS, "/_decisions/review", { ...form, choice: "accept" })).toBe(200);
+    expect(await person.send(REQUESTS, "/_decisions/review", { ...form, choice: "reject" })).toBe(303);
     expect(await ask("a", ofPage)).toEqual({ state: "accepted" });
     expect(await ask("b", ofFile)).toEqual({ state: "rejected", note: "we have a licence" });
     const received = "/api/v1/withdrawal-requests/received";

@@ -64,7 +64,7 @@ test("a mirror has its own name, and follows description, image, tags and page w
   expect((await owner.api.send("DELETE", withdrawal)).status).toBe(204);
   const change = await holder.untilPending("their-news", { kind: "opening", pages: 1, examples: [file.urls[1]] });
   expect(await holder.shows("their-news", file.urls[1])).toBe(false);
-  expect(await pageText(holder, "/state")).toContain("needs your consent");
+  expect(await pageText(holder, "/_decisions")).toContain("now shows more of");
   await holder.consent("their-news", change);
   expect(await holder.shows("their-news", file.urls[1])).toBe(true);
   expect(await holder.mirror("their-news")).toMatchObject({ state: "Following", pending: [] });

@@ -204,7 +204,7 @@ test("a blocked holder closes at once, and a removed peer at the first withdrawa
   await owner.place.ask("peer-remove", { nodeId: other.id });
   await owner.place.ask("peer-block", { nodeId: holder.id });
   await holder.untilShown("parted", first, false);
-  expect(await pageText(holder, "/mirror?name=parted")).not.toContain("Up to date");
+  expect(await pageText(holder, "/mirror?name=parted")).not.toContain("up to date");
   await other.untilMirror("parted", { state: "OwnerUnreachable" });
   expect(await shown(other, "parted", file)).toEqual([true, true, true]);
   await withdrawPage("parted", first);

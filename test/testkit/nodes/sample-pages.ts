@@ -92,6 +92,7 @@ export const SAMPLE_PAGES: readonly string[] = [
   "/unknown-files",
   "/changes",
   "/state",
+  "/_decisions",
   "/_groups",
   "/_group?name=heritage",
   "/peers",

@@ -182,6 +182,8 @@ export const de: typeof en = {
     title: "Änderungen warten auf Zustimmung",
     sites: (amount) => `Neue Start-URLs auf ${sites(amount)}. Dieses Archiv crawlt sie erst, wenn Sie zustimmen.`,
     terms: "Der Eigentümer hat diese Bedingungen erweitert. Dieses Archiv crawlt nichts, bis Sie zustimmen.",
+    happened: (name) => `Der Eigentümer der Kampagne „${name}“ hat sie erweitert oder einen neuen Lauf gestartet.`,
+    follows: "Dieses Archiv crawlt nur, was Sie genehmigt haben.",
     newRun:
       "Der Eigentümer hat einen neuen Lauf gestartet, in dem die Limits von Neuem gelten. Dieses Archiv crawlt nichts, bis Sie zustimmen.",
     before: "Bisher zugestimmt:",

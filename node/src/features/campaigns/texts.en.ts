@@ -190,6 +190,8 @@ export const en = {
     sites: (amount: number) =>
       `New start URLs on ${sites(amount)}. This archive does not crawl them until you approve.`,
     terms: "The owner has widened these terms. This archive crawls nothing until you approve.",
+    happened: (name: string) => `The owner of the campaign “${name}” has widened it, or started a new run.`,
+    follows: "This archive crawls nothing beyond what you have approved.",
     newRun:
       "The owner has started a new run, in which the limits apply anew. This archive crawls nothing until you approve.",
     before: "Approved so far:",

@@ -39,6 +39,9 @@ export const de: typeof en = {
   inherited: {
     heading: "Geerbte Beschränkungen",
     text: "Die Dateien hatten in einer Sicherung oder einer früheren Sammlung dieses Namens strengere Regeln. Deshalb gelten die folgenden Regeln. Übernehmen Sie sie in die Einstellungen, oder heben Sie sie auf.",
+    happened: (title) =>
+      `Für die Dateien von „${title}“ galten in einer Sicherung oder einer früheren Sammlung strengere Regeln.`,
+    follows: (summary) => html`Diese Regeln gelten, bis Sie sie aufheben. Nicht in Kraft: ${summary}.`,
     lift: "Geerbte Beschränkungen aufheben",
   },
   publicName: {

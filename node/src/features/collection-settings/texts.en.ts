@@ -37,6 +37,8 @@ export const en = {
   inherited: {
     heading: "Inherited restrictions",
     text: "The files had stricter rules in a backup or in an earlier collection with this name, so the following rules are in force. Add them to the settings, or lift them.",
+    happened: (title: string) => `The files of “${title}” had stricter rules in a backup or in an earlier collection.`,
+    follows: (summary: Html) => html`Those rules apply until you lift them. Not in effect: ${summary}.`,
     lift: "Lift the inherited restrictions",
   },
   publicName: {

@@ -59,7 +59,10 @@ export const invitationPageRoutes: Routes = async (app, options) => {
 
   app.get(
     "/invitations",
-    pageRoute({ ...ADMINISTRATION, card: { texts: INVITATION_TEXTS, section: "partners", related: ["/connected"] } }),
+    pageRoute({
+      ...ADMINISTRATION,
+      card: { texts: INVITATION_TEXTS, section: "partners", rank: "advanced", related: ["/connected"] },
+    }),
     (_request, reply) => sendList(reply),
   );
 

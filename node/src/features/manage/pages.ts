@@ -5,6 +5,8 @@ import { type Html, html } from "../../web/ui/html.ts";
 import type { Catalog, Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { icon, NAVIGATION_TEXTS, type SectionPages, type StaffPage, sectionsOf } from "../../web/ui/navigation.ts";
+import type { DecisionList } from "../decisions/decision-list.ts";
+import { firstDecisions } from "../decisions/pages.ts";
 import type { FirstStep } from "./first-steps.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
@@ -32,6 +34,7 @@ export interface ManagePage {
   readonly hasToken: boolean;
   /** Number of items on the status page that need attention. */
   readonly attentionItems: number;
+  readonly waiting?: DecisionList | undefined;
   /** Empty unless the user is an administrator and the state is known. */
   readonly steps: readonly FirstStep[];
   readonly figures: Readonly<Record<keyof typeof en.figures, number>> | undefined;
@@ -43,7 +46,7 @@ export function managePage(page: ManagePage, language: Language): string {
   const create = page.isAdministrator ? { path: "/collection", label: t.newCollection } : undefined;
   const main = html`${pageHeading(t.heading, create)}
 ${attentionItems === 0 ? undefined : html`<p class="notice"><a href="/state">${t.attention(attentionItems)}</a></p>`}
-${stepList(page.steps, language)}${figureList(page, language)}
+${page.waiting && firstDecisions(page.waiting, page.formToken, language)}${stepList(page.steps, language)}${figureList(page, language)}
 <div class="tasks">${sectionsOf(page.pages).map((section) => task(section, language))}</div>
 ${account(page, language)}`;
   return pageOf({ language, title: t.title, main, query: "" });
@@ -89,7 +92,7 @@ function task({ section, pages }: SectionPages, language: Language): Html {
     (page) => html`<li>${link(page)}<span class="facts">${page.texts[language].card.text}</span></li>`,
   );
   if (advanced.length > 0)
-    items.push(html`<li class="facts">${NAVIGATION_TEXTS[language].advanced}: ${joined(advanced.map(link))}</li>`);
+    items.push(html`<li class="facts">${NAVIGATION_TEXTS[language].more}: ${joined(advanced.map(link))}</li>`);
   return html`<section><h2>${icon(section)}${NAVIGATION_TEXTS[language].sections[section]}</h2><ul class="plain">${items}</ul></section>`;
 }
 

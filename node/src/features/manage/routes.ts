@@ -3,10 +3,13 @@ import type { FastifyPluginAsync, FastifyRequest } from "fastify";
 import { hasRole } from "../../archive/caller.ts";
 import { DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
 import { appearanceOf } from "../../web/requests/appearance.ts";
+import { languageOf } from "../../web/requests/language.ts";
 import { pageRoute } from "../../web/requests/page-routes.ts";
 import { viewerOf } from "../../web/requests/viewer.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { trustedPeers } from "../collection-settings/trusted-peers.ts";
+import { otherProblems } from "../decisions/decision-list.ts";
+import { readDecisions } from "../decisions/sources.ts";
 import type { FeatureOptions } from "../options.ts";
 import { firstSteps } from "./first-steps.ts";
 import { managePage } from "./pages.ts";
@@ -30,6 +33,7 @@ export const managePageRoutes: FastifyPluginAsync<FeatureOptions> = async (app, 
         isAdministrator,
         hasToken: tokenId !== undefined,
         attentionItems: overview?.problems.length ?? 0,
+        waiting: overview?.waiting,
         steps: overview?.steps ?? [],
         figures: overview?.figures,
       };
@@ -40,7 +44,12 @@ export const managePageRoutes: FastifyPluginAsync<FeatureOptions> = async (app, 
 
 async function readOverview(request: FastifyRequest, options: FeatureOptions) {
   const { collectionList, collections } = options.services;
-  const [totals, problems] = await Promise.all([collections.totals(), options.problems.read("en")]);
+  const language = languageOf(request);
+  const [totals, problems, waiting] = await Promise.all([
+    collections.totals(),
+    options.problems.read(language),
+    readDecisions(options, request),
+  ]);
   const all = collectionList.all();
   const sumOf = (field: "files" | "captures" | "bytes") =>
     all.reduce((sum, { name }) => sum + (totals.get(name)?.[field] ?? 0), 0);
@@ -56,5 +65,5 @@ async function readOverview(request: FastifyRequest, options: FeatureOptions) {
     partners,
   });
   const figures = { collections: all.length, captures: sumOf("captures"), bytes: sumOf("bytes"), partners };
-  return { problems, steps, figures };
+  return { problems: otherProblems(problems, waiting), waiting, steps, figures };
 }

@@ -1,83 +1,97 @@
-/** The changes of an owner that wait for consent, each with exactly what it would do. Pure. */
+/** Describes a change of an owner that needs consent, with exactly what it would do. Pure. */
 
-import type { CollectionRules } from "../../contract/collection-rules.ts";
+import { areClosed, type CollectionRules } from "../../contract/collection-rules.ts";
 import type { MirrorStatus, PendingConsent } from "../../contract/mirror-status.ts";
 import { DAY_SECONDS } from "../../contract/time-units.ts";
-import { formTokenField, table, urlText } from "../../web/ui/elements.ts";
-import { type Html, html } from "../../web/ui/html.ts";
+import { urlText } from "../../web/ui/elements.ts";
+import { html, type Part } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
+import { mirrorPath } from "../../web/ui/paths.ts";
 import { TEXTS as COLLECTION_TEXTS } from "../collection-settings/pages.ts";
+import type { Decision } from "../decisions/decision.ts";
+import { type MirrorNames, partiesOf } from "./finding-items.ts";
 import { MIRROR_TEXTS } from "./forms.ts";
 
-export interface ConsentView {
-  readonly status: MirrorStatus;
-  readonly peerName: (nodeId: string) => string;
-  readonly formToken: string;
-}
-
-export function consentSection(view: ConsentView, language: Language): Html {
-  const t = MIRROR_TEXTS[language].consent;
-  const { name, pending, declined = [] } = view.status;
-  const section = (heading: string, hint: string, changes: readonly PendingConsent[], more?: Html) => {
-    const items = changes.map(
-      (change) => html`<li>${detailsOf(change, view, language)}
-<form method="post" action="/mirror/consent">${formTokenField(view.formToken)}<input type="hidden" name="name" value="${name}"><input type="hidden" name="id" value="${change.id}">
-<p class="actions"><button>${t.accept}</button>${more}</p></form></li>`,
-    );
-    if (items.length === 0) return undefined;
-    return html`<section><h2>${heading}</h2><p class="hint">${hint}</p><ul class="plain changes">${items}</ul></section>`;
+export function consentDecision(
+  status: MirrorStatus,
+  change: PendingConsent,
+  names: MirrorNames,
+  language: Language,
+): Decision {
+  const { consent: t, lastCopy } = MIRROR_TEXTS[language];
+  const { kind, id } = change;
+  const input = { name: status.name, id };
+  const isDestructive = kind === "deletions";
+  return {
+    kind: `consent-${kind}`,
+    subject: names.titleOf(status),
+    path: mirrorPath(status.name),
+    happened: t.happened[eventOf(change)](...partiesOf(status, names, language)),
+    details: detailsOf(change, names, language),
+    follows: isDestructive ? html`${t.follows[kind]} <strong>${lastCopy}</strong>` : t.follows[kind],
+    choices: [
+      { name: "accept", label: isDestructive ? t.erase : t.accept, operation: "mirror-consent", input, isDestructive },
+      { name: "decline", label: t.decline, operation: "mirror-decline", input },
+    ],
+    replaces: ({ code }) => code === "consent-needed",
   };
-  const decline = html`<button class="minor" formaction="/mirror/decline">${t.decline}</button>`;
-  return html`${section(t.heading, t.hint, pending, decline)}${section(t.declined, t.declinedHint, declined)}`;
 }
 
-function detailsOf(change: PendingConsent, { peerName }: ConsentView, language: Language): Html {
-  const t = MIRROR_TEXTS[language].consent;
+function eventOf(change: PendingConsent): PendingConsent["kind"] | "fromTrash" | "reopening" {
+  if (change.kind !== "opening") return change.kind;
+  if (change.fromTrash === true) return "fromTrash";
+  return areClosed(change.from) ? "reopening" : "opening";
+}
+
+function detailsOf(change: PendingConsent, { peerName }: MirrorNames, language: Language): readonly Part[] {
+  const { consent: t, size } = MIRROR_TEXTS[language];
+  const archive = (nodeId: string) => html`<bdi>${peerName(nodeId)}</bdi>: ${urlText(nodeId)}`;
   switch (change.kind) {
     case "deletions":
-      return html`<p>${t.deletions(change.files, change.bytes)}</p>${listOf(change.examples)}<p><strong>${MIRROR_TEXTS[language].lastCopy}</strong></p>`;
-    case "fewerCopies": {
-      const [from, to] = [change.from, change.to].map((one) =>
-        t.copies(one.minCopies, one.targetCopies, one.maxCopies),
-      );
-      return html`<p>${t.fewerCopies}</p><p class="facts">${t.from}: ${from}<br>${t.to}: ${to}</p>`;
-    }
+      return [size(change.files, change.bytes), ...change.examples.map(urlText)];
+    case "fewerCopies":
+      return (["from", "to"] as const).map((side) => {
+        const { minCopies, targetCopies, maxCopies } = change[side];
+        return `${t[side]}: ${t.copies(minCopies, targetCopies, maxCopies)}`;
+      });
     case "opening": {
       const { pages, restrictedFiles = 0 } = change;
       const files = change.files - restrictedFiles;
-      const ended = pages + files > 0 ? html`<p>${t.ended(pages, files)}</p>` : undefined;
-      const restricted = restrictedFiles > 0 ? html`<p>${t.restricted(restrictedFiles)}</p>` : undefined;
-      return html`<p>${t.opening}</p>${differences(change.from, change.to, language)}${ended}${restricted}${listOf(change.examples)}`;
+      return [
+        ...differences(change.from, change.to, language),
+        ...(pages + files > 0 ? [t.ended(pages, files)] : []),
+        ...(restrictedFiles > 0 ? [t.restricted(restrictedFiles)] : []),
+        ...change.examples.map(urlText),
+      ];
     }
     case "handover":
-      return html`<p>${t.handover}</p>${listOf([`${peerName(change.peer)}: ${change.peer}`])}`;
+      return [archive(change.peer)];
     case "custodians":
-      return html`<p>${t.custodians}</p>${listOf(change.added.map((nodeId) => `${peerName(nodeId)}: ${nodeId}`))}`;
+      return change.added.map(archive);
   }
 }
 
-function differences(from: CollectionRules, to: CollectionRules, language: Language): Html {
+function differences(from: CollectionRules, to: CollectionRules, language: Language): readonly Part[] {
   const { consent: t, labels } = MIRROR_TEXTS[language];
   const levels = COLLECTION_TEXTS[language].readers;
   const days = ({ embargoSeconds }: CollectionRules) => t.days(Math.ceil(embargoSeconds / DAY_SECONDS));
-  const rows = [
-    [labels.access, levels[from.access], levels[to.access]],
-    [labels.embargo, days(from), days(to)],
-  ].flatMap(([label, before, after]) =>
-    before === after ? [] : html`<tr><th scope="row">${label}</th><td>${before}</td><td>${after}</td></tr>`,
-  );
-  const only = (title: string, one: CollectionRules, other: CollectionRules): Html | undefined => {
-    const shared = new Set(linesOf(other));
-    const lines = linesOf(one).filter((line) => !shared.has(line));
-    return lines.length === 0 ? undefined : html`<p><b>${title}</b></p>${listOf(lines)}`;
+  const changed = (label: string, before: string, after: string): readonly string[] => {
+    // No person has chosen the rules of a closed mirror.
+    if (areClosed(from)) return [`${label}: ${after}`];
+    return before === after ? [] : [`${label}: ${t.instead(after, before)}`];
   };
-  return html`${rows.length === 0 ? undefined : table(t.opening, [labels.rule, t.from, t.to], rows)}${only(t.removedRules, from, to)}${only(t.addedRules, to, from)}`;
+  const only = (title: string, one: CollectionRules, other: CollectionRules): readonly Part[] => {
+    const shared = new Set(linesOf(other));
+    return linesOf(one).flatMap((line) => (shared.has(line) ? [] : html`${title}: ${urlText(line)}`));
+  };
+  return [
+    ...changed(labels.access, levels[from.access], levels[to.access]),
+    ...changed(labels.embargo, days(from), days(to)),
+    ...only(t.removedRules, from, to),
+    ...only(t.addedRules, to, from),
+  ];
 }
 
 function linesOf({ exclude, visibilityRules = [] }: CollectionRules): readonly string[] {
   return [...exclude.map((address) => `exclude ${address}`), ...visibilityRules];
-}
-
-function listOf(texts: readonly string[]): Html | undefined {
-  return texts.length === 0 ? undefined : html`<p class="facts">${texts.map((text) => html`${urlText(text)}<br>`)}</p>`;
 }

@@ -1,28 +1,36 @@
 /** The list of mirrors, and the page of one. Pure. */
 
 import type { MirrorStatus } from "../../contract/mirror-status.ts";
-import { MIRROR_FIELDS, type MirrorFields, mirrorFieldsOf } from "../../contract/settings/mirror-fields.ts";
+import {
+  MIRROR_FIELDS,
+  type MirrorField,
+  type MirrorFields,
+  mirrorFieldsOf,
+} from "../../contract/settings/mirror-fields.ts";
+import { CONSENT_KINDS, type MirrorSetting } from "../../contract/settings/mirrors.ts";
 import type { ListedMirror } from "../../federation/mirrors/follow/mirrors.ts";
 import type { MirrorFiles } from "../../federation/sync/mirrors/mirror-source.ts";
 import { formTokenField, joined, pageHeading, urlText } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
-import { type Html, html } from "../../web/ui/html.ts";
-import { inEnglish, type Language } from "../../web/ui/language.ts";
+import { type Html, html, type Part } from "../../web/ui/html.ts";
+import type { Language } from "../../web/ui/language.ts";
 import { pageOf, unsavedInputGuard } from "../../web/ui/layout.ts";
 import { collectionPath, copiesPath, mirrorPath, peerPath } from "../../web/ui/paths.ts";
 import { transferProgress } from "../../web/ui/transfer-progress.ts";
 import type { CollectionOwner } from "../collection-settings/pages.ts";
+import { banner } from "../copies/map-items.ts";
+import type { DecisionList } from "../decisions/decision-list.ts";
+import { DECISION_TEXTS, decisionItems, decisionText, failureNotices } from "../decisions/pages.ts";
 import { groupPath } from "../groups/paths.ts";
 import { checkbox, ownerNote } from "../peers/forms.ts";
 import { live } from "../peers/pages.ts";
 import { REVIEW } from "../previews/pages.ts";
-import { STATE_TEXTS } from "../status/archive-state.ts";
-import { consentSection } from "./consent-items.ts";
+import { consentDecision } from "./consent-items.ts";
+import { findingOf, type MirrorNames, mayBeOrphaned } from "./finding-items.ts";
 import { MIRROR_TEXTS, type MirrorRefusal, mirrorInputs, mirrorRefusalNotice } from "./forms.ts";
 import { OFFERS_PATH } from "./offers-page.ts";
 
-interface MirrorView {
-  readonly peerName: (nodeId: string) => string;
+interface MirrorView extends MirrorNames {
   /** Whether anyone may read the collection here. */
   readonly isReadable: (name: string) => boolean;
   /** The state of the transfers, by the names of mirrors. */
@@ -35,6 +43,8 @@ export interface MirrorsPage extends MirrorView {
 }
 
 export interface MirrorPage extends MirrorView, ListedMirror {
+  /** Those of the mirror, and those of its group about its owner. */
+  readonly waiting: DecisionList;
   readonly archive: CollectionOwner;
   readonly formToken: string;
   /** The fields of a refused form. */
@@ -47,7 +57,8 @@ export function mirrorsPage(page: MirrorsPage, language: Language): string {
     entry?.value.placed?.isStandby === true && status.files === 0 && status.pending.length === 0;
   const shown = page.mirrors.filter((mirror) => !isStandby(mirror));
   const statuses = shown.map(({ status }) => status);
-  const link = ({ status: { name } }: ListedMirror) => html`<a href="${mirrorPath(name)}">${name}</a>`;
+  const link = ({ status }: ListedMirror) =>
+    html`<a href="${mirrorPath(status.name)}"><bdi>${page.titleOf(status)}</bdi></a>`;
   const items = shown.map((mirror) => html`<li><b>${link(mirror)}</b> ${summaryOf(mirror, page, language)}</li>`);
   const standby = page.mirrors.filter(isStandby).map(link);
   const reserve = html`<details class="how"><summary>${t.standby(standby.length)}</summary><p class="hint">${t.standbyHint}</p><p>${joined(standby)}</p></details>`;
@@ -62,12 +73,17 @@ export function mirrorPage(page: MirrorPage, language: Language): string {
   const t = MIRROR_TEXTS[language];
   const { status } = page;
   const { name, ownFilesIn: moved } = status;
-  const state = html`<div class="entries">${summaryOf(page, page, language)}</div>${status.dark ? html`<p class="hint">${t.darkHint}</p>` : undefined}${status.indexOnly ? html`<p class="hint">${t.indexOnlyHint}</p>` : undefined}
-${moved === undefined ? undefined : html`<p>${t.ownFiles(html`<a href="${collectionPath(moved)}">${moved}</a>`)}</p>`}`;
-  const main = html`<h1>${t.heading(name)}</h1>${mirrorRefusalNotice(page.refusal, language)}${live(state, isBusy([status], page))}
-${consentSection(page, language)}${settingsSection(page, language)}${adoptSection(page, language)}${removeSection(page, language)}
-<p><a href="/mirrors">${t.allMirrors}</a></p>`;
-  return pageOf({ language, title: t.heading(name), main, query: "" });
+  const files = page.copying.get(name);
+  const { level, text, detail } = findingFor(page, page, language);
+  const title = page.titleOf(status);
+  const state = html`<p class="facts">${joined([...factsOf(page, page, language), t.storedAs(name)])}</p>${banner(level, text, detail)}
+${files?.progress && html`<p>${transferProgress(files.progress, language)}</p>`}${figures(page, files, language)}
+${status.dark && status.state !== "Closed" ? html`<p class="hint">${t.darkHint}</p>` : undefined}${status.indexOnly ? html`<p class="hint">${t.indexOnlyHint}</p>` : undefined}
+${moved === undefined ? undefined : html`<p>${t.ownFiles(html`<a href="${collectionPath(moved)}">${moved}</a>`)}</p>`}
+<p>${joined([...linksOf(status, page, language), html`<a href="/mirrors">${t.allMirrors}</a>`])}</p>`;
+  const main = html`<h1><bdi>${title}</bdi></h1>${mirrorRefusalNotice(page.refusal, language)}${live(state, isBusy([status], page))}
+${decisionSection(page, language)}${adoptSection(page, language)}${declinedSection(page, language)}${settingsSection(page, language)}${removeSection(page, language)}`;
+  return pageOf({ language, title: t.heading(title), main, query: "" });
 }
 
 function isBusy(statuses: readonly MirrorStatus[], { refusal, copying }: MirrorView): boolean {
@@ -77,19 +93,24 @@ function isBusy(statuses: readonly MirrorStatus[], { refusal, copying }: MirrorV
   return refusal === undefined && statuses.some(isActive);
 }
 
-function copyingState({ state }: MirrorStatus, files: MirrorFiles | undefined, language: Language): Html | undefined {
-  // Only the owner can confirm that a mirror is up to date.
-  if (files === undefined || (files.state === "Synced" && state !== "Following")) return undefined;
-  if (files.progress !== undefined) return html`<p>${transferProgress(files.progress, language)}</p>`;
-  const t = MIRROR_TEXTS[language];
-  const { states, reasons } = STATE_TEXTS[language].copies;
-  const facts = [
-    states[files.state],
-    files.missingFiles > 0 ? t.missing(files.missingFiles, files.missingBytes) : undefined,
-    files.filesElsewhere > 0 ? t.elsewhere(files.filesElsewhere) : undefined,
-    files.reason && reasons[files.reason],
-  ];
-  return html`<p>${joined(facts)}</p>`;
+function findingFor({ status, entry }: ListedMirror, view: MirrorView, language: Language) {
+  const isStandby = entry?.value.placed?.isStandby === true;
+  return findingOf({ ...status, isStandby }, view.copying.get(status.name), view, language);
+}
+
+function figures({ status, entry }: ListedMirror, files: MirrorFiles | undefined, language: Language): Html {
+  const { figures: t, elsewhere } = MIRROR_TEXTS[language];
+  const { number, size } = FORMATS[language];
+  const figure = (label: string, value: string, detail: Part) =>
+    html`<div><dt>${label}</dt><dd><b>${value}</b><span class="facts">${detail}</span></dd></div>`;
+  // A group adjusts the quotas of its copies as they grow.
+  const quota = entry?.value.placed === undefined ? entry?.value.quota : undefined;
+  const { missingFiles = 0, missingBytes = 0, filesElsewhere = 0 } = files ?? {};
+  // Only the owner can confirm that nothing is missing.
+  const isKnown = missingFiles > 0 || (status.state === "Following" && files?.state === "Synced");
+  return html`<dl class="figures">${figure(t.files, number(status.files), filesElsewhere > 0 ? elsewhere(filesElsewhere) : undefined)}
+${figure(t.size, size(status.bytes), quota === undefined ? undefined : t.limit(quota))}
+${figure(t.missing, isKnown ? number(missingFiles) : t.unknown, missingBytes > 0 ? size(missingBytes) : undefined)}</dl>`;
 }
 
 function marksOf(status: MirrorStatus, isStandby: boolean, language: Language): Html {
@@ -107,22 +128,64 @@ function marksOf(status: MirrorStatus, isStandby: boolean, language: Language): 
   return joined(marks, " ");
 }
 
-function summaryOf({ status, entry }: ListedMirror, view: MirrorView, language: Language): Html {
+const groupLink = (group: string): Html => html`<a href="${groupPath(group)}">${group}</a>`;
+
+function factsOf({ status, entry }: ListedMirror, view: MirrorView, language: Language): readonly Part[] {
   const t = MIRROR_TEXTS[language];
-  const { name, state, message, confirmedAt } = status;
+  const { peer, confirmedAt } = status;
   const placed = entry?.value.placed;
-  const facts = [
-    t.follows(status.collection, html`<a href="${peerPath(status.peer)}"><bdi>${view.peerName(status.peer)}</bdi></a>`),
-    placed && t.ofGroup(html`<a href="${groupPath(placed.group)}">${placed.group}</a>`),
-    t.size(status.files, status.bytes),
+  return [
+    t.owner(html`<a href="${peerPath(peer)}"><bdi>${view.peerName(peer)}</bdi></a>`),
+    placed && t.ofGroup(groupLink(placed.group)),
     confirmedAt && t.confirmed(FORMATS[language].dateTime(confirmedAt)),
   ];
-  const links = [
+}
+
+function linksOf({ name, state }: MirrorStatus, view: MirrorView, language: Language): readonly Part[] {
+  const t = MIRROR_TEXTS[language];
+  if (state === "Conflict") return [];
+  return [
     view.isReadable(name) ? html`<a href="${collectionPath(name)}">${t.browse}</a>` : undefined,
     html`<a href="${copiesPath(name)}">${t.copyMap}</a>`,
   ];
-  return html`${marksOf(status, placed?.isStandby === true, language)}<p class="facts">${joined(facts)}</p>${message === undefined ? undefined : html`<p>${inEnglish(message)}</p>`}
-${copyingState(status, view.copying.get(name), language)}${state === "Conflict" ? undefined : html`<p>${joined(links)}</p>`}`;
+}
+
+function summaryOf(mirror: ListedMirror, view: MirrorView, language: Language): Html {
+  const t = MIRROR_TEXTS[language];
+  const { status, entry } = mirror;
+  const { level, text, detail } = findingFor(mirror, view, language);
+  const { progress, missingFiles = 0, missingBytes = 0 } = view.copying.get(status.name) ?? {};
+  const facts = [
+    ...factsOf(mirror, view, language),
+    t.size(status.files, status.bytes),
+    missingFiles > 0 ? t.missing(missingFiles, missingBytes) : undefined,
+  ];
+  return html`${marksOf(status, entry?.value.placed?.isStandby === true, language)}<p class="facts">${joined(facts)}</p>
+${level === "good" ? undefined : html`<p>${text} ${progress ? transferProgress(progress, language) : detail}</p>`}<p>${joined(linksOf(status, view, language))}</p>`;
+}
+
+function decisionSection({ waiting, formToken }: MirrorPage, language: Language): Html {
+  const items = decisionItems(waiting.decisions, { from: "subject", formToken }, language);
+  return html`${failureNotices(waiting, language)}${items && html`<section><h2>${DECISION_TEXTS[language].card.title}</h2>${items}</section>`}`;
+}
+
+function declinedSection(page: MirrorPage, language: Language): Html | undefined {
+  const t = MIRROR_TEXTS[language].consent;
+  const { status, formToken } = page;
+  const items = (status.declined ?? []).map((change) => {
+    const decision = consentDecision(status, change, page, language);
+    return html`<li class="item">${decisionText(decision)}<form class="entry-actions" method="post" action="/mirror/consent">${formTokenField(formToken)}
+<input type="hidden" name="name" value="${status.name}"><input type="hidden" name="id" value="${change.id}"><button class="minor">${decision.choices[0]?.label}</button></form></li>`;
+  });
+  if (items.length === 0) return undefined;
+  return folded(
+    t.declined,
+    html`<p class="hint">${t.declinedHint}</p><ul class="plain changes decisions">${items}</ul>`,
+  );
+}
+
+function folded(title: string, content: Html, isOpen = false): Html {
+  return html`<details class="group-more"${isOpen ? html` open` : undefined}><summary>${title}</summary>${content}</details>`;
 }
 
 function formStart(action: string, { status, formToken }: MirrorPage, attributes?: Html): Html {
@@ -135,27 +198,50 @@ function settingsSection(page: MirrorPage, language: Language): Html | undefined
   if (entry === undefined) return undefined;
   const fields = typed ?? mirrorFieldsOf(entry.value);
   if (entry.owner === "user") {
-    return html`<section><h2>${t.settings}</h2>${formStart(`/mirror${REVIEW}`, page, typed && html` data-unsaved`)}
-${mirrorInputs(fields, language, page.status.indexOnly)}${checkbox("suspend", labels.suspend, fields.suspend === "true")}<button>${t.save}</button></form>${unsavedInputGuard(language)}</section>`;
+    const form = html`${formStart(`/mirror${REVIEW}`, page, typed && html` data-unsaved`)}
+${mirrorInputs(fields, language, page.status.indexOnly)}${checkbox("suspend", labels.suspend, fields.suspend === "true")}<button>${t.save}</button></form>${unsavedInputGuard(language)}`;
+    return folded(t.settings, form, typed !== undefined);
   }
+  const { participation, placed } = entry.value;
+  if (placed !== undefined) return folded(t.settings, html`<p>${t.ofGroup(groupLink(placed.group))}</p>`);
+  const inWords = { ...fields, ...wordsOf(entry.value, language) };
   const rows = MIRROR_FIELDS.map((name) => {
-    const text = fields[name];
+    const text = inWords[name];
     const value = text === "true" ? undefined : html`<br>${urlText(text?.replaceAll("\n", "; ") ?? "")}`;
     return text && html`<p><b>${labels[name]}</b>${value}</p>`;
   });
-  const { participation } = entry.value;
   const note = participation
     ? html`<p>${t.ofCampaign(participation.name, participation.keepAll)}</p>`
     : ownerNote(entry.owner, page.archive, "syncpolicy", language);
-  return html`<section><h2>${t.settings}</h2>${note}${rows}</section>`;
+  return folded(t.settings, html`${note}${rows}`);
+}
+
+/** The settings that are typed as codes. */
+function wordsOf(
+  { quota, bandwidth, consent, rules }: MirrorSetting,
+  language: Language,
+): Partial<Record<MirrorField, string | undefined>> {
+  const t = MIRROR_TEXTS[language].form;
+  const { size } = FORMATS[language];
+  return {
+    quota: quota === undefined ? undefined : size(quota),
+    bandwidth: bandwidth === undefined ? undefined : `${size(bandwidth)}/s`,
+    access: rules?.access && t.access[rules.access],
+    consent: CONSENT_KINDS.flatMap((kind) => (consent?.[kind] === true ? t.consent[kind] : [])).join("\n"),
+  };
 }
 
 function adoptSection(page: MirrorPage, language: Language): Html | undefined {
   const t = MIRROR_TEXTS[language].adopt;
-  if (page.status.indexOnly) return undefined;
-  if (page.status.state !== "OwnerUnreachable" && page.status.state !== "Removed") return undefined;
-  return html`<section><h2>${t.heading}</h2>${formStart("/mirror/adopt", page)}<p class="hint">${t.hint}</p>
-<label class="tick"><input type="checkbox" name="confirmed" value="true" required> <span>${t.confirm}</span></label><button class="minor">${t.submit}</button></form></section>`;
+  const { status, entry, waiting } = page;
+  if (!mayBeOrphaned(status) || waiting.decisions.some(({ kind }) => kind === "adoption")) return undefined;
+  const group = entry?.value.placed?.group;
+  // This form would take the collection out of its group.
+  if (group !== undefined && status.state === "OwnerUnreachable")
+    return folded(t.heading, html`<p>${t.inGroup(groupLink(group))}</p>`);
+  const form = html`${formStart("/mirror/adopt", page)}<p class="hint">${t.hint}</p>
+<label class="tick"><input type="checkbox" name="confirmed" value="true" required> <span>${t.confirm}</span></label><button class="minor">${t.submit}</button></form>`;
+  return folded(t.heading, form, status.reason === "owner-left");
 }
 
 function removeSection(page: MirrorPage, language: Language): Html | undefined {
@@ -165,6 +251,7 @@ function removeSection(page: MirrorPage, language: Language): Html | undefined {
   const mayBeLast = state !== "Following" || [...pending, ...declined].some(({ kind }) => kind === "deletions");
   const warning =
     mayBeLast && !indexOnly ? html`<p><strong>${MIRROR_TEXTS[language].lastCopy}</strong></p>` : undefined;
-  return html`<section><h2>${t.heading}</h2>${formStart(`/mirror/remove${REVIEW}`, page)}<p class="hint">${t.hint}</p>${warning}
-${checkbox("deleteFiles", t.deleteFiles, false)}<button class="minor danger">${t.submit}</button></form></section>`;
+  const form = html`${formStart(`/mirror/remove${REVIEW}`, page)}<p class="hint">${t.hint}</p>${warning}
+${checkbox("deleteFiles", t.deleteFiles, false)}<button class="minor danger">${t.submit}</button></form>`;
+  return folded(t.heading, form);
 }

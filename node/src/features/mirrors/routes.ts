@@ -9,12 +9,16 @@ import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
 import { perform } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
+import { shownNamesOf } from "../../web/requests/shown-names.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { collectionPath, mirrorPath } from "../../web/ui/paths.ts";
+import { readDecisions } from "../decisions/sources.ts";
+import { groupPath } from "../groups/paths.ts";
 import type { FeatureOptions } from "../options.ts";
 import { takesAway } from "../previews/effect-items.ts";
 import { REVIEW, type Review } from "../previews/pages.ts";
 import { sendReview } from "../previews/send-review.ts";
+import { mirrorNames } from "./finding-items.ts";
 import { MIRROR_TEXTS, type MirrorRefusal, sentFields } from "./forms.ts";
 import { MirrorForm } from "./offer-routes.ts";
 import { MIRROR_OPERATIONS } from "./operations.ts";
@@ -27,12 +31,12 @@ const Adoption = Type.Object({ ...Named.properties, confirmed: Type.Literal("tru
 const Removal = Type.Object({ ...Named.properties, deleteFiles: Type.Optional(Type.Literal("true")) });
 
 export const mirrorRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
-  const { mirrors, federation, access, callerOf } = options;
+  const { mirrors, access, callerOf } = options;
   const list = (reply: FastifyReply) => mirrors.list(requestSignal(reply.request));
   const viewOf = async (reply: FastifyReply, shown: readonly ListedMirror[]) => {
     const copying = shown.map(async ({ status: { name } }) => [name, await options.mirrorFiles(name)] as const);
     return {
-      peerName: federation.names.of,
+      ...mirrorNames(options.federation.names.of, shownNamesOf(reply.request)),
       isReadable: (name: string) => access.isReadable(callerOf(reply.request), name),
       copying: new Map(await Promise.all(copying)),
     };
@@ -47,7 +51,15 @@ export const mirrorRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (ap
   const sendMirror = async (reply: FastifyReply, name: string, refused: Pick<MirrorPage, "refusal" | "typed"> = {}) => {
     const mirror = (await list(reply)).find(({ status }) => status.name === name);
     if (mirror === undefined) return sendList(reply.code(404), { code: "MIRROR_UNKNOWN", details: { name } });
+    const all = await readDecisions(options, reply.request);
+    const group = mirror.entry?.value.placed?.group;
+    const decisions = all.decisions.filter(({ path, member, needsPage }) =>
+      path === mirrorPath(name)
+        ? needsPage !== true
+        : member === mirror.status.peer && (group === undefined || path === groupPath(group)),
+    );
     const page = {
+      waiting: { ...all, decisions },
       ...(await viewOf(reply, [mirror])),
       ...mirror,
       ...refused,

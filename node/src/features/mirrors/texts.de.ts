@@ -28,6 +28,61 @@ export const de: typeof en = {
     Conflict: "Name vergeben",
     Removed: "entfernt, Dateien behalten",
   },
+  findings: {
+    current: (owner, title) => html`Die Kopie von ${title} (${owner}) ist aktuell.`,
+    copying: (owner, title) => html`Dieses Archiv kopiert ${title} von ${owner}.`,
+    stuck: (owner, title) => html`Dieses Archiv kann ${title} von ${owner} nicht vollständig kopieren.`,
+    standby: (owner, title) => html`Dieses Archiv steht als Ersatz für ${title} von ${owner} bereit.`,
+    suspended: (owner, title) => html`Dieses Archiv hat das Kopieren von ${title} (${owner}) ausgesetzt.`,
+    Following: (owner, title) => html`Dieses Archiv folgt den Regeln von ${owner} für ${title}.`,
+    Waiting: (owner, title) => html`Dieses Archiv wartet darauf, dass ${owner} die Regeln von ${title} bestätigt.`,
+    OwnerUnreachable: (owner, title) => html`Dieses Archiv erreicht ${owner}, den Eigentümer von ${title}, nicht.`,
+    Refused: (owner, title) => html`${owner} lässt dieses Archiv ${title} nicht kopieren.`,
+    Closed: (owner, title) => html`Die Kopie von ${title} (${owner}) ist für Leser geschlossen.`,
+    Conflict: (owner, title) => html`Dieses Archiv kann ${title} von ${owner} nicht unter diesem Namen spiegeln.`,
+    Removed: (owner, title) => html`Dieses Archiv spiegelt ${title} von ${owner} nicht mehr.`,
+    trashed: (owner, title) => html`${owner} hat ${title} in den Papierkorb verschoben.`,
+    deleted: (owner, title) => html`${owner} hat ${title} gelöscht.`,
+    "owner-left": (owner, title) => html`${owner}, der Eigentümer von ${title}, ist kein Partner dieses Archivs mehr.`,
+    "new-owner": (owner, title) => html`${owner} hat ${title} an ein Archiv übergeben, das mehr davon ausblendet.`,
+    revoked: (owner, title) => html`${owner} lässt dieses Archiv ${title} nicht mehr aufbewahren.`,
+    "unknown-rule": (owner, title) =>
+      html`${owner} hat für ${title} eine Regel festgelegt, die dieses Archiv nicht kennt.`,
+    unsupported: (owner, title) => html`${owner} nutzt eine Version, von der sich ${title} nicht spiegeln lässt.`,
+    "not-custodian": (owner, title) =>
+      html`${owner} hat ${title} privat gemacht und lässt dieses Archiv nichts mehr kopieren.`,
+  },
+  advice: {
+    current: "Dieses Archiv übernimmt neue Dateien, Regeln und Rücknahmen des Eigentümers.",
+    standby: "Es kopiert die Sammlung, wenn ein anderes Archiv verloren geht.",
+    suspended: "Neue Beschränkungen des Eigentümers gelten hier weiterhin.",
+    OwnerUnreachable:
+      "Es gelten die zuletzt bekannten Regeln. Das Kopieren geht weiter, sobald der Eigentümer zurück ist.",
+    Refused:
+      "Bitten Sie den Eigentümer, diesem Archiv zu vertrauen und es bei einer beschränkten Sammlung als Verwahrer zu benennen.",
+    Removed:
+      "Sie können die Sammlung erneut spiegeln, sie nach dem Verlust des Eigentümers übernehmen oder die Kopie löschen.",
+    trashed: "Leser sehen die Sammlung nicht. Der Eigentümer kann sie innerhalb von 30 Tagen wiederherstellen.",
+    deleted:
+      "Leser sehen die Sammlung nicht. War das ein Versehen, kann der Eigentümer zurückholen, was hier aufbewahrt ist.",
+    "owner-left":
+      "Leser sehen die Sammlung nicht, weil Rücknahmen nicht ankämen. Übernehmen Sie sie, wenn der Eigentümer verloren ist, oder werden Sie wieder Partner.",
+    "new-owner": "Leser sehen die Sammlung erst, wenn Sie dem neuen Eigentümer zustimmen.",
+    revoked: "Leser sehen die Sammlung nicht. Fragen Sie den Eigentümer, ob Sie die Kopie löschen sollen.",
+    "unknown-rule": "Leser sehen die Sammlung erst nach einem Upgrade dieses Archivs.",
+    unsupported: "Bitten Sie den Eigentümer um ein Upgrade, oder kopieren Sie die Dateien mit einer Richtlinie.",
+    "not-custodian": "Für neue Dateien muss der Eigentümer dieses Archiv als Verwahrer benennen.",
+  },
+  quoted: (title) => html`„${title}“`,
+  kept: (number) => (number === 1 ? "Die Datei hier bleibt erhalten." : `Die ${files(number)} hier bleiben erhalten.`),
+  storedAs: (name) => html`gespeichert als <code>${name}</code>`,
+  figures: {
+    files: "Dateien hier",
+    size: "Größe",
+    limit: (bytes) => `von höchstens ${size(bytes)}`,
+    missing: "Zu kopierende Dateien",
+    unknown: "unbekannt",
+  },
   status: {
     pending: {
       deletions: "Der Eigentümer hat Dateien zurückgezogen. Sie sind hier ausgeblendet und noch nicht gelöscht.",
@@ -39,6 +94,7 @@ export const de: typeof en = {
     },
     review: "Änderung prüfen",
   },
+  owner: (link) => html`Eigentümer: ${link}`,
   ofGroup: (link) => html`verwaltet von der Gruppe ${link}`,
   substitute: "Ersatz",
   standby: (number) => `Ersatz für ${count(number, "Sammlung", "Sammlungen")} in Gruppen`,
@@ -73,30 +129,42 @@ export const de: typeof en = {
     decline: "Ablehnen",
     declined: "Abgelehnte Änderungen",
     declinedHint: "Der Eigentümer kann sehen, dass Sie sie abgelehnt haben. Sie können weiterhin zustimmen.",
-    heading: "Wartet auf Ihre Zustimmung",
-    hint: "Strengere Regeln gelten bereits. Fragen Sie bei einer unerwarteten Änderung zuerst den Eigentümer.",
-    deletions: (number, bytes) =>
-      `Der Eigentümer hat ${files(number)} (${size(bytes)}) zurückgezogen. Solche Dateien sind hier ausgeblendet. Mit Ihrer Zustimmung werden sie gelöscht.`,
-    handover:
-      "Der Eigentümer hat die Sammlung an ein anderes Archiv übergeben. Mit Ihrer Zustimmung folgt dieser Spiegel diesem Archiv. Name, Dateien und Beschränkungen bleiben.",
-    fewerCopies: "Der Eigentümer wünscht weniger Kopien. Mit Ihrer Zustimmung können hier Kopien gelöscht werden.",
     copies: (min, target, max) => `mindestens ${min}, Ziel ${target}, höchstens ${max}`,
-    opening: "Der Eigentümer zeigt mehr. Mit Ihrer Zustimmung wird es auch hier gezeigt.",
     ended: (pages, number) => `Aufgehobene Rücknahmen: ${count(pages, "Seite", "Seiten")}, ${files(number)}`,
     restricted: (number) =>
       `Der Eigentümer hat ${files(number)} hinzugefügt, die dieses Archiv in der in Klammern genannten Sammlung beschränkt oder zurückgenommen hat. Fragen Sie ihn, bevor Sie zustimmen.`,
-    custodians:
-      "Der Eigentümer hat neue Verwahrer benannt. Mit Ihrer Zustimmung können sie alle Dateien von diesem Archiv kopieren.",
     from: "Jetzt",
     to: "Nach der Zustimmung",
-    days: (days) => count(days, "Tag", "Tage"),
+    days: (days) => (days === 0 ? "keine" : count(days, "Tag", "Tage")),
     removedRules: "Entfällt",
     addedRules: "Neu",
     accept: "Zustimmen",
+    happened: {
+      deletions: (owner, title) => html`${owner} hat Dateien aus ${title} zurückgezogen.`,
+      fewerCopies: (owner, title) => html`${owner} wünscht weniger Kopien von ${title}.`,
+      opening: (owner, title) => html`${owner} zeigt jetzt mehr von ${title}.`,
+      fromTrash: (owner, title) => html`${owner} hat ${title} aus dem Papierkorb wiederhergestellt.`,
+      reopening: (owner, title) => html`${owner} bietet ${title} wieder an. Hier ist die Sammlung noch geschlossen.`,
+      custodians: (owner, title) => html`${owner} hat neue Verwahrer für ${title} benannt.`,
+      handover: (owner, title) => html`${owner} hat ${title} an ein anderes Archiv übergeben.`,
+    },
+    follows: {
+      deletions: "Sie sind hier ausgeblendet und bleiben erhalten, bis Sie sie löschen.",
+      fewerCopies: "Mit Ihrer Zustimmung können hier Kopien gelöscht werden. Bis dahin gelten die bisherigen Zahlen.",
+      opening:
+        "Mit Ihrer Zustimmung wird das auch hier gezeigt. Fragen Sie bei einer unerwarteten Änderung zuerst den Eigentümer.",
+      custodians: "Mit Ihrer Zustimmung können sie alle Dateien der Sammlung von hier kopieren, auch beschränkte.",
+      handover:
+        "Mit Ihrer Zustimmung folgt dieser Spiegel dem neuen Eigentümer. Name, Dateien und Beschränkungen bleiben.",
+    },
+    erase: "Dateien löschen",
+    instead: (after, before) => `${after} (bisher: ${before})`,
   },
   form: {
     ofCampaign: (name, keepAll) =>
       `Er gehört zur Kampagne ${name} und enthält ${keepAll ? "alle Dateien" : "nur die Dateien, die dieses Archiv crawlt, und Zweitkopien"}. Ändern Sie das in der Kampagne, oder verlassen Sie sie, um den Spiegel zu entfernen.`,
+    ofGroup: (link) =>
+      html`Die Gruppe ${link} verwaltet diese Kopie. Den angebotenen Platz und Ihre Zustimmung im Voraus ändern Sie auf ihrer Seite.`,
     newMirror: "Neuer Spiegel",
     settings: "Einstellungen",
     groups: { part: "Nur ein Teil", rules: "Strengere Regeln hier", consent: "Zustimmung im Voraus" },
@@ -140,6 +208,8 @@ export const de: typeof en = {
   adopt: {
     heading: "Sammlung übernehmen",
     hint: "Wenn der Eigentümer endgültig ausfällt, kann die Sammlung mit Regeln, Beschreibung und Schlagwörtern an dieses Archiv übergehen. Ihr Personal kann dann alles darin lesen und ändern.",
+    inGroup: (link) =>
+      html`Sobald der Eigentümer als verloren gilt, bietet die Gruppe ${link} seine Sammlungen zur Übernahme an.`,
     confirm: "Der Eigentümer kehrt nicht zurück",
     submit: "Übernehmen",
   },

@@ -22,6 +22,8 @@ export const de: typeof en = {
     saveRegion: "Region speichern",
   },
   waiting: "Entdeckte Archive",
+  applies: (name) => html`<b><bdi>${name}</bdi></b> möchte Partner dieses Archivs werden.`,
+  approvedElsewhere: "Zulassen kann es nur, wer die festgelegten Partner verwaltet.",
   waitingHint:
     "Lassen Sie sich die Knoten-ID bestätigen, bevor Sie ein Archiv freigeben. Es kann dann Sammlungen lesen, die Partnerarchiven offenstehen.",
   configured: "Partner dieses Archivs",

@@ -21,6 +21,8 @@ export const en = {
     saveRegion: "Save region",
   },
   waiting: "Discovered archives",
+  applies: (name: string) => html`<b><bdi>${name}</bdi></b> asks to become a partner of this archive.`,
+  approvedElsewhere: "Only those who manage the declared peers can approve it.",
   waitingHint:
     "Confirm the node ID with its administrators before you approve an archive. It can then read collections that are open to peers.",
   configured: "Partners of this archive",

@@ -27,6 +27,7 @@ export const de: typeof en = {
   end: "Nicht länger auf fehlende Dateien und Spiegel warten",
   closed: (path) =>
     html`Die Sammlung ist nur vorläufig privat. Nach dem Öffnen gelten <a href="${path}">ihre Einstellungen</a>: Sie kann dadurch öffentlich werden, und entfernte Spiegel können wieder zugelassen sein. Wiederholen Sie zuerst die Beschränkungen und Rücknahmen, die dort fehlen.`,
+  closedBecause: (title) => `Dieses Archiv hat „${title}“ geschlossen, weil Beschränkungen verloren sein können.`,
   reopen: "Mit den jetzigen Einstellungen öffnen",
   refresh: "Aktualisieren",
   another: "Aus einem weiteren Spiegel wiederherstellen",

@@ -23,6 +23,8 @@ export const en = {
   end: "Stop waiting for missing files and holders",
   closed: (path: string) =>
     html`The collection is private only for now. Reopening applies <a href="${path}">its settings</a>, which can make it public and admit holders that you had removed. First repeat the restrictions and withdrawals that they lack.`,
+  closedBecause: (title: string) =>
+    `This archive has closed “${title}”, because it may have lost some of its restrictions.`,
   reopen: "Reopen with the present settings",
   refresh: "Refresh",
   another: "Restore from another mirror",

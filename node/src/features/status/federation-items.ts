@@ -9,7 +9,7 @@ import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { peerPath, policyPath } from "../../web/ui/paths.ts";
 import { transferProgress } from "../../web/ui/transfer-progress.ts";
 import { COPY_TEXTS, findingOf } from "../copies/map-items.ts";
-import { type FederationState, isProblem, STATE_TEXTS, type StateItem } from "./archive-state.ts";
+import { type ArchiveState, type FederationState, isProblem, STATE_TEXTS, type StateItem } from "./archive-state.ts";
 import { commandsFor } from "./commands.ts";
 
 type Peer = AdminPeers["peers"][number];
@@ -96,18 +96,22 @@ function addressItem({ address, claims, failure }: AdminPeers["addresses"][numbe
 }
 
 /** Anyone can create identities, so the number that is shown is limited. */
-const SHOWN_APPLICANTS = 10;
+export const SHOWN_APPLICANTS = 10;
 
 /** Archives that contacted a private archive and are not admitted yet. */
-function applicants(
-  { discoveries, trust, federation, owner, peerName }: FederationState,
-  language: Language,
-): readonly StateItem[] {
+export function applicantsOf({
+  discoveries,
+  trust,
+  federation,
+}: ArchiveState): ArchiveState["discoveries"]["discoveries"] {
   if (trust?.mode === "Public" || federation?.discovery?.mode === "Observe") return [];
+  return discoveries.discoveries.filter(({ source, certified }) => source === "handshake" && certified !== true);
+}
+
+function applicants(page: FederationState, language: Language): readonly StateItem[] {
+  const { owner, peerName } = page;
   const { peers: t, more } = STATE_TEXTS[language];
-  const waiting = discoveries.discoveries.filter(
-    ({ source, certified }) => source === "handshake" && certified !== true,
-  );
+  const waiting = applicantsOf(page);
   const shown = waiting.slice(0, SHOWN_APPLICANTS).map(
     ({ nodeID, endpoints }): StateItem => ({
       name: peerName(nodeID),

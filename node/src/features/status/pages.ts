@@ -1,4 +1,4 @@
-/** The status page: everything that needs action, then peers, copies, files, backups and certificates. Pure. */
+/** The status page: what needs action, then copies and backups, with the technical parts folded away. Pure. */
 import { formTokenField, joined } from "../../web/ui/elements.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
@@ -8,6 +8,7 @@ import { campaignStateItems } from "../campaigns/list-page.ts";
 import type { CampaignList } from "../campaigns/listed.ts";
 import { COPY_TEXTS } from "../copies/map-items.ts";
 import { ownCopyItems } from "../copies/status-items.ts";
+import { DECISION_TEXTS, DECISIONS_PATH } from "../decisions/pages.ts";
 import { MIRROR_TEXTS } from "../mirrors/forms.ts";
 import { mirrorItems } from "../mirrors/status-items.ts";
 import { PEER_TEXTS } from "../peers/forms.ts";
@@ -28,7 +29,9 @@ import type { Problem } from "./problems.ts";
 export const DRILL_PATH = "/_drill";
 
 interface StatePage extends FederationState {
+  /** Without those that the list of decisions has. */
   readonly problems: readonly Problem[];
+  readonly decisions?: number;
   readonly mirrors: readonly MirrorWithFiles[];
   readonly damage: Damage;
   readonly campaigns: CampaignList;
@@ -47,10 +50,19 @@ interface Section {
 export function statePage(page: StatePage, language: Language): string {
   const t = STATE_TEXTS[language];
   const attention = page.problems.map((problem) => problemRow(problem, language));
+  const { decisions = 0 } = page;
+  const waiting =
+    decisions === 0
+      ? undefined
+      : html`<p class="notice"><a href="${DECISIONS_PATH}">${DECISION_TEXTS[language].waiting(decisions)}</a></p>`;
+  const allWell = decisions === 0 ? html`<p class="notice success">${t.allWell}</p>` : undefined;
+  const { leading, technical } = sectionsOf(page, language);
+  const grid = (all: readonly Section[]) =>
+    html`<div class="status-sections">${all.map((one) => section(one, language))}</div>`;
   const main = html`<h1>${t.heading}</h1>
-<section id="attention"><h2>${t.attention}</h2>
-${attention.length === 0 ? html`<p class="notice success">${t.allWell}</p>` : html`<ul class="plain changes notice">${attention}</ul>`}</section>
-<div class="status-sections">${sectionsOf(page, language).map((each) => section(each, language))}</div>`;
+<section id="attention"><h2>${t.attention}</h2>${waiting}
+${attention.length === 0 ? allWell : html`<ul class="plain changes notice">${attention}</ul>`}</section>
+${grid(leading)}<details class="group-more" id="technical"><summary>${t.technical}</summary>${grid(technical)}</details>`;
   return pageOf({ language, title: t.title, main, query: "" });
 }
 
@@ -59,7 +71,7 @@ function problemRow({ code, subject, cause, remedy, ...rest }: Problem, language
   return html`<li data-problem="${code}">${itemSummary(item)}${itemDetails(item, language)}</li>`;
 }
 
-function sectionsOf(page: StatePage, language: Language): readonly Section[] {
+function sectionsOf(page: StatePage, language: Language): Record<"leading" | "technical", readonly Section[]> {
   const t = STATE_TEXTS[language];
   const commands = commandsFor(page.owner);
   const howTo = (code: string | undefined): Html | undefined => {
@@ -67,40 +79,44 @@ function sectionsOf(page: StatePage, language: Language): readonly Section[] {
     const where = page.owner.kind === "kubernetes" ? t.inKubernetes : t.inFile;
     return html`<details class="how"><summary>${t.howToChange}</summary><p>${where}</p><pre>${code}</pre></details>`;
   };
-  const campaigns = campaignStateItems(page.campaigns, language);
-  return [
-    { ...t.node, items: [nodeItem(page, language), ...bucketItems(page, language)] },
-    { heading: t.replay.heading, items: replayItems(page, language), howToChange: howTo(commands.changeReplay) },
-    {
-      ...t.peers,
-      items: peerItems(page, language),
-      howToChange: html`${link("/peers", PEER_TEXTS[language].card)}${howTo(commands.changePeers)}`,
-    },
+  const ifUsed: readonly Section[] = [
     {
       heading: MIRROR_TEXTS[language].title,
-      empty: MIRROR_TEXTS[language].empty,
-      items: mirrorItems(page.mirrors, language),
+      items: mirrorItems(page.mirrors, language).filter(({ level }) => level !== "consent-needed"),
       howToChange: link("/mirrors", MIRROR_TEXTS[language].card),
     },
-    {
-      ...t.copies,
-      items: copyItems(page, language),
-      howToChange: html`${link("/policies", POLICY_TEXTS[language].card)}${howTo(commands.changePolicies)}`,
-    },
+    { heading: CAMPAIGN_TEXTS[language].title, items: campaignStateItems(page.campaigns, language) },
+  ];
+  const leading = [
     {
       ...COPY_TEXTS[language].status,
       items: ownCopyItems(page.copySummaries, language),
       howToChange: link("/copies", COPY_TEXTS[language].card),
     },
-    ...(campaigns.length === 0 ? [] : [{ heading: CAMPAIGN_TEXTS[language].title, items: campaigns }]),
-    { ...t.damaged, items: damagedItems(page.damage, language) },
     {
       ...t.backup,
       items: backupItems(page, language),
       howToChange: html`${drillForm(page, language)}${howTo(commands.changeBackups)}`,
     },
+  ];
+  const technical = [
+    {
+      ...t.peers,
+      items: peerItems(page, language),
+      howToChange: html`${link("/peers", PEER_TEXTS[language].card)}${howTo(commands.changePeers)}`,
+    },
+    ...ifUsed.filter(({ items }) => items.length > 0),
+    {
+      ...t.copies,
+      items: copyItems(page, language),
+      howToChange: html`${link("/policies", POLICY_TEXTS[language].card)}${howTo(commands.changePolicies)}`,
+    },
+    { ...t.node, items: [nodeItem(page, language), ...bucketItems(page, language)] },
+    { ...t.damaged, items: damagedItems(page.damage, language) },
+    { heading: t.replay.heading, items: replayItems(page, language), howToChange: howTo(commands.changeReplay) },
     { ...t.certificates, items: certificateItems(page, language), howToChange: howTo(commands.changeCertificate) },
   ];
+  return { leading, technical };
 }
 
 function drillForm({ drill }: StatePage, language: Language): Html | undefined {

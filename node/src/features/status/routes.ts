@@ -9,6 +9,8 @@ import { requestSignal } from "../../web/requests/request-signal.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { BACKUP_OPERATIONS } from "../backups/operations.ts";
 import { allListed } from "../campaigns/listed.ts";
+import { otherProblems } from "../decisions/decision-list.ts";
+import { readDecisions } from "../decisions/sources.ts";
 import { readMirrors } from "../mirrors/status-items.ts";
 import type { FeatureOptions } from "../options.ts";
 import { STATE_TEXTS } from "./archive-state.ts";
@@ -22,15 +24,20 @@ export const statePageRoutes: FastifyPluginAsync<FeatureOptions> = async (app, o
     async (request, reply) => {
       const signal = requestSignal(request);
       const state = await readFederationState(options);
-      const [problems, mirrors, damage, campaigns] = await Promise.all([
+      const [all, waiting, mirrors, damage, campaigns] = await Promise.all([
         options.problems.read(languageOf(request)),
+        readDecisions(options, request),
         readMirrors(options, signal),
         readDamage(options, state, signal),
         allListed(options.campaigns, "ofOtherPages"),
       ]);
+      const problems = otherProblems(all, waiting);
       const drill = options.drills && { isRunning: options.drills.progress.isRunning, formToken: request.formToken };
       return sendPage(reply, (language) =>
-        statePage({ ...state, problems, mirrors, damage, campaigns, drill }, language),
+        statePage(
+          { ...state, problems, mirrors, damage, campaigns, drill, decisions: waiting.decisions.length },
+          language,
+        ),
       );
     },
   );

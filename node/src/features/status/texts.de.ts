@@ -12,6 +12,7 @@ export const de: typeof en = {
   title: "Status",
   heading: "Status dieses Archivs",
   attention: "Handlungsbedarf",
+  technical: "Technische Einzelheiten: Verbindungen, Übertragungen, Speicher und Zertifikate",
   allWell: "Es besteht kein Handlungsbedarf.",
   severities: { error: "Fehler", warning: "Warnung" },
   areas: {

@@ -11,6 +11,7 @@ export const en = {
   title: "Status",
   heading: "Status of this archive",
   attention: "Needs attention",
+  technical: "Technical details: connections, transfers, storage and certificates",
   allWell: "Nothing needs your attention.",
   severities: { error: "Error", warning: "Warning" },
   areas: {

@@ -13,6 +13,12 @@ export const de: typeof en = {
   collection: (files) => `Sammlung mit ${FORMATS.de.count(files, "Datei", "Dateien")}`,
   deleted: (day) => html`gelöscht am ${day}`,
   unreviewed: "aufbewahrt, bis Sie entscheiden",
+  decision: {
+    happened: (file, title) =>
+      `Die Rücknahme einer anderen Version oder Kopie hat die Datei ${file} aus „${title}“ in den Papierkorb verschoben.`,
+    follows:
+      "Ihr ganzer Inhalt ist ausgeblendet. Ziehen Sie vor dem Wiederherstellen die Seiten zurück, die ausgeblendet bleiben müssen.",
+  },
   keptUntil: (day) => html`aufbewahrt bis ${day}`,
   restore: "Wiederherstellen",
   erase: "Endgültig löschen",

@@ -11,6 +11,11 @@ export const en = {
   collection: (files: number) => `Collection with ${FORMATS.en.count(files, "file", "files")}`,
   deleted: (day: Html) => html`deleted on ${day}`,
   unreviewed: "kept until you decide",
+  decision: {
+    happened: (file: string, title: string) =>
+      `A takedown of another version or copy has moved the file ${file} of “${title}” into the trash.`,
+    follows: "All its captures are hidden. Before you restore it, withdraw the pages that must stay hidden.",
+  },
   keptUntil: (day: Html) => html`kept until ${day}`,
   restore: "Restore",
   erase: "Erase now",

@@ -9,7 +9,7 @@ import { inputField } from "../crawls/forms.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
 
-const TEXTS: Catalog<typeof en> = { en, de };
+export const TEXTS: Catalog<typeof en> = { en, de };
 export const UNKNOWN_FILES_PATH = "/unknown-files";
 export const DISMISS_PATH = `${UNKNOWN_FILES_PATH}/dismiss`;
 const MAX_ROWS = 100;

@@ -1,3 +1,4 @@
+import { FORMATS } from "../../web/ui/formats.ts";
 import type { en } from "./texts.en.ts";
 
 export const de: typeof en = {
@@ -5,6 +6,11 @@ export const de: typeof en = {
   none: "Keine Dateien warten auf den Import.",
   introduction:
     "Die wiederhergestellte Sicherung kennt diese Dateien nicht; vermutlich kamen sie später hinzu. Ihre Namen und Sammlungen sind verloren. Zurückgenommene Dateien werden nicht aufgeführt.",
+  decision: {
+    happened: (files) =>
+      `Der Bucket enthält ${FORMATS.de.count(files, "Datei", "Dateien")}, die die wiederhergestellte Sicherung nicht kennt.`,
+    follows: "Der Import legt solche Dateien in eine private Sammlung.",
+  },
   total: (files, size) => `Dateien: ${files} (${size})`,
   columns: ["SHA-256", "Größe"],
   collection: "Private Sammlung",

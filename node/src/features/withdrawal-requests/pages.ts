@@ -10,7 +10,8 @@ import { type Html, html } from "../../web/ui/html.ts";
 import { type Catalog, inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { peerPath } from "../../web/ui/paths.ts";
-import { REVIEW } from "../previews/pages.ts";
+import type { ListedDecision } from "../decisions/decision.ts";
+import { decisionItems } from "../decisions/pages.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
 
@@ -18,6 +19,7 @@ export const TEXTS: Catalog<typeof en> = { en, de };
 
 export interface WithdrawalRequestsPage {
   readonly received: readonly ReceivedRequest[];
+  readonly decisions: readonly ListedDecision[];
   readonly sent: readonly SentRequest[];
   readonly formToken: string;
   readonly peerName: (nodeId: string) => string;
@@ -27,42 +29,33 @@ export const WITHDRAWAL_REQUESTS_PATH = "/withdrawal-requests";
 
 export function withdrawalRequestsPage(page: WithdrawalRequestsPage, language: Language): string {
   const t = TEXTS[language];
-  const waiting = page.received.filter(({ state }) => state === "received").length;
-  const received = page.received.map((request) => receivedItem(request, page, language));
+  const waiting = page.decisions.length;
+  const decided = page.received
+    .filter(({ state }) => state !== "received")
+    .map((request) => decidedItem(request, page, language));
+  const received = html`${decisionItems(page.decisions, { from: "subject", formToken: page.formToken }, language)}${decided.length === 0 ? undefined : html`<ul class="plain changes">${decided}</ul>`}`;
   const sent = page.sent.map((request) => sentItem(request, page, language));
   const sentList = html`<ul class="plain changes">${sent}</ul>
 <form class="fields" method="post" action="${WITHDRAWAL_REQUESTS_PATH}/ask">${formTokenField(page.formToken)}<button class="minor">${t.refresh}</button></form>`;
   const main = html`<h1>${t.title}</h1>
 <p>${t.introduction}</p>
 <section aria-labelledby="received"><h2 id="received">${t.received}${waiting === 0 ? "" : `: ${t.waiting(waiting)}`}</h2>
-${received.length === 0 ? html`<p class="empty">${t.noneReceived}</p>` : html`<ul class="plain changes">${received}</ul>`}</section>
+${page.received.length === 0 ? html`<p class="empty">${t.noneReceived}</p>` : received}</section>
 <section aria-labelledby="sent"><h2 id="sent">${t.sent}</h2>
 ${sent.length === 0 ? html`<p class="empty">${t.noneSent}</p>` : sentList}</section>`;
   return pageOf({ language, title: t.title, main, query: "" });
 }
 
-function receivedItem(
-  received: ReceivedRequest,
-  { formToken, peerName }: WithdrawalRequestsPage,
-  language: Language,
-): Html {
+function decidedItem(received: ReceivedRequest, { peerName }: WithdrawalRequestsPage, language: Language): Html {
   const t = TEXTS[language];
   const { request, state, note, author } = received;
   const facts = html`${subject(request, language)}
 <p>${request.reason}</p>
 <p class="facts">${t.sentBy(sentAt(request, language), peerLink(request.from, peerName))}</p>`;
-  if (state !== "received") {
-    return html`<li>${facts}<p>${joined([t.decisions[state], note, author === "" ? undefined : `(${author})`], " ")}</p></li>`;
-  }
-  return html`<li>${facts}
-<form class="fields" method="post" action="${WITHDRAWAL_REQUESTS_PATH}">${formTokenField(formToken)}
-<input type="hidden" name="peer" value="${request.from}"><input type="hidden" name="id" value="${request.id}">
-<label for="note-${request.id}">${t.note}</label>
-<input id="note-${request.id}" name="note" maxlength="500">
-<p class="actions"><button name="decision" value="accept" formaction="${WITHDRAWAL_REQUESTS_PATH}${REVIEW}">${t.accept}</button><button class="minor" name="decision" value="reject">${t.reject}</button></p></form></li>`;
+  return html`<li>${facts}<p>${joined([t.decisions[state], note, author === "" ? undefined : `(${author})`], " ")}</p></li>`;
 }
 
-function peerLink(nodeId: string, peerName: (nodeId: string) => string): Html {
+export function peerLink(nodeId: string, peerName: (nodeId: string) => string): Html {
   return html`<a href="${peerPath(nodeId)}" title="${nodeId}"><bdi>${peerName(nodeId)}</bdi></a>`;
 }
 
@@ -82,7 +75,7 @@ function sentItem(
 <p class="facts">${joined([t.sentTo(sentAt(request, language), peerLink(request.to, peerName)), author])}</p></li>`;
 }
 
-function subject({ file, address, since, until }: WithdrawalRequest, language: Language): Html {
+export function subject({ file, address, since, until }: WithdrawalRequest, language: Language): Html {
   const t = TEXTS[language];
   if (file !== undefined) return t.file(html`<b class="url">${file}</b>`);
   const period =
@@ -92,6 +85,6 @@ function subject({ file, address, since, until }: WithdrawalRequest, language: L
   return joined([t.page(html`<b class="url">${address}</b>`), period], ", ");
 }
 
-function sentAt({ at }: WithdrawalRequest, language: Language): Html {
+export function sentAt({ at }: WithdrawalRequest, language: Language): Html {
   return FORMATS[language].date(new Date(at).toISOString());
 }

@@ -6,9 +6,11 @@ import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { call, previewCall } from "../calls.ts";
+import { queryOf, withId } from "../decisions/decision-list.ts";
 import type { Routes } from "../feature.ts";
 import { REVIEW } from "../previews/pages.ts";
 import { sendReview } from "../previews/send-review.ts";
+import { withdrawalDecisions } from "./decisions.ts";
 import { TEXTS, WITHDRAWAL_REQUESTS_PATH, withdrawalRequestsPage } from "./pages.ts";
 
 const Decision = Type.Object({
@@ -27,7 +29,9 @@ export const withdrawalRequestPageRoutes: Routes = async (app, options) => {
     pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS, section: "collections" } }),
     async (request, reply) => {
       const { formToken } = request;
+      const waiting = await withdrawalDecisions(options, queryOf(request));
       const page = {
+        decisions: waiting.map(withId),
         received: received.all(),
         sent: sent.all(),
         formToken,

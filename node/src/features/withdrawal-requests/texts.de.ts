@@ -28,6 +28,9 @@ export const de: typeof en = {
   noResponse: "Noch keine Antwort.",
   quoted: (note) => `„${note}“`,
   lastAttempt: (error) => html`Letzter Versuch: ${error}`,
+  happened: (peer, date) => html`<b>${peer}</b> hat Sie am ${date} gebeten, Inhalte zurückzuziehen.`,
+  follows:
+    "Das Zurückziehen entfernt sie aus allen Ihren Sammlungen. Bis dahin ändert sich hier nichts. Das Archiv erfährt Ihre Entscheidung, die endgültig ist.",
   note: "Kommentar (optional)",
   accept: "Zurückziehen",
   reject: "Ablehnen",

@@ -26,6 +26,9 @@ export const en = {
   noResponse: "No response yet.",
   quoted: (note: string) => `“${note}”`,
   lastAttempt: (error: Html) => html`Last attempt: ${error}`,
+  happened: (peer: Html, date: Html) => html`<b>${peer}</b> asked on ${date} that you withdraw content.`,
+  follows:
+    "Withdrawing removes it from all your collections. Until then nothing changes here. That archive learns your decision, which cannot be changed.",
   note: "Comment (optional)",
   accept: "Withdraw",
   reject: "Reject",

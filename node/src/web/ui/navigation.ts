@@ -18,7 +18,7 @@ export interface StaffPage {
   readonly texts: Catalog<{ readonly card: { readonly title: string; readonly text: string } }>;
   /** Paths of other routes that belong to this page. Those below any of its paths do too. */
   readonly related?: readonly string[];
-  /** Its place in its section. Few archives need the pages that are `advanced`. */
+  /** Its place in its section. The pages that are `advanced` are seldom needed, and folded away. */
   readonly rank?: "first" | "advanced";
 }
 
@@ -68,11 +68,13 @@ export function staffNavigation(viewer: Viewer, language: Language): Html | unde
     item(pages[0]?.path, html`${icon(section)}${t.sections[section]}`, section === current?.section && "true"),
   );
   const siblings = sectionsOf(viewer.pages).find(({ section }) => section === current?.section)?.pages ?? [];
-  const advanced = siblings.find(({ rank }) => rank === "advanced");
-  const items = siblings.map((page) => [
-    page === advanced ? html`<li class="advanced">${t.advanced}:</li>` : undefined,
-    item(page.path, page.texts[language].card.title, page === current && (page.path === route ? "page" : "true")),
-  ]);
+  const tab = (page: StaffPage) =>
+    item(page.path, page.texts[language].card.title, page === current && (page.path === route ? "page" : "true"));
+  const { shown = [], folded = [] } = Object.groupBy(siblings, (page) =>
+    page.rank === "advanced" && page !== current ? "folded" : "shown",
+  );
+  const more = html`<li><details><summary>${t.more}</summary><ul>${folded.map(tab)}</ul></details></li>`;
+  const items = [...shown.map(tab), folded.length === 0 ? undefined : more];
   const second = siblings.length > 1 ? html`<ul class="section-pages">${items}</ul>` : undefined;
   return html`<nav class="staff" aria-label="${t.label}"><div><ul class="sections">${overview}${sections}</ul></div>${second}</nav>`;
 }

@@ -23,37 +23,56 @@ export interface MirrorFacts {
   readonly collection: string;
 }
 
-type Condition = Pick<MirrorStatus, "state" | "message">;
+type Condition = Pick<MirrorStatus, "state" | "reason" | "message">;
 
 /** Also into its trash. Holders that do not get the record of the deletion get its notice. */
 export function isDeletedByOwner(stored: StoredRecord | undefined): boolean {
   return stored !== undefined && isDeletion(stored.revokedBy?.notice ?? stored.record);
 }
 
+const deletionOf = (stored: StoredRecord | undefined): "trashed" | "deleted" =>
+  (stored?.revokedBy?.notice ?? stored?.record)?.trashed ? "trashed" : "deleted";
+
 export function conditionOf(facts: MirrorFacts): Condition {
   const { hasEntry, conflict, failure, stored, peer } = facts;
   const parted = `its files are kept and hidden, because ${peer} is no longer a member or a peer, so its takedowns would not arrive; add each other as peers, adopt it, or delete them`;
-  const removed = facts.closure === "parted" ? parted : "its files are kept; mirror it again, adopt it, or delete them";
-  if (!hasEntry) return { state: "Removed", message: removed };
+  const removed =
+    facts.closure === "parted"
+      ? ({ reason: "owner-left", message: parted } as const)
+      : { message: "its files are kept; mirror it again, adopt it, or delete them" };
+  if (!hasEntry) return { state: "Removed", ...removed };
   if (conflict !== undefined) return { state: "Conflict", message: conflict };
   if (failure !== undefined) return { state: "Waiting", message: `cannot apply the owner's record: ${failure}` };
   if (facts.closure === "overtaken") {
-    return { state: "Closed", message: "its new owner hides more than the former one; consent to following it" };
+    return {
+      state: "Closed",
+      reason: "new-owner",
+      message: "its new owner hides more than the former one; consent to following it",
+    };
   }
   if (isDeletedByOwner(stored)) {
     const remedy = `if that was a mistake, its administrator can run archive-node collection recover ${facts.collection}`;
     return {
       state: "Closed",
+      reason: deletionOf(stored),
       message: `${peer} has deleted the collection, so this copy may be the last one; ${remedy}`,
     };
   }
   if (stored?.isRevoked === true) {
-    return { state: "Refused", message: `${peer} no longer lets this archive hold it; its files are kept and hidden` };
+    return {
+      state: "Refused",
+      reason: "revoked",
+      message: `${peer} no longer lets this archive hold it; its files are kept and hidden`,
+    };
   }
   if (stored !== undefined && recordRules(stored.record) === undefined) {
-    return { state: "Closed", message: `${peer} uses a rule that this version does not know; upgrade this archive` };
+    return {
+      state: "Closed",
+      reason: "unknown-rule",
+      message: `${peer} uses a rule that this version does not know; upgrade this archive`,
+    };
   }
-  return facts.closure === "parted" ? { state: "Closed", message: parted } : connectionOf(facts);
+  return facts.closure === "parted" ? { state: "Closed", reason: "owner-left", message: parted } : connectionOf(facts);
 }
 
 function connectionOf({ contact, isApplied, getsFiles, stored, peer, collection }: MirrorFacts): Condition {
@@ -67,6 +86,7 @@ function connectionOf({ contact, isApplied, getsFiles, stored, peer, collection 
       if (getsFiles || stored?.record.excerpt === true) return { state: "Following" };
       return {
         state: "Following",
+        reason: "not-custodian",
         message: `the collection is private, so nothing more is copied unless ${peer} names this archive as a custodian`,
       };
     case "unreachable": {
@@ -74,7 +94,11 @@ function connectionOf({ contact, isApplied, getsFiles, stored, peer, collection 
       return { state: isApplied ? "OwnerUnreachable" : "Waiting", message };
     }
     case "unsupported":
-      return { state: "Refused", message: new MirrorError("MIRRORS_UNSUPPORTED", { peer }).message };
+      return {
+        state: "Refused",
+        reason: "unsupported",
+        message: new MirrorError("MIRRORS_UNSUPPORTED", { peer }).message,
+      };
     case "not-offered":
     case "revoked":
       return { state: "Refused", message: new MirrorError("NOT_OFFERED", { peer, collection }).message };

@@ -1,0 +1,29 @@
+/** The sources of the list of decisions, the urgent ones first. An outer feature names its own in its `index.ts`. */
+import type { FastifyRequest } from "fastify";
+import { inheritedRuleDecisions } from "../collection-settings/decisions.ts";
+import { mirrorDecisions } from "../mirrors/decisions.ts";
+import type { FeatureOptions } from "../options.ts";
+import { OUTER } from "../outer.ts";
+import { peerDecisions } from "../peers/decisions.ts";
+import { reopeningDecisions } from "../restore/decisions.ts";
+import { trashDecisions } from "../trash/decisions.ts";
+import { unknownFileDecisions } from "../unknown-files/decisions.ts";
+import { withdrawalDecisions } from "../withdrawal-requests/decisions.ts";
+import type { DecisionSource } from "./decision.ts";
+import { type DecisionList, gatherDecisions, queryOf } from "./decision-list.ts";
+
+const SOURCES: Readonly<Record<string, DecisionSource<FeatureOptions>>> = {
+  "withdrawal-requests": withdrawalDecisions,
+  ...Object.fromEntries(OUTER.flatMap(({ decisions = {} }) => Object.entries(decisions))),
+  mirrors: mirrorDecisions,
+  restores: reopeningDecisions,
+  collections: inheritedRuleDecisions,
+  trash: trashDecisions,
+  "unknown-files": unknownFileDecisions,
+  peers: peerDecisions,
+};
+
+/** @param request - of a page. Without it, the texts are for programs. */
+export function readDecisions(needs: FeatureOptions, request?: FastifyRequest): Promise<DecisionList> {
+  return gatherDecisions(SOURCES, needs, queryOf(request));
+}
