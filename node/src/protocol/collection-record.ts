@@ -21,6 +21,7 @@ import { SITE_HOST, SiteNoteSchema, type SiteSetting } from "../contract/setting
 import { Sha256Hex } from "../contract/sha256.ts";
 import { signValue } from "../contract/signature.ts";
 import { rulesProblem } from "../contract/visibility-rule.ts";
+import { AdoptionsSchema } from "./collection-adoption.ts";
 import { FEED_LIMITS } from "./collection-feed.ts";
 import { HandoversSchema, OfferSchema } from "./collection-handover.ts";
 import { ASFP_LIMITS } from "./limits.ts";
@@ -112,6 +113,8 @@ const PresentRecordSchema = Type.Object({
   offer: Type.Optional(OfferSchema),
   /** Those that made the signer its owner. */
   handovers: Type.Optional(HandoversSchema),
+  /** The collections of lost owners that it continues, by the signer's claim. */
+  adoptions: Type.Optional(AdoptionsSchema),
   /** The trusted and the placed archives that mirror it, as far as the owner knows. */
   mirrors: Type.Array(KnownMirrorSchema, { maxItems: MAX_HOLDERS }),
   /** The newest block of the feed, and the number of blocks. Absent while there are none. */
@@ -291,6 +294,7 @@ export function excerptOf(record: CollectionRecord, hasWithdrawals: boolean): Co
     placement: _placement,
     offer: _offer,
     handovers: _handovers,
+    adoptions: _adoptions,
     former: _former,
     ...rest
   } = record;

@@ -5,6 +5,7 @@ import { PlacementSchema } from "../contract/placement.ts";
 import { recordedId } from "../contract/recorded-id.ts";
 import { NAME } from "../contract/settings/fields.ts";
 import { GROUP_LIMITS } from "../contract/settings/groups.ts";
+import { AdoptionsSchema } from "./collection-adoption.ts";
 import { HandoversSchema } from "./collection-handover.ts";
 
 const Count = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
@@ -48,6 +49,9 @@ const AcceptanceSchema = Type.Object({
 });
 export type Acceptance = Static<typeof AcceptanceSchema>;
 
+const AdoptedCollectionSchema = Type.Object({ collection: Type.String(NAME), adoptions: AdoptionsSchema });
+export type AdoptedCollection = Static<typeof AdoptedCollectionSchema>;
+
 export const MemberStatusSchema = Type.Object({
   /** Bytes that it offers, and those that it has promised to owners. */
   space: Count,
@@ -62,5 +66,7 @@ export const MemberStatusSchema = Type.Object({
   kept: Type.Array(KeptCollectionSchema, { maxItems: 10 * GROUP_LIMITS.collections }),
   /** The caller's offers that it accepts, and of which it has all files. */
   accepts: Type.Optional(Type.Array(AcceptanceSchema, { maxItems: GROUP_LIMITS.collections })),
+  /** Its collections that were adopted, also while it still gets their files. */
+  adopted: Type.Optional(Type.Array(AdoptedCollectionSchema, { maxItems: GROUP_LIMITS.collections })),
 });
 export type MemberStatus = Static<typeof MemberStatusSchema>;

@@ -2,6 +2,7 @@
 import { AccessPolicy } from "../archive/access.ts";
 import type { ArchiveServices } from "../archive/archive.ts";
 import type { WithdrawalService } from "../archive/services/withdrawal-service.ts";
+import { isAmong } from "../contract/present-id.ts";
 import type { CollectionConfig } from "../contract/settings/collections.ts";
 import type { Peering } from "../federation/create-peering.ts";
 import type { NodeIdentity } from "../federation/identity/node-identity.ts";
@@ -15,7 +16,7 @@ import type { Logger } from "../platform/observability/logging.ts";
 export interface WithdrawalRequestParts {
   readonly services: Pick<
     ArchiveServices,
-    "edits" | "history" | "holdings" | "withdrawnPages" | "trash" | "withdrawals"
+    "edits" | "history" | "holdings" | "withdrawnPages" | "trash" | "withdrawals" | "collectionList"
   >;
   readonly withdraw: WithdrawalService["withdraw"];
   readonly collections: () => readonly CollectionConfig[];
@@ -35,7 +36,16 @@ const REASON_CHARS = 500;
 export function createWithdrawalRequests(parts: WithdrawalRequestParts): WithdrawalRequests {
   const { services, identity, peers, directory, logger } = parts;
   const access = new AccessPolicy(parts.collections);
-  const shownTo = (nodeId: string) => access.allReadable({ kind: "peer", nodeId, isTrusted: true });
+  // The former owner and holders of an adopted collection know it, even if it is private.
+  const knows = (nodeId: string, { name }: CollectionConfig): boolean => {
+    const { adoptions = [], gathering } = services.collectionList.handovers.of(name);
+    const former = [...adoptions.map(({ owner }) => owner), ...(gathering?.members ?? [])];
+    return isAmong(former, services.edits.presentId)(nodeId);
+  };
+  const shownTo = (nodeId: string) => [
+    ...access.allReadable({ kind: "peer", nodeId, isTrusted: true }),
+    ...parts.collections().filter((entry) => knows(nodeId, entry)),
+  ];
   return {
     received: new ReceivedRequests({
       edits: services.edits,

@@ -76,6 +76,10 @@ const MirrorStateSchema = Type.Object({
   ),
   /** Closes the collection: a new owner hides more, and the holder has not consented to following it. */
   isOvertaken: Type.Optional(Type.Boolean()),
+  /** The adoption that an administrator has confirmed, until the mirror follows it. The adopter may copy all files. */
+  adopter: Type.Optional(Type.Object({ owner: Type.String(), collection: Type.String() })),
+  /** It has changed to an adopter. No consent in advance applies until nothing waits for consent. */
+  needsReview: Type.Optional(Type.Boolean()),
   ownFilesIn: Type.Optional(Type.String()),
   // The stored form of `Transition` and `OwnerTie`, which read replicas of all releases understand.
   takingOver: Type.Optional(CollectionRulesSchema),
@@ -246,6 +250,7 @@ function layersInForce(state: MirrorState, entry: MirrorSetting | undefined): La
 function mirroredCollection(name: string, state: MirrorState, entry: MirrorSetting | undefined): CollectionConfig {
   const { owner, movedTo = owner, collection, custodians = [], holders, enforcers, contributors, copies } = state;
   const { rules, layers }: LayeredRules = closureOf(state) ? { rules: CLOSED_RULES } : layersInForce(state, entry);
+  const adopters = state.adopter === undefined ? [] : [state.adopter.owner];
   return {
     name,
     ...rules,
@@ -254,7 +259,7 @@ function mirroredCollection(name: string, state: MirrorState, entry: MirrorSetti
       collection,
       ...(state.isIndexOnly === true && { isIndexOnly: true }),
       ...(state.show && { show: state.show }),
-      custodians: state.transition?.type === "taking-over" ? [] : custodians,
+      custodians: state.transition?.type === "taking-over" ? [] : [...new Set([...custodians, ...adopters])],
       ...(holders && { holders }),
       ...(enforcers && { enforcers }),
       ...(layers && { layers }),

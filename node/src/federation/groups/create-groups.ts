@@ -4,6 +4,8 @@ import { literalId } from "../../contract/present-id.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import type { MemberStatus } from "../../protocol/group-status.ts";
+import type { MirrorSource } from "../sync/mirrors/mirror-source.ts";
+import { type AdoptionParts, GroupAdoptions } from "./adoption/adoptions.ts";
 import { createExchange, type ExchangeParts } from "./exchange/create-exchange.ts";
 import { GroupHandovers, type HandoverParts } from "./handover/handovers.ts";
 import { GroupKeeping, type KeepingParts } from "./keeping/keeping.ts";
@@ -15,11 +17,13 @@ export interface GroupsParts
     Omit<MembershipParts, "lists" | "fetchList" | "statuses"> {
   readonly state: Pick<NodeState, "reporter">;
   readonly mirrors: {
-    readonly service: KeepingParts["mirrors"] & HandoverParts["mirrors"];
+    readonly service: KeepingParts["mirrors"] & AdoptionParts["mirrors"];
     readonly placed: KeepingParts["placed"];
   };
-  readonly records: KeepingParts["records"] & HandoverParts["records"];
-  readonly sync: { readonly mirrors: Pick<KeepingParts, "compare"> };
+  readonly records: KeepingParts["records"] & AdoptionParts["records"];
+  readonly recordClient: AdoptionParts["recordClient"];
+  readonly withdrawalRequests: AdoptionParts["withdrawalRequests"];
+  readonly sync: { readonly mirrors: Pick<KeepingParts, "compare"> & { readonly add: (source: MirrorSource) => void } };
   readonly mirrorFiles: KeepingParts["filesOf"];
   readonly copyMap: { readonly service: KeepingParts["copyMap"] & PlacerParts["copyMap"] };
   readonly loop: HandoverParts["loop"];
@@ -52,7 +56,7 @@ export function createGroups(parts: GroupsParts) {
   const { holders } = parts.publishing;
   const placements = new Placer({ ...parts, memberships, statuses, holders, copyMap: parts.copyMap.service });
   placements.onChange(exchange.statusChanged);
-  const handovers = new GroupHandovers({
+  const ownership = {
     ...{ ...parts, memberships, statuses },
     mirrors: parts.mirrors.service,
     placed: parts.mirrors.placed,
@@ -60,8 +64,14 @@ export function createGroups(parts: GroupsParts) {
     nameOf: parts.peers.names.of,
     links: parts.peers.links,
     statusChanged: exchange.statusChanged,
+  };
+  const handovers = new GroupHandovers({ ...ownership, report: parts.state.reporter("handover-failed") });
+  const adoptions = new GroupAdoptions({
+    ...ownership,
+    isBlocked: membership.isBlocked,
     report: parts.state.reporter("handover-failed"),
   });
+  parts.sync.mirrors.add(adoptions.gathering);
 
   const statusFor = (group: string, member: string): MemberStatus | undefined => {
     const held = memberships.get(group);
@@ -69,6 +79,7 @@ export function createGroups(parts: GroupsParts) {
     const { site } = held.setting;
     const { space, used, available, kept } = keeping.report(group, member);
     const accepts = handovers.report(group, member);
+    const adopted = adoptions.report(held, member);
     const departure = DEPARTURES[held.state];
     const approved = held.members.flatMap(({ nodeId, isApproved, isRemoved }) =>
       isApproved && !isRemoved ? literalId(nodeId) : [],
@@ -84,6 +95,7 @@ export function createGroups(parts: GroupsParts) {
       collections: [...placements.report(group, member)],
       kept: [...kept],
       ...(accepts.length > 0 && { accepts }),
+      ...(adopted.length > 0 && { adopted }),
     };
   };
   const exchanged = exchange.connect({ memberships, statusFor, receive: membership.receiveList });
@@ -91,6 +103,16 @@ export function createGroups(parts: GroupsParts) {
   /** Derive peers and mirrors from the journal. They start before the listeners and the mirrors, and write nothing. */
   const stored: Component[] = [membership.components.stored, exchanged.stored];
   /** They start after the listeners, the mirrors and the copy map. */
-  const work: Component[] = [placements, keeping, handovers, exchanged.work, membership.components.work];
-  return { memberships, editor, statuses, placements, keeping, handovers, server, components: { stored, work } };
+  const work: Component[] = [placements, keeping, handovers, adoptions, exchanged.work, membership.components.work];
+  return {
+    memberships,
+    editor,
+    statuses,
+    placements,
+    keeping,
+    handovers,
+    adoptions,
+    server,
+    components: { stored, work },
+  };
 }

@@ -45,6 +45,12 @@ export const GroupError = errorKind(
     ACCEPTED_AS: ({ as }: { as: string }) => `the collection is already accepted under the name "${as}"`,
     RESERVATION_CHANGED: ({ as }: { as: string }) =>
       `the collection "${as}" is reserved for a handover; restore it if it is deleted, and make it private again`,
+    NOTHING_TO_ADOPT: ({ group, member }: { group: string; member: string }) =>
+      `this archive keeps no collection of ${member} in the group "${group}" that can be adopted; ask one of its holders`,
+    NOT_ADOPTED: ({ group, member }: { group: string; member: string }) =>
+      `no such adoption of the collections of ${member} is offered: the adopter must be approved, and the owner absent; see archive-node group show ${group}`,
+    SEVERAL_ADOPTERS: ({ group, member }: { group: string; member: string }) =>
+      `several members have adopted the collections of ${member}; name one of those that archive-node group show ${group} lists`,
     NO_OFFER: ({ group, member }: { group: string; member: string }) =>
       `${member} has not offered to coordinate the group "${group}"; it must name itself first`,
     COORDINATOR_PRESENT: ({ group }: { group: string }) =>
@@ -83,6 +89,9 @@ export const GroupError = errorKind(
     NAME_NOT_FREE: "operation-refused",
     ACCEPTED_AS: "operation-refused",
     RESERVATION_CHANGED: "operation-refused",
+    NOTHING_TO_ADOPT: "operation-refused",
+    NOT_ADOPTED: "operation-refused",
+    SEVERAL_ADOPTERS: "operation-refused",
     NO_OFFER: "operation-refused",
     COORDINATOR_PRESENT: "operation-refused",
     CATCHING_UP: "operation-refused",

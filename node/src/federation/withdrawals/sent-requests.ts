@@ -100,9 +100,9 @@ export class SentRequests implements Component {
   }
 
   /** Durable when it resolves; the peers are asked afterwards. @returns how many are asked */
-  async send(withdrawal: RequestedWithdrawal, author: string): Promise<number> {
-    const { edits, peers, signer, nowMs } = this.#parts;
-    const requests = peers().map((to) => {
+  async send(withdrawal: RequestedWithdrawal, author: string, peers = this.recipients()): Promise<number> {
+    const { edits, signer, nowMs } = this.#parts;
+    const requests = peers.map((to) => {
       const request = { id: randomBytes(16).toString("hex"), from: signer().nodeId, to, at: nowMs(), ...withdrawal };
       return { kind: KIND, key: request.id, value: { request }, author };
     });

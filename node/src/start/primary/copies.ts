@@ -93,9 +93,10 @@ export function addCopies(node: WithPeers) {
   });
 
   const records = new RecordStore(services.edits);
+  const recordClient = new RecordClient({ calls: peers.links, store: records, current: presentId, ownIds });
   const mirrors = createMirrors({
     ...{ services, records, loop, directory, withdraw, presentId, nodeId, changes, logger },
-    client: new RecordClient({ calls: peers.links, store: records, current: presentId, ownIds }),
+    client: recordClient,
     watches: node.documents.watches,
     calls: peers.links,
     spoolFolder: dataFiles(config.dataDir).incoming,
@@ -140,7 +141,7 @@ export function addCopies(node: WithPeers) {
   return {
     ...node,
     ...{ buckets, sync, syncMetrics, copyMap, copies, withdrawalRequests, records, loop, mirrors, publishing },
-    ...{ dividedOf, withheld, search, incidents },
+    ...{ dividedOf, withheld, search, incidents, recordClient },
     /** For files from crawls and sources. The archive owns them like uploads, even if a policy had copied them before. */
     owned: exceptIntoMirrors(sync.keeping.owning(services), services.collectionList),
     mirrorFiles: async (name: string) => mirrors.indexFilesOf(name) ?? sync.mirrors.filesOf(name),

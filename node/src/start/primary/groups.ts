@@ -11,5 +11,10 @@ export function addGroups(node: WithCopies) {
   const { services, logger } = node;
   for (const kind of CACHED_KINDS) services.edits.cached(kind);
   const create = async () => (await import("../../federation/groups/create-groups.ts")).createGroups(node);
-  return { ...node, groups: new GroupsOnDemand({ create, settings: services.settings, logger }) };
+  const groups = new GroupsOnDemand({ create, settings: services.settings, logger });
+  const { service } = node.mirrors;
+  const adopt: typeof service.adopt = async (...request) => {
+    if ((await groups.current?.adoptions.adoptMirror(...request)) !== true) await service.adopt(...request);
+  };
+  return { ...node, groups, mirrors: { ...node.mirrors, service: { ...service, adopt } } };
 }

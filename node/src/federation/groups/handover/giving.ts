@@ -1,7 +1,7 @@
 /** The owner's side of a handover: its offers, and the step that signs a collection over and makes it a mirror. */
 import { isDeepStrictEqual } from "node:util";
 import type { ArchiveServices } from "../../../archive/archive.ts";
-import { handoverEdit } from "../../../archive/collections/collection-handovers.ts";
+import { handoverEdit, withoutOffer } from "../../../archive/collections/collection-handovers.ts";
 import { placementEdit } from "../../../archive/collections/collection-overrides.ts";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import { rulesOf, stricterRules } from "../../../contract/collection-rules.ts";
@@ -63,21 +63,21 @@ export class Giving {
 
   async offer({ setting }: HeldGroup, collection: string, to: string, author: string): Promise<void> {
     const { services, presentId } = this.#parts;
-    const { offer, received } = services.collectionList.handovers.of(collection);
+    const { offer, ...before } = services.collectionList.handovers.of(collection);
     if (offer !== undefined && presentId(offer.to) === to) return;
     const since = Math.max(Date.now(), (offer?.since ?? 0) + 1);
     const state = { offer: { to, since }, group: setting.name, ...(setting.leave && { isLeaving: true }) };
-    await services.edits.write(handoverEdit(collection, { ...state, ...(received && { received }) }));
+    await services.edits.write(handoverEdit(collection, { ...withoutOffer(before), ...state }));
     await this.#log(author, collection, "offered to", to);
   }
 
   /** @throws {GroupError} */
   async cancel(collection: string, author: string): Promise<void> {
     const { collectionList, edits } = this.#parts.services;
-    const { offer, received } = collectionList.handovers.of(collection);
+    const { offer, ...before } = collectionList.handovers.of(collection);
     if (offer === undefined) return;
     if (offer.signed !== undefined) throw new GroupError("HANDED_OVER", { collection });
-    await edits.write(handoverEdit(collection, received ? { received } : {}));
+    await edits.write(handoverEdit(collection, withoutOffer(before)));
     await this.#log(author, collection, "no longer offered to", offer.to);
   }
 
@@ -191,10 +191,10 @@ export class Giving {
     const [entry, record] = [settings.get("collections", name)?.value, records.own(name)];
     // After a restore, its rules may be outdated.
     if (entry === undefined || record === undefined || collectionList.overrides.isClosed(name)) return;
-    const { received } = collectionList.handovers.of(name);
+    const origin = withoutOffer(collectionList.handovers.of(name));
     const { nodeId: owner, delegation, serviceKey } = identity.keys();
     const to = { owner: literalId(presentId(offer.to)), collection: as };
-    const version = Math.max(Date.now(), record.version + 1, (received?.at(-1)?.handover.version ?? 0) + 1);
+    const version = Math.max(Date.now(), record.version + 1, (origin.received?.at(-1)?.handover.version ?? 0) + 1);
     // A handover cannot be signed again, so it waits until the clock is right.
     if (isAhead(version, links.timeOf(to.owner) ?? Date.now())) return;
     const signed = signHandover({ owner, collection: name, version, delegation, to }, serviceKey);
@@ -215,7 +215,7 @@ export class Giving {
         version: 0,
         transition: { type: "handing-over" },
       },
-      handoverEdit(name, { offer: { ...offer, signed }, ...(received && { received }) }),
+      handoverEdit(name, { ...origin, offer: { ...offer, signed } }),
       placementEdit(name, undefined),
       versionEdit(name, version),
       formerOwnEdit(name, to, group.setting.name),

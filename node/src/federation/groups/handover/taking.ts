@@ -6,13 +6,11 @@ import { isMirror, type MirrorState } from "../../../archive/collections/mirror-
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import { editOf } from "../../../archive/settings/user-entries.ts";
 import { CLOSED_RULES } from "../../../contract/collection-rules.ts";
-import { custodyOf, MAX_HOLDERS } from "../../../contract/custody.ts";
 import type { GroupHandover } from "../../../contract/group-view.ts";
-import type { Placement } from "../../../contract/placement.ts";
-import { isAmong, type PresentId, type PresentNodeId } from "../../../contract/present-id.ts";
+import type { PresentId, PresentNodeId } from "../../../contract/present-id.ts";
 import { entryProblem } from "../../../contract/settings/accept-entries.ts";
 import { handoverBetween, MAX_HANDOVERS, type Offer } from "../../../protocol/collection-handover.ts";
-import { type CollectionRecord, isDeletion, ownerCustody, recordRules } from "../../../protocol/collection-record.ts";
+import type { CollectionRecord } from "../../../protocol/collection-record.ts";
 import { refOf } from "../../mirrors/follow/apply-record.ts";
 import type { Mirrors } from "../../mirrors/follow/mirrors.ts";
 import { type PlacedMirrors, placedEdit } from "../../mirrors/follow/placed-mirrors.ts";
@@ -21,6 +19,7 @@ import { isNameUsed } from "../../mirrors/follow/take-over.ts";
 import type { CollectionRecords } from "../../mirrors/records/interfaces.ts";
 import { GroupError } from "../errors.ts";
 import type { HeldGroup } from "../interfaces.ts";
+import { isUsableIn, successionOf } from "./succession.ts";
 
 export interface TakingParts {
   readonly services: Pick<
@@ -172,42 +171,15 @@ export class Taking {
     const reserved = services.settings.get("collections", as);
     if (as !== local && (reserved?.owner !== "user" || reserved.value.access !== "Private"))
       throw new GroupError("RESERVATION_CHANGED", { as });
-    const others = (nodeIds: readonly string[] = []): string[] =>
-      [...new Set(nodeIds.map(presentId))].filter((one) => one !== nodeId()).slice(0, MAX_HOLDERS);
-    const { custodians, holders, copies } = ownerCustody(record);
-    const custody = custodyOf({
-      group: group.setting.name,
-      // Only those to which this archive has consented.
-      custodians: others(custodians).filter(isAmong(state.custodians ?? [], presentId)),
-      ...(holders && { holders: others([owner, ...holders]) }),
-      ...(copies && { copies }),
-    });
+    const succession = { group, record, consented: state.custodians, staying: [owner] };
+    const { custody, placement } = successionOf(this.#parts, succession);
+    const { adoptions } = record;
     const edits = [
       ...(as === local ? [] : [handoverEdit(local, {})]),
-      handoverEdit(as, { received }),
+      handoverEdit(as, { received, ...(adoptions && { adoptions }) }),
       placedEdit(local, null),
-      placementEdit(as, placementAfter(group, record, others, owner)),
+      placementEdit(as, placement),
     ];
     await mirrors.inherit(local, { as, version: record.version, custody, edits }, author, signal);
   }
-}
-
-const isUsableIn = (groupId: string | undefined, record: CollectionRecord): boolean =>
-  record.placement?.group === groupId && !isDeletion(record) && recordRules(record) !== undefined;
-
-/** The former owner takes the place of the new one. */
-function placementAfter(
-  { id = "", setting, members }: HeldGroup,
-  { placement }: CollectionRecord,
-  others: (nodeIds?: readonly string[]) => string[],
-  formerOwner: string,
-): Placement {
-  const { copies = 1, divided } = placement ?? {};
-  const holders = others([formerOwner, ...(placement?.holders ?? [])]);
-  const [substitutes, released] = [others(placement?.substitutes), others(placement?.released)];
-  const custodians = others([...holders, ...substitutes, ...released]).filter((one) =>
-    members.some(({ nodeId, isApproved }) => nodeId === one && isApproved),
-  );
-  const lists = { holders, substitutes, released, custodians };
-  return { group: id, name: setting.name, copies, ...lists, ...(divided === true && { divided }) };
 }

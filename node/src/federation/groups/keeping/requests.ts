@@ -8,12 +8,14 @@ import { beforeDeletion, isDeletion, needsCustody, recordRules } from "../../../
 import type { KeptCollection, MemberStatus, OwnCollection } from "../../../protocol/group-status.ts";
 import type { PlacedCopy, PlacedMirrors } from "../../mirrors/follow/placed-mirrors.ts";
 import type { CollectionRecords, StoredRecord } from "../../mirrors/records/interfaces.ts";
+import { Claims } from "../adoption/claims.ts";
 import type { HeldGroup, Member, MemberStatuses } from "../interfaces.ts";
+import { duplicateTest } from "./adopted-requests.ts";
 import { keyOf, type NewOwner, NewOwners, ownedSince } from "./new-owners.ts";
 import type { OtherMember, RoleFacts } from "./roles.ts";
 
 export interface RequestParts {
-  readonly services: Pick<ArchiveServices, "mirrorStates" | "collectionList">;
+  readonly services: Pick<ArchiveServices, "mirrorStates" | "collectionList" | "settings">;
   readonly placed: PlacedMirrors;
   readonly records: Pick<CollectionRecords, "get">;
   readonly statuses: MemberStatuses;
@@ -57,12 +59,14 @@ export function requestsOf(parts: RequestParts, group: HeldGroup): readonly Requ
   const stored = [...placed.all].filter(([, { group: name }]) => name === group.setting.name);
   const found = new Map<string, Found>();
   const newOwners = ownNewOwners(parts);
+  const kept = stored.flatMap(([local]) => reports.storedOf(local)?.record ?? []);
+  const isDuplicate = duplicateTest(parts, reports.claims, kept);
   for (const { nodeId: ownerId } of group.members) {
     for (const one of reports.statusOf(ownerId)?.collections ?? []) {
       const { collection } = one;
       if (collection === undefined) continue;
       newOwners.add({ owner: ownerId, collection }, one);
-      if (reports.namesSelf(one))
+      if (reports.namesSelf(one) && !isDuplicate({ owner: ownerId, collection, handovers: one.handovers }))
         found.set(keyOf(ownerId, collection), { ownerId, collection, local: undefined, before: undefined });
     }
   }
@@ -98,6 +102,7 @@ function withNewOwners(found: ReadonlyMap<string, Found>, reports: Reports, newO
   return all.flatMap(({ key, one, newOwner }) => {
     if (one.before === undefined && (newOwner !== undefined || inherited.has(key))) return [];
     const request = { key, ...one, ...reports.factsOf(one) };
+    if (reports.isLeftToAdopter(one)) return { ...request, placement: NOT_PLACED };
     if (newOwner === undefined) return request;
     // A substitute has nothing to keep, and the new owner asks it anew.
     if (!keeps(one)) return { ...request, placement: NOT_PLACED };
@@ -111,6 +116,7 @@ const signedMembersOf = ({ holders }: OwnCollection, stored: StoredRecord | unde
 
 /** The statuses of one group at one moment. */
 class Reports {
+  readonly claims: Claims;
   readonly #parts: RequestParts;
   readonly #group: HeldGroup;
   readonly #members: ReadonlyMap<string, Member>;
@@ -121,6 +127,7 @@ class Reports {
     this.#group = group;
     this.#members = new Map(group.members.map((member) => [member.nodeId, member]));
     this.#self = parts.nodeId();
+    this.claims = new Claims(group, parts.statuses, parts.presentId);
   }
 
   statusOf(nodeId: string): MemberStatus | undefined {
@@ -142,6 +149,11 @@ class Reports {
       return signer === owner && version > ownedSince(this.#reportedBy(owner, collection));
     };
     return newOwners.of({ owner, collection }, counts, Date.now());
+  }
+
+  /** A substitute has nothing to keep, and the adopter asks it anew. */
+  isLeftToAdopter({ local = "", before }: Found): boolean {
+    return before?.role === "standby" && this.#parts.services.mirrorStates.all.get(local)?.adopter !== undefined;
   }
 
   storedOf(local = ""): StoredRecord | undefined {
@@ -177,7 +189,7 @@ class Reports {
         isRemoved: member?.isRemoved !== false,
       },
       isClosed: state !== "Member" || setting.leave !== undefined,
-      memberOf: (nodeId: string): OtherMember => this.#otherMember(nodeId, keptBy(nodeId)),
+      memberOf: (nodeId: string): OtherMember => this.#otherMember(nodeId, this.#stateAt(nodeId, ownerId, collection)),
       signedMembers: signedMembersOf(known, stored).map(presentId),
       storedAtOthers,
       isSizeKnown: bytes > 0 || reported !== undefined,
@@ -235,7 +247,15 @@ class Reports {
     return this.statusOf(nodeId)?.kept.find((one) => one.collection === collection && presentId(one.owner) === owner);
   }
 
-  #otherMember(nodeId: string, kept: KeptCollection | undefined): OtherMember {
+  /** An adopter and the holders that follow it still have their copies, so no substitute replaces them. */
+  #stateAt(nodeId: string, owner: string, collection: string): OtherMember["state"] {
+    const claims = this.claims.offered({ owner, collection });
+    if (claims.some((claim) => claim.owner === nodeId)) return "complete";
+    const copies = [{ owner, collection }, ...claims].map((one) => this.#keptBy(nodeId, one.owner, one.collection));
+    return copies.find((kept) => kept !== undefined)?.state;
+  }
+
+  #otherMember(nodeId: string, state: OtherMember["state"]): OtherMember {
     const member = this.#members.get(nodeId);
     const status = this.statusOf(nodeId);
     const isLost = member?.isBlocked !== false || this.#healthOf(nodeId) === "lost";
@@ -244,7 +264,7 @@ class Reports {
       isApproved: member?.isApproved === true,
       isSource: !isLost && member.isApproved && this.#isAmong(status?.approved ?? []),
       // One that does not report the collection never heard of it, or has forgotten it in a restore.
-      state: kept?.state ?? (status && "declined"),
+      state: state ?? (status && "declined"),
     };
   }
 

@@ -93,6 +93,13 @@ export function createMembership(given: MembershipParts) {
     },
     stop: async () => void (await Promise.all([joins.stop(), keepsUp.stop()])),
   };
-  const { presentId } = rosters;
-  return { memberships: groups, editor, presentId, receiveList: received.receive, components: { stored, work } };
+  const { presentId, isBlocked } = rosters;
+  return {
+    memberships: groups,
+    editor,
+    presentId,
+    isBlocked,
+    receiveList: received.receive,
+    components: { stored, work },
+  };
 }

@@ -1,8 +1,8 @@
 /** Reads what the plan needs from the settings, the journal and the statuses of the members. */
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { isRestricted } from "../../../contract/collection-rules.ts";
-import type { Placement } from "../../../contract/placement.ts";
-import type { PresentId, PresentNodeId } from "../../../contract/present-id.ts";
+import { type Placement, placedMembers } from "../../../contract/placement.ts";
+import { isAmong, literalId, type PresentId, type PresentNodeId } from "../../../contract/present-id.ts";
 import { type CollectionConfig, groupCopiesOf } from "../../../contract/settings/collections.ts";
 import type { KeptCollection, MemberStatus } from "../../../protocol/group-status.ts";
 import type { CopyMapService } from "../../copy-map/copy-map-service.ts";
@@ -40,8 +40,9 @@ export class GroupSnapshot {
     this.#group = group;
     const { handovers } = parts.services.collectionList;
     for (const name of handovers.names()) {
-      for (const { handover } of handovers.of(name).received ?? [])
-        this.#former.set(`${parts.presentId(handover.owner)}/${handover.collection}`, name);
+      const { received = [], adoptions = [] } = handovers.of(name);
+      for (const { owner, collection } of [...adoptions, ...received.map(({ handover }) => handover)])
+        this.#former.set(`${parts.presentId(owner)}/${collection}`, name);
     }
     const self = parts.nodeId();
     for (const { nodeId, isBlocked } of group.members) {
@@ -75,7 +76,10 @@ export class GroupSnapshot {
     const { name } = entry;
     const { custodians = [], copies } = services.collectionList.namedCustody(entry);
     const stored = services.collectionList.overrides.placementOf(name);
-    const before = stored !== undefined && stored.group === this.#group.id ? this.#assignmentOf(stored) : undefined;
+    const before =
+      stored !== undefined && stored.group === this.#group.id
+        ? this.#assignmentOf(this.#withReturned(name, stored))
+        : undefined;
     const kept = this.#kept.get(name) ?? new Map<string, KeptCollection>();
     const restricted = isRestrictedNow(this.#parts, entry);
     const responses = Array.from(this.#statuses, ([nodeId, { space, approved, departure }]): Response => {
@@ -103,6 +107,17 @@ export class GroupSnapshot {
       const reports = this.#kept.get(name) ?? new Map<string, KeptCollection>();
       if (owner === self || !reports.has(member)) this.#kept.set(name, reports.set(member, kept));
     }
+  }
+
+  /** A former owner or a competing adopter that has given way keeps its copy, as after a handover. */
+  #withReturned(name: string, placement: Placement): Placement {
+    const { services, presentId } = this.#parts;
+    const { adoptions = [], gathering } = services.collectionList.handovers.of(name);
+    const isPlaced = isAmong(placedMembers(placement), presentId);
+    const returned = [...adoptions.map(({ owner }) => owner), ...(gathering?.members ?? [])]
+      .map(presentId)
+      .filter((nodeId) => !isPlaced(nodeId) && (this.#kept.get(name)?.get(nodeId)?.bytes ?? 0) > 0);
+    return { ...placement, holders: [...placement.holders, ...returned.map(literalId)] };
   }
 
   #assignmentOf({ custodians: _custodians, ...stored }: Placement): Assignment {

@@ -16,6 +16,8 @@ import { ReconcileQueue, type Requeue } from "../../../platform/scheduling/recon
 import type { OwnCollection } from "../../../protocol/group-status.ts";
 import type { CopyMapService } from "../../copy-map/copy-map-service.ts";
 import { onFileChange } from "../../mirrors/loop/collection-events.ts";
+import type { CollectionRecords } from "../../mirrors/records/interfaces.ts";
+import { awaitsAdoption } from "../adoption/orphans.ts";
 import type { HeldGroup, Memberships, Placements } from "../interfaces.ts";
 import type { Assignment, CollectionFacts, GroupFacts } from "./facts.ts";
 import { type FactParts, GroupSnapshot, isRestrictedNow } from "./gather-facts.ts";
@@ -26,6 +28,7 @@ import { releasesOf, stayingIn, withReleased } from "./releases.ts";
 export interface PlacerParts extends FactParts {
   readonly services: FactParts["services"] & Pick<ArchiveServices, "settings" | "edits" | "intake" | "holdings">;
   readonly memberships: Memberships;
+  readonly records: Pick<CollectionRecords, "own">;
   readonly copyMap: Pick<CopyMapService, "summaries" | "subscribe" | "verifiedAmong">;
   readonly logger: Pick<Logger, "warn">;
 }
@@ -210,6 +213,7 @@ export class Placer implements Component, Placements {
     const invalid = entries.length === 0 ? [] : settings.problems().filter(({ kind }) => kind === "collections");
     return entries
       .slice(0, GROUP_LIMITS.collections)
+      .filter(({ name }) => !awaitsAdoption(this.#parts, name, this.#parts.memberships.get(group)?.id))
       .filter(({ name }) => !collectionList.overrides.isClosed(name) && !invalid.some(({ key }) => key === name));
   }
 
@@ -255,6 +259,7 @@ export class Placer implements Component, Placements {
       const { name, group = "", placement } = entry;
       const list = reports.get(group) ?? [];
       if (placement === undefined || list.length >= GROUP_LIMITS.collections) continue;
+      if (awaitsAdoption(this.#parts, name, placement.group)) continue;
       const summary = summaries.get(name);
       list.push(this.#reportOf(entry, placement, sizes.get(name) ?? summary?.bytes ?? 0, summary));
       reports.set(group, list);

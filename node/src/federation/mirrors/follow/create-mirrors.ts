@@ -96,6 +96,7 @@ export function createMirrors(given: MirrorsParts): {
     consent,
     decline,
     adopt,
+    checkAdoption: editor.checkAdoption,
     inherit,
     checkInheritance,
   };

@@ -14,7 +14,7 @@ import { localRulesOf, type MirrorSetting } from "../../../contract/settings/mir
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { timeoutWithoutPauses } from "../../../platform/lifecycle/pauses.ts";
 import { background } from "../../../platform/scheduling/background.ts";
-import type { CollectionRecord } from "../../../protocol/collection-record.ts";
+import type { CollectionRecord, CollectionRef } from "../../../protocol/collection-record.ts";
 import type { PeerLinks } from "../../peers/peer-links.ts";
 import { checkUserEntry } from "../../settings/entry-owner.ts";
 import { PeerSettingsError } from "../../settings/errors.ts";
@@ -30,7 +30,7 @@ import { createWithdrawnCollection } from "./withdrawn-collection.ts";
 
 export interface MirrorEditorParts
   extends ReportParts,
-    Pick<KeeperParts, "withdraw" | "withdrawals" | "reopenings" | "replaced" | "federation"> {
+    Pick<KeeperParts, "withdraw" | "withdrawals" | "reopenings" | "replaced" | "guarded" | "federation"> {
   readonly changes: Pick<AuditLogService, "record">;
   readonly calls: Pick<PeerLinks, "resetBackoff">;
   /** It was added, or has been heard of. */
@@ -148,18 +148,12 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
   };
 
   readonly adopt: Mirrors["adopt"] = async (name, author, signal) => {
-    const { services, keeper, records, nodeId, presentId } = this.#parts;
+    const { keeper, records, nodeId, presentId } = this.#parts;
     const contact = await this.#askOwner(this.#adoptable(name), signal);
     await keeper.update(name, signal);
     using _turn = await keeper.turn(name, signal);
     const state = this.#adoptable(name);
-    const rules = rulesInForce(state, services.settings.get("mirrors", name)?.value);
-    const refusal = adoptionRefusal(name, {
-      contact,
-      stored: records.get(refOf(state)),
-      isRestricted: isRestricted(rules) || services.withdrawnPages.hiddenIn(name) !== undefined,
-    });
-    if (refusal !== undefined) throw refusal;
+    this.#checkOrphaned(name, refOf(state), contact);
     const { custodians = [], holders, copies } = state;
     const custody = custodyOf({
       custodians: custodians.filter((id) => presentId(id) !== nodeId()).map(literalId),
@@ -167,9 +161,17 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
       ...(copies && { copies }),
     });
     await this.#own(name, state, { as: name, custody, edits: [handoverEdit(name, {})] }, author);
-    const note = contact === "distrusted" ? ", without asking it, because it is not trusted here" : "";
-    await this.#record(author, "adopt-collection", name, this.#origin(state.owner, state.collection) + note);
+    await this.#recordAdoption(author, name, state, contact);
     await records.remove(refOf(state));
+  };
+
+  readonly checkAdoption: Mirrors["checkAdoption"] = async (name, ref, signal) => {
+    const { services, keeper } = this.#parts;
+    const contact = await this.#askOwner(ref, signal);
+    await keeper.update(name, signal);
+    this.#checkOrphaned(name, ref, contact);
+    if (isMirror(services.mirrorStates.all.get(name))) this.checkInheritance(name);
+    return contact;
   };
 
   readonly inherit: Mirrors["inherit"] = async (name, how, author, signal) => {
@@ -183,13 +185,33 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
     if (stored !== records.get(refOf(state))) return false;
     await this.#own(name, state, how, author);
     const subject = `${how.as}: taken over from ${this.#origin(state.owner, state.collection)}`;
-    await this.#record(author, "hand-over-collection", how.as, subject);
+    if (how.contact === undefined) await this.#record(author, "hand-over-collection", how.as, subject);
+    else await this.#recordAdoption(author, name, state, how.contact);
     await records.remove(refOf(state));
     return true;
   };
 
   readonly checkInheritance: Mirrors["checkInheritance"] = (name) =>
     void this.#rulesAsOwner(name, this.#adoptable(name), name);
+
+  #checkOrphaned(name: string, ref: CollectionRef, contact: OwnerContact): void {
+    const { services, records } = this.#parts;
+    const rules = rulesInForce(
+      services.mirrorStates.all.get(name) ?? ref,
+      services.settings.get("mirrors", name)?.value,
+    );
+    const refusal = adoptionRefusal(name, {
+      contact,
+      stored: records.get(ref),
+      isRestricted: isRestricted(rules) || services.withdrawnPages.hiddenIn(name) !== undefined,
+    });
+    if (refusal !== undefined) throw refusal;
+  }
+
+  #recordAdoption(author: string, name: string, from: CollectionRef, contact: OwnerContact): Promise<void> {
+    const note = contact === "distrusted" ? ", without asking it, because it is not trusted here" : "";
+    return this.#record(author, "adopt-collection", name, this.#origin(from.owner, from.collection) + note);
+  }
 
   /** The bytes stay where they are. Withdrawals come first, so that no file is there without them. */
   async #copy(from: string, to: string, state: MirrorState, record: CollectionRecord, signal: AbortSignal) {
@@ -318,7 +340,7 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
   }
 
   /** Asks until the time is up, because a single failed request does not show that the owner is lost. */
-  async #askOwner(state: MirrorState, signal: AbortSignal): Promise<OwnerContact> {
+  async #askOwner(state: CollectionRef, signal: AbortSignal): Promise<OwnerContact> {
     const { client, calls, presentId } = this.#parts;
     using timeout = timeoutWithoutPauses(ASK_OWNER_MS);
     const limit = anySignal([signal, timeout.signal]);

@@ -20,7 +20,7 @@ import { type Backlogs, handoverConsent, opens, pendingConsents, withGuarded } f
 import { MirrorError } from "./errors.ts";
 import { isDeletedByOwner } from "./mirror-condition.ts";
 import { type MirrorAction, type ObservedMirror, planMirror } from "./mirror-plan.ts";
-import { followNewOwner, hidesMore, type NewOwner, newOwnerOf, newOwnerRefOf } from "./new-owner.ts";
+import { adopterOf, followNewOwner, hidesMore, type NewOwner, newOwnerOf, newOwnerRefOf } from "./new-owner.ts";
 import { hasFiles } from "./stored-files.ts";
 import { beginTakeOver } from "./take-over.ts";
 
@@ -144,6 +144,7 @@ export class MirrorKeeper {
       },
       placed: copy && { owner: copy.owner, show: placed.showOf(name) },
       newOwner: newOwnerRefOf(this.#parts, name),
+      adopter: adopterOf(this.#parts, name),
     };
   }
 
@@ -155,6 +156,9 @@ export class MirrorKeeper {
         return services.mirrorStates.save(name, action.state);
       case "take-over":
         await beginTakeOver(this.#parts, name, action.ref, signal);
+        return void this.#applied.delete(name);
+      case "follow-adopter":
+        await followNewOwner(this.#parts, name, action.ref, "", signal);
         return void this.#applied.delete(name);
       case "forget":
         await records.remove(action.ref);
@@ -203,7 +207,9 @@ export class MirrorKeeper {
   }
 
   async #update(name: string, signal: AbortSignal): Promise<void> {
-    for (const action of planMirror(await this.observe(name, signal)).actions) await this.apply(name, action, signal);
+    const { actions } = planMirror(await this.observe(name, signal));
+    // That fails while the adopter lacks files, and the loop retries it.
+    for (const action of actions) if (action.type !== "follow-adopter") await this.apply(name, action, signal);
   }
 
   /** @param isReviewed - the consent is for exactly these changes, and was not given in advance */
@@ -296,7 +302,8 @@ export class MirrorKeeper {
         ? []
         : pendingConsents(name, state, wantedTerms(this.#parts, name, stored), withGuarded(backlogs, guarded));
     const newOwner = newOwnerOf(this.#parts, name, stored);
-    if (newOwner?.stored.isRevoked === false) pending.push(handoverConsent(name, newOwner.ref));
+    if (newOwner?.stored.isRevoked === false && newOwner.isAdopter !== true)
+      pending.push(handoverConsent(name, newOwner.ref));
     const isOvertaken = newOwner && state && (await this.#isOvertaken(name, state, stored, newOwner, signal));
     this.#applied.set(name, {
       stored,
@@ -306,6 +313,7 @@ export class MirrorKeeper {
       compared: newOwner?.stored,
     });
     const declined = state?.declined && this.declinedOf(name).map(({ id }) => id);
-    await updateState(services, name, { declined, isOvertaken: isOvertaken || undefined });
+    const needsReview = pending.length > 0 ? state?.needsReview : undefined;
+    await updateState(services, name, { declined, needsReview, isOvertaken: isOvertaken || undefined });
   }
 }

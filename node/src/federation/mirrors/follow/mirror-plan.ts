@@ -27,6 +27,8 @@ export interface ObservedMirror {
   /** Present if a group has placed a copy under this name. */
   readonly placed: { readonly owner: string; readonly show: MirrorShow | undefined } | undefined;
   readonly newOwner: CollectionRef | undefined;
+  /** The new owner, if its adoption is confirmed and complete. */
+  readonly adopter?: CollectionRef | undefined;
   readonly self: PresentNodeId;
   readonly presentId: PresentId;
 }
@@ -35,6 +37,7 @@ export type MirrorAction =
   /** Creates the closed collection of an entry whose name is free. */
   | { readonly type: "claim"; readonly state: MirrorState }
   | { readonly type: "take-over"; readonly ref: CollectionRef }
+  | { readonly type: "follow-adopter"; readonly ref: CollectionRef }
   /** Frees the name of a mirror that has neither an entry nor files. */
   | { readonly type: "forget"; readonly ref: CollectionRef }
   /** Stores the change, and applies the record with the consents that were given in advance. */
@@ -62,13 +65,17 @@ export function planMirror(observed: ObservedMirror): HolderPlan {
   const { setting, binding } =
     entry === "forbidden" ? { setting: undefined, binding: new MirrorError("MIRROR_FORBIDDEN", {}) } : (entry ?? {});
   const state = isMirror(observed.state) ? observed.state : undefined;
-  const actions = state === undefined ? [] : [actionFor(state, setting, observed)];
+  const actions = state === undefined ? [] : [actionFor(state, setting, observed), ...followingOf(observed, binding)];
   const named = setting && { owner: setting.peer, collection: setting.collection };
   if (setting && binding === "free") actions.push({ type: "claim", state: firstStateOf(setting) });
   if (named && binding === "take-over" && isConfirmed) actions.push({ type: "take-over", ref: named });
   const conflict = binding instanceof MirrorError ? binding : undefined;
   return { actions, conflict, watches: watchesOf(state, binding, named, newOwner) };
 }
+
+/** A declared mirror changes its owner by a take-over. */
+const followingOf = ({ adopter }: ObservedMirror, binding: Binding | undefined): readonly MirrorAction[] =>
+  adopter === undefined || binding === "take-over" ? [] : [{ type: "follow-adopter", ref: adopter }];
 
 function watchesOf(
   state: MirrorState | undefined,
@@ -128,10 +135,13 @@ function storedOf(setting: MirrorSetting): StateChange {
   return { isDivided, show: placed?.show, ...(placed === undefined && { localRules: rules && localRulesOf(setting) }) };
 }
 
-function acceptedInAdvance(setting: MirrorSetting | undefined, { stored, placed }: ObservedMirror): Set<ConsentKind> {
+function acceptedInAdvance(
+  setting: MirrorSetting | undefined,
+  { state, stored, placed }: ObservedMirror,
+): Set<ConsentKind> {
   const accepted = new Set(CONSENT_KINDS.filter((kind) => setting?.consent?.[kind] === true));
   // They were given to the owner, and a former one only passes on what another has decided.
-  if (stored?.record.offer?.signed !== undefined) accepted.clear();
+  if (stored?.record.offer?.signed !== undefined || state?.needsReview === true) accepted.clear();
   if (placed !== undefined) accepted.add("custodians");
   return accepted;
 }

@@ -7,6 +7,8 @@ import type { Shortage } from "../../../contract/federation-reports.ts";
 import type { MirrorHolder, MirrorOffer, MirrorStatus, PendingConsent } from "../../../contract/mirror-status.ts";
 import type { SettingOwner } from "../../../contract/settings/kinds.ts";
 import type { MirrorSetting } from "../../../contract/settings/mirrors.ts";
+import type { CollectionRef } from "../../../protocol/collection-record.ts";
+import type { OwnerContact } from "./adoption.ts";
 
 /** A mirror whose entry is in effect. It is the same object until something in it changes. */
 export interface FollowedMirror {
@@ -61,6 +63,8 @@ export interface Inheritance {
   /** Of the record whose files the mirror has. */
   readonly version: number;
   readonly custody: Custody;
+  /** For an adoption: the result of `checkAdoption`. */
+  readonly contact?: OwnerContact;
   /** Are stored together with the collection's rules. */
   readonly edits: readonly NewEdit[];
 }
@@ -112,7 +116,9 @@ export interface Mirrors {
    * @throws {MirrorError} `OWNER_REACHABLE`, `NOT_ADOPTABLE`
    */
   readonly adopt: (name: string, author: string, signal: AbortSignal) => Promise<void>;
-  /** The same for a collection that its owner has signed over. @returns `false` if another record applies by now */
+  /** Asks the owner, and throws what `adopt` would throw. @param name - a mirror, or a collection from its backup */
+  readonly checkAdoption: (name: string, ref: CollectionRef, signal: AbortSignal) => Promise<OwnerContact>;
+  /** Like `adopt`, for a collection that stays in its group. @returns `false` if another record applies by now */
   readonly inherit: (name: string, how: Inheritance, author: string, signal: AbortSignal) => Promise<boolean>;
   /** @throws {MirrorError} `NOT_ADOPTABLE` if the collection would show more under its own name */
   readonly checkInheritance: (name: string) => void;

@@ -1,4 +1,4 @@
-/** A mirror whose collection was handed over: which archive owns it now, and how the mirror changes to that one. */
+/** A mirror whose collection was handed over or adopted: which archive owns it now, and how the mirror changes to that one. */
 import { isMirror, type MirrorState } from "../../../archive/collections/mirror-states.ts";
 import type { NewEdit } from "../../../archive/edits/edits.ts";
 import { editOf } from "../../../archive/settings/user-entries.ts";
@@ -18,6 +18,8 @@ import { changeOwner } from "./take-over.ts";
 export interface NewOwner {
   readonly ref: CollectionRef;
   readonly stored: StoredRecord;
+  /** An administrator has confirmed its adoption, so the mirror follows it as soon as it can. */
+  readonly isAdopter?: boolean;
 }
 
 /** Where the record of the new owner is expected. Nothing is verified yet. */
@@ -26,21 +28,31 @@ export function newOwnerRefOf({ services, records, placed, presentId, nodeId }: 
   const [state, copy] = [states.get(name), placed.all.get(name)];
   // These have no files to keep.
   if (state === undefined || state.isIndexOnly === true || copy?.role === "standby") return undefined;
-  const named = copy?.newOwner ?? records.get(refOf(state))?.record.offer?.signed?.handover.to;
+  const named = state.adopter ?? copy?.newOwner ?? records.get(refOf(state))?.record.offer?.signed?.handover.to;
   if (named === undefined || presentId(named.owner) === nodeId()) return undefined;
   const wanted = { peer: named.owner, collection: named.collection };
   const isFollowed = [...states.values()].some((one) => isMirror(one) && follows(wanted, one, presentId));
   return isFollowed ? undefined : refOf(named);
 }
 
-/** `undefined` unless both have signed, and the former owner has not taken it back. */
+/** `undefined` unless both have signed and the former owner has not taken it back, or an adoption is confirmed. */
 export function newOwnerOf(parts: ApplyParts, name: string, { record }: StoredRecord): NewOwner | undefined {
   const { records, presentId } = parts;
   const ref = newOwnerRefOf(parts, name);
   const stored = ref && records.get(ref);
   if (ref === undefined || stored === undefined) return undefined;
+  if (parts.services.mirrorStates.all.get(name)?.adopter !== undefined)
+    return stored.record.adoptions && { ref, stored, isAdopter: true };
   const handover = handoverBetween(stored.record.handovers ?? [], { from: record, to: ref }, presentId, Date.now());
   return handover !== undefined && isStanding(handover, record, presentId) ? { ref, stored } : undefined;
+}
+
+/** The confirmed adopter, once it has completed the adoption. */
+export function adopterOf(parts: ApplyParts, name: string): CollectionRef | undefined {
+  const state = parts.services.mirrorStates.all.get(name);
+  const stored = state?.adopter && parts.records.get(refOf(state));
+  const found = stored && newOwnerOf(parts, name, stored);
+  return found?.stored.isRevoked === false ? found.ref : undefined;
 }
 
 /** Whether the new owner hides something that the record of the former one does not. */
@@ -81,8 +93,9 @@ export async function followNewOwner(
   if (entry !== undefined && entry.owner !== "user" && entry.owner !== "group")
     throw new MirrorError("FOLLOWS_BY_DECLARATION", { name, peer, collection });
   // The former owner has all files, so naming it as a custodian gives it nothing.
-  const { owner = "", custodians = [] } = services.mirrorStates.all.get(name) ?? {};
-  await updateState(services, name, { custodians: [...new Set([...custodians, literalId(parts.presentId(owner))])] });
+  const { owner = "", custodians = [], adopter } = services.mirrorStates.all.get(name) ?? {};
+  if (adopter === undefined)
+    await updateState(services, name, { custodians: [...new Set([...custodians, literalId(parts.presentId(owner))])] });
   await changeOwner(parts, name, ref, signal, (): readonly NewEdit[] => {
     const copies = [placed.all.get(name) ?? []].flat();
     return [

@@ -73,9 +73,13 @@ export async function changeOwner(
   if (first.done !== true || former === undefined || former.transition?.type === "taking-over")
     throw new MirrorError("FILES_NOT_OWNERS", { name });
   // A mirror whose owner has parted stays closed until the ties to the new owner are known.
-  const { movedTo: _movedTo, feedHead: _feedHead, ownerTie: _ownerTie, ...kept } = former;
+  const { movedTo: _movedTo, feedHead: _feedHead, ownerTie: _ownerTie, adopter, ...kept } = former;
   const tie = hasPartedOwner(former) && ({ ownerTie: "unchecked" } as const);
-  await mirrorStates.save(name, { ...kept, ...ref, ...tie, version: 0 }, ...others());
+  await mirrorStates.save(
+    name,
+    { ...kept, ...ref, ...tie, ...(adopter && { needsReview: true }), version: 0 },
+    ...others(),
+  );
   await parts.records.remove({ owner: former.owner, collection: former.collection });
 }
 

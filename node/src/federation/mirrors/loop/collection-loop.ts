@@ -9,7 +9,7 @@ import type { Logger } from "../../../platform/observability/logging.ts";
 import { ReconcileQueue, type Requeue } from "../../../platform/scheduling/reconcile-queue.ts";
 
 /** In the order in which they run. */
-const ROLES = ["holder", "handover", "owner", "copies"] as const;
+const ROLES = ["holder", "handover", "adoption", "owner", "copies"] as const;
 type RoleName = (typeof ROLES)[number];
 
 export interface CollectionRole {

@@ -5,6 +5,7 @@
 
 import { randomBytes } from "node:crypto";
 import type { ArchiveServices } from "../../../archive/archive.ts";
+import { handoverEdit } from "../../../archive/collections/collection-handovers.ts";
 import { COLLECTION_IMAGE } from "../../../archive/collections/collection-images.ts";
 import { DESCRIPTION } from "../../../archive/collections/collection-list.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
@@ -35,6 +36,7 @@ import { nextRecord } from "./next-record.ts";
 import {
   contributorsOf,
   deletedContent,
+  formerSigner,
   type OwnerPeers,
   type RecordContent,
   recordContent,
@@ -122,6 +124,7 @@ export class Publisher implements Component {
       });
     }
     for (const kind of [DESCRIPTION, COLLECTION_IMAGE]) edits.cached(kind).onChange(changed);
+    parts.services.collectionList.handovers.onChange(changed);
     for (const kind of ["collections", "policies", "crawls", "sites"] as const) settings.onChange(kind, changed);
   }
 
@@ -240,6 +243,7 @@ export class Publisher implements Component {
       const { version } = record;
       const signed = signCollectionRecord(record, serviceKey);
       const holders = before === undefined ? [] : this.#parts.confirmations.editsToKeep(before);
+      await this.#keepFormerSigner(name, before);
       const replaced = earlier.filter((one) => one > version);
       // A restored version has no entry of its own yet.
       const known = [...replaced.filter((one) => one === before?.version), version];
@@ -249,6 +253,15 @@ export class Publisher implements Component {
       this.#active.set(name, undefined);
       throw error;
     }
+  }
+
+  /** After a restore without the key, only the stored record tells under which identity a group keeps the collection. */
+  async #keepFormerSigner(name: string, last: CollectionRecord | undefined): Promise<void> {
+    const { services, peers, keys } = this.#parts;
+    const state = services.collectionList.handovers.of(name);
+    const restoredFrom = formerSigner(state, last, (nodeId) => peers.current(nodeId) === keys().nodeId);
+    if (restoredFrom !== undefined && state.restoredFrom === undefined)
+      await services.edits.write(handoverEdit(name, { ...state, restoredFrom }));
   }
 
   async #isRestoredAhead(last: CollectionRecord | undefined): Promise<boolean> {

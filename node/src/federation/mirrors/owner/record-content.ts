@@ -5,6 +5,7 @@ import { CLOSED_RULES, isRestricted, rulesOf } from "../../../contract/collectio
 import type { CollectionDescription } from "../../../contract/collection-settings.ts";
 import { MAX_HOLDERS } from "../../../contract/custody.ts";
 import { placedMembers } from "../../../contract/placement.ts";
+import { literalId } from "../../../contract/present-id.ts";
 import { type GroupMembers, invitedBy } from "../../../contract/settings/campaign.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import { copyCountsOf, type PolicySetting } from "../../../contract/settings/policies.ts";
@@ -100,8 +101,23 @@ export function relayedEntry(mirror: CollectionConfig, last: CollectionRecord): 
   return { name: mirror.name, ...rulesOf(mirror), ...recordCustody(last), ...(placement && { placement }) };
 }
 
-export function wireHandovers({ offer, received }: HandoverState): Pick<RecordContent, "offer" | "handovers"> {
-  return { ...(offer && { offer }), ...(received && { handovers: received }) };
+export function wireHandovers(state: HandoverState): Pick<RecordContent, "offer" | "handovers" | "adoptions"> {
+  const { offer, received } = state;
+  // Holders would follow it, and could then no longer give the lost owner's record.
+  const adoptions = state.gathering?.isPending !== true && state.adoptions;
+  return { ...(offer && { offer }), ...(received && { handovers: received }), ...(adoptions && { adoptions }) };
+}
+
+/** For a collection from the backup of another identity that has not changed its owner since. @param last - its record */
+export function formerSigner(
+  { restoredFrom, adoptions = [] }: HandoverState,
+  last: CollectionRecord | undefined,
+  isSelf: (nodeId: string) => boolean,
+): HandoverState["restoredFrom"] {
+  const former = restoredFrom ?? (last?.placement && { owner: literalId(last.owner), group: last.placement.group });
+  if (former === undefined || isSelf(former.owner)) return undefined;
+  const isAdopted = adoptions.some(({ version }) => version > (last?.version ?? 0));
+  return isAdopted ? undefined : former;
 }
 
 /** A peer that is not trusted is listed only while it is placed, and nothing is restricted. */

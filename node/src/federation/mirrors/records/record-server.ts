@@ -29,7 +29,7 @@ import type { HeldRecord } from "./record-edits.ts";
 import { ownRef, type RecordStore } from "./record-store.ts";
 
 export interface RecordServerParts {
-  readonly services: Pick<ArchiveServices, "collectionList" | "collections" | "withdrawnPages">;
+  readonly services: Pick<ArchiveServices, "collectionList" | "collections" | "withdrawnPages" | "mirrorStates">;
   readonly access: Pick<AccessPolicy, "isMirrorable" | "allMirrorable">;
   readonly store: RecordStore;
   readonly nodeId: () => PresentNodeId;
@@ -129,7 +129,7 @@ export class RecordServer {
     if (served === undefined) return undefined;
     const { held, local, isAdmitted } = served;
     const { version } = held.record;
-    const signed = version > (query.after ?? -1) && { signed: held.signed };
+    const signed = version > (query.after ?? -1) && { signed: this.#signedFor(caller, served) };
     const cursor = () => this.tags.cursorFor(caller, versionOf(held, caller, isAdmitted));
     if (isAdmitted) {
       const response = { ...cursor(), local, version, ...signed, ...(held.revokedBy && { notice: held.revokedBy }) };
@@ -141,6 +141,16 @@ export class RecordServer {
     const notice = held.record.id === query.id ? this.#noticeFor(caller, held) : undefined;
     if (notice !== undefined && caller.isTrusted && isOwn(held)) this.#noteNotified(caller, held.record);
     return notice && { state: this.tags.tagsFor(caller).state, version: notice.notice.version, notice };
+  }
+
+  /** The lost owner's notice does not admit an adopter with a new identity. */
+  #signedFor(caller: PeerCaller, { held: { signed }, local }: Served): SignedCollectionRecord {
+    return this.#isAdopter(caller, local) ? { record: signed.record, sig: signed.sig } : signed;
+  }
+
+  #isAdopter(caller: PeerCaller, local: string): boolean {
+    const adopter = this.#parts.services.mirrorStates.all.get(local)?.adopter;
+    return adopter !== undefined && caller.isTrusted && this.#isAmong(caller, [adopter.owner]);
   }
 
   /** Its long poll then tells it of the next notice, which may say that the collection is no longer deleted. */
@@ -275,7 +285,8 @@ export class RecordServer {
     // For a dark copy the access policy also requires this archive's consent to the custodian.
     const isAllowed = admitted !== undefined && !isDark ? caller.isTrusted : access.isMirrorable(caller, entry.name);
     const isHolder = !held.isRevoked && isAllowed && (admitted === undefined || this.#isAmong(caller, admitted));
-    const isAdmitted = this.#isOwner(caller, held) || (isHolder && !this.#isShutOut(caller, held, entry.name));
+    const isEntitled = this.#isOwner(caller, held) || this.#isAdopter(caller, entry.name);
+    const isAdmitted = isEntitled || (isHolder && !this.#isShutOut(caller, held, entry.name));
     return { held, local: entry.name, isAdmitted };
   }
 

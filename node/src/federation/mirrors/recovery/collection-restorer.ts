@@ -72,6 +72,11 @@ export const refused = (reason: string) => new RecordError("RESTORE_REFUSED", { 
 /** The deletion of an earlier release has only rules that show nothing, even to staff. */
 export const hasRules = (record: CollectionRecord): boolean => !isDeletion(record) || record.former !== undefined;
 
+function originEdits({ collection, handovers: received, adoptions }: CollectionRecord) {
+  const origin = { ...(received && { received }), ...(adoptions && { adoptions }) };
+  return Object.keys(origin).length === 0 ? [] : [handoverEdit(collection, origin)];
+}
+
 export class CollectionRestorer {
   readonly #parts: RestorerParts;
   readonly #found = new Set<string>();
@@ -322,7 +327,7 @@ export class CollectionRestorer {
     if (disputed.length > 0) await services.collectionList.overrides.awaitRecord(collection, version + 1);
     await this.restoreImage(collection, image);
     const placement = placementEdit(collection, record.placement);
-    const received = record.handovers === undefined ? [] : [handoverEdit(collection, { received: record.handovers })];
+    const received = originEdits(record);
     await store.save(
       ref,
       { signed },

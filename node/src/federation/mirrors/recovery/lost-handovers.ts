@@ -3,7 +3,7 @@
  * its old rules, whatever the new owner has restricted since.
  */
 import type { ArchiveServices } from "../../../archive/archive.ts";
-import { handoverEdit } from "../../../archive/collections/collection-handovers.ts";
+import { handoverEdit, withoutOffer } from "../../../archive/collections/collection-handovers.ts";
 import { placementEdit } from "../../../archive/collections/collection-overrides.ts";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import { CLOSED_RULES, rulesOf } from "../../../contract/collection-rules.ts";
@@ -59,7 +59,7 @@ export class LostHandovers implements Component {
     if (this.#isStopped || !(await this.#isLost(signed))) return;
     const entry = settings.get("collections", name)?.value;
     const rules = entry && rulesOf({ ...collectionList.asWritten(entry), networks: [] });
-    const { received } = collectionList.handovers.of(name);
+    const origin = withoutOffer(collectionList.handovers.of(name));
     await mirrorStates.save(
       name,
       {
@@ -69,7 +69,7 @@ export class LostHandovers implements Component {
         version: 0,
         transition: { type: "taking-over", rules: CLOSED_RULES },
       },
-      handoverEdit(name, { offer: { to: owner, since, signed }, ...(received && { received }) }),
+      handoverEdit(name, { offer: { to: owner, since, signed }, ...origin }),
       versionEdit(name, version),
       placementEdit(name, undefined),
       ...(entry?.group === undefined ? [] : [formerOwnEdit(name, { owner, collection }, entry.group)]),

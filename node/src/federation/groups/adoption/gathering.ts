@@ -1,0 +1,231 @@
+/**
+ * Brings the lost owner's newest record and its missing files from the holders into an adopted collection: before the
+ * adoption is completed, and again when a holder returns that was away.
+ */
+import { isDeepStrictEqual } from "node:util";
+import type { ArchiveServices } from "../../../archive/archive.ts";
+import { type HandoverState, handoverEdit } from "../../../archive/collections/collection-handovers.ts";
+import { placementEdit } from "../../../archive/collections/collection-overrides.ts";
+import { isMirror } from "../../../archive/collections/mirror-states.ts";
+import type { NewEdit } from "../../../archive/edits/edits.ts";
+import { CLOSED_RULES, tightened } from "../../../contract/collection-rules.ts";
+import { placedMembers } from "../../../contract/placement.ts";
+import { literalId, type PresentId, type PresentNodeId } from "../../../contract/present-id.ts";
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
+import { background } from "../../../platform/scheduling/background.ts";
+import type { Task } from "../../../platform/scheduling/reconcile-queue.ts";
+import type { Adoption } from "../../../protocol/collection-adoption.ts";
+import {
+  type CollectionRecord,
+  type CollectionRef,
+  ownerCustody,
+  recordRules,
+} from "../../../protocol/collection-record.ts";
+import { refOf } from "../../mirrors/follow/apply-record.ts";
+import { MirrorError } from "../../mirrors/follow/errors.ts";
+import type { CollectionLoop } from "../../mirrors/loop/collection-loop.ts";
+import type { CollectionClient } from "../../mirrors/records/interfaces.ts";
+import type { RecordStore } from "../../mirrors/records/record-store.ts";
+import { type ApplyParts, applyContent } from "../../mirrors/recovery/apply-record.ts";
+import type { FileSource, MirrorFiles, MirrorPlan, MirrorSource } from "../../sync/mirrors/mirror-source.ts";
+import { isUsableIn, successionOf } from "../handover/succession.ts";
+import type { HeldGroup, MemberStatuses } from "../interfaces.ts";
+
+export interface GatheringParts extends Omit<ApplyParts, "current"> {
+  readonly services: ApplyParts["services"] & Pick<ArchiveServices, "holdings" | "mirrorStates">;
+  readonly records: Pick<RecordStore, "get" | "feed" | "listedFiles" | "signedFiles" | "remove">;
+  readonly recordClient: Pick<CollectionClient, "pull">;
+  readonly statuses: MemberStatuses;
+  readonly mirrorFiles: (name: string) => Promise<MirrorFiles | undefined>;
+  readonly isBlocked: (nodeId: string) => boolean;
+  readonly loop: CollectionLoop;
+  readonly nodeId: () => PresentNodeId;
+  readonly presentId: PresentId;
+}
+
+interface Copying {
+  readonly plan: MirrorPlan;
+  readonly record: CollectionRecord;
+}
+
+const ASK_MS = 30_000;
+const CHECK_MS = 1_000;
+/** A holder that has confirmed an adoption gives the record without telling so. */
+const ASK_AGAIN_MS = 15_000;
+
+export class Gathering implements MirrorSource {
+  readonly #parts: GatheringParts;
+  readonly #copying = new Map<string, Copying>();
+  /** By collection: the input of the last task that has left nothing to get. */
+  readonly #exhausted = new Map<string, string>();
+  readonly #listeners: (() => void)[] = [];
+
+  constructor(parts: GatheringParts) {
+    this.#parts = parts;
+  }
+
+  readonly plans: MirrorSource["plans"] = () => Array.from(this.#copying.values(), ({ plan }) => plan);
+
+  readonly onChange: MirrorSource["onChange"] = (listener) => void this.#listeners.push(listener);
+
+  readonly versionOf: MirrorSource["versionOf"] = (name) => this.#copying.get(name)?.record.version;
+
+  readonly signedFiles: MirrorSource["signedFiles"] = async (name, hashes, signal) => {
+    const record = this.#copying.get(name)?.record;
+    return record === undefined ? new Set() : this.#parts.records.signedFiles(refOf(record), hashes, signal);
+  };
+
+  /** Stores the newest record that the reachable holders have. @returns those that gave theirs */
+  async ask(group: HeldGroup, ref: CollectionRef, signal: AbortSignal): Promise<readonly FileSource[]> {
+    const limit = anySignal([signal, AbortSignal.timeout(ASK_MS)]);
+    const asked = this.#holdersOf(group, ref).map(async (peer) => {
+      const pulled = await this.#parts.recordClient.pull(peer, ref, { signal: limit }).catch(() => undefined);
+      return pulled !== undefined && "local" in pulled ? [{ peer, collection: pulled.local }] : [];
+    });
+    const sources = (await Promise.all(asked)).flat();
+    signal.throwIfAborted();
+    return sources;
+  }
+
+  /** @returns `undefined` if there is nothing to get for this collection of this archive */
+  taskFor(group: HeldGroup, name: string): Task | undefined {
+    const { services, statuses, presentId } = this.#parts;
+    const { adoptions, gathering } = services.collectionList.handovers.of(name);
+    const last = adoptions?.at(-1);
+    if (gathering === undefined || last === undefined) return undefined;
+    const isStarting = group.members.some(
+      ({ nodeId, isBlocked }) => !isBlocked && statuses.presenceOf(group.setting.name, nodeId).health === "unknown",
+    );
+    const former = { ...last, owner: literalId(presentId(last.owner)) };
+    const input = [last.version, ...this.#holdersOf(group, former)].join();
+    if (isStarting || this.#exhausted.get(name) === input) return undefined;
+    const run = async (signal: AbortSignal): Promise<"retry" | undefined> => {
+      const isDone = await this.#gather(group, name, former, signal).finally(() => this.#end(name, refOf(former)));
+      if (isDone) this.#exhausted.set(name, input);
+      return isDone ? undefined : "retry";
+    };
+    return { input, run };
+  }
+
+  /** The name of a restricted collection is not told to a new identity, so all copies of that owner count there. */
+  #holdersOf({ setting, members }: HeldGroup, { owner, collection }: CollectionRef): readonly string[] {
+    const { statuses, presentId } = this.#parts;
+    const keeps = (nodeId: string) =>
+      statuses
+        .of(setting.name, nodeId)
+        ?.kept.some(
+          (one) => presentId(one.owner) === presentId(owner) && (one.collection ?? collection) === collection,
+        );
+    return members
+      .map(({ nodeId }) => nodeId)
+      .filter((nodeId) => statuses.presenceOf(setting.name, nodeId).health === "connected" && keeps(nodeId) === true);
+  }
+
+  /** @returns whether the reachable holders have nothing more */
+  async #gather(group: HeldGroup, name: string, former: Adoption, signal: AbortSignal): Promise<boolean> {
+    const ref = refOf(former);
+    let sources = await this.ask(group, ref, signal);
+    while (sources.length === 0 && this.#needsRecord(group, name, ref)) {
+      await background.pause(ASK_AGAIN_MS, { signal });
+      sources = await this.ask(group, ref, signal);
+    }
+    const record = this.#usableRecord(name, former);
+    if (record !== undefined) await this.#apply(group, name, record, signal);
+    const isCopied = record === undefined || (await this.#copy(name, record, sources, signal));
+    // The watch of the former mirror removes the record when it ends.
+    if (sources.length > 0 && this.#parts.records.get(ref) === undefined) return false;
+    await this.#update(name, { isPending: false }, signal);
+    return isCopied && sources.length === this.#holdersOf(group, ref).length;
+  }
+
+  /** A backup may be much older than the copies. */
+  #needsRecord(group: HeldGroup, name: string, ref: CollectionRef): boolean {
+    const { isPending, isRestored, members = [] } = this.#stateOf(name) ?? {};
+    const placed = members.map(this.#parts.presentId);
+    return isPending === true && isRestored === true && this.#holdersOf(group, ref).some((id) => placed.includes(id));
+  }
+
+  /** Afterwards, neither an owner that has returned nor a stolen key decides anything. */
+  #usableRecord(name: string, former: Adoption): CollectionRecord | undefined {
+    const { records, isBlocked } = this.#parts;
+    const record = records.get(refOf(former))?.record;
+    const { version = 0, isPending = false } = this.#stateOf(name) ?? {};
+    if (record === undefined || record.version <= version || isPending) return record;
+    return record.version < former.version && !isBlocked(former.owner) ? record : undefined;
+  }
+
+  /** Only hides more. @throws {MirrorError} if the collection is declared with looser rules */
+  async #apply(group: HeldGroup, name: string, record: CollectionRecord, signal: AbortSignal): Promise<void> {
+    const { services, records, presentId } = this.#parts;
+    const before = this.#stateOf(name);
+    if (before === undefined || record.version <= before.version) return;
+    const feed = await records.feed(refOf(record), signal);
+    if (feed.head !== record.feed?.head) throw new Error("its record has changed meanwhile");
+    const [parts, editedAt] = [{ ...this.#parts, current: presentId }, new Date(record.version).toISOString()];
+    const { collectionList, settings } = services;
+    const entry = settings.get("collections", name)?.value;
+    if (entry === undefined) return;
+    const own = collectionList.asWritten(entry);
+    const rules = { ...(recordRules(record) ?? CLOSED_RULES), networks: own.networks ?? [] };
+    const stricter = tightened(own, { ...rules, ...ownerCustody(record), group: group.setting.name }, presentId);
+    const isDeclared = collectionList.isDeclared(name);
+    if (stricter !== undefined && !isDeclared) await collectionList.save(name, stricter, "", stricter);
+    await applyContent(parts, { ...record, collection: name }, feed, editedAt, signal);
+    if (stricter !== undefined && isDeclared) {
+      const reason = `its declaration is less restricted than its record; set ${JSON.stringify(stricter).slice(0, 600)}`;
+      throw new MirrorError("NOT_ADOPTABLE", { name, reason });
+    }
+    const { placement } = successionOf(this.#parts, { group, record, consented: [], staying: [] });
+    const edits = before.isPending && isUsableIn(group.id, record) ? [placementEdit(name, placement)] : [];
+    const members = [...new Set([...before.members, ...placedMembers(record.placement)])];
+    await this.#update(name, { version: record.version, members }, signal, edits);
+  }
+
+  /** @returns whether it has all files that the sources can give */
+  async #copy(name: string, record: CollectionRecord, sources: readonly FileSource[], signal: AbortSignal) {
+    if (sources.length === 0 || !(await this.#lacksFiles(name, refOf(record), signal))) return true;
+    this.#copying.set(name, { record, plan: { collection: name, owner: this.#parts.nodeId(), sources } });
+    for (const listener of this.#listeners) listener();
+    for (;;) {
+      await background.pause(CHECK_MS, { signal });
+      const { sources: reports = [], missingFiles } = (await this.#parts.mirrorFiles(name)) ?? {};
+      const isBusy = reports.some(({ state, reason }) => ["Pending", "Syncing"].includes(state) || reason === "queued");
+      if (reports.length > 0 && !isBusy) return missingFiles === 0 && reports.every(({ state }) => state === "Synced");
+    }
+  }
+
+  async #lacksFiles(name: string, ref: CollectionRef, signal: AbortSignal): Promise<boolean> {
+    const { services, records } = this.#parts;
+    for await (const listed of records.listedFiles(ref, undefined, signal)) {
+      const signed = await records.signedFiles(ref, listed, signal);
+      if ((await services.holdings.heldOf(name, [...signed], signal)).size < signed.size) return true;
+    }
+    return false;
+  }
+
+  async #end(name: string, ref: CollectionRef): Promise<void> {
+    const { services, records, loop } = this.#parts;
+    if (this.#copying.delete(name)) for (const listener of this.#listeners) listener();
+    const mirrored = [...services.mirrorStates.all.values()].filter(isMirror).map(refOf);
+    const isUnused = records.get(ref) !== undefined && !mirrored.some((one) => isDeepStrictEqual(one, ref));
+    if (isUnused && !loop.queue.lifetime.aborted) await records.remove(ref);
+  }
+
+  #stateOf(name: string): HandoverState["gathering"] {
+    return this.#parts.services.collectionList.handovers.of(name).gathering;
+  }
+
+  async #update(
+    name: string,
+    change: Partial<HandoverState["gathering"]>,
+    signal: AbortSignal,
+    edits: readonly NewEdit[] = [],
+  ): Promise<void> {
+    const { services, loop } = this.#parts;
+    using _turn = await loop.queue.turn(name, signal);
+    const state = services.collectionList.handovers.of(name);
+    const gathering = state.gathering && { ...state.gathering, ...change };
+    if (gathering !== undefined && !isDeepStrictEqual(gathering, state.gathering))
+      await services.edits.write(handoverEdit(name, { ...state, gathering }), ...edits);
+  }
+}
