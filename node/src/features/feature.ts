@@ -25,7 +25,6 @@ import type { CollectionRecords } from "../federation/mirrors/records/interfaces
 import type { Sync } from "../federation/sync/sync.ts";
 import type { NodeState } from "../platform/lifecycle/node-state.ts";
 import type { Logger } from "../platform/observability/logging.ts";
-import type { DecisionSource } from "./decisions/decision.ts";
 import type { LeafSearchRoutesOptions } from "./federation/search.ts";
 import type { FeatureOptions } from "./options.ts";
 import type { ProblemSource } from "./status/problems.ts";
@@ -41,8 +40,6 @@ export interface Feature {
   readonly apis?: () => Promise<readonly Routes[]>;
   /** For the list of problems, by the name under which a failure of the source appears there. */
   readonly problems?: Readonly<Record<string, ProblemSource<FeatureOptions>>>;
-  /** For the list of decisions, in the same way. */
-  readonly decisions?: Readonly<Record<string, DecisionSource<FeatureOptions>>>;
   /** Runs on the primary only. It starts nothing: `start/node.ts` starts the components that it returns. */
   readonly create?: (...needs: never[]) => { readonly peerRoutes?: PeerRoutes } & Record<string, unknown>;
 }

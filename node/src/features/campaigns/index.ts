@@ -3,7 +3,6 @@
 import type { Measured } from "../../protocol/campaign-messages.ts";
 import type { Feature, PeerRoutes } from "../feature.ts";
 import { CampaignConsole } from "./console/campaign-console.ts";
-import { campaignDecisions } from "./decisions.ts";
 import { createDefinitions, type DefinitionNeeds } from "./definitions/create-definitions.ts";
 import { campaignDefinitionRoutes } from "./definitions/peer-api.ts";
 import { campaignProblems } from "./problems.ts";
@@ -14,7 +13,6 @@ import { createWork, type WorkNeeds } from "./work/create-work.ts";
 export const CAMPAIGNS = {
   pages: async () => [(await import("./routes.ts")).campaignPageRoutes],
   apis: async () => [(await import("./api.ts")).campaignApiRoutes],
-  decisions: { campaigns: campaignDecisions },
   problems: { campaigns: campaignProblems },
   /** @param hasAllEntries - false while the operator has not delivered all seed lists */
   create(needs: DefinitionNeeds & WorkNeeds, hasAllEntries: () => boolean) {

@@ -1,9 +1,9 @@
-/** The sources of the list of decisions, the urgent ones first. An outer feature names its own in its `index.ts`. */
+/** The sources of the list of decisions, the urgent ones first. */
 import type { FastifyRequest } from "fastify";
+import { campaignDecisions } from "../campaigns/decisions.ts";
 import { inheritedRuleDecisions } from "../collection-settings/decisions.ts";
 import { mirrorDecisions } from "../mirrors/decisions.ts";
 import type { FeatureOptions } from "../options.ts";
-import { OUTER } from "../outer.ts";
 import { peerDecisions } from "../peers/decisions.ts";
 import { reopeningDecisions } from "../restore/decisions.ts";
 import { trashDecisions } from "../trash/decisions.ts";
@@ -14,8 +14,8 @@ import { type DecisionList, gatherDecisions, queryOf } from "./decision-list.ts"
 
 const SOURCES: Readonly<Record<string, DecisionSource<FeatureOptions>>> = {
   "withdrawal-requests": withdrawalDecisions,
-  ...Object.fromEntries(OUTER.flatMap(({ decisions = {} }) => Object.entries(decisions))),
   mirrors: mirrorDecisions,
+  campaigns: campaignDecisions,
   restores: reopeningDecisions,
   collections: inheritedRuleDecisions,
   trash: trashDecisions,
