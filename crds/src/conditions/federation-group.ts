@@ -72,6 +72,11 @@ export const FEDERATION_GROUP_CONDITIONS = {
         "The coordinator has removed a member, which keeps its access until that is confirmed. Add its node id to `spec.confirmRemovals`.",
       HandoverOffered:
         "A member offers to make this archive the owner of a collection. To accept it, run the command in the message.",
+      OwnerLost: "The owner of collections is lost. To adopt them, run the command in the message at one member.",
+      AdoptionUnconfirmed:
+        "A member has adopted the collections of a lost one. To confirm that, run the command in the message.",
+      CollectionAdopted:
+        "A member has adopted collections of this archive. To accept that, run the command in the message.",
       SuccessorOffered:
         "A member offers to replace the lost coordinator. To accept it, run the command in the message.",
     },

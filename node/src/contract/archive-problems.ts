@@ -106,6 +106,11 @@ export const PROBLEM_KINDS = {
   "group-removal-unconfirmed": warning("federation", "a member was removed from a group", "Confirm the removal."),
   "group-coordinator-lost": warning("federation", "the coordinator of a group is lost", "Agree on a successor."),
   "group-handover-offered": warning("federation", "a member offers a collection", "Accept it, or tell that member."),
+  "group-adoption-pending": warning(
+    "federation",
+    "a group has another owner for a collection of this archive",
+    "Adopt it, or accept its adoption, on the group's page.",
+  ),
   "group-space-missing": warning("federation", "a group lacks space for copies", "Offer more, or add a member."),
   "group-approval-missing": warning("federation", "a missing approval can block a repair", "Approve the member."),
   "group-substitutes-missing": warning(

@@ -40,6 +40,7 @@ const MemberSchema = Type.Object({
   departure: Type.Optional(
     stateOf({ leaving: "its copies are being replaced", removed: "the coordinator has removed it; confirm that" }),
   ),
+  isGivenUp: Type.Optional(flag("This archive has agreed to its removal in advance")),
   site: optionalText("Its institution or site"),
   space: Type.Optional(count("Bytes that it offers")),
   used: Type.Optional(count("Bytes of those that are taken")),
@@ -82,6 +83,26 @@ const HandoverSchema = Type.Object({
 });
 export type GroupHandover = ValueOf<typeof HandoverSchema>;
 
+const LostMemberSchema = Type.Object({
+  nodeId: text("Its node id. This archive's own if another member has adopted its collections"),
+  name: text("Its name, for display. It may no longer be a member"),
+  collections: list(
+    Type.Object({
+      local: text("Its name at this archive"),
+      title: text("For display"),
+      state: stateOf({
+        open: "an administrator has to decide",
+        adopting: "this archive owns it once it has the newest state of the holders",
+        confirmed: "it follows its adopter once that has all its files",
+      }),
+      adopters: list(Type.String(), "Node ids of the approved members that claim it"),
+      isRestored: flag("This archive has it from a backup of that member"),
+    }),
+    "Those that this archive has, or stands by for",
+  ),
+});
+export type LostMember = ValueOf<typeof LostMemberSchema>;
+
 export const GroupViewSchema = Type.Object({
   name: text("Its name at this archive"),
   state: GroupStateSchema,
@@ -114,6 +135,10 @@ export const GroupViewSchema = Type.Object({
     "Approvals without which a restricted collection cannot be placed or repaired",
   ),
   handovers: Type.Optional(list(HandoverSchema, "Open offers of collections, from and to this archive")),
+  lostMembers: Type.Optional(
+    list(LostMemberSchema, "Owners whose collections wait for an adoption or its confirmation"),
+  ),
+  hasNewIdentity: Type.Optional(flag("This archive was restored without its key, and has to join again")),
   leaving: Type.Optional(
     Type.Object({
       collections: count("Collections that this archive kept for others, or hands over"),

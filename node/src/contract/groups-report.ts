@@ -10,7 +10,7 @@ export const GROUPS_REPORT_LIMITS = { examples: 5, nameChars: 100, messageChars:
 
 const Count = Type.Integer({ minimum: 0, maximum: 2_147_483_647 });
 const view = GroupViewSchema.properties;
-const { health, departure, isSelf, isApproved, used } = view.members.items.properties;
+const { health, departure, isSelf, isApproved, isGivenUp, used } = view.members.items.properties;
 
 const AdminGroupSchema = Type.Object({
   name: Type.String({ pattern: "^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$", maxLength: 63 }),
@@ -23,6 +23,16 @@ const AdminGroupSchema = Type.Object({
   successors: Type.Array(NodeIdSchema),
   /** Owners whose offer of a collection waits for this archive's acceptance. */
   offeredBy: Type.Optional(Type.Array(NodeIdSchema)),
+  /** The decisions on the collections of lost members. */
+  adoptions: Type.Optional(
+    Type.Array(
+      Type.Object({
+        kind: Type.Enum(["adopt", "confirm", "yield"]),
+        owner: NodeIdSchema,
+        adopter: Type.Optional(NodeIdSchema),
+      }),
+    ),
+  ),
   space: view.space,
   members: Type.Array(
     Type.Object({
@@ -32,6 +42,7 @@ const AdminGroupSchema = Type.Object({
       departure,
       isSelf,
       isApproved,
+      isGivenUp,
       /** Only of this archive. */
       used,
       /** The first one in the list of members. */

@@ -32,6 +32,7 @@ export * from "./in-place-status.ts";
 export * from "./invitation.ts";
 export * from "./key-export.ts";
 export * from "./lifted-restrictions.ts";
+export { adoptionCommand } from "./lost-members.ts";
 export * from "./mirror-status.ts";
 export * from "./moves.ts";
 export * from "./node-id.ts";

@@ -74,6 +74,7 @@ export type ChangeAction =
   | "approve-member"
   | "unapprove-member"
   | "remove-member"
+  | "give-up-member"
   | "change-coordinator"
   | "save-policy"
   | "remove-policy"

@@ -1,5 +1,6 @@
 /** What `archive-node group` prints. Pure. */
 import type { Consequence, GroupCollection, GroupView, WhatIf } from "../../contract/group-view.ts";
+import { type AdoptionStep, adoptionCommand, adoptionStepsOf } from "../../contract/lost-members.ts";
 import { shortId } from "../../contract/peer-name.ts";
 import { en as copyTexts } from "../../features/copies/texts.en.ts";
 import { en } from "../../features/groups/texts.en.ts";
@@ -67,6 +68,7 @@ export function groupText(group: GroupView): string {
       holders.map(({ nodeId, state }) => `${nameOf(nodeId)} (${state ?? "unknown"})`).join(", ") || "-",
   });
   const notes = [
+    ...adoptionStepsOf(group).map((step) => adoptionText(group, step)),
     ...group.missingApprovals.map(({ by, of, collections: concerned }) => {
       const next = by === group.members[0]?.nodeId ? `; archive-node group approve ${name} ${of.slice(0, 8)}` : "";
       return `missing approval: ${nameOf(by)} has not approved ${nameOf(of)} (${count(concerned, "collection", "collections")})${next}`;
@@ -91,6 +93,14 @@ export function groupText(group: GroupView): string {
   ];
   const parts = [head.join("\n"), members, group.collections.length > 0 ? collections : "", notes.join("\n")];
   return parts.flatMap((part) => part.trimEnd() || []).join("\n\n");
+}
+
+function adoptionText(group: GroupView, { kind, owner, adopter, collections }: AdoptionStep): string {
+  const subject = `${collections.map(({ local }) => local).join(", ")} of ${owner.name}`;
+  if (kind === "wait") return `adoption under way: ${subject}`;
+  const state = adopter === undefined ? "without an owner" : `adopted by ${namesIn(group)(adopter)}`;
+  const command = adoptionCommand(group.name, kind, owner.nodeId.slice(0, 8), adopter?.slice(0, 8));
+  return `${state}: ${subject}; archive-node group ${command}`;
 }
 
 export function leavingText({ leaving, space, handovers = [] }: GroupView): string {

@@ -31,6 +31,10 @@ const GRACE = {
   "--grace TIME":
     "How long a member may be away until its copies are replaced. The coordinator sets it; each member must also set a shorter one. Default: `7d`.",
 } as const;
+const REMOVE = {
+  "--remove":
+    "Also remove the lost member once its collections here have a new owner. Other members than the coordinator confirm its removal in advance.",
+} as const;
 const POLL_MS = 1_000;
 
 export const COMMANDS: Commands = {
@@ -166,6 +170,33 @@ export const COMMANDS: Commands = {
       return show(accepted, `accepted; it becomes the collection ${accepted.collection} once all its files are here`);
     },
   }),
+  "group adopt": archiveCommand({
+    hasPreview: true,
+    description:
+      "Makes this archive the owner of a lost member's collections, also after its removal. They stay in the group.",
+    operands: ["NAME", "MEMBER"],
+    options: REMOVE,
+    run: async ({ name, member, remove }, { call, show }) => {
+      const group = await call("group-show", { name });
+      const adopted = await call("group-adopt", { name, member: ownerAmong(group, member), remove });
+      const next = `each other holder confirms that with archive-node group confirm-adoption; see archive-node group show ${name}`;
+      return show(adopted, `adopting ${adopted.collections.join(", ")}; ${next}`);
+    },
+  }),
+  "group confirm-adoption": archiveCommand({
+    hasPreview: true,
+    description:
+      "Accepts the adopter of a lost member's collections as their owner. With `self`, this archive's own adopted collections become mirrors.",
+    operands: ["NAME", "MEMBER"],
+    options: { "--by MEMBER": "The adopter. Needed if several members have adopted.", ...REMOVE },
+    run: async ({ name, member, by, remove }, { call, show }) => {
+      const group = await call("group-show", { name });
+      const adopter = by === undefined ? undefined : memberAmong(group.members, by);
+      const choice = { member: ownerAmong(group, member), ...given({ adopter }) };
+      const confirmed = await call("group-confirm-adoption", { name, ...choice, remove });
+      return show(confirmed, `the adoption of ${confirmed.collections.join(", ")} is confirmed`);
+    },
+  }),
   "group leave": archiveCommand({
     hasPreview: true,
     description:
@@ -267,6 +298,14 @@ function memberAmong(members: readonly { nodeId: string; name: string; isSelf?: 
   if (found !== undefined && members.some(({ nodeId }) => nodeId === found)) return found;
   const names = members.map(({ nodeId, name }) => name || shortId(nodeId));
   throw badUsage(`"${typed}" is not a member of the group, which has: ${names.join(", ")}`);
+}
+
+/** A lost owner may have been removed, and an archive that was restored without its key has the same name. */
+function ownerAmong({ members, lostMembers = [] }: GroupView, typed: string): string {
+  const others = members.filter(
+    (one) => !lostMembers.some(({ nodeId, name }) => nodeId === one.nodeId || name === one.name),
+  );
+  return memberAmong(typed === "self" ? members : [...lostMembers, ...others], typed);
 }
 
 export async function memberOf(call: Call, name: string, typed: string): Promise<string> {

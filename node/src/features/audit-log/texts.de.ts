@@ -58,6 +58,7 @@ export const de: typeof en = {
     "remove-group": "Gruppe entfernt",
     "approve-member": "Mitglied einer Gruppe bestätigt",
     "unapprove-member": "Bestätigung eines Mitglieds zurückgezogen",
+    "give-up-member": "Ausschluss eines verlorenen Mitglieds vorab bestätigt",
     "remove-member": "Mitglied einer Gruppe entfernt",
     "change-coordinator": "Koordination einer Gruppe gewechselt",
     "save-policy": "Richtlinie gespeichert",

@@ -56,6 +56,7 @@ export const en = {
     "remove-group": "Group removed",
     "approve-member": "Member of a group approved",
     "unapprove-member": "Approval of a member withdrawn",
+    "give-up-member": "Removal of a lost member confirmed in advance",
     "remove-member": "Member of a group removed",
     "change-coordinator": "Coordinator of a group changed",
     "save-policy": "Policy saved",

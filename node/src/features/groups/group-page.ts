@@ -2,6 +2,7 @@
 
 import { sum, takesCopies } from "../../contract/group-figures.ts";
 import type { GroupMember, GroupView, WhatIf } from "../../contract/group-view.ts";
+import { adoptionStepsOf } from "../../contract/lost-members.ts";
 import type { GroupSetting } from "../../contract/settings/groups.ts";
 import type { SettingOwner } from "../../contract/settings/kinds.ts";
 import type { GroupInvitation } from "../../federation/groups/interfaces.ts";
@@ -17,6 +18,7 @@ import { selectField } from "../crawls/forms.ts";
 import { checkbox, ownerNote, textField } from "../peers/forms.ts";
 import { live } from "../peers/pages.ts";
 import { REVIEW } from "../previews/pages.ts";
+import { GROUP_ACTIONS, type GroupAction } from "./actions.ts";
 import { choiceInputs, type FormState, fieldsOf, form, graceInput, refusalNotice, spaceInput } from "./forms.ts";
 import {
   collectionTable,
@@ -28,9 +30,10 @@ import {
   spaceOf,
   whatIfAnswer,
 } from "./overview-items.ts";
+import { pasteForm } from "./pages.ts";
 import { GROUP_PATH, GROUPS_PATH, groupPath } from "./paths.ts";
 import { arrowsOf, picture } from "./picture-items.ts";
-import { awaitingApproval, GROUP_TEXTS, type GroupAction, named, type Task, tasksOf } from "./task-items.ts";
+import { adoptionTask, awaitingApproval, GROUP_TEXTS, named, type Task, tasksOf } from "./task-items.ts";
 
 export interface GroupPage extends FormState {
   readonly group: GroupView & { readonly settings: GroupSetting; readonly managedBy: SettingOwner };
@@ -47,8 +50,6 @@ export interface GroupPage extends FormState {
 
 const SHOWN = { tasks: 12, collections: 12 };
 const DEFAULT_COPIES = 3;
-/** These are confirmed on a page that shows their effects. */
-const REVIEWED: readonly GroupAction[] = ["unapprove", "remove-member", "free", "remove"];
 
 export function groupPage(page: GroupPage, language: Language): string {
   const t = GROUP_TEXTS[language];
@@ -65,12 +66,13 @@ export function groupPage(page: GroupPage, language: Language): string {
   const isChanging =
     state === "Joining" ||
     state === "Leaving" ||
+    adoptionStepsOf(group).some(({ kind }) => kind === "wait") ||
     group.collections.some((one) => one.owner === members[0]?.nodeId && isUnderWay(group, one));
   const overview = html`<div>${banner(level, text, detail)}${isMember && message !== undefined ? html`<p class="notice">${inEnglish(message)}</p>` : undefined}</div>
 ${isMember || state === "Leaving" ? memberView(page, language) : undefined}`;
   const main = html`<h1>${name}</h1><p class="facts">${joined(facts)}</p>${refusalNotice(page, language)}${invitation && shownOnce(invitation, language)}
 ${live(overview, isChanging && page.refusal === undefined && invitation === undefined)}
-${isMember ? inviteSection(page, coordinator, language) : undefined}${settingsSection(page, language)}`;
+${group.hasNewIdentity ? pasteForm(page, language) : undefined}${isMember ? inviteSection(page, coordinator, language) : undefined}${settingsSection(page, language)}`;
   return pageOf({ language, title: t.problems.subject(name), main, query: "" });
 }
 
@@ -95,20 +97,35 @@ ${hasOthers ? html`<section><h2>${members.heading}</h2>${memberTable(group, page
 ${others.length === 0 ? undefined : html`<section>${table(others, t.others, "others")}</section>`}`;
 }
 
+type TaskPage = FormState & { readonly group: GroupView };
+
 function actionForm(
-  page: GroupPage,
+  page: TaskPage,
   { key, subject, actions }: Pick<Task, "key" | "subject" | "actions">,
 ): Html | undefined {
   if (actions.length === 0) return undefined;
   const buttons = actions.map(([action, label]) => {
     const style =
-      action === "approve"
+      action === "approve" || action.endsWith("-and-remove")
         ? undefined
         : html` class="minor${action.startsWith("remove") || action === "free" ? " danger" : ""}"`;
-    const review = REVIEWED.includes(action) ? html` formaction="${GROUP_PATH}/decide${REVIEW}"` : undefined;
+    const review = GROUP_ACTIONS[action].question ? html` formaction="${GROUP_PATH}/decide${REVIEW}"` : undefined;
     return html`<button name="do" value="${action}"${style}${review}${subject && html` aria-label="${label}: ${subject}"`}>${label}</button>`;
   });
   return form(`${GROUP_PATH}/decide`, page, { name: page.group.name, key }, buttons, "entry-actions");
+}
+
+const taskItem = (page: TaskPage, task: Task): Html =>
+  html`<li class="item"><div><p>${task.text}</p>${task.hint && html`<p class="facts">${task.hint}</p>`}</div>${actionForm(page, task)}</li>`;
+
+/** For the page that confirms the removal of a member. */
+export function adoptionOffer(page: TaskPage, member: string, language: Language): Html | undefined {
+  const t = GROUP_TEXTS[language].lost;
+  const items = adoptionStepsOf(page.group)
+    .filter(({ owner }) => owner.nodeId === member)
+    .map((step) => taskItem(page, adoptionTask(page.group, step, language)));
+  if (items.length === 0) return undefined;
+  return html`<h2>${t.instead}</h2><ul class="plain changes">${items}</ul><h2>${t.anyway}</h2>`;
 }
 
 function taskSection(page: GroupPage, language: Language): Html | undefined {
@@ -116,10 +133,7 @@ function taskSection(page: GroupPage, language: Language): Html | undefined {
   const tasks = tasksOf(page.group, language);
   if (tasks.length === 0) return undefined;
   const shown = page.showsAll === true ? tasks : tasks.slice(0, SHOWN.tasks);
-  const items = shown.map(
-    (task) =>
-      html`<li class="item"><div><p>${task.text}</p>${task.hint && html`<p class="facts">${task.hint}</p>`}</div>${actionForm(page, task)}</li>`,
-  );
+  const items = shown.map((task) => taskItem(page, task));
   const more = html`<li><a href="${groupPath(page.group.name)}&all">${t.more(tasks.length - shown.length)}</a></li>`;
   // The button names the members, so that it approves none that joins after the page was shown.
   const waiting = awaitingApproval(page.group).slice(0, shown.length);
@@ -152,7 +166,8 @@ ${actionForm(page, { key: nodeId, subject: name, actions: actionsOn(chosen, grou
 
 function actionsOn(member: GroupMember, { members: [self] }: GroupView, language: Language): Task["actions"] {
   const { picture: t, tasks } = GROUP_TEXTS[language];
-  if (member.isSelf || member.departure === "removed") return [];
+  if (member.isSelf) return [];
+  if (member.departure === "removed") return [["remove-member", tasks.confirm]];
   const approval: Task["actions"] = [member.isApproved ? ["unapprove", t.unapprove] : ["approve", tasks.approve]];
   const handOver: Task["actions"] = takesCopies(member) ? [["coordinator", t.makeCoordinator]] : [];
   const ofCoordinator: Task["actions"] = [...handOver, ["remove-member", t.remove]];

@@ -1,10 +1,11 @@
 /** Groups as users see them. `federation/groups` makes their decisions. */
 import type { CopySummary } from "../../contract/copy-map.ts";
+import { titleOf } from "../../federation/names/collection-names.ts";
 import type { Core, Feature } from "../feature.ts";
 import { createGroupMetrics } from "./metrics.ts";
 import { groupService, type LoadedGroups } from "./service.ts";
 
-type Needs = Pick<Core, "nodeId" | "ownIds" | "peers" | "registry">;
+type Needs = Pick<Core, "nodeId" | "ownIds" | "peers" | "registry" | "services">;
 
 export const GROUPS = {
   pages: async () => [(await import("./routes.ts")).groupRoutes],
@@ -17,13 +18,17 @@ export const GROUPS = {
     },
   },
   create(
-    { nodeId, ownIds, peers, registry }: Needs,
+    { nodeId, ownIds, peers, registry, services }: Needs,
     loaded: LoadedGroups,
     summaries: () => readonly CopySummary[],
     isUnconfirmed: () => boolean,
   ) {
     const presentId = (id: string): string => (ownIds().includes(id) ? nodeId() : peers.successions.current(id));
-    const groups = groupService(loaded, { nodeId, presentId, summaries, isUnconfirmed, nameOf: peers.names.of });
+    const groups = groupService(
+      loaded,
+      { nodeId, presentId, summaries, isUnconfirmed, nameOf: peers.names.of },
+      (name) => titleOf(services, { name }),
+    );
     createGroupMetrics(registry, groups.views);
     return { services: { groups } };
   },

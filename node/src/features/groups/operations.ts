@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import Type from "typebox";
 import { NodeIdSchema } from "../../contract/documents.ts";
 import { parseDurationMs } from "../../contract/duration-input.ts";
+import type { EffectNote } from "../../contract/effects.ts";
 import { type GroupMember, type GroupView, GroupViewSchema, WhatIfSchema } from "../../contract/group-view.ts";
 import { INVITATION_LIMITS } from "../../contract/invitation.ts";
 import { list, text, type ValueOf } from "../../contract/schema-fields.ts";
@@ -13,6 +14,7 @@ import { type Call, operationsWith, type Previewed } from "../../operations/oper
 import { entryOf, Named, NoInput, NoResult, OwnerSchema } from "../../operations/setting-operations.ts";
 import type { FeatureOptions } from "../options.ts";
 import { erasedNote } from "../previews/content-effects.ts";
+import { ADOPTION_OPERATIONS } from "./adoption-operations.ts";
 import { HANDOVER_OPERATIONS } from "./handover-operations.ts";
 
 type Needs = Pick<FeatureOptions, "groups" | "settings">;
@@ -211,7 +213,10 @@ export const GROUP_OPERATIONS = {
         ({ owner, holders }) => owner === group.members[0]?.nodeId && holders.some((one) => one.nodeId === nodeId),
       );
       return {
-        notes: [{ code: departure === "removed" ? "removal-confirmed" : "member-removed", subject }],
+        notes: [
+          { code: departure === "removed" ? "removal-confirmed" : "member-removed", subject },
+          ...closingNotes(group, nodeId),
+        ],
         partners: kept.map(({ local: collection }) => ({ nodeId, name: subject, collection, effect: "keeps-copy" })),
         canUndo: false,
       };
@@ -246,6 +251,7 @@ export const GROUP_OPERATIONS = {
     http: `DELETE ${PATH}/copies/:mirror`,
   }),
   ...HANDOVER_OPERATIONS,
+  ...ADOPTION_OPERATIONS,
   "group-leave": operation({
     ...CHANGE,
     summary: "Begin to leave a group",
@@ -305,6 +311,19 @@ export const GROUP_OPERATIONS = {
     http: `DELETE ${PATH}`,
   }),
 };
+
+/** What the removal of a member does to its collections. */
+function closingNotes({ members, collections, lostMembers = [] }: GroupView, member: string): readonly EffectNote[] {
+  const orphans = lostMembers.find(({ nodeId }) => nodeId === member)?.collections ?? [];
+  const closing = collections
+    .filter(({ owner }) => owner === member)
+    .map(({ local, collection = "" }): EffectNote => {
+      const subject = orphans.find((one) => one.local === local)?.title ?? collection;
+      return { code: "mirrors-close", subject };
+    });
+  const responds = members.some(({ nodeId, health }) => nodeId === member && health === "connected");
+  return closing.length === 0 || responds ? closing : [...closing, { code: "adoption-possible" }];
+}
 
 function withEntry(needs: Needs, view: GroupView): Group {
   const { value: settings, owner: managedBy } = entryOf(needs, KIND, view.name);

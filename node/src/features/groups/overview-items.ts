@@ -40,9 +40,10 @@ export function isUnderWay({ members }: GroupView, { owner, holders, copies, isA
 
 /** Answers whether the collections of the group are safe. */
 export function findingOf(group: GroupView, language: Language): Finding {
-  const { findings: t, states } = GROUP_TEXTS[language];
+  const { findings: t, states, lost } = GROUP_TEXTS[language];
   const { state, message, members, collections, space } = group;
   const missing = space.missing > 0 ? t.missing(space.missing) : undefined;
+  if (group.hasNewIdentity) return { level: "attention", text: lost.newIdentity, detail: lost.newIdentityHint };
   if (state !== "Member") {
     const level = state === "Refused" || state === "Removed" ? "attention" : "waiting";
     return {

@@ -32,7 +32,7 @@ ${page.mayAdd ? html`<div class="group-columns">${pasteForm(page, language)}${fo
   return pageOf({ language, title: t.card.title, main, query: "" });
 }
 
-function pasteForm(page: FormState, language: Language): Html {
+export function pasteForm(page: FormState, language: Language): Html {
   const t = GROUP_TEXTS[language].join;
   const value = page.typed?.["invitation"];
   const field = textField({

@@ -14,38 +14,29 @@ import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
 import { perform } from "../../web/requests/perform.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
+import type { Language } from "../../web/ui/language.ts";
 import { COLLECTION_OPERATIONS } from "../collection-settings/operations.ts";
 import type { FeatureOptions } from "../options.ts";
 import { takesAway } from "../previews/effect-items.ts";
-import { REVIEW, type Review } from "../previews/pages.ts";
+import { REVIEW } from "../previews/pages.ts";
 import { sendReview } from "../previews/send-review.ts";
+import { GROUP_ACTIONS, type GroupAction } from "./actions.ts";
 import { APPROVE_PREFIX, type Fields, type FormState, type Refusal, sentChoices } from "./forms.ts";
-import { type GroupPage, groupPage } from "./group-page.ts";
+import { adoptionOffer, type GroupPage, groupPage } from "./group-page.ts";
 import { GROUP_OPERATIONS } from "./operations.ts";
 import { groupsPage, joinPage } from "./pages.ts";
 import { GROUP_PATH, GROUPS_PATH, groupPath } from "./paths.ts";
-import { GROUP_TEXTS, type GroupAction, namesIn } from "./task-items.ts";
+import { GROUP_TEXTS, namesIn } from "./task-items.ts";
 
 const Short = Type.String({ maxLength: 200 });
 const Query = Type.Object({ name: Short, member: Type.Optional(Short), all: Type.Optional(Short) });
 const Form = Type.Record(Type.String(), Type.String({ maxLength: INVITATION_LIMITS.textChars }));
 
-const QUESTIONS = {
-  approve: undefined,
-  coordinator: undefined,
-  stay: undefined,
-  accept: undefined,
-  "cancel-handover": undefined,
-  unapprove: "unapprove",
-  "remove-member": "remove",
-  free: "remove",
-  remove: "remove",
-} as const satisfies Record<GroupAction, Review["question"] | undefined>;
 const Decision = Type.Object({
   name: Short,
   /** A copy, or node ids with spaces between them. */
   key: Type.String({ maxLength: 20_000 }),
-  do: Type.Enum(Object.keys(QUESTIONS) as GroupAction[]),
+  do: Type.Enum(Object.keys(GROUP_ACTIONS) as GroupAction[]),
 });
 
 type Refused = Omit<FormState, "formToken">;
@@ -203,7 +194,8 @@ export const groupRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app
   );
 
   const decide = async (request: FastifyRequest, action: GroupAction, name: string, keys: string) => {
-    for (const key of keys.split(" ")) await perform(options, request, operationOf(action), inputOf(action, name, key));
+    for (const key of keys.split(" "))
+      await perform(options, request, operationOf(action), GROUP_ACTIONS[action].input(name, key));
     return action === "remove" ? GROUPS_PATH : groupPath(name);
   };
   const decision = formRoute(ADMINISTRATION, { body: Decision });
@@ -215,24 +207,27 @@ export const groupRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app
   app.post(`${GROUP_PATH}/decide${REVIEW}`, decision, ({ body }, reply) =>
     onGroup(reply, body, async (name) => {
       const { do: action, key } = body;
-      const effects = await perform(options, reply.request, previewOf(operationOf(action)), inputOf(action, name, key));
-      const [question, view] = [QUESTIONS[action], groups.view(name)];
+      const effects = await perform(
+        options,
+        reply.request,
+        previewOf(operationOf(action)),
+        GROUP_ACTIONS[action].input(name, key),
+      );
+      const [question, view] = [GROUP_ACTIONS[action].question, groups.view(name)];
       // Declining a member that was never approved takes nothing away.
       if (question === undefined || view === undefined || !takesAway(effects))
         return reply.redirect(await decide(reply.request, action, name, key), 303);
       const subject = action === "free" || action === "remove" ? key : namesIn(view)(key);
-      return sendReview(reply, { effects, question, subject, back: groupPath(name) });
+      const page = { group: view, formToken: reply.request.formToken };
+      const alternatives = (language: Language) =>
+        action === "remove-member" ? adoptionOffer(page, key, language) : undefined;
+      return sendReview(reply, { effects, question, subject, alternatives, back: groupPath(name) });
     }),
   );
 };
 
-const operationOf = (action: GroupAction): AnyOperation<FeatureOptions> => GROUP_OPERATIONS[`group-${action}`];
-
-function inputOf(action: GroupAction, name: string, key: string): Record<string, string> {
-  if (action === "stay" || action === "remove") return { name };
-  if (action === "cancel-handover") return { name, collection: key };
-  return action === "free" || action === "accept" ? { name, mirror: key } : { name, member: key };
-}
+const operationOf = (action: GroupAction): AnyOperation<FeatureOptions> =>
+  GROUP_OPERATIONS[GROUP_ACTIONS[action].operation];
 
 const offerOf = ({ name = "", offered: collection = "", newOwner: member = "" }: Fields) => ({
   name,

@@ -3,6 +3,7 @@ import type { CopySummary } from "../../contract/copy-map.ts";
 import type { GroupView, WhatIf } from "../../contract/group-view.ts";
 import type { PresentNodeId } from "../../contract/present-id.ts";
 import type {
+  Adoptions,
   GroupEditor,
   Handovers,
   HeldGroup,
@@ -17,6 +18,7 @@ import { whatIfOf } from "./what-if.ts";
 export interface GroupService {
   readonly editor: () => Promise<GroupEditor>;
   readonly handovers: () => Promise<Handovers>;
+  readonly adoptions: () => Promise<Adoptions>;
   readonly free: Keeping["free"];
   readonly checkFree: Keeping["checkFree"];
   readonly checkDeletions: Keeping["checkDeletions"];
@@ -35,6 +37,7 @@ interface GroupParts {
   readonly placements: Placements;
   readonly keeping: Keeping;
   readonly handovers: Handovers;
+  readonly adoptions: Adoptions;
 }
 
 export interface LoadedGroups {
@@ -52,8 +55,12 @@ interface Surroundings extends Pick<GroupFacts, "nameOf" | "presentId"> {
 export function groupService(
   groups: LoadedGroups,
   { nodeId, nameOf, presentId, summaries, isUnconfirmed }: Surroundings,
+  titleOf: (collection: string) => string,
 ): GroupService {
-  const factsOf = ({ statuses, placements, keeping, handovers }: GroupParts, held: HeldGroup): GroupFacts => {
+  const factsOf = (
+    { statuses, placements, keeping, handovers, adoptions }: GroupParts,
+    held: HeldGroup,
+  ): GroupFacts => {
     const [group, self] = [held.setting.name, nodeId()];
     return {
       ...{ held, self, nameOf, presentId },
@@ -66,6 +73,8 @@ export function groupService(
       usedBytes: keeping.report(group, self).used,
       leaving: keeping.leaving(group),
       handovers: handovers.list(group),
+      adopted: adoptions.report(held, self),
+      orphans: adoptions.list(group).map((one) => ({ ...one, title: titleOf(one.local) })),
     };
   };
   const factsNamed = (group: string): GroupFacts | undefined => {
@@ -80,12 +89,15 @@ export function groupService(
   return {
     editor: async () => (await groups.load()).editor,
     handovers: async () => (await groups.load()).handovers,
+    adoptions: async () => (await groups.load()).adoptions,
     free: async (...copy) => (await groups.load()).keeping.free(...copy),
     checkFree: async (...copy) => (await groups.load()).keeping.checkFree(...copy),
     checkDeletions: async (...group) => (await groups.load()).keeping.checkDeletions(...group),
     views,
     reportedViews: () =>
-      views().map((view) => ({ ...view, message: groups.current?.memberships.get(view.name)?.message })),
+      views().map((view) =>
+        view.hasNewIdentity ? view : { ...view, message: groups.current?.memberships.get(view.name)?.message },
+      ),
     view: (group) => {
       const facts = factsNamed(group);
       return facts && groupViewOf(facts);

@@ -2,26 +2,18 @@
 import type { ProblemCode } from "../../contract/archive-problems.ts";
 import { freeBytesOf, isGone, shareOf, takesCopies } from "../../contract/group-figures.ts";
 import type { GroupCollection, GroupView } from "../../contract/group-view.ts";
+import { type AdoptionStep, adoptionStepsOf } from "../../contract/lost-members.ts";
 import { shortId } from "../../contract/peer-name.ts";
+import { joined } from "../../web/ui/elements.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import { type Catalog, inEnglish, type Language } from "../../web/ui/language.ts";
 import { type StateItem, stepAt } from "../status/archive-state.ts";
+import type { GroupAction } from "./actions.ts";
 import { groupPath } from "./paths.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
 
 export const GROUP_TEXTS: Catalog<typeof en> = { en, de };
-
-export type GroupAction =
-  | "approve"
-  | "unapprove"
-  | "remove-member"
-  | "coordinator"
-  | "free"
-  | "accept"
-  | "cancel-handover"
-  | "stay"
-  | "remove";
 
 export interface Task {
   /** Absent: it is not in the list of problems. */
@@ -34,8 +26,8 @@ export interface Task {
   readonly actions: readonly (readonly [GroupAction, label: string])[];
 }
 
-export function namesIn({ members }: GroupView): (nodeId: string) => string {
-  const names = new Map(members.map(({ nodeId, name }) => [nodeId, name]));
+export function namesIn({ members, lostMembers = [] }: GroupView): (nodeId: string) => string {
+  const names = new Map([...lostMembers, ...members].map(({ nodeId, name }) => [nodeId, name]));
   return (nodeId) => names.get(nodeId) ?? shortId(nodeId);
 }
 
@@ -46,7 +38,7 @@ export const awaitingApproval = ({ members }: GroupView) => members.filter(({ aw
 
 export function tasksOf(group: GroupView, language: Language): readonly Task[] {
   if (group.state !== "Member" && group.state !== "Leaving") return [];
-  const t = GROUP_TEXTS[language].tasks;
+  const { tasks: t, lost: l, picture } = GROUP_TEXTS[language];
   const nameOf = namesIn(group);
   const about = (key: string, textOf: (name: Html) => Html) => {
     const subject = nameOf(key);
@@ -54,7 +46,15 @@ export function tasksOf(group: GroupView, language: Language): readonly Task[] {
   };
   const self = group.members[0]?.nodeId ?? "";
   const lost = group.members.filter((member) => member.isCoordinator && isGone(member));
-  const removed = group.members.filter(({ departure }) => departure === "removed");
+  const steps = adoptionStepsOf(group);
+  // The buttons of an adoption also decide on the removal.
+  const undecided = group.members.filter(
+    ({ nodeId, isGivenUp }) => !isGivenUp && !steps.some(({ owner }) => owner.nodeId === nodeId),
+  );
+  const removed = undecided.filter(({ departure }) => departure === "removed");
+  const removable = undecided.filter(
+    ({ health, departure }) => group.members[0]?.isCoordinator && health === "lost" && departure !== "removed",
+  );
   const waiting = awaitingApproval(group).map(({ nodeId }) => nodeId);
   return [
     ...waiting.map(
@@ -66,6 +66,14 @@ export function tasksOf(group: GroupView, language: Language): readonly Task[] {
           ["approve", t.approve],
           ["unapprove", t.decline],
         ],
+      }),
+    ),
+    ...steps.map((step) => adoptionTask(group, step, language)),
+    ...removable.map(
+      ({ nodeId }): Task => ({
+        ...about(nodeId, l.member),
+        hint: l.memberHint,
+        actions: [["remove-member", picture.remove]],
       }),
     ),
     ...removed.map(
@@ -98,6 +106,49 @@ export function tasksOf(group: GroupView, language: Language): readonly Task[] {
       return { ...task, text: t.unwanted(name, bytes), hint: t.unwantedHint, actions: [] };
     }),
   ];
+}
+
+const MOST_TITLES = 10;
+
+export function adoptionTask(group: GroupView, step: AdoptionStep, language: Language): Task {
+  const { lost: t, tasks } = GROUP_TEXTS[language];
+  const { owner, collections } = step;
+  const strong = (text: string) => html`<b>${named(text)}</b>`;
+  const shown = joined(
+    collections.slice(0, MOST_TITLES).map(({ title }) => strong(title)),
+    ", ",
+  );
+  const titles =
+    collections.length > MOST_TITLES ? html`${shown} ${tasks.more(collections.length - MOST_TITLES)}` : shown;
+  const actions = adoptionActions(group, step).map((action) => [action, t.actions[action]] as const);
+  const task = { key: owner.nodeId, subject: owner.name, actions };
+  if (step.kind === "wait") return { ...task, text: t.waiting(titles), hint: t.waitingHint };
+  if (step.adopter === undefined) {
+    const isLost = group.members.some(({ nodeId, health }) => nodeId === owner.nodeId && health === "lost");
+    return collections.some(({ isRestored }) => isRestored)
+      ? { ...task, text: t.restored(strong(owner.name), titles), hint: t.restoredHint, code: "group-adoption-pending" }
+      : { ...task, text: t[isLost ? "orphaned" : "departed"](strong(owner.name), titles), hint: t.orphanedHint };
+  }
+  const subject = namesIn(group)(step.adopter);
+  const claim = { key: `${owner.nodeId}:${step.adopter}`, subject, actions };
+  if (step.kind === "yield")
+    return {
+      ...claim,
+      text: t.returned(strong(subject), titles),
+      hint: t.returnedHint,
+      code: "group-adoption-pending",
+    };
+  const isContested = collections.some(({ adopters }) => adopters.length > 1);
+  const hint = isContested ? `${t.contested} ${t.adoptedHint}` : t.adoptedHint;
+  return { ...claim, text: t.adopted(strong(subject), titles, strong(owner.name)), hint };
+}
+
+function adoptionActions({ members }: GroupView, { kind, owner }: AdoptionStep) {
+  if (kind === "wait") return [];
+  if (kind === "yield") return [kind];
+  const member = members.find(({ nodeId }) => nodeId === owner.nodeId);
+  const isRemovable = member !== undefined && !member.isGivenUp && member.health !== "connected";
+  return isRemovable ? [`${kind}-and-remove` as const, kind] : [kind];
 }
 
 function handoverTasks(group: GroupView, language: Language): readonly Task[] {

@@ -97,6 +97,40 @@ export const de: typeof en = {
     cancelHandover: "Angebot zurückziehen",
     more: (all) => `und ${number(all)} weitere`,
   },
+  lost: {
+    orphaned: (name, titles) => html`${name} ist verloren. Ohne Eigentümer: ${titles}.`,
+    departed: (name, titles) => html`${name} nimmt nicht mehr teil. Ohne Eigentümer: ${titles}.`,
+    orphanedHint:
+      "Fragen Sie zuerst dessen Personal: Mit seinem Schlüssel lässt es sich wieder aufbauen. Sonst übernimmt ein Mitglied seine Sammlungen, und die anderen bestätigen das hier.",
+    restored: (name, titles) =>
+      html`${name} ist die frühere Identität dieses Archivs. Die Gruppe führt sie noch als Eigentümer von ${titles}.`,
+    restoredHint:
+      "Wenn ihr Schlüssel endgültig verloren ist, übernehmen Sie die Sammlungen. Die aufbewahrenden Archive bestätigen das und behalten ihre Dateien.",
+    adopted: (by, titles, name) => html`${by} hat ${titles} von ${name} übernommen.`,
+    adoptedHint:
+      "Bestätigen Sie nur, wenn dessen Verwaltung Ihnen das mitgeteilt hat. Ihre Kopien folgen dann diesem Mitglied. Keine Beschränkung wird aufgehoben, und nichts wird gelöscht.",
+    contested: "Mehrere Mitglieder haben übernommen. Einigen Sie sich mit den anderen Archiven auf eines.",
+    returned: (by, titles) => html`${by} hat ${titles} übernommen. Auch dieses Archiv führt sich als Eigentümer.`,
+    returnedHint:
+      "Archive, die das bestätigt haben, folgen diesem Mitglied. Wenn Sie es anerkennen, behalten Sie einen schreibgeschützten Spiegel, und das Mitglied kann Ihnen die Sammlungen zurückgeben.",
+    waiting: (titles) => html`Die Übernahme von ${titles} läuft.`,
+    waitingHint:
+      "Der neue Eigentümer holt zuerst die neuesten Regeln und fehlende Dateien von den anderen Archiven. Jedes von ihnen bestätigt die Übernahme einmal.",
+    member: (name) => html`${name} ist verloren.`,
+    memberHint: "Seine Kopien werden ersetzt. Schließen Sie es aus, wenn es nicht zurückkehrt.",
+    instead: "Sammlungen lesbar halten",
+    anyway: "Oder das Mitglied jetzt ausschließen",
+    actions: {
+      adopt: "Übernehmen",
+      "adopt-and-remove": "Übernehmen und verlorenes Mitglied ausschließen",
+      confirm: "Übernahme bestätigen",
+      "confirm-and-remove": "Bestätigen und verlorenes Mitglied ausschließen",
+      yield: "Übernahme anerkennen",
+    },
+    newIdentity: "Dieses Archiv wurde ohne seinen Schlüssel wiederhergestellt. Die Gruppe kennt es deshalb nicht.",
+    newIdentityHint:
+      "Wenn Sie den Schlüssel haben, stellen Sie es damit erneut wieder her. Sonst treten Sie mit einer neuen Einladung bei und übernehmen dann auf dieser Seite Ihre früheren Sammlungen. War dieses Archiv der Koordinator, wählen die Mitglieder zuerst einen neuen.",
+  },
   picture: {
     heading: "Wer was für wen aufbewahrt",
     label: (all) => `${members(all)} und die Kopien zwischen ihnen. Die Tabellen darunter enthalten dieselben Angaben.`,

@@ -94,6 +94,39 @@ export const en = {
     cancelHandover: "Cancel offer",
     more: (all: number) => `and ${number(all)} more`,
   },
+  lost: {
+    orphaned: (name: Part, titles: Part) => html`${name} is lost. Without an owner: ${titles}.`,
+    departed: (name: Part, titles: Part) => html`${name} no longer takes part. Without an owner: ${titles}.`,
+    orphanedHint:
+      "Ask its staff first: with its key, it can be rebuilt. Otherwise one member adopts its collections, and the others confirm that here.",
+    restored: (name: Part, titles: Part) =>
+      html`${name} is the former identity of this archive. The group still has it as the owner of ${titles}.`,
+    restoredHint: "If its key is lost for good, adopt the collections. The holders confirm that, and keep their files.",
+    adopted: (by: Part, titles: Part, name: Part) => html`${by} has adopted ${titles} from ${name}.`,
+    adoptedHint:
+      "Confirm only if its administrators have told you so. Your copies then follow that member. No restriction is lifted, and nothing is erased.",
+    contested: "Several members have adopted. Agree with the other holders on one.",
+    returned: (by: Part, titles: Part) => html`${by} has adopted ${titles}, which this archive also has as its own.`,
+    returnedHint:
+      "Holders that have confirmed this follow that member. If you accept, you keep a read-only mirror, and that member can hand the collections back to you.",
+    waiting: (titles: Part) => html`The adoption of ${titles} is under way.`,
+    waitingHint:
+      "The new owner first gets the newest rules and missing files from the holders. Each of them confirms the adoption once.",
+    member: (name: Part) => html`${name} is lost.`,
+    memberHint: "Its copies are replaced. Remove it if it will not return.",
+    instead: "Keep the collections open",
+    anyway: "Or remove the member now",
+    actions: {
+      adopt: "Adopt",
+      "adopt-and-remove": "Adopt and remove the lost member",
+      confirm: "Confirm adoption",
+      "confirm-and-remove": "Confirm and remove the lost member",
+      yield: "Accept adoption",
+    },
+    newIdentity: "This archive was restored without its key, so the group does not know it.",
+    newIdentityHint:
+      "If you have the key, restore again with it. Otherwise join with a new invitation, and then adopt your former collections on this page. If this archive was the coordinator, the members first choose a new one.",
+  },
   picture: {
     heading: "Who keeps what for whom",
     label: (all: number) => `The ${members(all)} and the copies between them. The tables below have the same facts.`,

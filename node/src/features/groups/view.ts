@@ -1,11 +1,11 @@
 /** Builds the view of a group from what this archive knows and what the other members have reported. Pure. */
 
 import { freeBytesOf, isGone, sum, takesCopies } from "../../contract/group-figures.ts";
-import type { GroupCollection, GroupMember, GroupView, KeptState } from "../../contract/group-view.ts";
+import type { GroupCollection, GroupMember, GroupView, KeptState, LostMember } from "../../contract/group-view.ts";
 import type { WithPresentIds } from "../../contract/placement.ts";
 import type { PresentId, PresentNodeId } from "../../contract/present-id.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
-import type { HeldGroup, KeptCopy, Member, Presence } from "../../federation/groups/interfaces.ts";
+import type { HeldGroup, KeptCopy, Member, Orphan, Presence } from "../../federation/groups/interfaces.ts";
 import type { KeptCollection, MemberStatus, OwnCollection } from "../../protocol/group-status.ts";
 import { departureMessageOf } from "./departure.ts";
 
@@ -26,6 +26,9 @@ export interface GroupFacts {
   readonly usedBytes: number;
   readonly leaving: GroupView["leaving"];
   readonly handovers?: GroupView["handovers"];
+  /** By this archive. */
+  readonly adopted?: MemberStatus["adopted"];
+  readonly orphans?: readonly (Orphan & { readonly title: string })[];
 }
 
 /** `undefined` if that member has not reported its approvals. */
@@ -35,6 +38,13 @@ type Members = ReadonlyMap<string, GroupMember>;
 /** What the members report of a collection, by member. */
 export type States = (owner: string, collection?: string) => ReadonlyMap<string, KeptState | undefined> | undefined;
 
+const NEW_IDENTITY = {
+  state: "Refused",
+  hasNewIdentity: true,
+  message:
+    "the group knows only this archive's former identity; restore with its key, or join with a new invitation and adopt the former collections",
+} as const;
+
 export function groupViewOf(facts: GroupFacts): GroupView {
   const { setting, state, id, coordinator, successors, graceSeconds } = facts.held;
   const others = facts.held.members.map((member) => memberOf(member, facts));
@@ -43,8 +53,14 @@ export function groupViewOf(facts: GroupFacts): GroupView {
   const states = keptStatesOf(facts);
   // An archive that has left learns nothing more about the collections.
   const owners = state === "Left" ? [] : [...new Set([...byId.keys(), ...facts.kept.map(({ owner }) => owner)])];
+  const adopted = adoptedKeysOf(facts);
   const reported = owners.flatMap((owner) =>
-    ownedBy(owner, byId, facts).map((one) => collectionOf(one, byId, states, facts)),
+    ownedBy(owner, byId, facts)
+      .filter(
+        ({ local, isCurrent, reported: { collection } }) =>
+          isCurrent || local !== undefined || !adopted.has(keyOf(owner, collection)),
+      )
+      .map((one) => collectionOf(one, byId, states, facts)),
   );
   const approves = approvalsOf(facts);
   const offering = members.filter(takesCopies);
@@ -66,8 +82,33 @@ export function groupViewOf(facts: GroupFacts): GroupView {
     missingApprovals: missingApprovalsOf(reported, offering, approves),
     handovers: facts.handovers,
     leaving: facts.leaving,
+    lostMembers: lostMembersOf(facts),
+    ...(facts.held.hasNewIdentity && NEW_IDENTITY),
     ...(facts.isUnconfirmed && { isUnconfirmed: true }),
   };
+}
+
+/** The last status of a lost owner still lists the collections that have been adopted since. */
+function adoptedKeysOf({ held, adopted = [], statusOf, presentId }: GroupFacts): ReadonlySet<string> {
+  const ofOthers = held.members.flatMap(({ nodeId, isApproved }) => (isApproved && statusOf(nodeId)?.adopted) || []);
+  const former = [...adopted, ...ofOthers].flatMap(({ adoptions }) => adoptions);
+  return new Set(former.map(({ owner, collection }) => keyOf(presentId(owner), collection)));
+}
+
+function lostMembersOf({ orphans = [], nameOf }: GroupFacts): readonly LostMember[] {
+  return Array.from(
+    Map.groupBy(orphans, ({ owner }) => owner),
+    ([nodeId, owned]) => ({
+      ...{ nodeId, name: nameOf(nodeId) },
+      collections: owned.map(({ local, title, state, adopters, isRestored }) => ({
+        local,
+        title,
+        state,
+        adopters,
+        isRestored,
+      })),
+    }),
+  );
 }
 
 /** By the owner's word. A collection may have lost other copies since this one was released. */
@@ -105,6 +146,7 @@ function memberOf(member: Member, facts: GroupFacts): GroupMember {
     ...{ nodeId, name: facts.nameOf(nodeId), isSelf: false, isCoordinator: facts.held.coordinator === nodeId },
     ...{ isApproved, site, space, used, addresses },
     awaitsApproval: !(isApproved || isDeclined || isBlocked || isRemoved) && departure === undefined,
+    ...(member.isGivenUp && { isGivenUp: true }),
     health: isBlocked ? "blocked" : presence.health,
     awaySince: "sinceMs" in presence ? wholeSeconds(new Date(presence.sinceMs)) : undefined,
     departure: isRemoved ? "removed" : departure && "leaving",

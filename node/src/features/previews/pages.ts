@@ -15,6 +15,8 @@ export interface Review {
   readonly subject: string;
   /** Where a user who cancels is led. */
   readonly back: string;
+  /** What the user can do instead. */
+  readonly alternatives?: ((language: Language) => Html | undefined) | undefined;
   /** Further fields of the form. */
   readonly choices?: ((language: Language) => Html | undefined) | undefined;
 }
@@ -29,7 +31,7 @@ export function reviewPage(page: ReviewPage, language: Language): string {
   const t = PREVIEW_TEXTS[language];
   const title = t.questions[page.question](page.subject);
   const fields = page.fields.map(([name, value]) => html`<input type="hidden" name="${name}" value="${value}">`);
-  const main = html`<h1>${title}</h1>${effectsSection(page.effects, language)}
+  const main = html`<h1>${title}</h1>${effectsSection(page.effects, language)}${page.alternatives?.(language)}
 <form class="fields" method="post" action="${page.action}">${formTokenField(page.formToken)}${fields}${page.choices?.(language)}
 <button class="danger">${t.confirm}</button></form><p><a href="${page.back}">${t.cancel}</a></p>`;
   return pageOf({ language, title, main, query: "" });

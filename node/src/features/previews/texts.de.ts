@@ -68,6 +68,15 @@ export const de: typeof en = {
       `${name} erhält keine neuen Kopien und braucht für eine Rückkehr eine neue Einladung. Jedes andere Mitglied bestätigt den Ausschluss für sich.`,
     "removal-confirmed": (name) =>
       `${name} verliert seinen Zugang als Mitglied. Seine Kopien werden anderswo angelegt.`,
+    "removal-agreed": (name) => `${name} verliert seinen Zugang hier, sobald der Koordinator es ausgeschlossen hat.`,
+    "mirrors-close": (title) =>
+      `${title ? `„${title}“` : "Eine beschränkte Sammlung"} ist in keinem Archiv mehr lesbar, das den Eigentümer ausschließt, sofern beide nicht anderweitig Partner sind. Die Dateien bleiben.`,
+    "adoption-possible": () =>
+      "Damit die Sammlungen lesbar bleiben, übernimmt sie ein aufbewahrendes Archiv auf der Seite der Gruppe. Das geht auch nach dem Ausschluss.",
+    adopted: (title) =>
+      `Dieses Archiv wird Eigentümer von „${title}“. Regeln und Zurückziehungen bleiben, und Ihr Personal kann alles darin lesen.`,
+    "holders-confirm": () =>
+      "Jedes andere aufbewahrende Archiv bestätigt die Übernahme einmal und behält seine Dateien und Links.",
     "group-left": (name) =>
       `Dieses Archiv verlässt ${name}, sobald die Kopien, die es aufbewahrt, anderswo geprüft sind. Für eine Rückkehr braucht es eine neue Einladung.`,
     "group-abandoned": (name) =>
@@ -112,6 +121,8 @@ export const de: typeof en = {
   confirm: "Bestätigen",
   cancel: "Abbrechen",
   questions: {
+    adopt: (name) => `Sammlungen von ${name} übernehmen?`,
+    yield: () => "Übernahme Ihrer Sammlungen anerkennen?",
     block: (name) => `${name} sperren?`,
     change: (name) => `${name} ändern?`,
     endRestore: (name) => `Wiederherstellung von ${name} beenden?`,

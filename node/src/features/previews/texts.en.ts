@@ -54,6 +54,14 @@ const notes: Readonly<Record<EffectNote["code"], (subject: string, filename?: st
   "member-removed": (name) =>
     `${name} gets no new copies, and needs a new invitation to return. Each other member confirms the removal for itself.`,
   "removal-confirmed": (name) => `${name} loses its access as a member. The copies that it keeps are made elsewhere.`,
+  "removal-agreed": (name) => `${name} loses its access here as soon as the coordinator has removed it.`,
+  "mirrors-close": (title) =>
+    `${title ? `“${title}”` : "A restricted collection"} closes to readers at each archive that removes its owner, unless the two are partners in another way. The files stay.`,
+  "adoption-possible": () =>
+    "To keep them open, a holder adopts the collections on the group's page. That is also possible after the removal.",
+  adopted: (title) =>
+    `This archive becomes the owner of “${title}”. Its rules and takedowns stay, and your staff can read all of it.`,
+  "holders-confirm": () => "Each other holder confirms the adoption once, and keeps its files and links.",
   "group-left": (name) =>
     `This archive leaves ${name} once the copies that it keeps are verified elsewhere. It needs a new invitation to return.`,
   "group-abandoned": (name) =>
@@ -108,6 +116,8 @@ export const en = {
   confirm: "Confirm",
   cancel: "Cancel",
   questions: {
+    adopt: (name: string) => `Adopt the collections of ${name}?`,
+    yield: () => "Accept the adoption of your collections?",
     block: (name: string) => `Block ${name}?`,
     change: (name: string) => `Change ${name}?`,
     endRestore: (name: string) => `End the restore of ${name}?`,

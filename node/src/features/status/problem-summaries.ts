@@ -24,6 +24,7 @@ const DISCLOSED: Readonly<Partial<Record<ProblemCode, "state" | "cause">>> = {
   "group-removal-unconfirmed": "cause",
   "group-coordinator-lost": "cause",
   "group-handover-offered": "cause",
+  "group-adoption-pending": "cause",
   "group-approval-missing": "cause",
   "group-substitutes-missing": "cause",
   "group-copies-too-few": "cause",

@@ -14,7 +14,7 @@ import { Placer, type PlacerParts } from "./placement/placer.ts";
 
 export interface GroupsParts
   extends Pick<ExchangeParts, "config" | "documents" | "presentId">,
-    Omit<MembershipParts, "lists" | "fetchList" | "statuses"> {
+    Omit<MembershipParts, "lists" | "fetchList" | "statuses" | "hasOrphans"> {
   readonly state: Pick<NodeState, "reporter">;
   readonly mirrors: {
     readonly service: KeepingParts["mirrors"] & AdoptionParts["mirrors"];
@@ -37,7 +37,9 @@ const DEPARTURES: Readonly<Partial<Record<string, MemberStatus["departure"]>>> =
 export function createGroups(parts: GroupsParts) {
   const exchange = createExchange(parts);
   const { lists, fetchList, statuses, server } = exchange;
-  const membership = createMembership({ ...parts, lists, fetchList, statuses });
+  const hasOrphans = (group: string, member: string): boolean =>
+    !keeping.isReady(group) || adoptions.list(group).some(({ owner }) => owner === member);
+  const membership = createMembership({ ...parts, lists, fetchList, statuses, hasOrphans });
   const { memberships, editor } = membership;
   const keeping = new GroupKeeping({
     ...{ ...parts, memberships, statuses },

@@ -25,6 +25,8 @@ export interface Member {
   /** An administrator has decided not to approve it. */
   readonly isDeclined?: boolean;
   readonly isBlocked: boolean;
+  /** See `giveUp`. */
+  readonly isGivenUp?: boolean;
   /** The list no longer has it, and no administrator has confirmed that. It gets nothing new, and loses nothing. */
   readonly isRemoved: boolean;
 }
@@ -38,6 +40,8 @@ export interface HeldGroup {
   readonly id?: string | undefined;
   readonly coordinator?: string | undefined;
   readonly successors: readonly string[];
+  /** The list has this archive only under an identity whose key it lacks. */
+  readonly hasNewIdentity?: boolean;
   /** That of the list, unless this archive has only agreed to a longer one. */
   readonly graceSeconds: number;
   /** Without this archive. */
@@ -62,6 +66,8 @@ export interface GroupEditor {
   readonly approve: (group: string, member: string, isApproved: boolean, author: string) => Promise<void>;
   /** The coordinator removes the member. Any other archive confirms its removal. */
   readonly removeMember: (group: string, member: string, author: string) => Promise<void>;
+  /** Decides on `removeMember` in advance. It happens once it is possible, and the member has no orphan here. */
+  readonly giveUp: (group: string, member: string, author: string) => Promise<void>;
   /** The coordinator hands its role over. Any other archive accepts a successor, or with its own id offers to be one. */
   readonly setCoordinator: (group: string, member: string, author: string) => Promise<void>;
   /** Removes the entry at once, without waiting for other copies. The files that it keeps for others stay. */
@@ -236,6 +242,8 @@ export interface Orphan {
 /** Changes of owner without its signature. The methods write the audit log, and can be repeated. @throws {GroupError} {MirrorError} */
 export interface Adoptions {
   readonly list: (group: string) => readonly Orphan[];
+  /** The collections that this archive has adopted. @param member - who is told; its own id for everything */
+  readonly report: (group: HeldGroup, member: string) => MemberStatus["adopted"];
   /**
    * Adopts the collections of a member that this archive keeps, stands by for, or has restored. If files are missing, that
    * continues in the background. @returns their local names

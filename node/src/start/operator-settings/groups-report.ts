@@ -1,6 +1,7 @@
 /** Describes the groups of this archive for the admin port, without what changes while nothing happens. Pure. */
 import type { GroupView } from "../../contract/group-view.ts";
 import { type AdminGroup, type AdminGroups, GROUPS_REPORT_LIMITS as LIMITS } from "../../contract/groups-report.ts";
+import { adoptionStepsOf } from "../../contract/lost-members.ts";
 import { documentDigest } from "../../contract/sequenced-documents.ts";
 import type { GroupSetting } from "../../contract/settings/groups.ts";
 
@@ -18,6 +19,9 @@ function describeGroup(view: GroupView, entry: GroupSetting | undefined): AdminG
   // Readers of the status need not be allowed to see restricted collections.
   const examples = atRisk.flatMap(({ collection, isRestricted }) => (isRestricted ? [] : (collection ?? [])));
   const offers = (view.handovers ?? []).filter((one) => one.state === "offered" && one.to === view.members[0]?.nodeId);
+  const adoptions = adoptionStepsOf(view).flatMap(({ kind, owner, adopter }) =>
+    kind === "wait" ? [] : { kind, owner: owner.nodeId, ...(adopter && { adopter }) },
+  );
   return {
     ...{ name, state, space, successors: [...successors] },
     ...(entry && { digest: documentDigest(entry) }),
@@ -25,6 +29,7 @@ function describeGroup(view: GroupView, entry: GroupSetting | undefined): AdminG
     ...(id && { id }),
     ...(coordinator && { coordinator }),
     ...(offers.length > 0 && { offeredBy: [...new Set(offers.map(({ from }) => from))] }),
+    ...(adoptions.length > 0 && { adoptions }),
     members: view.members.map(describeMember),
     collections: { total: collections.length, atRisk: atRisk.length, examples: examples.slice(0, LIMITS.examples) },
     missingApprovals: view.missingApprovals.length,
@@ -39,6 +44,7 @@ function describeMember(member: GroupView["members"][number]): AdminGroup["membe
     ...{ nodeID, health, isSelf, isApproved },
     name: name.slice(0, LIMITS.nameChars).toWellFormed(),
     ...(departure && { departure }),
+    ...(member.isGivenUp && { isGivenUp: true }),
     ...(isSelf && used !== undefined && { used }),
     ...(address && { address }),
   };

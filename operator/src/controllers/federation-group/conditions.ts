@@ -1,6 +1,6 @@
 /** The conditions of a FederationGroup. Pure. */
 import type { FederationGroupConditionType, FederationGroupReason } from "@archivestream/crds";
-import type { AdminGroup } from "@archivestream/node/contract";
+import { type AdminGroup, adoptionCommand } from "@archivestream/node/contract";
 import { sizeText } from "../../model/amounts.ts";
 import { afterLoss } from "../../model/archive-loss.ts";
 import type { Verdict } from "../../model/kstatus.ts";
@@ -133,6 +133,26 @@ function copiesOf(report: AdminGroup | undefined): GroupVerdict {
   return verdict(type, false, space.missing > 0 ? "NoSpace" : "TooFew", causes.join("; "));
 }
 
+const ADOPTIONS = {
+  adopt: ["OwnerLost", "if it cannot be rebuilt, one member adopts its collections; to do that here"],
+  confirm: ["AdoptionUnconfirmed", "to confirm that"],
+  yield: ["CollectionAdopted", "to keep a mirror, which that member can hand back"],
+} as const;
+
+function adoptionsAt(archive: string, { name, members, adoptions = [] }: AdminGroup): readonly GroupVerdict[] {
+  const nameOf = (id: string) => namesOf(members.filter(({ nodeID }) => nodeID === id)) || `node ${id.slice(0, 8)}`;
+  return adoptions.slice(0, 1).map(({ kind, owner, adopter }) => {
+    const [reason, advice] = ADOPTIONS[kind];
+    const event = adopter
+      ? `${nameOf(adopter)} has adopted collections of ${nameOf(owner)}`
+      : `${nameOf(owner)} is lost or no longer takes part`;
+    const hasRivals = adoptions.some((one) => one.owner === owner && one.adopter !== adopter);
+    const rivals = hasRivals ? `; so have others: see kubectl archive group ${archive} show ${name}` : "";
+    const command = `kubectl archive group ${archive} ${adoptionCommand(name, kind, owner, adopter)}`;
+    return verdict("DecisionPending", true, reason, `${event}${rivals}; ${advice}, run: ${command}`);
+  });
+}
+
 /** The most urgent first. */
 function decisionsAt({ name, report }: AtNode): readonly GroupVerdict[] {
   if (!isIn(report)) return [];
@@ -145,9 +165,11 @@ function decisionsAt({ name, report }: AtNode): readonly GroupVerdict[] {
   ) =>
     members.slice(0, 1).map((first) => verdict("DecisionPending", true, reason, `${namesOf(members)} ${text(first)}`));
   return [
+    // A confirmed removal would close the collections that have no new owner yet.
+    ...adoptionsAt(name, report),
     ...pending(
       "RemovalUnconfirmed",
-      others.filter(({ departure }) => departure === "removed"),
+      others.filter(({ departure, isGivenUp }) => departure === "removed" && !isGivenUp),
       ({ nodeID }) =>
         `was removed, but has access to ArchiveNode ${name}; to end that, add ${nodeID} to spec.confirmRemovals`,
     ),

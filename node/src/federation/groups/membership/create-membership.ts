@@ -34,6 +34,8 @@ export interface MembershipParts {
   readonly lists: GroupLists;
   readonly fetchList: FetchList;
   readonly statuses: MemberStatuses;
+  /** Whether collections of a member may still wait for a new owner here. */
+  readonly hasOrphans: (group: string, member: string) => boolean;
 }
 
 export function createMembership(given: MembershipParts) {

@@ -164,6 +164,15 @@ export class Editor implements GroupEditor {
     await this.#log(author, "remove-member", group, member);
   };
 
+  readonly giveUp: GroupEditor["giveUp"] = async (group, anyId, author) => {
+    const { rosters } = this.#parts;
+    using _permit = await rosters.lock();
+    const [roster, member] = [rosters.named(group), rosters.presentId(anyId)];
+    if (roster.recordOf(member).givenUp || !roster.members.some(({ nodeId }) => nodeId === member)) return;
+    await rosters.note(roster, [[member, { ...roster.recordOf(member), givenUp: true }]], author);
+    await this.#log(author, "give-up-member", group, member);
+  };
+
   readonly setCoordinator: GroupEditor["setCoordinator"] = async (group, anyId, author) => {
     const { rosters, received, coordinator, nodeId } = this.#parts;
     const member = rosters.presentId(anyId);

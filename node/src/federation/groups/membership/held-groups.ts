@@ -136,6 +136,7 @@ export class HeldGroups implements Memberships {
       message: state === "Removed" ? REMOVED : setback?.message,
       id: list?.id,
       coordinator: list && rosters.presentId(coordinatorOf(list)),
+      ...(roster.hasNewIdentity && { hasNewIdentity: true }),
       successors: successorsOf(roster),
       graceSeconds: graceSecondsOf(roster),
       members: members.map(({ nodeId, addresses, isChosen, isRemoved }) => ({
@@ -143,6 +144,7 @@ export class HeldGroups implements Memberships {
         // Neither an approval in another group nor a certificate counts.
         isApproved: peers.trust.isNamed(nodeId) && (isChosen || partners.has(nodeId)),
         isDeclined: roster.recordOf(nodeId).approved === false,
+        ...(roster.recordOf(nodeId).givenUp && { isGivenUp: true }),
         isBlocked: rosters.isBlocked(nodeId),
       })),
     };

@@ -15,6 +15,8 @@ const MemberRecordSchema = Type.Object({
   dropped: Type.Optional(Type.Array(Type.String())),
   /** The version of the list by which its removal was confirmed. A list from an older backup does not bring it back. */
   confirmedIn: Type.Optional(Type.Integer()),
+  /** An administrator has said that it is lost for good, so its removal needs no further step. Ends if it responds. */
+  givenUp: Type.Optional(Type.Boolean()),
   /** From its invitation. A person has seen them, so the address filter does not apply. */
   endpoints: Type.Optional(Type.Array(Type.String())),
   /** It was added because the entry declares it. */

@@ -34,6 +34,8 @@ export interface Roster {
   /** The held list has this archive, and it knows of no later one that does not. */
   readonly isListed: boolean;
   readonly isCoordinator: boolean;
+  /** The held list is from the backup of another identity, and its other members do not know this one. */
+  readonly hasNewIdentity: boolean;
   /** The archive that `joins` names, while it has to be asked for the list. */
   readonly awaited: RosterMember | undefined;
 }
@@ -62,6 +64,7 @@ export function rosterOf(
     ...{ setting, held, list, records, recordOf, hasLeft, isListed },
     members: members.filter(({ nodeId }) => nodeId !== self),
     isCoordinator: isListed && presentId(coordinatorOf(list)) === self,
+    hasNewIdentity: isListed && members.length > 1 && members.every(({ nodeId }) => nodeId !== self),
     awaited: awaitedBy(setting, isListed ? recordOf(SELF).joins : undefined, presentId),
   };
 }

@@ -25,9 +25,12 @@ interface UpkeepParts {
   readonly peers: Pick<Peering, "names">;
   readonly changes: Pick<AuditLogService, "record">;
   readonly nodeId: () => PresentNodeId;
+  readonly hasOrphans: (group: string, member: string) => boolean;
 }
 
 const CATCH_UP_MS = 30_000;
+/** Between two checks whether a member that was given up can be removed. */
+const SETTLE_MS = 5_000;
 /** A member that has left stays listed for this long, so that the others hear it from the member itself. */
 const FAREWELL_MS = 3_000;
 /** A member whose address or name changes all the time must not fill the journals of the others. */
@@ -55,7 +58,7 @@ export class Upkeep {
     const state = groups.get(group)?.state;
     if (state === "Left" || state === "Removed") this.#ended.add(group);
     else this.#ended.delete(group);
-    return delayMs;
+    return delayMs ?? (groups.get(group)?.members.some(({ isGivenUp }) => isGivenUp) ? SETTLE_MS : undefined);
   }
 
   async #keepUp(group: string): Promise<number | undefined> {
@@ -67,6 +70,7 @@ export class Upkeep {
     const message = isCurrent ? await received.acceptWaiting(group) : new GroupError("CATCHING_UP", { group }).message;
     groups.report(group, "list", message === undefined ? undefined : { message });
     if (!isCurrent) return CATCH_UP_MS;
+    await this.#noteReturns(rosters.get(group));
     await this.#confirmDepartures(rosters.get(group));
     const roster = rosters.get(group);
     if (roster === undefined) return undefined;
@@ -104,7 +108,9 @@ export class Upkeep {
     // The entry decides about a declared member, so that one can also come back.
     const remove = members
       .filter(({ nodeId, isRemoved }) => !isRemoved && !declared.has(nodeId))
-      .flatMap(({ nodeId }) => (recordOf(nodeId).declared === true || due.includes(nodeId) ? nodeId : []));
+      .flatMap(({ nodeId }) =>
+        recordOf(nodeId).declared || this.#isSettled(roster, nodeId) || due.includes(nodeId) ? nodeId : [],
+      );
     const add = this.#unlisted(roster);
     const candidates = setting.leave === undefined ? [] : this.#candidates(roster).filter((id) => !remove.includes(id));
     const handOverTo = candidates.find((id) => statuses.presenceOf(setting.name, id).health === "connected");
@@ -165,14 +171,30 @@ export class Upkeep {
     return { due, waiting };
   }
 
-  /** A member that has said itself that it has left needs no confirmation, and the entry can confirm others. */
+  /** An earlier removal would close the mirrors that still wait for their new owner. */
+  #isSettled({ setting, recordOf }: Roster, member: string): boolean {
+    return recordOf(member).givenUp === true && !this.#parts.hasOrphans(setting.name, member);
+  }
+
+  /** A member that was given up and responds again is removed only by a new decision. */
+  async #noteReturns(roster: Roster | undefined): Promise<void> {
+    if (roster === undefined) return;
+    const { rosters, statuses } = this.#parts;
+    for (const { nodeId } of roster.members) {
+      const { givenUp, ...record } = roster.recordOf(nodeId);
+      if (givenUp && statuses.presenceOf(roster.setting.name, nodeId).health === "connected")
+        await rosters.note(roster, [[nodeId, record]], "");
+    }
+  }
+
+  /** A member that has said itself that it has left needs no confirmation. Others can be confirmed in advance. */
   async #confirmDepartures(roster: Roster | undefined): Promise<void> {
     if (roster?.list === undefined) return;
     const { rosters, statuses } = this.#parts;
     const isConfirmed = isAmong(roster.setting.confirmRemovals ?? [], rosters.presentId);
     for (const { nodeId, isRemoved } of roster.members) {
       const hasLeft = statuses.of(roster.setting.name, nodeId)?.departure === "left";
-      if (!isRemoved || !(hasLeft || isConfirmed(nodeId))) continue;
+      if (!isRemoved || !(hasLeft || isConfirmed(nodeId) || this.#isSettled(roster, nodeId))) continue;
       await rosters.note(roster, [[nodeId, confirmed(roster.recordOf(nodeId), roster.list.version)]], "");
       await this.#log(roster, "remove-member", nodeId);
     }

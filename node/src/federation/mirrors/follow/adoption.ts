@@ -1,5 +1,6 @@
 /** Decides whether the collection of a mirror is orphaned. Adopting it lets the holder's staff read all of it. Pure. */
-import { isPeerError } from "../../../platform/outgoing/errors.ts";
+import { isPeerError, PeerError } from "../../../platform/outgoing/errors.ts";
+import { REFUSALS } from "../../peers/trust.ts";
 import { RecordError } from "../records/errors.ts";
 import type { StoredRecord } from "../records/interfaces.ts";
 import { MirrorError } from "./errors.ts";
@@ -20,7 +21,9 @@ const REMEDY = "ask its administrator first; if its key was stolen, or it is los
 /** What a failed request for the record says about the owner. */
 export function contactAfter(error: unknown): OwnerContact {
   if (isPeerError(error, ["NOT_TRUSTED"])) return "distrusted";
-  if (isPeerError(error, ["NOT_ADMITTED"])) return "refuses";
+  // An archive that was restored without its key reaches itself at the former owner's address.
+  if (error instanceof PeerError && error.code === "NOT_ADMITTED")
+    return error.details.reason.startsWith(REFUSALS.own) ? "silent" : "refuses";
   return error instanceof RecordError || isPeerError(error, ["TOO_MANY", "VERSION_UNSUPPORTED"])
     ? "responds"
     : "silent";
