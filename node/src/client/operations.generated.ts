@@ -99,7 +99,7 @@ export type Operations = {
   /** Apply the present settings of a closed collection, without the record that may be lost. */
   "collection-reopen": { input: { name: string }; result: boolean };
   /** Trust a mirror, and restore the collections that it keeps for this archive. */
-  "collection-restore": { input: { address: string; nodeId?: string }; result: ReadonlyArray<string> };
+  "collection-restore": { input: { address: string; nodeId?: string; space?: number; approve?: ReadonlyArray<string> }; result: ReadonlyArray<string> };
   /** The collections whose recovery, or restore from mirrors, has not finished. */
   "collection-restores": { input: Record<string, never>; result: ReadonlyArray<{ collection: string; state: "Reading" | "Blocked" | "Copying" | "Restored"; problem?: string; isClosed?: boolean; files: number; totalFiles: number; holders: ReadonlyArray<{ nodeId: string; name: string; isTrusted: boolean }> }> };
   /** Create a collection, or replace its settings. */
@@ -232,6 +232,8 @@ export type Operations = {
   "group-unapprove": { input: { name: string; member: string }; result: null };
   /** What would happen if a member disappeared. */
   "group-what-if": { input: { name: string; member: string }; result: { member: string; collections: ReadonlyArray<{ owner: string; ownerName: string; collection?: string; local?: string; bytes: number; copies: number; remainingCopies: number; outcome: "lost" | "no-space" | "no-approval" | "no-member" | "repaired" | "enough"; repairedBy: ReadonlyArray<string> }>; missingBytes: number; isUnconfirmed?: boolean } };
+  /** Give a new, empty archive the exported identity of a lost one. */
+  "identity-import": { input: { key: string; passphrase: string }; result: boolean };
   /** Invite another archive. */
   "invitation-create": { input: { name?: string; expires?: string; offers?: ReadonlyArray<string> }; result: { id: string; state: "open" | "used" | "expired" | "revoked" | "cancelled"; name: string; author: string; created_at: string; expires_at: string; offers?: ReadonlyArray<{ name: string; dark: boolean }>; group?: string; used_by?: { node_id: string; name: string; at: string }; text: string; addresses: ReadonlyArray<string> } };
   /** End the logins of a user in all browsers. */

@@ -1,6 +1,8 @@
 /** Requests and responses by which the members of a group follow its list and each other's status. */
+
 import Type, { type Static } from "typebox";
 import { NAME } from "../contract/settings/fields.ts";
+import { GROUP_LIMITS } from "../contract/settings/groups.ts";
 import { TagSchema } from "./document-messages.ts";
 import { GroupNoticeSchema, SignedGroupListSchema } from "./group-list.ts";
 import { GroupIdSchema, MemberStatusSchema } from "./group-status.ts";
@@ -9,6 +11,7 @@ export const GROUP_EXCHANGE = {
   listPath: "/groups/list",
   /** Needs no session, because a former member gets none. */
   noticePath: "/groups/notice",
+  membershipsPath: "/groups/memberships",
   statusPath: "/groups/status",
   statusBytes: 4 * 1024 * 1024,
 } as const;
@@ -28,6 +31,12 @@ export const ListResponseSchema = Type.Object({
   notice: Type.Optional(GroupNoticeSchema),
 });
 export type ListResponse = Static<typeof ListResponseSchema>;
+
+/** The groups whose lists have both the caller and the responding archive. */
+export const MembershipsResponseSchema = Type.Object({
+  ids: Type.Array(GroupIdSchema, { maxItems: GROUP_LIMITS.groups }),
+});
+export type MembershipsResponse = Static<typeof MembershipsResponseSchema>;
 
 export const StatusQuerySchema = Type.Object({ id: GroupIdSchema });
 

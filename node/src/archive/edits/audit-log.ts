@@ -117,6 +117,7 @@ export type ChangeAction =
   | "revoke-token"
   | "end-logins"
   | "export-identity"
+  | "import-identity"
   | "command";
 
 export type ChangeDetails = Pick<Change, "action" | "collection" | "subject">;

@@ -16,7 +16,7 @@ import type { Commands } from "../declaration.ts";
 import { accessLevelOf, given, givenFields } from "../option-values.ts";
 import { type Columns, columnsOf, tableOf } from "../table.ts";
 import { shortageColumn } from "./copy-tables.ts";
-import { memberOf } from "./group.ts";
+import { bytesOf, memberOf } from "./group.ts";
 import { nodeIdsOf, peerNames, peerOperand } from "./peer-operands.ts";
 
 const RESTORE_COLUMNS: Columns<RestoreStatus> = {
@@ -248,23 +248,32 @@ export const COMMANDS: Commands = {
   }),
   "collection restore": archiveCommand({
     description:
-      "Rebuilds this archive's collections from their mirrors. `URL` is the address of one of them, which becomes a trusted peer. Import the identity key first. Needs a running node.",
+      "Rebuilds this archive's collections from their mirrors, and rejoins its groups. `URL` is the address of one holder, which becomes a trusted peer. Import the identity key first. Needs a running node.",
     operands: ["URL"],
-    options: { "--node-id ID": "The node id that the mirror must have." },
-    run: async ({ url, nodeId: typed }, { call, show }) => {
+    options: {
+      "--node-id ID": "The node id that the mirror must have.",
+      "--space SIZE": "The space that it offers to other members again, divided among its groups. Default: none.",
+      "--approve ID...": "The node id of a member to approve, besides those that its records show as approved.",
+    },
+    run: async ({ url, nodeId: typed, space, approve }, { call, show }) => {
       const nodeId = typed === undefined ? undefined : parseHash(typed);
       if (typed !== undefined && nodeId === undefined) {
         throw badUsage("--node-id: expected 64 characters of 0-9 and a-f");
       }
-      const names = await call("collection-restore", { address: url, ...(nodeId && { nodeId }) });
+      const choices = given({
+        space: space === undefined ? undefined : bytesOf(space),
+        approve: approve && [...approve],
+      });
+      const names = await call("collection-restore", { address: url, ...(nodeId && { nodeId }), ...choices });
+      const groups = await rejoinedGroups(call);
       const rows = await call("collection-restores", {});
       const running = `${tableOf(rows, RESTORE_COLUMNS)}to follow the files, run archive-node collection restores`;
       warn("Withdrawn files stay withdrawn. To get one back, see archive-node collection recoverable.");
       await show(
-        { found: names, restores: rows },
-        `found ${names.join(", ") || "no collections"}\n${rows.length > 0 ? running : ""}`,
+        { found: names, restores: rows, groups },
+        `found ${names.join(", ") || "no collections"}\n${groups.map((name) => `member of the group ${name}\n`).join("")}${rows.length > 0 ? running : ""}`,
       );
-      return names.length === 0 || rows.some(({ problem }) => problem !== undefined)
+      return names.length + groups.length === 0 || rows.some(({ problem }) => problem !== undefined)
         ? EXIT_CODES.damaged
         : EXIT_CODES.ok;
     },
@@ -392,4 +401,20 @@ async function groupOf(call: Call, name: string): Promise<string> {
   const { group } = await call("collection-show", { name });
   if (group) return group;
   throw badUsage(`${name} is not a collection that this archive has put into a group`);
+}
+
+/** Warns of what the administrator must still decide. @returns the names of the groups that this archive is in */
+async function rejoinedGroups(call: Call): Promise<readonly string[]> {
+  const groups = (await call("group-list", {})).filter(({ state }) => state === "Member");
+  for (const { name, members } of groups) {
+    if (members[0]?.space === 0)
+      warn(`To keep copies for others again, run archive-node group set ${name} --space SIZE`);
+    for (const member of members.filter(({ awaitsApproval }) => awaitsApproval))
+      warn(`To approve ${member.name}, run archive-node group approve ${name} ${member.nodeId}`);
+  }
+  const names = groups.map(({ name }) => name);
+  const named = new Set((await call("collection-list", {})).flatMap(({ value }) => value.group ?? []));
+  for (const group of [...named].filter((one) => !names.includes(one)))
+    warn(`This archive is not in the group ${group}. Try another holder, or ask the coordinator for an invitation.`);
+  return names;
 }

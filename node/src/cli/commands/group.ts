@@ -235,7 +235,7 @@ export const COMMANDS: Commands = {
   }),
 };
 
-function bytesOf(typed: string): number {
+export function bytesOf(typed: string): number {
   const bytes = parseBytes(typed);
   if (bytes === undefined || !Number.isSafeInteger(bytes)) throw badUsage("--space is a size, such as 500Gi or 2TB");
   return bytes;

@@ -104,6 +104,7 @@ export const de: typeof en = {
     "disable-relay": "Vermittlung ausgeschaltet",
     "create-token": "Zugriffstoken erstellt",
     "revoke-token": "Zugriffstoken widerrufen",
+    "import-identity": "Identitätsschlüssel importiert",
     "export-identity": "Identitätsschlüssel exportiert",
     "end-logins": "Sitzungen beendet",
     command: "Befehl ausgeführt",

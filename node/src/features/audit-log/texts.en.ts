@@ -102,6 +102,7 @@ export const en = {
     "disable-relay": "Relay switched off",
     "create-token": "Access token created",
     "revoke-token": "Access token revoked",
+    "import-identity": "Identity key imported",
     "export-identity": "Identity key exported",
     "end-logins": "Sessions ended",
     command: "Command run",

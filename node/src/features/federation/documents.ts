@@ -16,7 +16,7 @@ export interface DocumentRoutesOptions {
   readonly callerOf: CallerOf;
   readonly next: DocumentWaits["next"];
   /** `undefined` while the archive has no group. */
-  readonly groups: () => Pick<GroupServer, "list" | "notice" | "status"> | undefined;
+  readonly groups: () => Pick<GroupServer, "list" | "memberships" | "notice" | "status"> | undefined;
   /** Aborts when the node begins to stop. */
   readonly draining: AbortSignal;
 }
@@ -40,6 +40,12 @@ export const documentRoutes: FastifyPluginAsyncTypebox<DocumentRoutesOptions> = 
       schema: { summary: "The signed list of a group; for its members", querystring: ListQuerySchema, response },
     },
     async (request) => groups()?.list(asPeer(callerOf(request)), request.query) ?? unknown(),
+  );
+
+  app.get(
+    `${FEDERATION_PATH}${GROUP_EXCHANGE.membershipsPath}`,
+    { config, schema: { summary: "The ids of the groups that this archive shares with the caller", response } },
+    async (request) => groups()?.memberships(asPeer(callerOf(request))) ?? unknown(),
   );
 
   app.get(

@@ -36,7 +36,7 @@ export const APPROVE_PREFIX = "approve.";
 /** In the units of the rest of the page, and so rounded. */
 const spaceText = (bytes: number): string => (bytes < 1_000 ? `${bytes} B` : FORMATS.en.size(bytes).replace(",", ""));
 
-function spaceIn(typed: string, offered: number | undefined): number | undefined {
+export function spaceIn(typed: string, offered: number | undefined): number | undefined {
   if (offered !== undefined && typed === spaceText(offered)) return offered;
   // A bare number is more likely a forgotten unit than a number of bytes.
   return /^\s*[1-9]\d{0,3}\s*$/.test(typed) ? undefined : parseBytes(typed.replace(/,(?=\d\d?(?!\d))/, "."));

@@ -19,7 +19,7 @@ export const de: typeof en = {
   tooShort: `Die Passphrase braucht mindestens ${PASSPHRASE_CHARS.min} Zeichen.`,
   different: "Die beiden Passphrasen stimmen nicht überein.",
   importHeading: "Schlüssel wiederherstellen",
-  importText: "Importieren Sie die Datei vor dem ersten Start in einen leeren Datenordner:",
+  importText: html`Wählen Sie die Datei in einem neuen, leeren Archiv unter <a href="/restore">Inhalte zurückholen</a>. Oder importieren Sie sie vor dem ersten Start in einen leeren Datenordner:`,
   inSecret:
     "Der Schlüssel liegt in einem Kubernetes-Secret, das dieses Archiv nicht lesen kann. Speichern Sie eine verschlüsselte Kopie außerhalb des Clusters.",
   elsewhere:

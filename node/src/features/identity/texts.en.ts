@@ -15,7 +15,7 @@ export const en = {
   tooShort: `The passphrase needs at least ${PASSPHRASE_CHARS.min} characters.`,
   different: "The two passphrases differ.",
   importHeading: "Restore the key",
-  importText: "Import the file into an empty data folder before the first start:",
+  importText: html`In a new, empty archive, choose the file under <a href="/restore">Recover content</a>. Or import it into an empty data folder before the first start:`,
   inSecret:
     "The key is in a Kubernetes Secret that this archive cannot read. Save an encrypted copy outside the cluster.",
   elsewhere: "This archive runs without its identity key. Save the key where its delegation is issued.",

@@ -1,7 +1,10 @@
 /** The operations that rebuild this archive's collections from their mirrors, and undo deletions. */
+
 import Type from "typebox";
 import { CodedError } from "../../contract/coded-error.ts";
+import { PASSPHRASE_CHARS } from "../../contract/identity-export.ts";
 import { RecoverableSchema, RecoveredSchema, RestoreStatusSchema } from "../../contract/restore-status.ts";
+import { GROUP_LIMITS } from "../../contract/settings/groups.ts";
 import { Sha256Hex } from "../../contract/sha256.ts";
 import { OperationError } from "../../operations/errors.ts";
 import { type Call, operationsWith, type Previewed } from "../../operations/operation.ts";
@@ -10,14 +13,22 @@ import { TypedName } from "../collection-settings/schemas.ts";
 import type { FeatureOptions } from "../options.ts";
 import { atHolders, combined, ofWithdrawnFile } from "../previews/content-effects.ts";
 
-type Needs = Pick<FeatureOptions, "access" | "recovery">;
+type Needs = Pick<FeatureOptions, "access" | "recovery" | "identityExports" | "nodeId">;
 type PreviewNeeds = Needs & Pick<FeatureOptions, "collectionHolders">;
 const operation = operationsWith<Needs, PreviewNeeds>();
 
 const PATH = "/api/v1/collection-restores";
+export const KEY_FILE_BYTES = 60_000;
 const OfCollection = Type.Object({ name: TypedName });
-/** The kinds of errors that concern the mirror, and not this archive. */
-const REFUSALS: ReadonlySet<string> = new Set(["RecordError", "PeerError", "PeerSettingsError"]);
+/** The kinds of errors that concern the mirror or the key file, and not this archive. */
+const REFUSALS: ReadonlySet<string> = new Set([
+  "RecordError",
+  "PeerError",
+  "PeerSettingsError",
+  "GroupError",
+  "IdentityError",
+  "KeyExportError",
+]);
 
 function refuse(error: unknown): never {
   const isRefusal = error instanceof CodedError && REFUSALS.has(error.name);
@@ -47,13 +58,39 @@ export const RESTORE_OPERATIONS = {
     audit: "read-only",
     http: { route: `GET ${PATH}`, list: { name: "restores", keyOf: ({ collection }) => collection } },
   }),
+  "identity-import": operation({
+    summary: "Give a new, empty archive the exported identity of a lost one",
+    description: "It is refused once the archive has files, peers, groups or backups, and in Kubernetes.",
+    input: Type.Object({
+      key: Type.String({ maxLength: KEY_FILE_BYTES, description: "The text of the exported file" }),
+      passphrase: Type.String({ maxLength: PASSPHRASE_CHARS.max }),
+    }),
+    output: Type.Boolean({ description: "Whether the node id has changed" }),
+    role: "administrator",
+    run: ({ identityExports }, { key, passphrase }) => identityExports.import(key, passphrase).catch(refuse),
+    audit: (_input, hasChanged, { nodeId }) =>
+      hasChanged ? { action: "import-identity", subject: nodeId() } : undefined,
+  }),
   "collection-restore": operation({
     summary: "Trust a mirror, and restore the collections that it keeps for this archive",
     description:
-      "It ends when their settings are back. The files follow. What was deleted stays deleted, and a collection that cannot be restored makes it fail after the others have begun.",
+      "It ends when their settings are back, and this archive is in the groups that still list it. The files follow. What was deleted stays deleted, and a collection that cannot be restored makes it fail after the others have begun.",
     input: Type.Object({
       address: Type.String({ maxLength: 2048, description: "Base URL of the mirror's archive" }),
       nodeId: Type.Optional(Type.String({ maxLength: 200, description: "The node id that it must have" })),
+      space: Type.Optional(
+        Type.Integer({
+          minimum: 0,
+          maximum: Number.MAX_SAFE_INTEGER,
+          description: "Bytes to offer to other members, divided equally among the rejoined groups. Default: 0",
+        }),
+      ),
+      approve: Type.Optional(
+        Type.Array(Sha256Hex, {
+          maxItems: GROUP_LIMITS.members,
+          description: "Node ids of members to approve, besides those that its records show as approved",
+        }),
+      ),
     }),
     output: Type.Array(Type.String(), { description: "The collections that the mirrors keep" }),
     role: "administrator",

@@ -10,6 +10,7 @@ import { pageOf } from "../../web/ui/layout.ts";
 import { collectionSettingsPath } from "../collection-settings/pages.ts";
 import { inputField } from "../crawls/forms.ts";
 import { REVIEW } from "../previews/pages.ts";
+import { groupsSection, type Rejoined } from "./group-items.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
 
@@ -25,10 +26,14 @@ export interface RestorePage {
   readonly recoverable: readonly Recoverable[];
   /** By the last restore of a backup. */
   readonly leftOut?: RestoreReport["leftOut"];
-  readonly recovered?: Pick<Recovered, "missingFiles" | "isInDoubt">;
+  readonly recovered?: Pick<Recovered, "missingFiles" | "isInDoubt"> & { readonly rebuilt?: boolean };
+  readonly rejoined?: Rejoined | undefined;
+  /** The archive is new, so the form also takes the identity key. */
+  readonly mayImport?: boolean;
+  readonly hasBadSpace?: boolean;
   readonly formToken: string;
   readonly isStarted?: boolean;
-  readonly typed?: { readonly address: string; readonly nodeId: string };
+  readonly typed?: { readonly address: string; readonly nodeId: string; readonly space: string };
   /** In English. */
   readonly refusal?: string;
 }
@@ -40,20 +45,27 @@ export function restorePage(page: RestorePage, language: Language): string {
   const deleted = page.recoverable.filter(({ isDeleted, files }) => isDeleted || files.length > 0);
   const sections = deleted.map((one) => deletedSection(one, page.formToken, language));
   const main = html`<h1>${t.card.title}</h1>${errorNotice(refusal && t.refused(english(refusal)))}${isDone ? successNotice(t.done) : undefined}
-${notices(page, language)}${restores.map((status) => section(status, page.formToken, language))}
+${errorNotice(page.hasBadSpace ? t.badSpace : undefined)}${notices(page, language)}${page.rejoined && groupsSection(page.rejoined, page.formToken, t.groups, language)}${restores.map((status) => section(status, page.formToken, language))}
 ${restores.length === 0 ? undefined : html`<p><a href="${progressPath(page.recovered)}">${t.refresh}</a></p>`}
 ${sections.length === 0 ? undefined : html`<h2>${t.deleted.heading}</h2><p>${t.deleted.introduction}</p>${sections}`}
 <h2>${restores.some(({ holders }) => holders.length > 0) ? t.another : t.rebuild}</h2>
 <p>${t.introduction}</p><p class="facts">${t.nodeId(urlText(page.nodeId))}</p>
-<form class="fields" method="post" action="${RESTORE_PATH}">${formTokenField(page.formToken)}
+<form class="fields" method="post" action="${RESTORE_PATH}" enctype="multipart/form-data">${formTokenField(page.formToken)}${page.mayImport ? keyFields(language) : undefined}
 ${inputField({ name: "address", label: t.address, hint: t.addressHint, attributes: html`required inputmode="url" maxlength="2048"` }, typed)}
 ${inputField({ name: "nodeId", label: t.mirrorId, hint: t.mirrorIdHint, attributes: html`maxlength="64"` }, typed)}
+${inputField({ name: "space", label: t.space, hint: t.spaceHint, attributes: html`maxlength="40"` }, typed)}
 <button>${t.submit}</button></form>`;
   return pageOf({ language, title: t.card.title, main, query: "" });
 }
 
-export const progressPath = ({ missingFiles, isInDoubt }: RestorePage["recovered"] = {}): string =>
-  `${RESTORE_PATH}?started${missingFiles ? `&missingFiles=${missingFiles}` : ""}${isInDoubt ? "&isInDoubt=true" : ""}`;
+function keyFields(language: Language): Html {
+  const t = TEXTS[language];
+  return html`<label for="key">${t.key}</label><input id="key" name="key" type="file" aria-describedby="key-hint"><p class="hint" id="key-hint">${t.keyHint}</p>
+${inputField({ name: "passphrase", label: t.passphrase, attributes: html`type="password"` }, {})}`;
+}
+
+export const progressPath = ({ missingFiles, isInDoubt, rebuilt }: RestorePage["recovered"] = {}): string =>
+  `${RESTORE_PATH}?started${missingFiles ? `&missingFiles=${missingFiles}` : ""}${isInDoubt ? "&isInDoubt=true" : ""}${rebuilt ? "&rebuilt=true" : ""}`;
 
 function notices({ recoverable, recovered = {}, leftOut = [] }: RestorePage, language: Language): Html {
   const t = TEXTS[language].deleted;

@@ -4,17 +4,22 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
 import { messageOf } from "../../contract/coded-error.ts";
+import { PASSPHRASE_CHARS } from "../../contract/identity-export.ts";
 import { previewOf } from "../../operations/preview.ts";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
+import { addMultipartForms } from "../../web/requests/multipart-forms.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
 import { perform } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { CollectionName, Hash } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
+import { call } from "../calls.ts";
+import { spaceIn } from "../groups/forms.ts";
 import type { FeatureOptions } from "../options.ts";
 import { REVIEW } from "../previews/pages.ts";
 import { sendReview } from "../previews/send-review.ts";
-import { RESTORE_OPERATIONS } from "./operations.ts";
+import { APPROVE_PATH, approvalField, type Rejoined } from "./group-items.ts";
+import { KEY_FILE_BYTES, RESTORE_OPERATIONS } from "./operations.ts";
 import {
   END_RESTORE_PATH,
   progressPath,
@@ -29,13 +34,26 @@ import {
 const Query = Type.Object({
   started: Type.Optional(Type.String()),
   missingFiles: Type.Optional(Type.Integer({ minimum: 0 })),
+  rebuilt: Type.Optional(Type.Boolean()),
   isInDoubt: Type.Optional(Type.Boolean()),
 });
 const Form = Type.Object({
   address: Type.String({ maxLength: 2048 }),
   nodeId: Type.String({ default: "", maxLength: 200 }),
+  space: Type.String({ default: "", maxLength: 40 }),
+  key: Type.Optional(Type.Unknown()),
+  passphrase: Type.String({ default: "", maxLength: PASSPHRASE_CHARS.max }),
 });
+/** Well above the size of a key, so that another file is refused with a message in the form. */
+const FORM_BYTES = 4 * 1024 ** 2;
+const Ticked = Type.Record(Type.String(), Type.String());
 const RecoverForm = Type.Object({ name: CollectionName, file: Type.Optional(Hash) });
+
+function rejoinedOf({ groups, collectionList }: FeatureOptions): Rejoined {
+  const joined = groups.views().filter(({ state }) => state === "Member");
+  const named = new Set(collectionList.own().flatMap(({ group }) => group ?? []));
+  return { groups: joined, missing: [...named].filter((group) => !joined.some(({ name }) => name === group)) };
+}
 
 export const restorePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
   const { recovery } = options;
@@ -46,7 +64,9 @@ export const restorePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asyn
     const { manual, requested, atStart } = options.restores;
     const { leftOut } = manual ?? requested ?? atStart ?? {};
     const page = { nodeId: options.nodeId(), leftOut, restores, recoverable, formToken: request.formToken, ...view };
-    return sendPage(reply, (language) => restorePage(page, language));
+    const mayImport = await options.identityExports.mayImport();
+    const rejoined = (view.recovered?.rebuilt ?? view.typed) ? rejoinedOf(options) : undefined;
+    return sendPage(reply, (language) => restorePage({ ...page, mayImport, rejoined }, language));
   };
 
   app.get(
@@ -68,14 +88,29 @@ export const restorePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asyn
     }
   };
 
-  app.post(RESTORE_PATH, formRoute(ADMINISTRATION, { body: Form }), (request, reply) => {
-    const typed = request.body;
-    const mirror = { address: typed.address.trim(), nodeId: typed.nodeId.trim().toLowerCase() || undefined };
-    return begin(
-      reply,
-      perform(options, request, RESTORE_OPERATIONS["collection-restore"], mirror).then(() => ({})),
-      { typed },
-    );
+  addMultipartForms(app);
+  const rebuilding = formRoute({ ...ADMINISTRATION, isCheckedFirst: true }, { body: Form });
+  app.post(RESTORE_PATH, { ...rebuilding, bodyLimit: FORM_BYTES }, (request, reply) => {
+    const { key, passphrase, ...typed } = request.body;
+    const space = typed.space.trim() === "" ? 0 : spaceIn(typed.space, undefined);
+    if (space === undefined) return show(reply.code(400), { typed, hasBadSpace: true });
+    const mirror = { address: typed.address.trim(), nodeId: typed.nodeId.trim().toLowerCase() || undefined, space };
+    const rebuild = async () => {
+      const text = key instanceof Blob ? await key.slice(0, KEY_FILE_BYTES).text() : "";
+      if (text !== "")
+        await perform(options, request, RESTORE_OPERATIONS["identity-import"], { key: text, passphrase });
+      await perform(options, request, RESTORE_OPERATIONS["collection-restore"], mirror);
+      return { rebuilt: true };
+    };
+    return begin(reply, rebuild(), { typed });
+  });
+
+  app.post(APPROVE_PATH, formRoute(ADMINISTRATION, { body: Ticked }), async (request, reply) => {
+    for (const { name, members } of options.groups.views()) {
+      for (const { nodeId: member } of members.filter(({ nodeId }) => approvalField(name, nodeId) in request.body))
+        await call(options, request, "group-approve", { name, member });
+    }
+    return reply.redirect(progressPath({ rebuilt: true }), 303);
   });
 
   app.post(RECOVER_PATH, formRoute(ADMINISTRATION, { body: RecoverForm }), (request, reply) => {

@@ -2,12 +2,32 @@ import { type Html, html } from "../../web/ui/html.ts";
 
 export const en = {
   card: { title: "Recover content", text: "Get deleted collections and files back, or rebuild a lost archive." },
-  introduction: html`Restores this archive's collections with their rules, descriptions, tags and withdrawals, and then copies the files back. Mirrors recognise the archive by its <a href="/identity">identity key</a>, so import that first.`,
+  introduction: html`Restores this archive's collections with their rules, descriptions, tags and withdrawals, copies the files back, and rejoins its groups. Mirrors recognise the archive by its <a href="/identity">identity key</a>, which only a new, empty archive can import.`,
   nodeId: (id: Html) => html`Node ID of this archive: ${id}`,
-  address: "Address of one mirror",
+  address: "Address of a partner that keeps copies",
   addressHint: "For example https://archive.example.org:8443. It and the other mirrors become trusted peers.",
   mirrorId: "Its node ID (optional)",
   mirrorIdHint: "Nothing is restored if another archive responds at the address.",
+  key: "Identity key of the lost archive",
+  keyHint:
+    "The file that you exported. Leave it out if the node ID above is already that of the lost archive. The lost archive must no longer run.",
+  passphrase: "Passphrase of the key",
+  space: "Space for other members, if the archive was in a group",
+  spaceHint:
+    "For example 500 GB. Without it, this archive keeps no copies for others. Several groups share it equally.",
+  badSpace: "Enter the space with a unit, such as 500 GB.",
+  groups: {
+    heading: "Groups",
+    member: (group: Html) => html`This archive is a member of ${group}.`,
+    coordinator: (group: Html) => html`This archive is the coordinator of ${group}.`,
+    space: (size: string) => `It offers ${size} to the other members.`,
+    noSpace: "It keeps no copies for others until you offer space on the group's page.",
+    missing: (group: string) =>
+      `This archive is not in the group ${group}, so new files may not be copied. Try another partner below. If the archive was removed, ask the coordinator for an invitation.`,
+    question: (group: string) => `Which other members of ${group} do you approve?`,
+    hint: "The restored collections do not show whether you had approved them. Approved members may keep your restricted collections.",
+    approve: "Approve the selected members",
+  },
   submit: "Restore collections",
   refused: (reason: Html) => html`The restore has not succeeded: ${reason}`,
   done: "The collections are restored, and no file is missing.",

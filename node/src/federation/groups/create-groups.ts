@@ -14,7 +14,7 @@ import { Placer, type PlacerParts } from "./placement/placer.ts";
 
 export interface GroupsParts
   extends Pick<ExchangeParts, "config" | "documents" | "presentId">,
-    Omit<MembershipParts, "lists" | "fetchList" | "statuses" | "hasOrphans"> {
+    Omit<MembershipParts, "lists" | "fetchList" | "fetchMemberships" | "statuses" | "hasOrphans"> {
   readonly state: Pick<NodeState, "reporter">;
   readonly mirrors: {
     readonly service: KeepingParts["mirrors"] & AdoptionParts["mirrors"];
@@ -36,11 +36,11 @@ const DEPARTURES: Readonly<Partial<Record<string, MemberStatus["departure"]>>> =
 
 export function createGroups(parts: GroupsParts) {
   const exchange = createExchange(parts);
-  const { lists, fetchList, statuses, server } = exchange;
+  const { lists, fetchList, fetchMemberships, statuses, server } = exchange;
   const hasOrphans = (group: string, member: string): boolean =>
     !keeping.isReady(group) || adoptions.list(group).some(({ owner }) => owner === member);
-  const membership = createMembership({ ...parts, lists, fetchList, statuses, hasOrphans });
-  const { memberships, editor } = membership;
+  const membership = createMembership({ ...parts, lists, fetchList, fetchMemberships, statuses, hasOrphans });
+  const { memberships, editor, rejoin } = membership;
   const keeping = new GroupKeeping({
     ...{ ...parts, memberships, statuses },
     // An owner that is away still names this archive by the id that it had before a change of its key.
@@ -109,6 +109,7 @@ export function createGroups(parts: GroupsParts) {
   return {
     memberships,
     editor,
+    rejoin,
     statuses,
     placements,
     keeping,

@@ -137,6 +137,9 @@ export type FetchList = (
  */
 export type ReceiveList = (group: string, from: string, received: ReceivedList) => Promise<void>;
 
+/** Asks a peer for the ids of the groups that it shares with this archive. Earlier releases name none. */
+export type FetchMemberships = (peer: string, signal: AbortSignal) => Promise<readonly string[]>;
+
 /** Asks a member for its status now. @param id - of the group @returns `undefined` if it gives none, for whatever reason */
 export type FetchStatus = (member: string, id: string, signal: AbortSignal) => Promise<MemberStatus | undefined>;
 

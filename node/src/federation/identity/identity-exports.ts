@@ -1,17 +1,19 @@
 /** Exports the identity of a key folder, imports one, and remembers that the current key has been exported. */
+
 import { createPrivateKey, createPublicKey } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { mkdir } from "node:fs/promises";
+import { mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { KEY_FILES } from "../../contract/documents.ts";
 import type { IdentityExportState } from "../../contract/identity-export.ts";
-import { decryptIdentity, encryptIdentity } from "../../contract/key-export.ts";
+import { decryptIdentity, type ExportedIdentity, encryptIdentity } from "../../contract/key-export.ts";
 import { nodeIdOf } from "../../contract/node-id.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import { writeDurably } from "../../platform/files/durable-file.ts";
+import { Semaphore } from "../../platform/limits/semaphore.ts";
 import { IdentityError } from "./errors.ts";
-import { IDENTITY_KEY_FILE, readKeyFile, readOwnMoves } from "./key-files.ts";
-import { localNodeId, RECOVERY_PUBLIC_FILE } from "./local-identity.ts";
+import { IDENTITY_KEY_FILE, readKeyFile, readOwnMoves, readSealingKeys } from "./key-files.ts";
+import { delegateAgain, localNodeId, RECOVERY_PUBLIC_FILE } from "./local-identity.ts";
 
 /** In the key folder, so that a command can write it while the node runs. */
 const LAST_EXPORT_FILE = "last-export.json";
@@ -45,24 +47,39 @@ export async function recordExport(keysFolder: string, nodeId: string, now: Date
  * @throws {IdentityError} `OTHER_IDENTITY`
  */
 export async function importIdentity(keysFolder: string, text: string, passphrase: string, now: Date): Promise<void> {
-  const { key, recoveryKey, moves, sealingKeys } = decryptIdentity(text, passphrase);
-  const nodeId = nodeIdOf(createPublicKey(key));
+  const identity = decryptIdentity(text, passphrase);
   const held = await localNodeId(keysFolder);
-  if (held === nodeId) return;
+  if (held === nodeIdOf(createPublicKey(identity.key))) return;
   if (held !== undefined) throw new IdentityError("OTHER_IDENTITY", { nodeId: held });
   await mkdir(keysFolder, { recursive: true, mode: 0o700 });
+  await writeIdentity(keysFolder, identity, now);
+}
+
+/** Replaces the identity that a new archive has created for itself. Secrets that were entered meanwhile stay readable. */
+async function replaceIdentity(keysFolder: string, identity: ExportedIdentity, now: Date): Promise<void> {
+  const sealingKeys = `${identity.sealingKeys ?? ""}\n${await readSealingKeys(keysFolder)}`;
+  for (const file of [RECOVERY_PUBLIC_FILE, KEY_FILES.succession]) await rm(join(keysFolder, file), { force: true });
+  await writeIdentity(keysFolder, { ...identity, sealingKeys }, now);
+  await delegateAgain(keysFolder, identity.key, now);
+}
+
+async function writeIdentity(keysFolder: string, identity: ExportedIdentity, now: Date): Promise<void> {
+  const { key, recoveryKey, moves, sealingKeys } = identity;
   if (recoveryKey !== undefined) await writeDurably(join(keysFolder, RECOVERY_PUBLIC_FILE), recoveryKey);
   if (moves.length > 0) await writeDurably(join(keysFolder, KEY_FILES.succession), `${JSON.stringify(moves)}\n`);
   if (sealingKeys !== undefined) await writeDurably(join(keysFolder, KEY_FILES.sealingKeys), sealingKeys);
-  await recordExport(keysFolder, nodeId, now);
+  await recordExport(keysFolder, nodeIdOf(createPublicKey(key)), now);
   await writeDurably(join(keysFolder, IDENTITY_KEY_FILE), key.export({ type: "pkcs8", format: "pem" }).toString());
 }
 
-/** The exports of a running node. */
+/** The exports and imports of a running node. */
 export interface IdentityExports {
   readonly state: () => IdentityExportState;
   /** @throws as `exportIdentity` */
   readonly create: (passphrase: string) => Promise<IdentityExport>;
+  readonly mayImport: () => Promise<boolean>;
+  /** @returns whether the node id has changed @throws {KeyExportError} `BAD_EXPORT`; {IdentityError} `IDENTITY_IN_USE` */
+  readonly import: (text: string, passphrase: string) => Promise<boolean>;
 }
 
 export interface IdentityExportParts {
@@ -71,11 +88,26 @@ export interface IdentityExportParts {
   readonly nodeId: () => string;
   /** Whether the archive has backups or mirrors, from which only the key brings it back. */
   readonly isNeeded: () => boolean;
+  /** Whether nothing depends on the present identity. */
+  readonly isUnused: () => Promise<boolean>;
+  readonly reload: () => Promise<void>;
 }
 
 export function createIdentityExports(parts: IdentityExportParts): IdentityExports {
   const { keysFolder, hasKey } = parts;
+  const importing = new Semaphore();
+  const mayImport = async () => hasKey && (await parts.isUnused());
   return {
+    mayImport,
+    import: async (text, passphrase) => {
+      using _permit = await importing.acquire();
+      if (!(await mayImport())) throw new IdentityError("IDENTITY_IN_USE", {});
+      const identity = decryptIdentity(text, passphrase);
+      if (nodeIdOf(createPublicKey(identity.key)) === parts.nodeId()) return false;
+      await replaceIdentity(keysFolder, identity, new Date());
+      await parts.reload();
+      return true;
+    },
     state: () => {
       const exportedAt = hasKey ? lastExport(keysFolder, parts.nodeId()) : undefined;
       return { hasKey, exportedAt, isDue: hasKey && exportedAt === undefined && parts.isNeeded() };

@@ -57,8 +57,19 @@ export async function ensureLocalIdentity(
   const madeToken = await ensureAccessToken(folders.accessTokenFile);
   const recoveryKey = await readRecoveryKey(join(folders.keys, RECOVERY_PUBLIC_FILE));
   if (!(await isDue(folders.keys, { identityKey, recoveryKey }, now))) return madeToken;
-  await writeServiceFiles(folders.keys, { identityKey, recoveryKey }, now);
+  await writeServiceFiles(
+    folders.keys,
+    { identityKey, recoveryKey },
+    await keysBeforeSuccession(folders.keys, now),
+    now,
+  );
   return true;
+}
+
+/** After an import into a running node. Its service key stays, so that its administrator stays logged in. */
+export async function delegateAgain(keysFolder: string, identityKey: KeyObject, now: Date): Promise<void> {
+  const recoveryKey = await readRecoveryKey(join(keysFolder, RECOVERY_PUBLIC_FILE));
+  await writeServiceFiles(keysFolder, { identityKey, recoveryKey }, await readNodeKeys(keysFolder), now);
 }
 
 /** Node id of the identity in `keysFolder`; `undefined` when there is none yet. */
@@ -160,10 +171,10 @@ async function hasExternalCertificate(keysFolder: string): Promise<boolean> {
 async function writeServiceFiles(
   keysFolder: string,
   { identityKey, recoveryKey }: IdentityKeys,
+  kept: NodeKeys | undefined,
   now: Date,
 ): Promise<void> {
   const period = { notBefore: now.getTime() - CLOCK_SLACK_MS, notAfter: now.getTime() + DELEGATION_LIFETIME_MS };
-  const kept = await keysBeforeSuccession(keysFolder, now);
   const serviceKey = kept?.serviceKey ?? generateKeyPairSync("ed25519").privateKey;
   const delegation = signDelegation(identityKey, createPublicKey(serviceKey), period, recoveryKey);
   if (kept === undefined) await writeDurably(join(keysFolder, KEY_FILES.serviceKey), pemOf(serviceKey));

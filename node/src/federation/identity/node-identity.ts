@@ -30,6 +30,8 @@ export interface NodeIdentity {
   readonly federation: DocumentHolder<FederationDocument>;
   /** The most recently loaded keys. */
   readonly keys: () => NodeKeys;
+  /** Loads the keys now, without waiting for the watcher. */
+  readonly reloadKeys: () => Promise<void>;
   readonly adminTls: () => AdminTls | undefined;
   readonly tokenFile: string;
   /** Calls back with fresh keys whenever their files change. */
@@ -70,7 +72,12 @@ export async function openIdentity(loaded: LoadedConfig, now: () => Date): Promi
   await Promise.all([trust.offerFile(files.trust), federation.offerFile(files.federation)]);
   if (embedded) await settleDocuments({ trust, federation }, loaded, now());
 
-  const watch = (listeners: IdentityListeners): readonly WatchedFiles[] => [
+  let keysChanged: IdentityListeners["keysChanged"] | undefined;
+  const reloadKeys = async (): Promise<void> => {
+    keys = await readNodeKeys(config.files.keys);
+    keysChanged?.(keys);
+  };
+  const watchedFiles = (listeners: IdentityListeners): readonly WatchedFiles[] => [
     { files: [tokenFile], changed: () => takeToken(token, listeners) },
     { files: [files.trust, compressedFile(files.trust)], changed: () => trust.offerFile(files.trust) },
     {
@@ -79,10 +86,7 @@ export async function openIdentity(loaded: LoadedConfig, now: () => Date): Promi
     },
     {
       files: Object.values(KEY_FILES).map((name) => join(config.files.keys, name)),
-      changed: async () => {
-        keys = await readNodeKeys(config.files.keys);
-        listeners.keysChanged(keys);
-      },
+      changed: reloadKeys,
     },
     ...(adminFolder === undefined
       ? []
@@ -93,7 +97,11 @@ export async function openIdentity(loaded: LoadedConfig, now: () => Date): Promi
           }),
         ]),
   ];
-  return { token, trust, federation, keys: () => keys, adminTls: () => adminTls, tokenFile, watch };
+  const watch: NodeIdentity["watch"] = (listeners) => {
+    keysChanged = listeners.keysChanged;
+    return watchedFiles(listeners);
+  };
+  return { token, trust, federation, keys: () => keys, reloadKeys, adminTls: () => adminTls, tokenFile, watch };
 }
 
 /** Creates the documents in a new data folder, or applies the command line's trust mode to the existing one. */

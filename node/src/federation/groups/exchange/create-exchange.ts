@@ -7,7 +7,14 @@ import type { Logger } from "../../../platform/observability/logging.ts";
 import { GROUP_EXCHANGE } from "../../../protocol/group-messages.ts";
 import type { Documents } from "../../documents/create-documents.ts";
 import type { PeerLinks } from "../../peers/peer-links.ts";
-import type { FetchList, FetchStatus, GroupLists, MemberStatuses, ReceiveList } from "../interfaces.ts";
+import type {
+  FetchList,
+  FetchMemberships,
+  FetchStatus,
+  GroupLists,
+  MemberStatuses,
+  ReceiveList,
+} from "../interfaces.ts";
 import { groupCalls, receivedIn } from "./group-calls.ts";
 import { GroupServer } from "./group-server.ts";
 import { HeardStatuses } from "./heard-statuses.ts";
@@ -28,6 +35,7 @@ export interface ExchangeParts {
 export interface Exchange {
   readonly lists: GroupLists;
   readonly fetchList: FetchList;
+  readonly fetchMemberships: FetchMemberships;
   readonly fetchStatus: FetchStatus;
   readonly statuses: MemberStatuses;
   readonly server: GroupServer;
@@ -87,7 +95,17 @@ export function createExchange(parts: ExchangeParts): Exchange {
   const fetchList: FetchList = async (peer, group, signal) => receivedIn(await calls.list(peer, group, signal));
   const fetchStatus: FetchStatus = async (member, id, signal) =>
     (await calls.status(member, id, GROUP_EXCHANGE.statusBytes, signal).catch(() => undefined))?.status;
-  return { lists, fetchList, fetchStatus, statuses: heard, server, statusChanged: own.changed, connect };
+  const fetchMemberships: FetchMemberships = async (peer, signal) => (await calls.memberships(peer, signal))?.ids ?? [];
+  return {
+    lists,
+    fetchList,
+    fetchMemberships,
+    fetchStatus,
+    statuses: heard,
+    server,
+    statusChanged: own.changed,
+    connect,
+  };
 }
 
 function running(name: string, start: (started: AsyncDisposableStack) => Promise<void>): Component {

@@ -13,6 +13,8 @@ import {
   type ListQuery,
   type ListResponse,
   ListResponseSchema,
+  type MembershipsResponse,
+  MembershipsResponseSchema,
   type StatusResponse,
   StatusResponseSchema,
 } from "../../../protocol/group-messages.ts";
@@ -23,6 +25,7 @@ import type { ReceivedList } from "../interfaces.ts";
 
 /** Room for the notice, and for JSON that is not in its canonical form. */
 const LIST = routeOf(GROUP_EXCHANGE.listPath, ListResponseSchema, 3 * LIST_LIMITS.bytes);
+const MEMBERSHIPS = routeOf(GROUP_EXCHANGE.membershipsPath, MembershipsResponseSchema, 16 * 1024);
 const STATUS = routeOf(GROUP_EXCHANGE.statusPath, StatusResponseSchema, GROUP_EXCHANGE.statusBytes);
 
 const invalid = (reason: string) => new GroupError("INVALID_RESPONSE", { reason });
@@ -30,6 +33,7 @@ const invalid = (reason: string) => new GroupError("INVALID_RESPONSE", { reason 
 /** All resolve to `undefined` if the peer has no such group for this archive, and throw `PeerError` or `GroupError`. */
 export interface GroupCalls {
   readonly list: (peer: string, query: ListQuery, signal: AbortSignal) => Promise<ListResponse | undefined>;
+  readonly memberships: (peer: string, signal: AbortSignal) => Promise<MembershipsResponse | undefined>;
   /** Asks a member that refuses this archive's handshake. */
   readonly notice: (peer: string, id: string, signal: AbortSignal) => Promise<GroupNotice | undefined>;
   readonly status: (
@@ -49,6 +53,7 @@ export function groupCalls(links: Pick<PeerLinks, "json" | "withoutSession">): G
       if (flaw !== undefined) throw invalid(`the list is invalid, because ${flaw}`);
       return response;
     },
+    memberships: (peer, signal) => get(peer, MEMBERSHIPS, {}, signal),
     notice: async (peer, id, signal) => {
       const limits = { maxBytes: LIST_LIMITS.bytes, signal };
       const body = await links.withoutSession(peer, pathOf(GROUP_EXCHANGE.noticePath, { id }), limits);

@@ -1,8 +1,10 @@
 /** Gives the members of a group its list and this archive's status. A former member learns only that it was removed. */
+
 import type { PeerCaller } from "../../../archive/caller.ts";
 import type { PresentId, PresentNodeId } from "../../../contract/present-id.ts";
+import { GROUP_LIMITS } from "../../../contract/settings/groups.ts";
 import { coordinatorOf, type GroupNotice, isListed } from "../../../protocol/group-list.ts";
-import type { ListQuery, ListResponse, StatusResponse } from "../../../protocol/group-messages.ts";
+import type { ListQuery, ListResponse, MembershipsResponse, StatusResponse } from "../../../protocol/group-messages.ts";
 import { DocumentTags } from "../../documents/document-tags.ts";
 import type { HeldList } from "../interfaces.ts";
 import type { ListStore } from "./list-store.ts";
@@ -39,6 +41,12 @@ export class GroupServer {
     if (signed !== undefined) return { tag: this.tags.tagOf(signed.sig), ...(signed.sig !== have && { signed }) };
     const notice = this.notice(id);
     return notice && { notice };
+  }
+
+  /** For a member that has lost everything but its key. */
+  memberships(caller: PeerCaller): MembershipsResponse | undefined {
+    const ids = this.#sharedWith(caller).map(([, { signed }]) => signed.list.id);
+    return ids.length === 0 ? undefined : { ids: ids.slice(0, GROUP_LIMITS.groups) };
   }
 
   /** Only members and former members know the id. */

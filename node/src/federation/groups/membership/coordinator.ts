@@ -110,7 +110,7 @@ export class Coordinator {
       const record = records.get(nodeId) ?? peers.table.get(nodeId)?.signed?.record;
       const announced = record && [record.endpoint, record.tunnel_endpoint ?? []].flat();
       const addresses = [...(declared.get(nodeId) ?? []), ...(announced ?? before.get(nodeId)?.addresses ?? [])];
-      return listedMember(nodeId, record?.name ?? before.get(nodeId)?.name, addresses);
+      return listedMember(nodeId, listedName(record, before.get(nodeId)), addresses);
     };
     const staying = members.filter(({ nodeId, isRemoved }) => !isRemoved && !remove.includes(nodeId));
     const others = [...new Set([...staying, ...add].map(({ nodeId }) => nodeId))].map(listed);
@@ -187,6 +187,13 @@ function versionsAfter({ list, recordOf }: Roster, version: number): Pick<Member
   const { signed = [], replaced = [] } = recordOf(SELF);
   const higher = new Set([...replaced, ...signed, list?.version ?? 0].filter((one) => one > version));
   return { signed: [...signed, version].slice(-KEPT_VERSIONS), replaced: [...higher].slice(-KEPT_VERSIONS) };
+}
+
+/** A member that is being rebuilt announces at most its host name, and takes its real name back from the list. */
+function listedName(record: PeerRecord | undefined, before: ListedMember | undefined): unknown {
+  const isHost = record?.name === URL.parse(record?.tunnel_endpoint ?? "")?.hostname;
+  const wasHost = before?.addresses.some((address) => URL.parse(address)?.hostname === before.name);
+  return isHost && !wasHost && before?.name ? before.name : (record?.name ?? before?.name);
 }
 
 /** Other machines cannot use a loopback address, so it is listed only if there is no other. */

@@ -11,12 +11,13 @@ import type { NodeIdentity } from "../../identity/node-identity.ts";
 import type { Invitations } from "../../invitations/invitations.ts";
 import type { CollectionRecords } from "../../mirrors/records/interfaces.ts";
 import type { FederationSettings } from "../../settings/federation-settings.ts";
-import type { FetchList, GroupEditor, GroupLists, MemberStatuses } from "../interfaces.ts";
+import type { FetchList, FetchMemberships, GroupEditor, GroupLists, MemberStatuses } from "../interfaces.ts";
 import { Coordinator } from "./coordinator.ts";
 import { Editor } from "./group-editor.ts";
 import { HeldGroups } from "./held-groups.ts";
 import { Joining } from "./joining.ts";
 import { ReceivedLists } from "./received-lists.ts";
+import { Rejoining } from "./rejoining.ts";
 import { Rosters } from "./rosters.ts";
 import { Upkeep } from "./upkeep.ts";
 
@@ -33,6 +34,7 @@ export interface MembershipParts {
   readonly logger: Logger;
   readonly lists: GroupLists;
   readonly fetchList: FetchList;
+  readonly fetchMemberships: FetchMemberships;
   readonly statuses: MemberStatuses;
   /** Whether collections of a member may still wait for a new owner here. */
   readonly hasOrphans: (group: string, member: string) => boolean;
@@ -99,6 +101,7 @@ export function createMembership(given: MembershipParts) {
   return {
     memberships: groups,
     editor,
+    rejoin: new Rejoining(parts).rejoin,
     presentId,
     isBlocked,
     receiveList: received.receive,

@@ -1,4 +1,5 @@
 /** Restores one collection of this archive from the newest record that its mirrors have. */
+
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { handoverEdit } from "../../../archive/collections/collection-handovers.ts";
 import { placementEdit } from "../../../archive/collections/collection-overrides.ts";
@@ -30,6 +31,7 @@ import { ownRef, type RecordStore } from "../records/record-store.ts";
 import { type ApplyParts, applyRecord, applyWithdrawals, FROM_RECORD } from "./apply-record.ts";
 import { absentFiles, fileChanges, mergedFiles } from "./feed-files.ts";
 import type { LostHandovers } from "./lost-handovers.ts";
+import type { Rebuilt, RejoinGroups } from "./rebuilt.ts";
 import { type Returning, type ReturningFiles, returningEdit } from "./returning-files.ts";
 
 export interface RestorerParts extends ApplyParts {
@@ -80,9 +82,25 @@ function originEdits({ collection, handovers: received, adoptions }: CollectionR
 export class CollectionRestorer {
   readonly #parts: RestorerParts;
   readonly #found = new Set<string>();
+  /** See `Rebuilt`. */
+  readonly addedPeers = new Set<string>();
+  readonly #rejoin: RejoinGroups;
 
-  constructor(parts: RestorerParts) {
+  constructor(parts: RestorerParts, rejoin: RejoinGroups) {
     this.#parts = parts;
+    this.#rejoin = rejoin;
+  }
+
+  /** See `RejoinGroups`. */
+  async rejoinGroups(peer: string, choices: Rebuilt["choices"], signal: AbortSignal): Promise<readonly string[]> {
+    const { store, peerEditor, services } = this.#parts;
+    // A later record may have ended an approval.
+    const isLatest = ({ collection, version }: CollectionRecord) =>
+      (services.collectionList.overrides.awaitedVersion(collection) ?? 0) <= version;
+    const records = store.allOwn().flatMap(({ record }) => (record.deleted !== true && isLatest(record) ? record : []));
+    const members = await this.#rejoin({ peer, records, added: this.addedPeers, choices }, signal);
+    for (const id of this.addedPeers) if (peerEditor.entryOf(id)?.owner !== "user") this.addedPeers.delete(id);
+    return members;
   }
 
   /** Whether a mirror has shown a record that this archive has signed, and that is not restored yet. */
@@ -140,6 +158,8 @@ export class CollectionRestorer {
       // The next record would ask holders to erase the last copies. No record has this version, so an administrator decides.
       if (exists && deletedIn !== undefined) await this.#awaitRecord(collection, deletedIn + 1);
       const restored = this.#isDeleted(collection) ? 0 : await this.#apply(found, deletedIn, request, signal);
+      // Once it is open, it would be placed in a group that a manifest has founded anew.
+      if (before === undefined) await this.rejoinGroups(first.peer, undefined, signal);
       await services.collectionList.overrides.settle(collection, restored);
     }
     this.#found.delete(collection);
@@ -215,12 +235,14 @@ export class CollectionRestorer {
   }
 
   /** @returns `undefined` if the peer has no record that this archive has signed */
-  async fetch(peer: string, { collection, author }: RestoreRequest, signal: AbortSignal): Promise<Found | undefined> {
-    const { calls, ownIds, store } = this.#parts;
+  async fetch(peer: string, request: RestoreRequest, signal: AbortSignal): Promise<Found | undefined> {
+    const { calls, ownIds, store, isTrusted } = this.#parts;
+    const { collection, author } = request;
     const [owner = "", ...former] = ownIds();
     const { signed, local, notice } = (await calls.record(peer, { owner, collection }, signal)) ?? {};
-    // A former key may have been stolen.
-    const signers = author !== undefined || store.own(collection) === undefined ? [owner, ...former] : [owner];
+    // A former key may have been stolen, and a rebuild also asks members that are not approved.
+    const takesFormer = isTrusted(request.peer) && (author !== undefined || store.own(collection) === undefined);
+    const signers = takesFormer ? [owner, ...former] : [owner];
     if (signed === undefined || local === undefined || !signers.includes(signed.record.owner)) return undefined;
     const noticed = notice !== undefined && signers.includes(notice.notice.owner) ? notice.notice.version : 0;
     const latest = notice !== undefined && noticed > signed.record.version ? notice.notice : signed.record;
@@ -273,6 +295,7 @@ export class CollectionRestorer {
       // Blocked, or peers are managed in Kubernetes. The status lists it as not trusted.
       return false;
     }
+    this.addedPeers.add(id);
     await changes.record(author, { action: "trust-peer", subject: id });
     return true;
   }

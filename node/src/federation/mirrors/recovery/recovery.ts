@@ -22,6 +22,7 @@ import { RecordError } from "../records/errors.ts";
 import { ownRef } from "../records/record-store.ts";
 import { CollectionRestorer, type RestoreRequest, refused } from "./collection-restorer.ts";
 import { DeletedContent } from "./deleted-content.ts";
+import type { GroupChoices, RejoinGroups } from "./rebuilt.ts";
 import { listRecoverable } from "./recoverable.ts";
 import type { DeletedContentParts } from "./recovery-sources.ts";
 import { awaitsFiles } from "./returning-files.ts";
@@ -73,11 +74,12 @@ export class Recovery implements Component {
   #absent = new Set<string>();
   readonly #suspicious = new Set<string>();
   readonly #started = Promise.withResolvers<void>();
+  #rejoin: RejoinGroups = async () => [];
   #running: Promise<unknown> = Promise.resolve();
 
   constructor(parts: RecoveryParts) {
     this.#parts = parts;
-    this.#restorer = new CollectionRestorer(parts);
+    this.#restorer = new CollectionRestorer(parts, (rebuilt, signal) => this.#rejoin(rebuilt, signal));
     this.#deleted = new DeletedContent(parts, this.#restorer);
     this.#queue = new ReconcileQueue({
       keys: () => [...this.#pending.keys(), ...parts.rollback.waiting()],
@@ -85,6 +87,10 @@ export class Recovery implements Component {
       onError: (err, collection) => parts.logger.debug({ err, collection }, "a collection stays closed"),
       retry: RETRY,
     });
+  }
+
+  useGroups(rejoin: RejoinGroups): void {
+    this.#rejoin = rejoin;
   }
 
   async start(): Promise<void> {
@@ -176,34 +182,45 @@ export class Recovery implements Component {
 
   /**
    * Trusts the archive at an address, and restores all collections of this archive that it or their other mirrors keep.
-   * Resolves when their settings are back. The files follow.
+   * Resolves when their settings are back, and this archive is in its groups again. The files follow.
    *
    * @param nodeId - the id that it must have
    * @throws {RecordError} {@link PeerError} {@link PeerSettingsError}
    */
   readonly restoreFrom = async (
-    { address, nodeId }: { readonly address: string; readonly nodeId?: string | undefined },
+    { address, nodeId, ...choices }: GroupChoices & { readonly address: string; readonly nodeId?: string | undefined },
     author: string,
     signal: AbortSignal,
   ): Promise<readonly string[]> => {
-    const { identify, isTrusted, peerEditor, changes } = this.#parts;
+    const { identify } = this.#parts;
     const endpoint = typedAddress(address);
     if (endpoint === undefined) throw refused("write its address like https://archive.example.org:8443");
     const peer = await identify(endpoint, signal);
     if (nodeId !== undefined && nodeId !== peer) throw refused(`the archive at this address has the node id ${peer}`);
-    const isAdded = !isTrusted(peer);
-    const hadEntry = peerEditor.entryOf(peer) !== undefined;
-    if (isAdded) await peerEditor.add(peer, endpoint, author);
+    const rejoin = () => this.#restorer.rejoinGroups(peer, { ...choices, author }, signal);
+    await this.#trustIf(peer, endpoint, author, async () => {
+      // A member need not own a collection, or have one at this peer.
+      if ((await this.#ownOffers(peer, signal)).length === 0 && !(await rejoin()).includes(peer))
+        throw refused("it keeps no collection of this node id; import the identity key first");
+    });
+    return this.#restoreAll(peer, author, rejoin, signal);
+  };
+
+  /** @param check - needs the trust, and ends it by throwing */
+  async #trustIf(peer: string, endpoint: string, author: string, check: () => Promise<void>): Promise<void> {
+    const { isTrusted, peerEditor, changes } = this.#parts;
+    if (isTrusted(peer)) return check();
+    const isNew = (peerEditor.entryOf(peer)?.owner ?? "group") === "group";
+    await peerEditor.add(peer, endpoint, author);
+    if (isNew) this.#restorer.addedPeers.add(peer);
     try {
-      const offers = await this.#ownOffers(peer, signal);
-      if (offers.length === 0) throw refused("it keeps no collection of this node id; import the identity key first");
-      if (isAdded) await changes.record(author, { action: "trust-peer", subject: peer });
+      await check();
+      await changes.record(author, { action: "trust-peer", subject: peer });
     } catch (error) {
-      if (isAdded && !hadEntry) await peerEditor.remove(peer, author);
+      if (this.#restorer.addedPeers.delete(peer)) await peerEditor.remove(peer, author);
       throw error;
     }
-    return this.#restoreAll(peer, author, signal);
-  };
+  }
 
   /** A deletion ends the publishing, so what has changed until then must be signed first. Never rejects. */
   readonly prepareDeletion = async (collection: string): Promise<void> => {
@@ -395,8 +412,13 @@ export class Recovery implements Component {
       await this.#queue.run(collection, AbortSignal.timeout(WAIT_MS)).catch(() => undefined);
   }
 
-  /** The mirrors of one collection may keep others that the first mirror does not. */
-  async #restoreAll(first: string, author: string, signal: AbortSignal): Promise<readonly string[]> {
+  /** The mirrors of one collection, and the members of its group, may keep others that the first mirror does not. */
+  async #restoreAll(
+    first: string,
+    author: string,
+    rejoin: () => Promise<readonly string[]>,
+    signal: AbortSignal,
+  ): Promise<readonly string[]> {
     const { isTrusted } = this.#parts;
     const [asked, restored] = [new Set<string>(), new Set<string>()];
     const failed = new Map<string, string>();
@@ -411,6 +433,7 @@ export class Recovery implements Component {
       await Promise.all(requests.map((request) => this.#restoreNow(request, failed)));
       const mirrors = [...restored].flatMap((name) => this.#mirrorsOf(name));
       peers = [...new Set(mirrors)].filter((peer) => !asked.has(peer) && isTrusted(peer));
+      if (peers.length === 0) peers = (await rejoin()).filter((peer) => !asked.has(peer));
     }
     const names = [...restored].filter((name) => !failed.has(name)).sort();
     if (failed.size === 0) return names;
