@@ -14,7 +14,10 @@ async function awaitedRecord({ members, model }: Consortium, owner: number, coll
   const version = Number(awaited);
   for (const holder of members.filter((_member, at) => model.arePeers(owner, at))) {
     const mirrors = await sendNodeCommand(holder.dataDir, "mirror-list", {});
-    if (mirrors.some(({ status }) => status.collection === collection && status.version === version))
+    const isApplied = mirrors.some(({ status }) => status.collection === collection && status.version === version);
+    // A restore brings back the version of a later record, but not the signed record.
+    const signed = `\\"version\\":${version}`;
+    if (isApplied && (await readFile(join(holder.dataDir, "journal.ndjson"), "utf8")).includes(signed))
       return { version, holder };
   }
   return { version };

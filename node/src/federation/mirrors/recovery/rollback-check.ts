@@ -103,8 +103,9 @@ export class RollbackCheck implements Component {
    */
   async noteReport({ nodeId, isTrusted }: PeerCaller, query: RecordQuery): Promise<void> {
     const { services, store } = this.#parts;
-    const { collection, id, after, follows, closed } = query;
-    const version = closed ?? after;
+    const { collection, id, after, follows, closed, applied = 0 } = query;
+    // A restored holder keeps the restrictions of a later record than it has.
+    const version = closed ?? (after && Math.max(after, applied));
     if (!isTrusted || version === undefined || id === undefined || id !== store.own(collection)?.id) return;
     if (await isKnownVersion(services.edits, collection, version)) {
       // Earlier releases do not say whether a later notice has closed them.
