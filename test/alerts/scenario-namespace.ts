@@ -36,7 +36,7 @@ export interface ScenarioNamespace extends ArchiveNamespace, AsyncDisposable {
   trust(from: string, to: string): Promise<void>;
   /** Waits while the operator's time passes quickly, because it polls a healthy pod only once a minute. */
   eventually<T>(what: string, check: () => Promise<T | undefined | false>): Promise<T>;
-  becomes(name: string, type: ArchiveNodeConditionType, status: "True" | "False"): Promise<void>;
+  becomes(name: string, type: ArchiveNodeConditionType, status: "True" | "False" | "Unknown"): Promise<void>;
 }
 
 const WAIT = { deadlineMs: DEADLINE_MS, everyMs: 1_000 };

@@ -67,6 +67,10 @@ export const copyState = enumOf(
 );
 
 export const copyFigures = {
+  safety: enumOf(
+    { description: "The state of the collection. The first three are problems. Absent for earlier releases." },
+    ["damaged", "orphaned", "at-risk", "unknown", "copying", "single-copy", "safe"],
+  ),
   minCopies: count({ description: "Minimum number of copies." }),
   targetCopies: count({ description: "Desired number of copies." }),
   holders: count({ description: "Trusted archives that keep it, including this one and unreachable ones." }),

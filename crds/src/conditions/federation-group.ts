@@ -56,8 +56,8 @@ export const FEDERATION_GROUP_CONDITIONS = {
     meaning: "Every collection in the group has its number of verified copies. Does not gate Ready.",
     reasons: {
       Enough: "Nothing to do.",
-      TooFew:
-        "New files need some time. If it persists, `kubectl archive group ARCHIVE show GROUP` shows which holder or approval is missing.",
+      Copying: "Missing copies are being made. After an hour without progress, the reason becomes `TooFew`.",
+      TooFew: "`kubectl archive group ARCHIVE show GROUP` shows which holder or approval is missing.",
       NoSpace: "The members offer too little space. The message says how much is missing. Offer more, or add a member.",
       RestoreNeeded:
         "An archive lacks the identity key or files of its backups, so the count proves nothing. See the ArchiveNode that the message names.",

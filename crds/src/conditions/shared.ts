@@ -23,8 +23,9 @@ export const accepted = {
 
 export const copiesSufficient = {
   Enough: "Nothing to do.",
+  Copying: "Missing copies are being made. After an hour without progress, the reason becomes `TooFew`.",
   TooFew:
-    "Some files have fewer verified copies than `minCopies`. New files need some time. If it persists, `kubectl archive copies ARCHIVE COLLECTION` shows which holder is unreachable or lacks files.",
+    "Some files have fewer verified copies than `minCopies`. `kubectl archive copies ARCHIVE COLLECTION` shows which holder is unreachable or lacks files.",
   Unattainable:
     "There are fewer known holders than `minCopies`. Ask more archives to mirror the collection, as custodians if it is restricted, or lower the number.",
   Unverified: "Some holders run an earlier release, which reports no verification. Ask them to upgrade.",

@@ -93,6 +93,16 @@ export const PROBLEM_KINDS = {
   "copying-stopped": error("federation", "restrictions keep a policy from copying", "Use a mirror and a custodian."),
   "copies-too-few": error("federation", "files have too few verified copies", "See the holders in the copy map."),
   "copies-unattainable": error("federation", "a collection has too few holders", "Find another holder."),
+  "collection-orphaned": error(
+    "federation",
+    "the owner of a collection is lost",
+    "Rebuild the owner, or adopt the collection.",
+  ),
+  "takedown-unconfirmed": error(
+    "federation",
+    "a holder has not confirmed a takedown or new rules for an hour",
+    "Ask its staff, or remove it if it is gone for good.",
+  ),
   "holder-full": warning("federation", "a holder has no room for further files", "Ask it for more space."),
   "mirror-at-risk": error("federation", "a mirrored collection has too few copies", "Tell its owner."),
   "mirror-not-following": error("federation", "a mirror does not follow its owner", SEE_PAGE),
@@ -118,7 +128,11 @@ export const PROBLEM_KINDS = {
     "a collection of a lost owner has no substitute left",
     "Adopt it, or rebuild its owner.",
   ),
-  "group-copies-too-few": error("federation", "a collection of a lost owner has too few copies", "Offer more space."),
+  "group-copies-too-few": error(
+    "federation",
+    "a collection of a lost owner has too few copies",
+    "Adopt it, or rebuild its owner.",
+  ),
 
   "identity-missing": error(
     "backups",

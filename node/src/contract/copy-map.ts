@@ -2,7 +2,9 @@
  * The copy map: how many verified copies the files of a collection have, and which archives hold them. A copy counts if
  * its holder is trusted or was placed in a group, responds, and has checked the bytes against the hash recently.
  */
+
 import Type, { type Static } from "typebox";
+import { SafetySchema } from "./collection-safety.ts";
 import { SHORTAGES } from "./federation-reports.ts";
 import { count, flag, list, optionalText, stateOf, text, type ValueOf } from "./schema-fields.ts";
 
@@ -26,6 +28,8 @@ const fileCount = (description: string) => Type.Object(FILE_COUNT, { description
 /** Also for status documents and metrics. It has no times, so it is constant while nothing changes. */
 export const CopySummarySchema = Type.Object({
   collection: Type.String({ maxLength: 63, description: "Its name in this archive" }),
+  /** Absent on older nodes. The other members are the count on which it is based. */
+  safety: Type.Optional(SafetySchema),
   /** `Unattainable` takes precedence over `TooFew`. The counts below are absent until they are known. */
   state: stateOf(COPY_STATES),
   /** Too few copies of a mirror are reported by its owner, not by this archive. */
@@ -41,6 +45,13 @@ export const CopySummarySchema = Type.Object({
   fewestCopies: Type.Optional(count("Verified copies that every file has")),
   filesAtRisk: Type.Optional(count("Files with fewer verified copies than `minCopies`, or with none")),
   bytesAtRisk: Type.Optional(FILE_COUNT.bytes),
+  filesDamaged: Type.Optional(count("Files of which no holder claims an intact copy; absent if there are none")),
+  absentHolders: Type.Optional(
+    list(
+      Type.Object({ nodeId: text("Its node id"), state: Type.Enum(["unreachable", "unproven"]) }),
+      "Those of the holders that do not respond or fail audits",
+    ),
+  ),
 });
 export type CopySummary = Static<typeof CopySummarySchema>;
 

@@ -1,5 +1,7 @@
 /** A group as pages, commands, the API and the operator see it. What other members report is their claim. */
+
 import Type from "typebox";
+import { SafetySchema } from "./collection-safety.ts";
 import { count, flag, list, optionalText, stateOf, text, type ValueOf } from "./schema-fields.ts";
 
 export const KeptStateSchema = stateOf({
@@ -60,6 +62,7 @@ const CollectionSchema = Type.Object({
   verifiedCopies: Type.Optional(count("Verified copies that every file has. Absent if that is unknown")),
   reportedCopies: count("Complete copies that archives which are not lost report. They need not be verified"),
   isAtRisk: flag("It is not known to have these copies"),
+  safety: SafetySchema,
   missingBytes: count("Space that the group lacks for it"),
   holders: list(
     Type.Object({ nodeId: text("Its node id"), state: Type.Optional(KeptStateSchema) }),
@@ -166,7 +169,21 @@ export type Consequence = ValueOf<typeof ConsequenceSchema>;
 
 export const WhatIfSchema = Type.Object({
   member: text("Node id of the member that disappears"),
-  collections: list(ConsequenceSchema, "Those that it owns or keeps, the worst outcome first"),
+  collections: list(ConsequenceSchema, "Those of the group that it owns or keeps, the worst outcome first"),
+  outside: Type.Optional(
+    list(
+      Type.Object({
+        collection: text("Its name"),
+        outcome: stateOf({
+          lost: "some file has no other verified copy, and there is no current backup",
+          unknown: "its copies have not been counted",
+          backup: "it could be restored from a backup",
+          copied: "other archives have every file",
+        }),
+      }),
+      "Its own collections with files that are not in the group. Absent for other members, whose are not known",
+    ),
+  ),
   missingBytes: count("Space that the group would lack for them"),
   isUnconfirmed: Type.Optional(
     flag("This archive lacks files or the identity key of its backups, so more may be lost"),

@@ -52,6 +52,8 @@ const AdminGroupSchema = Type.Object({
   collections: Type.Object({
     total: Count,
     atRisk: Count,
+    /** How many of those have these states. Absent while none is at risk, and on older nodes. */
+    states: Type.Optional(Type.Object({ damaged: Count, orphaned: Count, copying: Count })),
     /** Names of the first of those that are at risk and not restricted. */
     examples: Type.Array(Type.String(), { maxItems: GROUPS_REPORT_LIMITS.examples }),
   }),

@@ -79,7 +79,7 @@ export const MirrorStatusSchema = Type.Object({
   indexOnly: Type.Optional(Type.Boolean()),
   /** Of the record in force. */
   version: Type.Optional(Count),
-  /** RFC 3339: when the owner or a holder last confirmed it, since this node started. */
+  /** RFC 3339: when the owner last confirmed it, since this node started. */
   confirmedAt: Type.Optional(Type.String()),
   /** What this archive stores. */
   files: Count,

@@ -112,7 +112,9 @@ export const ON_REPLICA = {
       >
     >(),
   collectionHolders:
-    service<Pick<Holders, "report" | "admit" | "known" | "hasWithdrawals" | "custodyNeed" | "admittedUnder">>(),
+    service<
+      Pick<Holders, "report" | "admit" | "known" | "full" | "hasWithdrawals" | "custodyNeed" | "admittedUnder">
+    >(),
   relayedPeers: service<() => readonly RelayedPeer[]>(),
   unknownFiles: service<Pick<UnknownFiles, "list" | "importInto" | "dismiss">>(),
   restores: service<Pick<Restores, "begin" | "cancel" | "manual" | "requested" | "atStart">>(),

@@ -26,6 +26,8 @@ const OwnCollectionSchema = Type.Object({
   secured: Type.Optional(Type.Boolean()),
   /** The space that the group lacks for its copies. */
   missing_bytes: Type.Optional(Count),
+  /** It is in its owner's trash. Its holders keep it, but no copies are made or counted. */
+  trashed: Type.Optional(Type.Boolean()),
   /** As in its record. Only with `collection`. */
   handovers: Type.Optional(HandoversSchema),
 });

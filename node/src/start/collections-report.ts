@@ -12,7 +12,7 @@ import type { ListedMirror, Mirrors } from "../federation/mirrors/follow/mirrors
 import type { MirrorFiles } from "../federation/sync/mirrors/mirror-source.ts";
 
 interface Sources {
-  readonly collections: () => Promise<CollectionReport[]>;
+  readonly collections: (copies: readonly CopySummary[]) => Promise<CollectionReport[]>;
   readonly copyMap: Pick<CopyMapService, "summaries">;
   readonly mirrors: Pick<Mirrors, "list">;
   readonly sync: {
@@ -28,7 +28,7 @@ const ORDER: readonly CopyState[] = ["Unattainable", "TooFew", "Unverified", "Un
 export async function collectionsReport({ collections, copyMap, mirrors, sync }: Sources): Promise<AdminCollections> {
   const copies = copyMap.summaries().toSorted(byProblem);
   const isOther = ({ entry }: ListedMirror) => Number(entry?.owner !== "operator");
-  const [states, all] = await Promise.all([collections(), mirrors.list(AbortSignal.timeout(DEADLINE_MS))]);
+  const [states, all] = await Promise.all([collections(copies), mirrors.list(AbortSignal.timeout(DEADLINE_MS))]);
   const listed = all.toSorted((a, b) => isOther(a) - isOther(b));
   const reportOf = async (one: ListedMirror) => mirrorReport(one, await sync.mirrors.filesOf(one.status.name));
   return {

@@ -11,14 +11,26 @@ export type At<T> = T & { readonly node: string };
 
 const NAMED = 3;
 /** Most severe first. */
-const SEVERITY = ["Unattainable", "TooFew", "Unknown", "Unverified", "Enough"] as const satisfies CopyState[];
+const SEVERITY = ["Unattainable", "TooFew", "Unknown", "Copying", "Unverified", "Enough"] as const;
+
+/** Earlier releases report only the count. */
+const reasonOf = ({ state, safety }: CopySummary): CopyState | "Copying" =>
+  safety?.state === "copying" && state !== "Enough" ? "Copying" : state;
+
+function shortageText({ collection, minCopies, safety }: CopySummary): string {
+  if (safety?.state === "damaged") return `files of ${collection} have no intact copy`;
+  // Quoted, because peers choose their names.
+  const actor = safety?.actor ? `: ${JSON.stringify(safety.actor.name.slice(0, 100))}` : "";
+  const cause = safety ? ` (${safety.cause ?? safety.state}${actor})` : "";
+  return `files of ${collection} have fewer than ${minCopies} verified copies${cause}`;
+}
 
 /** @returns undefined if none of the collections has a number of copies */
 export function copiesVerdict(summaries: readonly At<CopySummary>[]): Verdict<"CopiesSufficient"> | undefined {
   const type = "CopiesSufficient";
   const wanting = summaries.filter(({ minCopies }) => minCopies !== undefined);
-  const state = SEVERITY.find((one) => wanting.some(({ state }) => state === one));
-  const worst = wanting.filter((one) => one.state === state);
+  const state = SEVERITY.find((one) => wanting.some((summary) => reasonOf(summary) === one));
+  const worst = wanting.filter((one) => reasonOf(one) === state);
   const [first] = worst;
   if (first === undefined) return undefined;
   const see = `see kubectl archive copies ${first.node} ${first.collection}`;
@@ -29,9 +41,11 @@ export function copiesVerdict(summaries: readonly At<CopySummary>[]): Verdict<"C
     return { type, status: "False", reason: state, message };
   }
   if (state === "TooFew") {
-    const facts = worst.map((one) => `files of ${one.collection} have fewer than ${one.minCopies} verified copies`);
+    const facts = worst.map(shortageText);
     return { type, status: "False", reason: state, message: `${listed(facts)}; ${see}` };
   }
+  if (state === "Copying")
+    return { type, status: "Unknown", reason: state, message: `copies of ${names} are being made` };
   if (state === "Unknown")
     return { type, status: "Unknown", reason: "Pending", message: `the copies of ${names} are being counted` };
   if (state === "Unverified") {

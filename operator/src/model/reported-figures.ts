@@ -12,7 +12,8 @@ export function copyFiguresOf(
   const sizes = (["bytes", "bytesAtRisk"] as const).map(
     (name) => [name, summary[name] && boundedBytes(summary[name])] as const,
   );
-  return Object.fromEntries([...counts, ...sizes].filter(([, value]) => value !== undefined));
+  const figures = Object.fromEntries([...counts, ...sizes].filter(([, value]) => value !== undefined));
+  return { ...figures, ...(summary.safety && { safety: summary.safety.state }) };
 }
 
 export function sourceStatus(report: SourceReport): NonNullable<ArchiveNodeStatus["sources"]>[number] {

@@ -52,7 +52,8 @@ export const MIRROR_FAULTS: Scenarios = {
     await place.becomes("holder", "ConfigSynced", "True");
     await place.upload("owner", sampleFile({ name: "second", pages: 1 }));
     await alert.fires({ namespace: place.namespace, pod: "owner-0", collection: "default" });
-    await place.becomes("owner", "CopiesSufficient", "False");
+    // Only the alert's hour is simulated. For the archive, the new file is still being copied.
+    await place.becomes("owner", "CopiesSufficient", "Unknown");
     await place.edit("SyncPolicy", "copies", { spec: { suspend: false } });
     await policySays(place, holding(2));
     await alert.resolves();

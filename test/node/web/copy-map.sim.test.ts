@@ -53,7 +53,7 @@ test("an owner without holders is told everywhere that it cannot reach two copie
   const finding = "2 copies are wanted, but only 1 archive keeps this collection.";
   await waitUntil("the status page", async () => (await person.get("/state")).text.includes(finding), SOON);
   expect((await person.get(PAGE)).text).toContain("minutes.warc.gz");
-  expect((await person.get("/copies")).text).toContain("Too few holders");
+  expect((await person.get("/copies")).text).toContain('<span class="mark attention">At risk');
   expect((await person.get("/default/")).text).toContain(`href="${PAGE}"`);
   expect(await metrics()).toContain('archivestream_node_collection_copies_unreachable{collection="default"} 1');
   expect((await run()).stdout).toMatch(/^default +Unattainable +1 /m);

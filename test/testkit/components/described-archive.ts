@@ -58,7 +58,7 @@ function needsOf(archive: DescribedArchive): FeatureOptions {
     archiveState: () => archive,
     copies: { summaries: () => archive.copySummaries },
     mirrors: { list: async () => mirrors },
-    collectionHolders: { known: () => [] },
+    collectionHolders: { full: () => [] },
     mirrorFiles: async () => undefined,
     groups: { views: () => [] },
     campaigns: { all: () => [] },

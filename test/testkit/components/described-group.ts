@@ -83,6 +83,8 @@ export function describedGroup(
     own: ownedBy(0),
     kept: keptBy(0).map((copy) => ({ ...copy, local: `kept-${copy.collection}` })),
     verifiedHere: () => undefined,
+    localFacts: () => undefined,
+    stalledMs: () => 0,
     usedBytes: usedBy(0),
     leaving: undefined,
   };

@@ -12,6 +12,7 @@ const holder = (nodeId: string, name: string, files: number, more: Partial<CopyH
 
 export const SAMPLE_COPY_MAP: CopyMap = {
   summary: {
+    safety: { state: "at-risk", cause: "stalled" },
     ...{ collection: "news", state: "TooFew", isMirror: false, minCopies: 3, targetCopies: 3, holders: 4 },
     ...{ ...of(1204), fewestCopies: 1, filesAtRisk: 204, bytesAtRisk: of(204).bytes },
   },

@@ -1,4 +1,5 @@
 /** Formats the copy map for a terminal. Pure. */
+
 import {
   COPY_STATES,
   type CopyHolder,
@@ -6,6 +7,8 @@ import {
   type CopyLevel,
   type FileCopies,
 } from "../../contract/copy-map.ts";
+import { safetyIn } from "../../features/copies/safety.ts";
+import { safetyAdvice, safetyLabel } from "../../features/copies/safety-items.ts";
 import type { CollectionCopies } from "../../features/copies/service.ts";
 import { en } from "../../features/copies/texts.en.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
@@ -31,6 +34,7 @@ export function overviewText(maps: readonly CollectionCopies[]): string {
     COPIES: ({ summary }) => summary.fewestCopies,
     MINIMUM: ({ summary }) => summary.minCopies,
     "AT RISK": ({ summary }) => summary.filesAtRisk,
+    SAFETY: ({ summary }) => safetyIn(summary).state,
     "HOLDERS (VERIFIED FILES)": ({ holders }) => holders.map(held).join(", "),
   });
 }
@@ -38,7 +42,9 @@ export function overviewText(maps: readonly CollectionCopies[]): string {
 export function mapText({ summary, verified, holders, indexes, transfers }: CollectionCopies): string {
   const { collection, state, minCopies, filesAtRisk } = summary;
   const finding = summary.isUnconfirmed ? en.findings.unconfirmed : COPY_STATES[state];
-  const heading = `${collection}: ${finding}\nminimum: ${known(minCopies)}, files at risk: ${known(filesAtRisk)}\n`;
+  const safety = safetyIn(summary);
+  const verdict = [`${safetyLabel(safety, "en")}.`, safetyAdvice(safety, "en")].filter(Boolean).join(" ");
+  const heading = `${collection}: ${finding}\n${printable(verdict)}\nminimum: ${known(minCopies)}, files at risk: ${known(filesAtRisk)}\n`;
   const levels = tableOf<CopyLevel>(verified, {
     "VERIFIED COPIES": "copies",
     FILES: "files",

@@ -1,10 +1,15 @@
 /** What `archive-node group` prints. Pure. */
+
 import type { Consequence, GroupCollection, GroupView, WhatIf } from "../../contract/group-view.ts";
 import { type AdoptionStep, adoptionCommand, adoptionStepsOf } from "../../contract/lost-members.ts";
 import { shortId } from "../../contract/peer-name.ts";
+import { needsHelp, safetyIn } from "../../features/copies/safety.ts";
 import { en as copyTexts } from "../../features/copies/texts.en.ts";
+import { riskOf, scopeOf } from "../../features/groups/findings.ts";
 import { en } from "../../features/groups/texts.en.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
+import { plainText } from "../../web/ui/html.ts";
+import { printable } from "../printable.ts";
 import { type Columns, tableOf } from "../table.ts";
 
 const { size, count } = FORMATS.en;
@@ -15,7 +20,7 @@ export const GROUP_COLUMNS: Columns<GroupView> = {
   MEMBERS: ({ members }) => String(members.length),
   COLLECTIONS: ({ collections }) => String(collections.length),
   "AT RISK": ({ collections, isUnconfirmed }) =>
-    String(collections.filter(({ isAtRisk }) => isAtRisk).length || (isUnconfirmed ? "?" : 0)),
+    String(collections.filter(needsHelp).length || (isUnconfirmed ? "?" : 0)),
   OFFERED: ({ space }) => size(space.offered),
   USED: ({ space }) => size(space.used),
   MISSING: ({ space }) => size(space.missing),
@@ -35,10 +40,11 @@ const COLLECTION: Columns<GroupCollection | Consequence> = {
 const copiesText = (some: number, wanted: number): string =>
   some > wanted ? `${some} (${wanted} wanted)` : `${some} of ${wanted}`;
 
-function verdictOf({ state, members, collections, isUnconfirmed }: GroupView): string {
+function verdictOf(group: GroupView): string {
+  const { state, members, collections, isUnconfirmed } = group;
   if (state !== "Member") return en.states[state];
-  const atRisk = collections.filter(({ isAtRisk }) => isAtRisk).length;
-  if (atRisk > 0) return en.findings.atRisk(atRisk, collections.length);
+  const risk = riskOf(group, "en");
+  if (risk !== undefined) return [risk.text, ...risk.causes.map((cause) => printable(cause))].join("\n");
   if (isUnconfirmed) return copyTexts.findings.unconfirmed;
   if (members.length === 1) return en.findings.alone;
   return collections.length === 0 ? en.findings.noCollections : en.findings.safe(collections.length);
@@ -63,7 +69,7 @@ export function groupText(group: GroupView): string {
     ...COLLECTION,
     VERIFIED: ({ verifiedCopies, copies }) =>
       verifiedCopies === undefined ? `? of ${copies}` : copiesText(verifiedCopies, copies),
-    "AT RISK": ({ isAtRisk }) => (isAtRisk ? "yes" : group.isUnconfirmed ? "?" : "no"),
+    STATE: (one) => safetyIn(one).state,
     HOLDERS: ({ holders }) =>
       holders.map(({ nodeId, state }) => `${nameOf(nodeId)} (${state ?? "unknown"})`).join(", ") || "-",
   });
@@ -112,10 +118,12 @@ export function leavingText({ leaving, space, handovers = [] }: GroupView): stri
   return `leaving: ${collections - remaining} of ${count(collections, "collection", "collections")} verified elsewhere${rest}${lack}${own}`;
 }
 
-export function whatIfText({ member, collections, missingBytes, isUnconfirmed }: WhatIf, group: GroupView): string {
+export function whatIfText(result: WhatIf, group: GroupView): string {
+  const { member, collections, missingBytes, isUnconfirmed } = result;
+  const scope = plainText(scopeOf(result, "en"));
   const nameOf = namesIn(group);
   const doubt = isUnconfirmed ? `${copyTexts.findings.unconfirmed}\n` : "";
-  if (collections.length === 0) return `${doubt}${nameOf(member)} owns and keeps no collection of the group`;
+  if (collections.length === 0) return `${doubt}${nameOf(member)} owns and keeps no collection of the group\n${scope}`;
   const table = tableOf(collections, {
     ...COLLECTION,
     REMAINING: ({ remainingCopies, copies }) => copiesText(remainingCopies, copies),
@@ -123,5 +131,5 @@ export function whatIfText({ member, collections, missingBytes, isUnconfirmed }:
     "COPIED BY": ({ repairedBy }) => repairedBy.map(nameOf).join(", ") || "-",
   });
   const lack = missingBytes > 0 ? `The group would lack ${size(missingBytes)}. ` : "";
-  return `${doubt}${table}${lack}This is an estimate from what the members report.`;
+  return `${doubt}${table}${scope}\n${lack}This is an estimate from what the members report.`;
 }

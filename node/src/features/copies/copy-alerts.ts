@@ -1,16 +1,15 @@
 /**
- * Turns the copy map into notices for the owner. What was reported is stored, so that a restart neither repeats a
+ * Turns the states of collections into notices for the owner. What was reported is stored, so that a restart neither repeats a
  * problem nor loses its end.
  */
 import Type, { type Static } from "typebox";
 import Value from "typebox/value";
 import type { CopySummary } from "../../contract/copy-map.ts";
-import type { CopyMapService } from "../../federation/copy-map/copy-map-service.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { Notice } from "../notifications/notices.ts";
-import { alertText, COPY_EVENTS, eventOf, isDue, type Trend, trendAfter } from "./copy-alert.ts";
+import { alertText, COPY_EVENTS, isDue, type Trend, trendAfter } from "./copy-alert.ts";
 
 const Stored = Type.Array(
   Type.Object({
@@ -25,7 +24,7 @@ type Reported = Static<typeof Stored>[number];
 const CHECK_MS = 20_000;
 
 interface CopyAlertParts {
-  readonly copyMap: Pick<CopyMapService, "summaries" | "map">;
+  readonly summaries: () => readonly CopySummary[];
   readonly file: string;
   readonly nowMs: () => number;
   readonly logger: Logger;
@@ -49,9 +48,9 @@ export class CopyAlerts {
     const last = new Map(before.map((notice) => [notice.collection, notice]));
     const trends = new Map<string, Trend>();
     const reported: Reported[] = [];
-    for (const summary of this.#parts.copyMap.summaries().filter(({ isMirror }) => !isMirror)) {
+    for (const summary of this.#parts.summaries().filter(({ isMirror }) => !isMirror)) {
       const { collection } = summary;
-      const trend = await this.#observe(summary, signal);
+      const trend = trendAfter(this.#trends.get(collection), summary, this.#parts.nowMs());
       const earlier = last.get(collection);
       if (trend !== undefined) trends.set(collection, trend);
       if (trend !== undefined && isDue(trend, earlier?.event)) {
@@ -69,20 +68,6 @@ export class CopyAlerts {
       await writeDurably(this.#parts.file, JSON.stringify(reported)).catch((err: unknown) => this.#warn(err));
     }
     return reported;
-  }
-
-  async #observe(summary: CopySummary, signal: AbortSignal): Promise<Trend | undefined> {
-    const { copyMap, nowMs } = this.#parts;
-    const { collection, minCopies = 0 } = summary;
-    const event = eventOf(summary);
-    if (event === undefined) return undefined;
-    // A map that cannot be read shows no progress, and must not hold up other notifications.
-    const map = event === "copies-too-few" ? await copyMap.map(collection, signal).catch(() => undefined) : undefined;
-    const missingCopies = (map?.verified ?? []).reduce(
-      (sum, { copies, files }) => sum + Math.max(0, minCopies - copies) * files,
-      0,
-    );
-    return trendAfter(this.#trends.get(collection), { event, missingCopies, atMs: nowMs() });
   }
 
   async #load(): Promise<readonly Reported[]> {

@@ -1,17 +1,12 @@
 /** The parts of a copy map that its pages and its report share. Pure. */
-import type {
-  CopyHolder,
-  CopyIndex,
-  CopyLevel,
-  CopyMap,
-  CopyState,
-  CopySummary,
-  FileCopies,
-} from "../../contract/copy-map.ts";
+
+import type { CopyHolder, CopyIndex, CopyLevel, CopyMap, CopySummary, FileCopies } from "../../contract/copy-map.ts";
 import { joined } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";
 import type { Catalog, Language } from "../../web/ui/language.ts";
+import { lacksCopies, safetyIn } from "./safety.ts";
+import { SAFETY_LEVELS } from "./safety-items.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
 
@@ -19,31 +14,20 @@ export const COPY_TEXTS: Catalog<typeof en> = { en, de };
 
 type Level = "good" | "waiting" | "attention";
 
-const LEVELS: Readonly<Record<CopyState, Level>> = {
-  Unattainable: "attention",
-  TooFew: "attention",
-  Unverified: "waiting",
-  Unknown: "waiting",
-  NoMinimum: "waiting",
-  Enough: "good",
-};
-const ORDER: readonly Level[] = ["attention", "waiting", "good"];
+export const levelOf = (summary: CopySummary): Level => SAFETY_LEVELS[safetyIn(summary).state];
 
-/** A file without any verified copy needs attention even if no minimum is set. */
-export function levelOf({ state, filesAtRisk = 0 }: CopySummary): Level {
-  return state === "NoMinimum" && filesAtRisk > 0 ? "attention" : LEVELS[state];
-}
+const isSafeByOwner = (summary: CopySummary): boolean =>
+  summary.isMirror && summary.safety?.state === "safe" && (lacksCopies(summary) || summary.files === undefined);
 
-export function worstFirst(summaries: readonly CopySummary[]): readonly CopySummary[] {
-  return summaries.toSorted((one, other) => ORDER.indexOf(levelOf(one)) - ORDER.indexOf(levelOf(other)));
-}
-
-/** One sentence that answers whether the collection is safe. */
+/** One sentence with the count behind the state. */
 export function findingOf(summary: CopySummary, language: Language): string {
   const t = COPY_TEXTS[language].findings;
   const { state, files, filesAtRisk = 0, minCopies = 1, fewestCopies = 0, holders = 0 } = summary;
   if (summary.isUnconfirmed) return t.unconfirmed;
-  if (state === "Unattainable") return t.unattainable(minCopies, holders);
+  const safety = safetyIn(summary).state;
+  if (safety === "damaged") return t.damaged(summary.filesDamaged ?? 1);
+  if (isSafeByOwner(summary)) return t.byOwner;
+  if (state === "Unattainable" && safety !== "copying") return t.unattainable(minCopies, holders);
   if (state === "Unknown" || files === undefined) return t.unknown;
   if (state === "Unverified") return t.unverified(minCopies);
   if (files === 0) return t.empty;

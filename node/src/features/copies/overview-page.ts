@@ -1,4 +1,5 @@
 /** All collections by holder. Pure. */
+
 import type { CopyHolder, CopyMap, CopySummary } from "../../contract/copy-map.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";
@@ -6,6 +7,8 @@ import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { copiesPath } from "../../web/ui/paths.ts";
 import { banner, COPY_TEXTS, holderLevel, levelOf, meter, note, stackedTable, visibleShare } from "./map-items.ts";
+import { safetyIn } from "./safety.ts";
+import { safetyMark } from "./safety-items.ts";
 
 interface OverviewPage {
   /** Of all pages. */
@@ -48,11 +51,11 @@ function overallFinding(summaries: readonly CopySummary[], language: Language): 
 
 function summaryCells(summary: CopySummary, language: Language): readonly Part[] {
   const t = COPY_TEXTS[language];
-  const { collection, state, isMirror, files, bytes = 0, fewestCopies, minCopies, filesAtRisk = 0 } = summary;
+  const { collection, isMirror, files, bytes = 0, fewestCopies, minCopies, filesAtRisk = 0 } = summary;
   const size = files === undefined ? undefined : `${t.files(files)} · ${FORMATS[language].size(bytes)}`;
   return [
     html`<a href="${copiesPath(collection)}">${collection}</a>${isMirror ? html` <span class="mark">${t.overview.mirror}</span>` : undefined}${note(size)}`,
-    html`<span class="mark ${levelOf(summary)}">${t.states[state]}</span>${note(fewestCopies === undefined ? undefined : t.overview.fewest(fewestCopies, minCopies))}${note(filesAtRisk > 0 ? t.overview.atRisk(filesAtRisk) : undefined, "attention")}`,
+    html`${safetyMark(safetyIn(summary), language)}${note(fewestCopies === undefined ? undefined : t.overview.fewest(fewestCopies, minCopies))}${note(filesAtRisk > 0 ? t.overview.atRisk(filesAtRisk) : undefined, "attention")}`,
   ];
 }
 

@@ -8,7 +8,7 @@ import {
   isVerifying,
   type VerificationProgress,
 } from "../../contract/copy-map.ts";
-import { errorNotice, formTokenField } from "../../web/ui/elements.ts";
+import { errorNotice, formTokenField, joined } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
@@ -31,6 +31,8 @@ import {
   note,
   stackedTable,
 } from "./map-items.ts";
+import { safetyIn } from "./safety.ts";
+import { safetyAdvice, safetyLabel } from "./safety-items.ts";
 import type { CollectionCopies } from "./service.ts";
 
 interface CopiesPage {
@@ -58,7 +60,7 @@ export function copiesPage(page: CopiesPage, language: Language): string {
 <p class="facts">${mirrorNote(map, language)}<a href="/copies">${t.allCollections}</a></p>
 <p id="status" class="unseen" role="status">${finding}</p>
 <div id="live"><div${isChanging ? html` data-running` : undefined}>
-${banner(levelOf(summary), finding, adviceOf(summary, language))}${figures(map, language)}</div>
+${banner(levelOf(summary), `${safetyLabel(safetyIn(summary), language)}: ${finding}`, adviceOf(summary, language))}${figures(map, language)}</div>
 <form class="actions" method="post" action="/copies">${formTokenField(formToken)}<input type="hidden" name="collection" value="${collection}">
 <button>${t.verify.button}</button><a href="${report}html" download>${t.reportAsHtml}</a><a href="${report}csv" download>${t.reportAsCsv}</a></form>
 <div>${levelChart(map, language)}${verificationTable(holders, language)}${errorNotice(skipped === 0 ? undefined : t.verify.skipped(skipped))}
@@ -73,11 +75,16 @@ function mirrorNote({ mirrorOf, holders }: CollectionCopies, language: Language)
   return `${COPY_TEXTS[language].mirrorOf(mirrorOf.collection, owner)} · `;
 }
 
-function adviceOf({ state, isMirror, collection }: CopySummary, language: Language): Part {
+function adviceOf(summary: CopySummary, language: Language): Part {
   const t = COPY_TEXTS[language].advice;
-  if (state === "Unknown" || state === "Enough") return undefined;
-  if (isMirror) return t.ofMirror;
-  return state === "NoMinimum" ? t.NoMinimum(collectionSettingsPath(collection)) : t[state];
+  const { state, isMirror, collection } = summary;
+  const sentences = [
+    safetyAdvice(safetyIn(summary), language),
+    state === "Unverified" ? t.Unverified : undefined,
+    state === "Unattainable" && isMirror ? t.ofMirror : undefined,
+    state === "NoMinimum" && !isMirror ? t.NoMinimum(collectionSettingsPath(collection)) : undefined,
+  ];
+  return sentences.some(Boolean) ? joined(sentences, " ") : undefined;
 }
 
 function verificationTable(holders: readonly CopyHolder[], language: Language): Html | undefined {

@@ -11,10 +11,11 @@ import { copiesPath } from "../../web/ui/paths.ts";
 import { call } from "../calls.ts";
 import type { Routes } from "../feature.ts";
 import { fetchFile } from "./api.ts";
-import { COPY_TEXTS, worstFirst } from "./map-items.ts";
+import { COPY_TEXTS } from "./map-items.ts";
 import { found, OVERSIGHT, overseenSummaries } from "./oversight.ts";
 import { overviewPage } from "./overview-page.ts";
 import { copiesPage } from "./pages.ts";
+import { worstFirst } from "./safety.ts";
 import { Cursor } from "./schemas.ts";
 
 const FILES_ON_PAGE = 25;

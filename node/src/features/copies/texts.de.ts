@@ -17,15 +17,49 @@ export const de: typeof en = {
   reportAsHtml: "Signierter Bericht (HTML)",
   reportAsCsv: "Signierte Liste aller Dateien (CSV)",
   files,
-  states: {
-    Unknown: "Noch nicht gezählt",
-    NoMinimum: "Keine Mindestzahl",
-    Enough: "Genug Kopien",
-    Unverified: "Nicht geprüft",
-    TooFew: "Zu wenige Kopien",
-    Unattainable: "Zu wenige Archive",
+  safety: {
+    states: {
+      damaged: "Beschädigt",
+      orphaned: "Eigentümer verloren",
+      "at-risk": "Gefährdet",
+      unknown: "Noch unbekannt",
+      copying: "Wird kopiert",
+      "single-copy": "Nur eine Kopie",
+      safe: "Sicher",
+      deleted: "Vom Eigentümer gelöscht",
+    },
+    advice: {
+      damaged: () =>
+        "Kein Archiv kann den Schaden beheben. Der Eigentümer kann die Dateien aus einer Sicherung holen, erneut hochladen oder zurückziehen.",
+      orphaned: (owner) =>
+        `${owner} ist verloren. Bauen Sie das Archiv mit seinem Schlüssel neu auf, oder übernehmen Sie seine Sammlungen.`,
+      copying: () => "Kopien werden angelegt und geprüft.",
+      "single-copy": () => "Einige Dateien liegen nur in einem Archiv, und es ist keine aktuelle Sicherung bekannt.",
+      "takedown-unconfirmed": (holder) =>
+        `${holder} hat eine Sperrung oder neue Regeln seit über einer Stunde nicht bestätigt und zeigt die Inhalte vielleicht noch. Fragen Sie dort nach, oder entfernen Sie das Archiv, wenn es nicht mehr besteht.`,
+      unreachable: (archive) =>
+        `${archive} ist nicht erreichbar. Prüfen Sie die Verbindung unter Partner, oder fragen Sie dort nach.`,
+      "holder-lost": (holder) =>
+        `${holder} ist verloren, und kein Mitglied kann einspringen. Der Koordinator kann eines aufnehmen, oder der Eigentümer senkt die Zahl der Kopien.`,
+      "audits-failed": (holder) =>
+        `${holder} besteht Stichproben nicht. Bitten Sie das Archiv, seinen Speicher zu prüfen.`,
+      "no-approval": (member) => `Eine Kopie wartet, bis ${member} ein anderes Mitglied freigibt.`,
+      "no-space": (holder) =>
+        holder === ""
+          ? "Kein Mitglied hat Platz für eine weitere Kopie. Jedes kann mehr Platz anbieten."
+          : `${holder} hat keinen Platz. Bitten Sie um mehr, oder suchen Sie ein weiteres Archiv.`,
+      "too-few-holders": () =>
+        "Zu wenige Archive können eine Kopie aufbewahren. Der Eigentümer kann ein weiteres suchen oder die Zahl der Kopien senken.",
+      "no-verified-copy": () => "Der Eigentümer meldet Dateien ohne geprüfte Kopie. Seine Kopienübersicht nennt sie.",
+      stalled: () =>
+        "Das Kopieren stockt. Die Kopienübersicht zeigt, welchem Archiv Dateien fehlen: Fragen Sie dort nach. Dateien mit verborgenen Seiten kopieren nur Verwahrer.",
+      deleted: () => "Es werden keine Kopien mehr erwartet.",
+      backup: () => "Das Archiv hat eine aktuelle Sicherung. Seitdem hinzugefügte Dateien kommen in die nächste.",
+    },
   },
   findings: {
+    damaged: (n) => `${files(n)} ${have(n)} keine intakte Kopie.`,
+    byOwner: "Der Eigentümer meldet genug geprüfte Kopien. Dieses Archiv kann nicht alle nachprüfen.",
     unconfirmed:
       "Die Kopien lassen sich nicht bestätigen, weil diesem Archiv Dateien oder der Identitätsschlüssel seiner Sicherungen fehlen.",
     unknown: "Die Kopien wurden noch nicht gezählt.",
@@ -41,14 +75,11 @@ export const de: typeof en = {
     NoMinimum: (settings) =>
       html`Legen Sie in den <a href="${settings}">Einstellungen</a> eine Mindestzahl fest, um bei zu wenigen Kopien gewarnt zu werden.`,
     Unverified: "Archive mit einer älteren Version melden keine Prüfungen. Bitten Sie sie um ein Update.",
-    TooFew:
-      "Das ist normal, solange noch kopiert wird. Sehen Sie sonst die Archive und die gefährdeten Dateien durch. Dateien mit verborgenen Seiten kopieren nur Verwahrer.",
-    Unattainable: "Bitten Sie ein weiteres Archiv, die Sammlung zu spiegeln, oder senken Sie die Mindestzahl.",
     lowered: (mirror) =>
       `Der Eigentümer hat die Zahl der Kopien gesenkt. Hier gilt die frühere Zahl, bis Sie zustimmen. Tun Sie das auf der Seite des Spiegels, oder siehe archive-node mirror show ${mirror}`,
     ofMirror: "Der Eigentümer legt die Zahl der Kopien fest. Er kennt möglicherweise weitere Archive mit Kopien.",
   },
-  status: { heading: "Geprüfte Kopien", empty: "Keine Sammlung dieses Archivs hat eine Mindestzahl an Kopien." },
+  status: { heading: "Geprüfte Kopien", empty: "Keine Sammlung dieses Archivs wurde bisher gezählt." },
   figures: {
     files: "Dateien",
     fewest: "Wenigste Kopien",
@@ -143,12 +174,13 @@ export const de: typeof en = {
     columns: ["Sammlung", "Kopien"],
     self: "Dieses Archiv",
     mirror: "Spiegel",
-    tooFew: (n, all) => `${number(n)} von ${collections(all)} ${have(n)} zu wenige Kopien.`,
+    tooFew: (n, all) => `${number(n)} von ${collections(all)} ${n === 1 ? "braucht" : "brauchen"} Aufmerksamkeit.`,
     enough: (n, all) =>
       n === 0
-        ? "Für keine Sammlung sind genug Kopien nachgewiesen."
-        : `${number(n)} von ${collections(all)} ${have(n)} genug geprüfte Kopien.`,
-    undecided: (n) => `${collections(n)} ${have(n)} keine Mindestzahl oder noch nicht gezählte oder geprüfte Kopien.`,
+        ? "Keine Sammlung ist nachweislich sicher."
+        : `${number(n)} von ${collections(all)} ${n === 1 ? "ist" : "sind"} sicher.`,
+    undecided: (n) =>
+      `${collections(n)} ${have(n)} nur eine Kopie, oder Kopien, die noch nicht angelegt oder geprüft sind.`,
     fewest: (n, min) => `wenigste: ${number(n)}${min === undefined ? "" : `, Mindestzahl: ${min}`}`,
     atRisk: (n) => `${files(n)} gefährdet`,
     paging: "Seiten der Sammlungen",

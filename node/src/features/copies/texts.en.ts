@@ -16,15 +16,47 @@ export const en = {
   reportAsHtml: "Signed report (HTML)",
   reportAsCsv: "Signed list of all files (CSV)",
   files,
-  states: {
-    Unknown: "Not counted yet",
-    NoMinimum: "No minimum set",
-    Enough: "Enough copies",
-    Unverified: "Not verified",
-    TooFew: "Too few copies",
-    Unattainable: "Too few holders",
+  safety: {
+    states: {
+      damaged: "Damaged",
+      orphaned: "Owner lost",
+      "at-risk": "At risk",
+      unknown: "Not known yet",
+      copying: "Copying",
+      "single-copy": "Single copy",
+      safe: "Safe",
+      deleted: "Deleted by its owner",
+    },
+    advice: {
+      damaged: () =>
+        "No holder can repair the damage. The owner can recover the files from a backup, upload them again, or withdraw them.",
+      orphaned: (owner: string) => `${owner} is lost. Rebuild it with its key, or adopt its collections.`,
+      copying: () => "Copies are being made and verified.",
+      "single-copy": () => "Some files are kept by one archive only, and no current backup is known.",
+      "takedown-unconfirmed": (holder: string) =>
+        `${holder} has not confirmed a takedown or new rules for over an hour, and may still show the content. Ask its staff, or remove it if it is gone for good.`,
+      unreachable: (archive: string) =>
+        `${archive} cannot be reached. Check the connection under Partners, or ask its staff.`,
+      "holder-lost": (holder: string) =>
+        `${holder} is lost, and no member can replace it. The coordinator can add one, or the owner can lower the number of copies.`,
+      "audits-failed": (holder: string) => `${holder} fails audits. Ask its staff to check their storage.`,
+      "no-approval": (member: string) => `A copy waits until ${member} approves another member.`,
+      "no-space": (holder: string) =>
+        holder === ""
+          ? "No member has room for a further copy. Any of them can offer more space."
+          : `${holder} has no room. Ask it for more space, or find another holder.`,
+      "too-few-holders": () =>
+        "Too few archives can keep a copy. The owner can find another holder, or lower the number of copies.",
+      "no-verified-copy": () => "The owner reports files without any verified copy. Its copy map lists them.",
+      stalled: () =>
+        "Copying has stalled. The copy map shows which holder lacks files: ask its staff. Files with hidden pages are copied only by custodians.",
+      deleted: () => "No copies are expected any more.",
+      backup: () => "The archive has a current backup. Files that were added since will be in the next one.",
+    },
   },
   findings: {
+    damaged: (n: number) => `${files(n)} ${have(n)} no intact copy.`,
+    byOwner: "The owner reports enough verified copies. This archive cannot check all of them.",
     unconfirmed: "The copies cannot be confirmed, because this archive lacks files or the identity key of its backups.",
     unknown: "The copies have not been counted yet.",
     empty: "This collection has no files.",
@@ -40,14 +72,11 @@ export const en = {
     NoMinimum: (settings: string) =>
       html`Set a minimum number of copies in the <a href="${settings}">settings</a> to be warned when there are too few.`,
     Unverified: "Holders that run an older release do not report verifications. Ask them to upgrade.",
-    TooFew:
-      "This is expected while holders are still copying. Otherwise, check the holders and the files at risk. Files with hidden pages are copied only by custodians.",
-    Unattainable: "Ask another archive to mirror the collection, or lower the minimum.",
     lowered: (mirror: string) =>
       `The owner has lowered the number of copies, but the earlier number applies here until you consent. Do that on the mirror's page, or see archive-node mirror show ${mirror}`,
     ofMirror: "The owner sets the number of copies. Its own map may show holders that this archive does not know.",
   },
-  status: { heading: "Verified copies", empty: "No collection of this archive has a minimum number of copies." },
+  status: { heading: "Verified copies", empty: "No collection of this archive has been counted yet." },
   figures: {
     files: "Files",
     fewest: "Fewest copies",
@@ -138,13 +167,13 @@ export const en = {
     columns: ["Collection", "Copies"],
     self: "This archive",
     mirror: "Mirror",
-    tooFew: (n: number, all: number) => `${number(n)} of ${collections(all)} ${have(n)} too few copies.`,
+    tooFew: (n: number, all: number) => `${number(n)} of ${collections(all)} ${n === 1 ? "needs" : "need"} attention.`,
     enough: (n: number, all: number) =>
       n === 0
-        ? "No collection is known to have enough copies."
-        : `${number(n)} of ${collections(all)} ${have(n)} enough verified copies.`,
+        ? "No collection is known to be safe."
+        : `${number(n)} of ${collections(all)} ${n === 1 ? "is" : "are"} safe.`,
     undecided: (n: number) =>
-      `${collections(n)} ${have(n)} no minimum, or copies that are not counted or verified yet.`,
+      `${collections(n)} ${have(n)} a single copy, or copies that are not made or verified yet.`,
     fewest: (n: number, min: number | undefined) => `fewest ${number(n)}${min === undefined ? "" : `, minimum ${min}`}`,
     atRisk: (n: number) => `${files(n)} at risk`,
     paging: "Pages of the collections",

@@ -14,6 +14,7 @@ import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import type { CollectionOwner } from "../collection-settings/pages.ts";
 import { banner } from "../copies/map-items.ts";
+import { needsHelp, worstFirst } from "../copies/safety.ts";
 import { selectField } from "../crawls/forms.ts";
 import { checkbox, ownerNote, textField } from "../peers/forms.ts";
 import { live } from "../peers/pages.ts";
@@ -24,7 +25,6 @@ import {
   collectionTable,
   figures,
   findingOf,
-  isUnderWay,
   memberMarks,
   memberTable,
   spaceOf,
@@ -67,7 +67,7 @@ export function groupPage(page: GroupPage, language: Language): string {
     state === "Joining" ||
     state === "Leaving" ||
     adoptionStepsOf(group).some(({ kind }) => kind === "wait") ||
-    group.collections.some((one) => one.owner === members[0]?.nodeId && isUnderWay(group, one));
+    group.collections.some((one) => one.owner === members[0]?.nodeId && one.isAtRisk && !needsHelp(one));
   const overview = html`<div>${banner(level, text, detail)}${isMember && message !== undefined ? html`<p class="notice">${inEnglish(message)}</p>` : undefined}</div>
 ${isMember || state === "Leaving" ? memberView(page, language) : undefined}`;
   const main = html`<h1>${name}</h1><p class="facts">${joined(facts)}</p>${refusalNotice(page, language)}${invitation && shownOnce(invitation, language)}
@@ -79,8 +79,8 @@ ${group.hasNewIdentity ? pasteForm(page, language) : undefined}${isMember ? invi
 function memberView(page: GroupPage, language: Language): Html {
   const { collections: t, members } = GROUP_TEXTS[language];
   const { group, showsAll } = page;
-  const worstFirst = group.collections.toSorted((a, b) => Number(b.isAtRisk) - Number(a.isAtRisk));
-  const { own = [], others = [] } = Object.groupBy(worstFirst, ({ owner }) =>
+  const sorted = worstFirst(group.collections);
+  const { own = [], others = [] } = Object.groupBy(sorted, ({ owner }) =>
     owner === group.members[0]?.nodeId ? "own" : "others",
   );
   const table = (all: GroupView["collections"], label: string, id: string) => {

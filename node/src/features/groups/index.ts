@@ -1,6 +1,7 @@
 /** Groups as users see them. `federation/groups` makes their decisions. */
-import type { CopySummary } from "../../contract/copy-map.ts";
+
 import { titleOf } from "../../federation/names/collection-names.ts";
+import type { LocalFacts } from "../copies/local-facts.ts";
 import type { Core, Feature } from "../feature.ts";
 import { createGroupMetrics } from "./metrics.ts";
 import { groupService, type LoadedGroups } from "./service.ts";
@@ -20,13 +21,13 @@ export const GROUPS = {
   create(
     { nodeId, ownIds, peers, registry, services }: Needs,
     loaded: LoadedGroups,
-    summaries: () => readonly CopySummary[],
+    localFacts: () => ReadonlyMap<string, LocalFacts>,
     isUnconfirmed: () => boolean,
   ) {
     const presentId = (id: string): string => (ownIds().includes(id) ? nodeId() : peers.successions.current(id));
     const groups = groupService(
       loaded,
-      { nodeId, presentId, summaries, isUnconfirmed, nameOf: peers.names.of },
+      { nodeId, presentId, localFacts, isUnconfirmed, nameOf: peers.names.of },
       (name) => titleOf(services, { name }),
     );
     createGroupMetrics(registry, groups.views);

@@ -8,6 +8,8 @@ import { type Html, html, type Part } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { copiesPath } from "../../web/ui/paths.ts";
 import { COPY_TEXTS, meter, note, stackedTable } from "../copies/map-items.ts";
+import { SAFETY_LEVELS, safetyMark } from "../copies/safety-items.ts";
+import { lackOf, riskOf, scopeOf } from "./findings.ts";
 import { groupPath } from "./paths.ts";
 import { GROUP_TEXTS, named, namesIn } from "./task-items.ts";
 
@@ -30,19 +32,11 @@ const HEALTH_LEVELS = {
 
 const mark = (level: Level, text: string): Html => html`<span class="mark ${level}">${text}</span>`;
 
-/** Enough archives are copying it or have it, so that it needs no help. */
-export function isUnderWay({ members }: GroupView, { owner, holders, copies, isAtRisk }: GroupCollection): boolean {
-  if (!isAtRisk) return false;
-  const responds = (id: string) => members.some(({ nodeId, health }) => nodeId === id && health === "connected");
-  const active = holders.filter(({ nodeId, state }) => responds(nodeId) && state !== "full" && state !== "declined");
-  return responds(owner) && active.length + 1 >= copies;
-}
-
 /** Answers whether the collections of the group are safe. */
 export function findingOf(group: GroupView, language: Language): Finding {
   const { findings: t, states, lost } = GROUP_TEXTS[language];
-  const { state, message, members, collections, space } = group;
-  const missing = space.missing > 0 ? t.missing(space.missing) : undefined;
+  const { state, message, members, collections } = group;
+  const missing = lackOf(group, language);
   if (group.hasNewIdentity) return { level: "attention", text: lost.newIdentity, detail: lost.newIdentityHint };
   if (state !== "Member") {
     const level = state === "Refused" || state === "Removed" ? "attention" : "waiting";
@@ -52,7 +46,8 @@ export function findingOf(group: GroupView, language: Language): Finding {
       detail: joined([progressOf(group, language), missing, message && inEnglish(message)], " "),
     };
   }
-  if (collections.some(({ isAtRisk }) => isAtRisk)) return riskOf(group, missing, language);
+  const risk = riskFinding(group, language);
+  if (risk !== undefined) return risk;
   if (group.isUnconfirmed)
     return { level: "waiting", text: COPY_TEXTS[language].findings.unconfirmed, detail: missing };
   if (members.length === 1) return { level: "waiting", text: t.alone, detail: t.invite };
@@ -60,14 +55,13 @@ export function findingOf(group: GroupView, language: Language): Finding {
   return { level: "good", text: t.safe(collections.length), detail: missing ?? t.verified };
 }
 
-function riskOf(group: GroupView, missing: string | undefined, language: Language): Finding {
-  const t = GROUP_TEXTS[language].findings;
-  const atRisk = group.collections.filter(({ isAtRisk }) => isAtRisk);
-  const text = t.atRisk(atRisk.length, group.collections.length);
-  if (missing === undefined && atRisk.every((one) => isUnderWay(group, one)))
-    return { level: "waiting", text, detail: t.copying };
-  const own = t.ownAtRisk(atRisk.filter(({ owner }) => owner === group.members[0]?.nodeId).length);
-  return { level: "attention", text, detail: joined([own, missing], " ") };
+function riskFinding(group: GroupView, language: Language): Finding | undefined {
+  const risk = riskOf(group, language);
+  if (risk === undefined) return undefined;
+  const { level, text, concerned, causes } = risk;
+  const own = concerned.filter(({ owner }) => owner === group.members[0]?.nodeId).length;
+  const whose = level === "attention" ? GROUP_TEXTS[language].findings.ownAtRisk(own) : undefined;
+  return { level, text, detail: joined([whose, ...causes], " ") };
 }
 
 function progressOf({ state, leaving }: GroupView, language: Language): Html | undefined {
@@ -102,8 +96,8 @@ export function spaceOf({ space, used = 0 }: GroupMember, language: Language): H
   return html`${GROUP_TEXTS[language].usedOf(used, space)}${meter(used, space)}`;
 }
 
-function verdictOf({ collections }: WhatIf) {
-  const lost = collections.filter(({ outcome }) => outcome === "lost").length;
+function verdictOf({ collections, outside = [] }: WhatIf) {
+  const lost = [...collections, ...outside].filter(({ outcome }) => outcome === "lost").length;
   return { lost, short: collections.filter(({ outcome }) => outcome.startsWith("no-")).length };
 }
 
@@ -147,7 +141,7 @@ export function whatIfAnswer(group: GroupView, result: WhatIf, language: Languag
   const rest = items.slice(SHOWN.consequences);
   const more = html`<details class="facts"><summary>${tasks.more(rest.length)}</summary><ul class="plain">${rest}</ul></details>`;
   return html`<p class="verdict ${lost + short > 0 ? "attention" : "good"}">${verdict} ${missingBytes > 0 ? t.missing(missingBytes) : undefined}</p>
-<ul class="plain">${items.slice(0, SHOWN.consequences)}</ul>${rest.length === 0 ? undefined : more}<p class="hint">${t.hint(group.graceSeconds)}</p>`;
+<p>${scopeOf(result, language)}</p><ul class="plain">${items.slice(0, SHOWN.consequences)}</ul>${rest.length === 0 ? undefined : more}<p class="hint">${t.hint(group.graceSeconds)}</p>`;
 }
 
 export function collectionTable(
@@ -192,8 +186,7 @@ export function collectionTable(
 function copiesCell(group: GroupView, one: GroupCollection, language: Language): Html {
   const t = GROUP_TEXTS[language].collections;
   const { copies, verifiedCopies, reportedCopies, missingBytes, local } = one;
-  const best = group.isUnconfirmed ? "waiting" : "good";
-  const level = one.isAtRisk ? (isUnderWay(group, one) ? "waiting" : "attention") : best;
+  const level = SAFETY_LEVELS[one.safety.state];
   const dots = Array.from(
     { length: copies > SHOWN.copies ? 0 : copies },
     (_dot, at) => html`<i${at < (verifiedCopies ?? 0) ? html` class="on"` : undefined}></i>`,
@@ -201,6 +194,6 @@ function copiesCell(group: GroupView, one: GroupCollection, language: Language):
   const text = verifiedCopies === undefined ? t.unverified : t.verified(verifiedCopies, copies);
   const isHere =
     one.owner === group.members[0]?.nodeId || one.holders.some(({ nodeId }) => nodeId === group.members[0]?.nodeId);
-  return html`<span class="copy-dots ${level}"><span aria-hidden="true">${dots}</span> ${text}</span>${note(verifiedCopies === undefined ? t.reported(reportedCopies, copies) : undefined)}
+  return html`<span class="copy-dots ${level}"><span aria-hidden="true">${dots}</span> ${text}</span>${note(one.safety.state === "safe" ? undefined : safetyMark(one.safety, language))}${note(verifiedCopies === undefined ? t.reported(reportedCopies, copies) : undefined)}
 ${note(missingBytes > 0 ? t.missing(missingBytes) : undefined, "attention")}${note(local !== undefined && isHere ? html`<a href="${copiesPath(local)}" aria-label="${t.evidence}: ${local}">${t.evidence}</a>` : undefined)}`;
 }

@@ -1,5 +1,5 @@
 /** What pages, operations and reports are given of the groups of this archive. */
-import type { CopySummary } from "../../contract/copy-map.ts";
+
 import type { GroupView, WhatIf } from "../../contract/group-view.ts";
 import type { PresentNodeId } from "../../contract/present-id.ts";
 import type {
@@ -12,8 +12,11 @@ import type {
   Memberships,
   Placements,
 } from "../../federation/groups/interfaces.ts";
+import type { LocalFacts } from "../copies/local-facts.ts";
+import { sharedReading } from "../copies/shared-reading.ts";
+import { StallClock } from "../copies/stall-clock.ts";
 import { approvalsOf, type GroupFacts, groupViewOf, keptStatesOf } from "./view.ts";
-import { whatIfOf } from "./what-if.ts";
+import { outsideOf, whatIfOf } from "./what-if.ts";
 
 export interface GroupService {
   readonly editor: () => Promise<GroupEditor>;
@@ -48,15 +51,18 @@ export interface LoadedGroups {
 
 interface Surroundings extends Pick<GroupFacts, "nameOf" | "presentId"> {
   readonly nodeId: () => PresentNodeId;
-  readonly summaries: () => readonly CopySummary[];
+  readonly localFacts: () => ReadonlyMap<string, LocalFacts>;
   readonly isUnconfirmed: () => boolean;
 }
 
 export function groupService(
   groups: LoadedGroups,
-  { nodeId, nameOf, presentId, summaries, isUnconfirmed }: Surroundings,
+  { nodeId, nameOf, presentId, localFacts, isUnconfirmed }: Surroundings,
   titleOf: (collection: string) => string,
 ): GroupService {
+  const clock = new StallClock();
+  /** The keys of the shortages that the latest views have met. */
+  const observed = new Set<string>();
   const factsOf = (
     { statuses, placements, keeping, handovers, adoptions }: GroupParts,
     held: HeldGroup,
@@ -68,7 +74,12 @@ export function groupService(
       presenceOf: (member) => statuses.presenceOf(group, member),
       own: placements.report(group, self),
       kept: keeping.all(group),
-      verifiedHere: (local) => summaries().find(({ collection }) => collection === local)?.fewestCopies,
+      verifiedHere: (local) => localFacts().get(local)?.summary.fewestCopies,
+      localFacts: (local) => localFacts().get(local),
+      stalledMs: (key, shortage) => {
+        observed.add(key);
+        return clock.observe(key, shortage, performance.now());
+      },
       isUnconfirmed: isUnconfirmed(),
       usedBytes: keeping.report(group, self).used,
       leaving: keeping.leaving(group),
@@ -82,10 +93,13 @@ export function groupService(
     const held = parts?.memberships.get(group);
     return parts && held && factsOf(parts, held);
   };
-  const views = (): readonly GroupView[] => {
+  const views = sharedReading((): readonly GroupView[] => {
     const parts = groups.current;
-    return parts?.memberships.all().map((held) => groupViewOf(factsOf(parts, held))) ?? [];
-  };
+    observed.clear();
+    const all = parts?.memberships.all().map((held) => groupViewOf(factsOf(parts, held))) ?? [];
+    clock.keepOnly(observed);
+    return all;
+  });
   return {
     editor: async () => (await groups.load()).editor,
     handovers: async () => (await groups.load()).handovers,
@@ -98,15 +112,15 @@ export function groupService(
       views().map((view) =>
         view.hasNewIdentity ? view : { ...view, message: groups.current?.memberships.get(view.name)?.message },
       ),
-    view: (group) => {
-      const facts = factsNamed(group);
-      return facts && groupViewOf(facts);
-    },
+    view: (group) => views().find(({ name }) => name === group),
     whatIf: (view) => {
       const facts = factsNamed(view.name);
       const approves = facts === undefined ? () => undefined : approvalsOf(facts);
       const statesOf = facts && keptStatesOf(facts);
-      return (member) => whatIfOf(view, approves, member, statesOf);
+      return (member) => ({
+        ...whatIfOf(view, approves, member, statesOf),
+        ...(member === nodeId() && { outside: outsideOf(view, [...localFacts().values()]) }),
+      });
     },
   };
 }

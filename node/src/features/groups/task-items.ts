@@ -1,4 +1,5 @@
 /** What an administrator has to decide or to know about a group, for its page and for the list of problems. Pure. */
+
 import type { ProblemCode } from "../../contract/archive-problems.ts";
 import { freeBytesOf, isGone, shareOf, takesCopies } from "../../contract/group-figures.ts";
 import type { GroupCollection, GroupView } from "../../contract/group-view.ts";
@@ -7,8 +8,12 @@ import { shortId } from "../../contract/peer-name.ts";
 import { joined } from "../../web/ui/elements.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import { type Catalog, inEnglish, type Language } from "../../web/ui/language.ts";
+import { shownName } from "../../web/ui/slots.ts";
+import { safetyAdvice, safetyLabel } from "../copies/safety-items.ts";
 import { type StateItem, stepAt } from "../status/archive-state.ts";
+import { absenceOf, originOf } from "../status/problem-causes.ts";
 import type { GroupAction } from "./actions.ts";
+import { lackOf } from "./findings.ts";
 import { groupPath } from "./paths.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
@@ -199,11 +204,32 @@ function lacksSubstitute({ members }: GroupView, collection: GroupCollection): b
   return isHolder && !able.some(({ nodeId }) => collection.substitutes.includes(nodeId));
 }
 
-export function groupProblems(group: GroupView, language: Language): readonly StateItem[] {
-  const { problems: t, states, findings } = GROUP_TEXTS[language];
+/** One for each lost owner of whom this archive has a mirror. */
+function lostOwnerItems(group: GroupView, language: Language): readonly StateItem[] {
+  const t = GROUP_TEXTS[language].problems;
   const path = groupPath(group.name);
-  const item = (level: ProblemCode, state: string, reason: Html | string): StateItem => ({
-    ...{ name: t.subject(group.name), path, level, state, reason, nextStep: stepAt(path, t.open) },
+  const orphans = group.collections.filter(({ local, safety }) => local !== undefined && safety.state === "orphaned");
+  return [...Map.groupBy(orphans, ({ owner }) => owner).values()].flatMap((all): readonly StateItem[] =>
+    all.slice(0, 1).map(({ owner, ownerName, safety }) => ({
+      ...{ name: t.ofOwner(ownerName), path, level: "collection-orphaned", origin: absenceOf(owner) },
+      state: safetyLabel(safety, language),
+      reason: t.ownerless(
+        joined(
+          all.map(({ local = "" }) => shownName(local)),
+          ", ",
+        ),
+      ),
+      nextStep: html`${safetyAdvice(safety, language)} ${stepAt(path, t.open)}`,
+      command: `archive-node group show ${group.name}`,
+    })),
+  );
+}
+
+export function groupProblems(group: GroupView, language: Language): readonly StateItem[] {
+  const { problems: t, states } = GROUP_TEXTS[language];
+  const path = groupPath(group.name);
+  const item = (level: ProblemCode, state: string, reason: Html | string, origin?: string): StateItem => ({
+    ...{ name: t.subject(group.name), path, level, state, reason, origin, nextStep: stepAt(path, t.open) },
     command: `archive-node group show ${group.name}`,
   });
   if (group.state === "Refused" || group.state === "Removed")
@@ -214,17 +240,31 @@ export function groupProblems(group: GroupView, language: Language): readonly St
     const { owner, ownerName, local, reportedCopies, copies, isAtRisk } = one;
     if (local === undefined || present.has(owner)) return [];
     if (reportedCopies < copies && isAtRisk)
-      return item("group-copies-too-few", t.tooFew, t.orphaned(local, ownerName, reportedCopies, copies));
+      return item(
+        "group-copies-too-few",
+        t.tooFew,
+        t.orphaned(local, ownerName, reportedCopies, copies),
+        absenceOf(owner),
+      );
     return lacksSubstitute(group, one)
-      ? item("group-substitutes-missing", t.noSubstitute, t.unrepairable(local, ownerName))
+      ? item("group-substitutes-missing", t.noSubstitute, t.unrepairable(local, ownerName), absenceOf(owner))
       : [];
   });
-  const { missing } = group.space;
+  const lack = lackOf(group, language);
+  const unplaced = group.collections.filter(({ missingBytes }) => missingBytes > 0);
+  const [origin, ...further] = new Set(unplaced.map(({ safety, local }) => originOf(safety, local)));
+  const originFor = (code: ProblemCode) =>
+    code === "group-coordinator-lost" ? absenceOf(group.coordinator ?? "") : undefined;
   return [
+    ...lostOwnerItems(group, language),
     ...orphaned,
-    ...(missing > 0 ? [item("group-space-missing", t.space, findings.missing(missing))] : []),
+    ...(lack === undefined
+      ? []
+      : [item("group-space-missing", t.space, lack, further.length === 0 ? origin : undefined)]),
     ...tasksOf(group, language).flatMap(({ code, text }) =>
-      code === undefined ? [] : item(code, code === "group-approval-missing" ? t.approval : t.decision, text),
+      code === undefined
+        ? []
+        : item(code, code === "group-approval-missing" ? t.approval : t.decision, text, originFor(code)),
     ),
   ];
 }

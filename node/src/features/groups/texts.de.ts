@@ -39,7 +39,10 @@ export const de: typeof en = {
     safe: (all) => (all === 1 ? "Die Sammlung hat alle ihre Kopien." : `Alle ${collections(all)} haben ihre Kopien.`),
     verified: "Jede Datei ist in so vielen Archiven geprüft, wie ihr Eigentümer will.",
     atRisk: (some, all) => `Bei ${number(some)} von ${collections(all)} fehlen geprüfte Kopien.`,
-    copying: "Kopien werden angelegt und geprüft.",
+    needHelp: (some, all) =>
+      `${number(some)} von ${collections(all)} ${some === 1 ? "braucht" : "brauchen"} Aufmerksamkeit.`,
+    tooFewMembers:
+      "Die Gruppe hat weniger Mitglieder, als Kopien gewünscht sind. Nehmen Sie eines auf, oder senken Sie die Zahl der Kopien.",
     ownAtRisk: (own) => (own === 0 ? "Keine davon gehört Ihnen." : `Davon gehören Ihnen: ${number(own)}.`),
     missing: (bytes) => `Der Gruppe fehlen ${size(bytes)}. Bieten Sie mehr Platz an oder nehmen Sie ein Mitglied auf.`,
     leaving: (done, all, bytes) =>
@@ -153,13 +156,21 @@ export const de: typeof en = {
   },
   whatIf: {
     heading: (name) => html`Was, wenn ${name} morgen verschwände?`,
-    unaffected: "Keine Sammlung würde eine Kopie verlieren.",
-    repaired: "Nichts ginge verloren, und jede Sammlung bekäme alle Kopien zurück.",
-    short: (all) => `Nichts ginge verloren, aber bei ${collections(all)} würden Kopien fehlen.`,
+    unaffected: "Keine Sammlung der Gruppe würde eine Kopie verlieren.",
+    repaired: "Keine Sammlung der Gruppe ginge verloren, und jede bekäme alle Kopien zurück.",
+    short: (all) => `Keine Sammlung der Gruppe ginge verloren, aber bei ${collections(all)} würden Kopien fehlen.`,
     lost: (all) => `${collections(all)} ${all === 1 ? "ginge" : "gingen"} verloren.`,
     missing: (bytes) => `Der Gruppe würden ${size(bytes)} fehlen.`,
     remaining: (left, wanted) => copies(left, wanted, "Kopien bleiben"),
     copiedBy: (names) => html`neu kopiert von ${names}`,
+    onlyGroup: "Das gilt nur für die Sammlungen in der Gruppe. Das Mitglied kann weitere haben.",
+    allOwn: "Dieses Archiv hat keine eigenen Dateien außerhalb der Gruppe.",
+    outside: {
+      lost: "Außerhalb der Gruppe, ohne weitere Kopie und ohne aktuelle Sicherung",
+      unknown: "Außerhalb der Gruppe und noch nicht gezählt",
+      backup: "Außerhalb der Gruppe, mit dem Stand der letzten Sicherung wiederherstellbar",
+      copied: "Außerhalb der Gruppe, mit Kopien in anderen Archiven",
+    },
     outcomes: {
       lost: "verloren",
       "no-space": "kein Platz für die Reparatur",
@@ -170,7 +181,7 @@ export const de: typeof en = {
     },
     brief: {
       unconfirmed: "nicht bestätigt",
-      safe: "kein Verlust",
+      safe: "kein Verlust in der Gruppe",
       short: (all) => `${number(all)} mit zu wenigen Kopien`,
       lost: (all) => `${number(all)} verloren`,
     },
@@ -293,6 +304,9 @@ export const de: typeof en = {
     decision: "braucht Ihre Entscheidung",
     space: "Platz fehlt",
     approval: "Freigabe fehlt",
+    ownerless: (names) =>
+      html`Diese Sammlungen haben keinen Eigentümer, der Inhalte sperren oder Regeln ändern könnte: ${names}.`,
+    ofOwner: (owner) => `Sammlungen von ${owner}`,
     noSubstitute: "kein Ersatz",
     unrepairable: (collection, owner) =>
       `${owner}, der Eigentümer von ${collection}, ist verloren, und es gibt keinen Ersatz mehr. Eine weitere verlorene Kopie würde nicht ersetzt.`,

@@ -38,7 +38,9 @@ export const en = {
     verified: "Every file is verified at as many archives as its owner wants.",
     atRisk: (some: number, all: number) =>
       `${number(some)} of ${collections(all)} ${some === 1 ? "lacks" : "lack"} verified copies.`,
-    copying: "Copies are being made and verified.",
+    needHelp: (some: number, all: number) =>
+      `${number(some)} of ${collections(all)} ${some === 1 ? "needs" : "need"} attention.`,
+    tooFewMembers: "The group has fewer members than copies are wanted. Add a member, or lower the number of copies.",
     ownAtRisk: (own: number) => (own === 0 ? "None of them is yours." : `Yours among them: ${number(own)}.`),
     missing: (bytes: number) => `The group lacks ${size(bytes)}. Offer more space, or add a member.`,
     leaving: (done: number, all: number, bytes: number) =>
@@ -148,13 +150,22 @@ export const en = {
   },
   whatIf: {
     heading: (name: Part) => html`What if ${name} disappeared tomorrow?`,
-    unaffected: "No collection would lose a copy.",
-    repaired: "Nothing would be lost, and every collection would get all its copies back.",
-    short: (all: number) => `Nothing would be lost, but ${collections(all)} would stay short of copies.`,
+    unaffected: "No collection of the group would lose a copy.",
+    repaired: "No collection of the group would be lost, and each would get all its copies back.",
+    short: (all: number) =>
+      `No collection of the group would be lost, but ${collections(all)} would stay short of copies.`,
     lost: (all: number) => `${collections(all)} would be lost.`,
     missing: (bytes: number) => `The group would lack ${size(bytes)}.`,
     remaining: (left: number, wanted: number) => copies(left, wanted, "copies remain"),
     copiedBy: (names: Part) => html`copied again by ${names}`,
+    onlyGroup: "This covers only the collections in the group. The member may have others.",
+    allOwn: "This archive has no files of its own outside the group.",
+    outside: {
+      lost: "Outside the group, without another copy or a current backup",
+      unknown: "Outside the group, and not counted yet",
+      backup: "Outside the group, and restorable as of the last backup",
+      copied: "Outside the group, with copies at other archives",
+    },
     outcomes: {
       lost: "lost",
       "no-space": "no space for a repair",
@@ -165,7 +176,7 @@ export const en = {
     },
     brief: {
       unconfirmed: "not confirmed",
-      safe: "nothing lost",
+      safe: "nothing lost in the group",
       short: (all: number) => `${number(all)} short of copies`,
       lost: (all: number) => `${number(all)} lost`,
     },
@@ -274,6 +285,9 @@ export const en = {
     decision: "needs your decision",
     space: "space missing",
     approval: "approval missing",
+    ownerless: (names: Part) =>
+      html`These collections have no owner, so nobody can take content down or change their rules: ${names}.`,
+    ofOwner: (owner: string) => `Collections of ${owner}`,
     noSubstitute: "no substitute",
     unrepairable: (collection: string, owner: string) =>
       `${owner}, the owner of ${collection}, is lost, and no substitute is left. A further lost copy would not be replaced.`,

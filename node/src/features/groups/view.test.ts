@@ -48,6 +48,7 @@ test("without the owner, substitutes that have stepped in are holders, and a hol
     { verifiedCopies: 3, isAtRisk: false, substitutes: [memberId(4)], missingBytes: 0 },
   ]);
   expect(codesOf(lost, [{ owner: 1, holders: [0, 2] }])).toEqual([
+    "collection-orphaned",
     "group-copies-too-few",
     "group-space-missing",
     "group-coordinator-lost",
@@ -98,6 +99,40 @@ test.for([
   const placed = [{ owner: 0, holders: [1], restricted: true, missing_bytes: 100 }];
   expect(viewOf([{}, {}, member], placed).space.missing).toBe(missing);
   expect(codesOf([{}, {}, member], placed)).toEqual(codes);
+});
+
+test.for([
+  ["unreachable", 0, [{ health: "away" }]],
+  ["unreachable", 0, [{ health: "unknown" }]],
+  ["no-space", 100, [{ space: 50 }]],
+  ["no-space", 100, [{ health: "away", space: 50 }]],
+  ["too-few-holders", 100, []],
+  ["too-few-holders", 100, [{ health: "lost" }]],
+] as const)("a copy without a place asks for space only if that would help: %s", ([cause, missing, further]) => {
+  const view = viewOf([{}, {}, ...further], [{ owner: 0, holders: [1], missing_bytes: 100 }]);
+  expect(view).toMatchObject({ space: { missing }, collections: [{ safety: { state: "at-risk", cause } }] });
+  expect(JSON.stringify(groupProblems(view, "en")).includes("Offer more space")).toBe(cause === "no-space");
+});
+
+test("a member whose address is refused has never told its space, and is the cause", () => {
+  const facts = describedGroup([{}, {}, { health: "away" }], [{ owner: 0, holders: [1], missing_bytes: 100 }]);
+  const view = groupViewOf({ ...facts, statusOf: (id) => (id === memberId(2) ? undefined : facts.statusOf(id)) });
+  expect(view.collections).toMatchObject([
+    { missingBytes: 0, safety: { cause: "unreachable", actor: { name: "m2" } } },
+  ]);
+});
+
+test.for([
+  [{ state: "copying" }, {}, 1, 0],
+  [{ cause: "stalled" }, {}, 1, 3_600_000],
+  [{ cause: "no-verified-copy" }, {}, 0, 0],
+  [{ cause: "unreachable" }, { 1: { health: "away" } }, 3, 0],
+  [{ state: "unknown" }, { 1: { health: "unknown" } }, 3, 0],
+  [{ state: "orphaned" }, { 1: { health: "lost" } }, 3, 0],
+  [{ cause: "holder-lost" }, { 2: { health: "lost" } }, 2, 0],
+] as const)("a member that keeps no copy judges by the reports: %j", ([safety, changes, verified, stalledMs]) => {
+  const facts = describedGroup(five(changes), [{ owner: 1, holders: [2, 3], verified }]);
+  expect(groupViewOf({ ...facts, stalledMs: () => stalledMs }).collections).toMatchObject([{ safety }]);
 });
 
 test("an archive that has left does not judge the collections whose files it still has", () => {

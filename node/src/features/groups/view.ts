@@ -1,15 +1,16 @@
 /** Builds the view of a group from what this archive knows and what the other members have reported. Pure. */
 
 import { freeBytesOf, isGone, sum, takesCopies } from "../../contract/group-figures.ts";
-import type { GroupCollection, GroupMember, GroupView, KeptState, LostMember } from "../../contract/group-view.ts";
+import type { GroupMember, GroupView, KeptState, LostMember } from "../../contract/group-view.ts";
 import type { WithPresentIds } from "../../contract/placement.ts";
 import type { PresentId, PresentNodeId } from "../../contract/present-id.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import type { HeldGroup, KeptCopy, Member, Orphan, Presence } from "../../federation/groups/interfaces.ts";
 import type { KeptCollection, MemberStatus, OwnCollection } from "../../protocol/group-status.ts";
 import { departureMessageOf } from "./departure.ts";
+import { type CountedCollection, type SafetyContext, withSafety } from "./safety-facts.ts";
 
-export interface GroupFacts {
+export interface GroupFacts extends Pick<SafetyContext, "localFacts" | "stalledMs"> {
   readonly held: HeldGroup;
   readonly self: PresentNodeId;
   readonly nameOf: (nodeId: string) => string;
@@ -60,11 +61,13 @@ export function groupViewOf(facts: GroupFacts): GroupView {
         ({ local, isCurrent, reported: { collection } }) =>
           isCurrent || local !== undefined || !adopted.has(keyOf(owner, collection)),
       )
+      .filter((one) => !isDeleted(one, facts))
       .map((one) => collectionOf(one, byId, states, facts)),
   );
   const approves = approvalsOf(facts);
   const offering = members.filter(takesCopies);
-  const collections = reported.map((one) => ({ ...one, missingBytes: missingSpaceOf(one, offering, approves) }));
+  const context = { ...facts, members: byId, approves, states, isMember: state === "Member" || state === "Leaving" };
+  const collections = reported.map((one) => withSafety(one, context));
   const departure = departureMessageOf({ ...facts, approves }, byId, (copy) => states(copy.owner, copy.collection));
   const message = [facts.held.message, departure].filter(Boolean).join("; ") || undefined;
   return {
@@ -202,7 +205,12 @@ function ownedBy(owner: string, members: Members, { self, own, kept, statusOf }:
   ];
 }
 
-function collectionOf(owned: Owned, members: Members, states: States, facts: GroupFacts): GroupCollection {
+/** Holders keep its files until they consent, but the group owes it no copies. */
+function isDeleted({ reported, local }: Owned, { localFacts }: GroupFacts): boolean {
+  return reported.trashed === true || (local !== undefined && localFacts(local)?.isDeleted === true);
+}
+
+function collectionOf(owned: Owned, members: Members, states: States, facts: GroupFacts): CountedCollection {
   const { owner, reported, local, isCurrent } = owned;
   const { collection, bytes, copies, divided: isDivided = false } = reported;
   const stateAt = states(owner, collection);
@@ -246,26 +254,16 @@ function countOf(
 }
 
 /** The further members that have room for a collection, if its owner is there to ask them. */
-function candidatesFor(collection: GroupCollection, active: readonly GroupMember[]): readonly string[] {
+function candidatesFor(collection: CountedCollection, active: readonly GroupMember[]): readonly string[] {
   const { owner, holders, substitutes, bytes } = collection;
   if (!active.some(({ nodeId }) => nodeId === owner)) return [];
   const named = new Set([owner, ...holders.map(({ nodeId }) => nodeId), ...substitutes]);
   return active.flatMap((one) => (!named.has(one.nodeId) && freeBytesOf(one) >= bytes ? one.nodeId : []));
 }
 
-/** An owner reports all copies that have no place. Those that only wait for an approval need no more space. */
-function missingSpaceOf(collection: GroupCollection, active: readonly GroupMember[], approves: Approves): number {
-  const { owner, bytes, isRestricted, missingBytes } = collection;
-  if (!isRestricted || missingBytes === 0) return missingBytes;
-  const barred = candidatesFor(collection, active).filter(
-    (member) => approves(owner, member) === false || approves(member, owner) === false,
-  );
-  return Math.max(0, missingBytes - barred.length * bytes);
-}
-
 /** Those who keep a restricted collection copy from each other, and its owner needs members to choose from. */
 function missingApprovalsOf(
-  collections: readonly GroupCollection[],
+  collections: readonly CountedCollection[],
   active: readonly GroupMember[],
   approves: Approves,
 ): GroupView["missingApprovals"] {

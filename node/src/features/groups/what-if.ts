@@ -2,6 +2,7 @@
 
 import { freeBytesOf, hasCopy, isGone, shareOf, sum, takesCopies } from "../../contract/group-figures.ts";
 import type { Consequence, GroupCollection, GroupMember, GroupView, WhatIf } from "../../contract/group-view.ts";
+import type { LocalFacts } from "../copies/local-facts.ts";
 import type { Approves, States } from "./view.ts";
 
 const WORST_FIRST = ["lost", "no-space", "no-approval", "no-member", "repaired", "enough"] as const;
@@ -17,8 +18,8 @@ export function whatIfOf(view: GroupView, approves: Approves, member: string, st
       const { owner, holders, reportedCopies, verifiedCopies = 0 } = collection;
       const { state } = holders.find(({ nodeId }) => nodeId === member) ?? {};
       const hadCopy = wasCounted && (owner === member || hasCopy(collection, state));
-      const left = Math.max(reportedCopies, verifiedCopies) - Number(hadCopy);
-      return consequenceOf(collection, Math.max(left, Number(members.has(owner))), {
+      const left = Math.max(Math.max(reportedCopies, verifiedCopies) - Number(hadCopy), Number(members.has(owner)));
+      return consequenceOf(collection, collection.safety.state === "damaged" ? 0 : left, {
         members,
         room,
         approves,
@@ -33,6 +34,22 @@ export function whatIfOf(view: GroupView, approves: Approves, member: string, st
       .toSorted((a, b) => WORST_FIRST.indexOf(a.outcome) - WORST_FIRST.indexOf(b.outcome)),
     missingBytes: Math.min(Number.MAX_SAFE_INTEGER, sum(collections.map(({ missingBytes }) => missingBytes))),
   };
+}
+
+type Outside = NonNullable<WhatIf["outside"]>;
+
+/** What the loss of this archive would do to those of its collections that the group does not keep. */
+export function outsideOf({ collections }: GroupView, all: readonly LocalFacts[]): Outside {
+  const kept = new Set(collections.map(({ local }) => local));
+  return all
+    .filter(({ summary: { collection, isMirror, files } }) => !isMirror && files !== 0 && !kept.has(collection))
+    .map((facts) => ({ collection: facts.summary.collection, outcome: outcomeOutside(facts) }));
+}
+
+function outcomeOutside({ summary, copies, hasCurrentBackup }: LocalFacts): Outside[number]["outcome"] {
+  if ((summary.fewestCopies ?? 0) > 1) return "copied";
+  if (hasCurrentBackup) return "backup";
+  return copies === "unknown" ? "unknown" : "lost";
 }
 
 interface Remaining {

@@ -11,7 +11,7 @@ export const holderProblems: ProblemSource<Needs> = ({ collectionHolders, collec
   const { title, holders: t } = COPY_TEXTS[language];
   const own = collectionList.all().filter(({ mirror }) => mirror === undefined);
   return own.flatMap(({ name: collection }) =>
-    collectionHolders.known(collection).flatMap(({ name, shortage }): StateItem[] => {
+    collectionHolders.full(collection).flatMap(({ name, shortage }): StateItem[] => {
       if (shortage === undefined) return [];
       const item = { collection, name: title(collection), path: copiesPath(collection), state: t.stopped(name) };
       return [{ ...item, level: "holder-full", reason: t.shortages[shortage], nextStep: t.askForRoom }];

@@ -1,4 +1,5 @@
 /** `/manage`: the start page for the archive's staff. */
+
 import type { FastifyPluginAsync, FastifyRequest } from "fastify";
 import { hasRole } from "../../archive/caller.ts";
 import { DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
@@ -11,6 +12,7 @@ import { trustedPeers } from "../collection-settings/trusted-peers.ts";
 import { otherProblems } from "../decisions/decision-list.ts";
 import { readDecisions } from "../decisions/sources.ts";
 import type { FeatureOptions } from "../options.ts";
+import { byCause } from "../status/problem-causes.ts";
 import { firstSteps } from "./first-steps.ts";
 import { managePage } from "./pages.ts";
 
@@ -32,7 +34,7 @@ export const managePageRoutes: FastifyPluginAsync<FeatureOptions> = async (app, 
         pages: viewer.kind === "user" ? viewer.pages : [],
         isAdministrator,
         hasToken: tokenId !== undefined,
-        attentionItems: overview?.problems.length ?? 0,
+        attentionItems: byCause(overview?.problems ?? []).length,
         waiting: overview?.waiting,
         steps: overview?.steps ?? [],
         figures: overview?.figures,

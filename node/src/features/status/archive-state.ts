@@ -77,6 +77,8 @@ export interface StateItem {
   readonly name: string;
   /** The collection that it concerns, if there is just one. */
   readonly collection?: string;
+  /** The same for all problems with one cause. See `problem-causes.ts`. */
+  readonly origin?: string | undefined;
   /** The page on which it is changed. */
   readonly path?: string | undefined;
   readonly state: string;

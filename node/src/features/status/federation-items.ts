@@ -8,9 +8,12 @@ import type { Part } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { peerPath, policyPath } from "../../web/ui/paths.ts";
 import { transferProgress } from "../../web/ui/transfer-progress.ts";
-import { COPY_TEXTS, findingOf } from "../copies/map-items.ts";
+import { findingOf } from "../copies/map-items.ts";
+import { safetyIn } from "../copies/safety.ts";
+import { safetyLabel } from "../copies/safety-items.ts";
 import { type ArchiveState, type FederationState, isProblem, STATE_TEXTS, type StateItem } from "./archive-state.ts";
 import { commandsFor } from "./commands.ts";
+import { absenceOf } from "./problem-causes.ts";
 
 type Peer = AdminPeers["peers"][number];
 
@@ -70,7 +73,12 @@ function peerState(
   const command = commandsFor(owner).diagnosePeer;
   const text = `The peer ${peer.name ?? peer.endpoint ?? nodeID} is unreachable${failure ? `: ${failure.message}` : ""}`;
   const notice = state === "dead" ? ({ event: "peer-unreachable", key: `peer ${nodeID}`, text } as const) : undefined;
-  const unreachable = { level: "peer-unreachable", command, notice } as const;
+  const unreachable = {
+    level: "peer-unreachable",
+    command,
+    notice,
+    origin: absenceOf(peer.successor ?? nodeID),
+  } as const;
   if (failure !== undefined) {
     return { ...unreachable, state: t.failed, reason: inEnglish(failure.message), nextStep: t.steps[failure.reason] };
   }
@@ -272,7 +280,7 @@ export function copyLevel({ state, reason }: Pick<SyncTarget, "state" | "reason"
 function shortageOf(collection: string, { copySummaries }: FederationState, language: Language): Partial<StateItem> {
   const summary = copySummaries.find((one) => one.collection === collection);
   if (summary?.state !== "TooFew" && summary?.state !== "Unattainable") return {};
-  return { state: COPY_TEXTS[language].states[summary.state], level: "waiting", reason: findingOf(summary, language) };
+  return { state: safetyLabel(safetyIn(summary), language), level: "waiting", reason: findingOf(summary, language) };
 }
 
 function restrictedState(

@@ -1,4 +1,5 @@
 /** Describes the node, its files, backups and keys for the status page and the list of problems. Pure. */
+
 import type { AdminBackup } from "../../contract/admin-api.ts";
 import type { IdentityExportState } from "../../contract/identity-export.ts";
 import { REPLAY_MODES } from "../../contract/replay-mode.ts";
@@ -9,6 +10,7 @@ import { viewLink } from "../../web/ui/paths.ts";
 import { IDENTITY_PATH, TEXTS as IDENTITY_TEXTS } from "../identity/pages.ts";
 import { type Damage, type FederationState, STATE_TEXTS, type StateItem, stepAt } from "./archive-state.ts";
 import { commandsFor } from "./commands.ts";
+import { damageOf } from "./problem-causes.ts";
 
 export function nodeItem({ status, owner }: FederationState, language: Language): StateItem {
   const t = STATE_TEXTS[language].node;
@@ -45,6 +47,7 @@ export function damagedItems({ count, files }: Damage, language: Language): read
   const items = files.map(({ hash, filename, isMissing, collections }) => ({
     ...attention,
     state: isMissing ? t.missing : t.state,
+    origin: damageOf(collections[0]),
     name: filename ?? `${hash.slice(0, 16)}…`,
     facts: [...collections.map((name) => viewLink(name, language)), joined(["SHA-256", urlText(hash)], " ")],
     reason: isMissing ? t.missingReason : t.reason,

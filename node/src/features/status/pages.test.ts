@@ -146,7 +146,10 @@ test("a policy that has copied everything is not up to date while the collection
 });
 
 test("errors come first, and the red copy map of a mirror is one", async () => {
-  const copySummaries = [{ collection: "news", state: "TooFew", isMirror: true, files: 2, filesAtRisk: 1 }] as const;
+  const safety = { state: "at-risk", cause: "stalled" } as const;
+  const copySummaries = [
+    { collection: "news", state: "TooFew", safety, isMirror: true, files: 2, filesAtRisk: 1 },
+  ] as const;
   const problems = await problemsOf({ undecidedRequests: 1, failedCrawls: ["a&b"], copySummaries });
   expect(problems.map(({ code }) => code)).toEqual(["mirror-at-risk", "crawl-failed", "withdrawal-requested"]);
 });

@@ -24,6 +24,7 @@ import {
 import { commandsFor } from "./commands.ts";
 import { copyItems, peerItems } from "./federation-items.ts";
 import { backupItems, bucketItems, certificateItems, damagedItems, nodeItem, replayItems } from "./node-items.ts";
+import { byCause, type Cause } from "./problem-causes.ts";
 import type { Problem } from "./problems.ts";
 
 export const DRILL_PATH = "/_drill";
@@ -49,7 +50,7 @@ interface Section {
 
 export function statePage(page: StatePage, language: Language): string {
   const t = STATE_TEXTS[language];
-  const attention = page.problems.map((problem) => problemRow(problem, language));
+  const attention = byCause(page.problems).map((cause) => causeRow(cause, language));
   const { decisions = 0 } = page;
   const waiting =
     decisions === 0
@@ -66,9 +67,16 @@ ${grid(leading)}<details class="group-more" id="technical"><summary>${t.technica
   return pageOf({ language, title: t.title, main, query: "" });
 }
 
-function problemRow({ code, subject, cause, remedy, ...rest }: Problem, language: Language): Html {
+function causeRow({ lead, related }: Cause, language: Language): Html {
+  if (related.length === 0) return problemRow(lead, language);
+  const rows = related.map((problem) => problemRow(problem, language));
+  const folded = html`<details class="related"><summary>${STATE_TEXTS[language].sameCause(rows.length)}</summary><ul class="plain changes">${rows}</ul></details>`;
+  return problemRow(lead, language, folded);
+}
+
+function problemRow({ code, subject, cause, remedy, ...rest }: Problem, language: Language, related?: Html): Html {
   const item = { ...rest, name: subject, level: code, reason: cause, nextStep: remedy };
-  return html`<li data-problem="${code}">${itemSummary(item)}${itemDetails(item, language)}</li>`;
+  return html`<li data-problem="${code}">${itemSummary(item)}${itemDetails(item, language)}${related}</li>`;
 }
 
 function sectionsOf(page: StatePage, language: Language): Record<"leading" | "technical", readonly Section[]> {

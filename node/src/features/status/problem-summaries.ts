@@ -30,6 +30,8 @@ const DISCLOSED: Readonly<Partial<Record<ProblemCode, "state" | "cause">>> = {
   "group-copies-too-few": "cause",
   "backup-failed": "cause",
   "backup-bucket-unusable": "cause",
+  "collection-orphaned": "state",
+  "takedown-unconfirmed": "state",
   "peer-banned": "state",
   "copies-too-few": "state",
   "copies-unattainable": "state",

@@ -13,6 +13,7 @@ export const de: typeof en = {
   heading: "Status dieses Archivs",
   attention: "Handlungsbedarf",
   technical: "Technische Einzelheiten: Verbindungen, Übertragungen, Speicher und Zertifikate",
+  sameCause: (more) => `${more} weitere mit derselben Ursache`,
   allWell: "Es besteht kein Handlungsbedarf.",
   severities: { error: "Fehler", warning: "Warnung" },
   areas: {

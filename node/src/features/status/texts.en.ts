@@ -12,6 +12,7 @@ export const en = {
   heading: "Status of this archive",
   attention: "Needs attention",
   technical: "Technical details: connections, transfers, storage and certificates",
+  sameCause: (more: number) => `${more} more with the same cause`,
   allWell: "Nothing needs your attention.",
   severities: { error: "Error", warning: "Warning" },
   areas: {

@@ -18,7 +18,7 @@ import { Mapping } from "./mapping.ts";
 import type { CopyMapParts } from "./parts.ts";
 import { type CollectionPlan, planOf } from "./plan.ts";
 import { openStore } from "./store/store.ts";
-import { uncountedSummary } from "./views.ts";
+import { keepersOf, uncountedSummary } from "./views.ts";
 
 const MAP = "map";
 const LATEST_START_MS = 9 * 60_000;
@@ -33,7 +33,7 @@ export class CopyMapRunner implements Component {
     reconcile: async () => this.#reconcile(),
     onError: (err) => this.#parts.logger.warn({ err }, "cannot update the copy map; will retry"),
   });
-  readonly #listeners = new Set<() => void>();
+  readonly #listeners = new Set<(summaries: readonly CopySummary[]) => void>();
   #verifiedMs = new Map<string, number>();
   #isNeeded = false;
   #mapping: Mapping | undefined;
@@ -121,7 +121,12 @@ export class CopyMapRunner implements Component {
     },
   };
 
-  readonly subscribe = (listener: () => void): (() => void) => {
+  readonly keepersOf = (name: string): readonly string[] => {
+    const collection = this.#mapping?.get(name);
+    return collection === undefined ? [] : keepersOf(collection);
+  };
+
+  readonly subscribe = (listener: (summaries: readonly CopySummary[]) => void): (() => void) => {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
   };
@@ -182,9 +187,10 @@ export class CopyMapRunner implements Component {
   }
 
   #publish(): void {
-    const published = JSON.stringify(this.summaries());
+    const summaries = this.summaries();
+    const published = JSON.stringify(summaries);
     if (published === this.#published) return;
     this.#published = published;
-    for (const listener of this.#listeners) listener();
+    for (const listener of this.#listeners) listener(summaries);
   }
 }

@@ -15,7 +15,9 @@ export interface CopyMapService {
   /** One for each collection, from memory. They follow changes within about a second. */
   readonly summaries: () => readonly CopySummary[];
   /** @param listener - called when `summaries` has changed @returns a function that unsubscribes */
-  readonly subscribe: (listener: () => void) => () => void;
+  readonly subscribe: (listener: (summaries: readonly CopySummary[]) => void) => () => void;
+  /** Node ids of the other archives that have the collection or its index, as far as is known. From memory. */
+  readonly keepersOf: (collection: string) => readonly string[];
   readonly map: (collection: string, signal: AbortSignal) => Promise<CopyMap | undefined>;
   readonly files: (
     collection: string,

@@ -94,6 +94,8 @@ export interface Counts {
   readonly atRisk: FileCount;
   /** Files that have too few copies even with those of released nodes. */
   readonly shortFiles: number;
+  /** Files that no holder claims, not even one that does not respond. */
+  readonly damagedFiles: number;
   readonly verified: readonly CopyLevel[];
   readonly claimed: readonly CopyLevel[];
   /** By slot. */
@@ -130,7 +132,7 @@ class Sums {
 }
 
 export function countCopies(groups: Iterable<PatternGroup>, rule: CountingRule): Counts {
-  const [all, atRisk, short] = [new Sum(), new Sum(), new Sum()];
+  const [all, atRisk, short, damaged] = [new Sum(), new Sum(), new Sum(), new Sum()];
   const [verified, claimed] = [new Sums(), new Sums()];
   const bySlot: Readonly<Partial<Record<Mark, Sums>>> = { v: new Sums(), c: new Sums(), d: new Sums(), x: new Sums() };
   for (const group of groups) {
@@ -139,6 +141,7 @@ export function countCopies(groups: Iterable<PatternGroup>, rule: CountingRule):
     all.add(group);
     verified.at(copies.verified).add(group);
     claimed.at(copies.claimed).add(group);
+    if (!/[vc]/.test(group.pattern)) damaged.add(group);
     if (isAtRisk(copies, rule)) atRisk.add(group);
     if (copies.verified + copies.released < (rule.minCopies ?? 1)) short.add(group);
     for (let slot = 0; slot < group.pattern.length; slot += 1) bySlot[markAt(group.pattern, slot)]?.at(slot).add(group);
@@ -152,6 +155,7 @@ export function countCopies(groups: Iterable<PatternGroup>, rule: CountingRule):
     all: all.count,
     atRisk: atRisk.count,
     shortFiles: short.files,
+    damagedFiles: damaged.files,
     verified: verified.levels,
     claimed: claimed.levels,
     holders: Array.from(rule.standings, (_standing, slot) => ({

@@ -44,6 +44,7 @@ export function createCopyMap(parts: CopyMapParts): CopyMapComponents {
   const service: CopyMapService = {
     summaries,
     subscribe,
+    keepersOf: runner.keepersOf,
     map: async (name, signal) => {
       const map = await withCollection(name, signal, (opened) => currentMap(parts, opened));
       const config = configOf(name);

@@ -52,6 +52,9 @@ export function summaryOf({ collection, states, counts, isReady }: Census): Copy
   const state = isKnown ? copyStateOf({ counts, minCopies: wanted?.minCopies, holders, isReading }) : "Unknown";
   if (state === "Unknown") return uncounted;
   const [fewest] = counts.verified;
+  const absentHolders = states.flatMap(({ holder, state }) =>
+    state === "unreachable" || state === "unproven" ? { nodeId: holder.peer, state } : [],
+  );
   return {
     ...uncounted,
     state,
@@ -60,7 +63,14 @@ export function summaryOf({ collection, states, counts, isReady }: Census): Copy
     ...(fewest && { fewestCopies: fewest.copies }),
     filesAtRisk: counts.atRisk.files,
     bytesAtRisk: counts.atRisk.bytes,
+    ...(counts.damagedFiles > 0 && { filesDamaged: counts.damagedFiles }),
+    ...(absentHolders.length > 0 && { absentHolders }),
   };
+}
+
+export function keepersOf(collection: MappedCollection): readonly string[] {
+  const holders = collection.states().flatMap(({ holder, state }) => (FORMER.includes(state) ? [] : holder));
+  return [...holders, ...collection.indexes()].map(({ peer }) => peer);
 }
 
 const RESPONDING: readonly HolderState[] = ["current", "reading", "unproven"];

@@ -29,6 +29,7 @@ export class DocumentWatch {
   readonly #holders = new Map<string, Source>();
   readonly #running = new Set<Promise<void>>();
   readonly #owner: Source;
+  #ownerConfirmedMs: number | undefined;
 
   constructor(parts: DocumentWatchParts) {
     this.#parts = parts;
@@ -49,10 +50,13 @@ export class DocumentWatch {
 
   /** When the document was last confirmed by an archive that still responds. */
   get confirmedMs(): number | undefined {
-    const times = [this.#owner, ...this.#holders.values()].flatMap(({ contact, contactMs, follower }) =>
-      isConfirmed(contact) ? Math.max(contactMs, follower.respondedMs) : [],
-    );
+    const times = [this.#owner, ...this.#holders.values()].flatMap((source) => confirmedMsOf(source) ?? []);
     return times.length === 0 ? undefined : Math.max(...times);
+  }
+
+  /** When the owner last did. Other holders cannot know what it has changed since. */
+  get ownerConfirmedMs(): number | undefined {
+    return confirmedMsOf(this.#owner) ?? this.#ownerConfirmedMs;
   }
 
   /** Call it when a request to the owner may have become outdated. */
@@ -76,6 +80,7 @@ export class DocumentWatch {
       const isNew = source.contact !== contact;
       if (isNew) await requested?.(isConfirmed(contact), source.stop.signal);
       if (source.stop.signal.aborted) return;
+      this.#ownerConfirmedMs = this.ownerConfirmedMs;
       if (isNew) Object.assign(source, { contact, contactMs: Date.now() });
       if (source === this.#owner) this.#ask(standIns(contact));
       // The holder may have given a version that the owner lacks.
@@ -112,3 +117,6 @@ export class DocumentWatch {
 const needsHolders = ({ state }: Contact): boolean => !["revoked", "stored", "current"].includes(state);
 
 const isConfirmed = (contact: Contact | undefined) => contact !== undefined && "cursor" in contact;
+
+const confirmedMsOf = ({ contact, contactMs, follower }: Source): number | undefined =>
+  isConfirmed(contact) ? Math.max(contactMs, follower.respondedMs) : undefined;

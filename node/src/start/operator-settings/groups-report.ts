@@ -18,6 +18,8 @@ function describeGroup(view: GroupView, entry: GroupSetting | undefined): AdminG
   const atRisk = collections.filter(({ isAtRisk }) => isAtRisk);
   // Readers of the status need not be allowed to see restricted collections.
   const examples = atRisk.flatMap(({ collection, isRestricted }) => (isRestricted ? [] : (collection ?? [])));
+  const countOf = (wanted: string) => atRisk.filter(({ safety }) => safety.state === wanted).length;
+  const states = { damaged: countOf("damaged"), orphaned: countOf("orphaned"), copying: countOf("copying") };
   const offers = (view.handovers ?? []).filter((one) => one.state === "offered" && one.to === view.members[0]?.nodeId);
   const adoptions = adoptionStepsOf(view).flatMap(({ kind, owner, adopter }) =>
     kind === "wait" ? [] : { kind, owner: owner.nodeId, ...(adopter && { adopter }) },
@@ -31,7 +33,12 @@ function describeGroup(view: GroupView, entry: GroupSetting | undefined): AdminG
     ...(offers.length > 0 && { offeredBy: [...new Set(offers.map(({ from }) => from))] }),
     ...(adoptions.length > 0 && { adoptions }),
     members: view.members.map(describeMember),
-    collections: { total: collections.length, atRisk: atRisk.length, examples: examples.slice(0, LIMITS.examples) },
+    collections: {
+      total: collections.length,
+      atRisk: atRisk.length,
+      ...(atRisk.length > 0 && { states }),
+      examples: examples.slice(0, LIMITS.examples),
+    },
     missingApprovals: view.missingApprovals.length,
     ...(leaving && { leaving }),
   };

@@ -5,8 +5,7 @@ import { IncidentLog } from "../../archive/integrity/incident-log.ts";
 import { createWithheld } from "../../archive/withdrawals/withheld.ts";
 import { createBuckets } from "../../buckets/create-buckets.ts";
 import type { IndexProgress } from "../../contract/copy-map.ts";
-import { createCopyReporting } from "../../features/copies/create-copy-reporting.ts";
-import { doubtingAfterLoss } from "../../features/copies/unconfirmed.ts";
+import { withdrawListed } from "../../features/copies/absent-files.ts";
 import { copySites } from "../../federation/copy-sites.ts";
 import { createSearch } from "../../federation/create-search.ts";
 import { createMirrors } from "../../federation/mirrors/follow/create-mirrors.ts";
@@ -76,12 +75,7 @@ export function addCopies(node: WithPeers) {
     damaged: services.stored.damaged,
     failed: (err) => logger.warn({ err }, "could not record damage or a repair; will retry"),
   });
-  const copies = createCopyReporting({
-    incidents,
-    copyMap: doubtingAfterLoss(copyMap.service, buckets.isUnconfirmed),
-    ...{ sync, identity, config, registry, logger },
-    holdersOf: (collection) => publishing.holders.known(collection),
-  });
+  const withdrawFile = withdrawListed({ copyMap: copyMap.service, sync });
   const withdrawalRequests = createWithdrawalRequests({
     services,
     identity,
@@ -89,7 +83,7 @@ export function addCopies(node: WithPeers) {
     logger,
     collections: services.collectionList.asIfRecovered,
     directory: gossip.currentDirectory,
-    withdraw: copies.withdraw,
+    withdraw: withdrawFile,
   });
 
   const records = new RecordStore(services.edits);
@@ -140,7 +134,7 @@ export function addCopies(node: WithPeers) {
 
   return {
     ...node,
-    ...{ buckets, sync, syncMetrics, copyMap, copies, withdrawalRequests, records, loop, mirrors, publishing },
+    ...{ buckets, sync, syncMetrics, copyMap, withdrawFile, withdrawalRequests, records, loop, mirrors, publishing },
     ...{ dividedOf, withheld, search, incidents, recordClient },
     /** For files from crawls and sources. The archive owns them like uploads, even if a policy had copied them before. */
     owned: exceptIntoMirrors(sync.keeping.owning(services), services.collectionList),

@@ -7,6 +7,8 @@ import { SharedCrawls } from "../../collect/crawl/sharing/shared-crawls.ts";
 import { ARCHIVE_COPIES } from "../../features/archive-copies/index.ts";
 import { CAMPAIGNS } from "../../features/campaigns/index.ts";
 import { CHECKS } from "../../features/checks/index.ts";
+import { createCopyReporting } from "../../features/copies/create-copy-reporting.ts";
+import { LocalFactsReader } from "../../features/copies/local-facts.ts";
 import { COVERAGE } from "../../features/coverage/index.ts";
 import type { Core } from "../../features/feature.ts";
 import { GROUPS } from "../../features/groups/index.ts";
@@ -53,6 +55,10 @@ export function addFeatures(node: WithGroups, routes: () => Omit<PublicAppOption
     intake: checks.services.comparisons.watching(intake),
     metrics: createCrawlMetrics(registry),
   });
+  const ofCopies = { ...node, copyMap: node.copyMap.service, holders: node.publishing.holders };
+  const localFacts = new LocalFactsReader({ ...ofCopies, nameOf: peers.names.of });
+  const groups = GROUPS.create(core, node.groups, localFacts.all, node.buckets.isUnconfirmed);
+  const copies = createCopyReporting({ ...ofCopies, localFacts, groups: groups.services.groups.views });
   const problems = new ProblemList({
     ...{ state, logger, monotonicMs: () => performance.now() },
     sources: (language, signal) => problemSources(featureOptions(routes()), language, signal),
@@ -63,7 +69,7 @@ export function addFeatures(node: WithGroups, routes: () => Omit<PublicAppOption
     // The problems include this failure.
     crawls: await allCrawls().catch(() => []),
     campaigns: campaigns.all(),
-    copies: await node.copies.alerts.check(),
+    copies: await copies.alerts.check(),
   }));
   const features = {
     campaigns,
@@ -71,10 +77,10 @@ export function addFeatures(node: WithGroups, routes: () => Omit<PublicAppOption
     notifications,
     archiveCopies: ARCHIVE_COPIES.create(core),
     coverage: COVERAGE.create(core),
-    groups: GROUPS.create(core, node.groups, node.copyMap.service.summaries, node.buckets.isUnconfirmed),
+    groups,
     sources: SOURCES.create(core),
     thumbnails: THUMBNAILS.create(core, () => openOwnReplaySource(routes(), services)),
     watches: WATCHES.create(core, notifications.channels),
   };
-  return { ...node, admitted, browsers, sharing, crawls, features, problems };
+  return { ...node, admitted, browsers, sharing, crawls, features, problems, copies };
 }

@@ -1,6 +1,8 @@
 /** What a primary tells about itself: to the operator on the admin port, and to staff on the status page. */
+
 import { polledTotals } from "../../archive/collections/collection-totals.ts";
 import type { AdminStatus } from "../../contract/admin-api.ts";
+import type { CopySummary } from "../../contract/copy-map.ts";
 import type { ArchiveState } from "../../features/status/archive-state.ts";
 import { collectionStates } from "../collection-states.ts";
 import { collectionsReport, keepsCopies } from "../collections-report.ts";
@@ -58,10 +60,10 @@ export function createReports(node: WithFeatures, recovery: ReturnType<typeof cr
     const sum = (of: "files" | "bytes") => [...(all?.values() ?? [])].reduce((total, one) => total + one[of], 0);
     return all === undefined ? {} : { stored: { files: sum("files"), bytes: sum("bytes") } };
   };
-  const collections = async () => {
+  const collections = async (copies: readonly CopySummary[]) => {
     const [counted, problems] = await Promise.all([totals(), node.problems.reportByCollection()]);
     return collectionStates({
-      ...{ settings, problems, totals: counted, copies: copyMap.summaries() },
+      ...{ settings, problems, totals: counted, copies },
       isClosed: (name) => services.collectionList.overrides.isClosed(name),
       inheritedOf: (name) => services.inheritedRules.of(name)?.summary,
     });
@@ -73,7 +75,7 @@ export function createReports(node: WithFeatures, recovery: ReturnType<typeof cr
       collections: () =>
         collectionsReport({
           collections,
-          copyMap,
+          copyMap: { summaries: node.copies.judged },
           mirrors: node.mirrors.service,
           sync: { ...sync, mirrors: { filesOf: mirrorFiles } },
         }),

@@ -51,7 +51,7 @@ export async function createListeners(node: WithFeatures, recovery: ReturnType<t
       ...owned,
       captures: search.ownCaptures,
       cdx: cdxWithHolders(services, node.dividedOf, search.scanHolders),
-      withdrawals: { ...services.withdrawals, withdraw: node.copies.withdraw },
+      withdrawals: { ...services.withdrawals, withdraw: node.withdrawFile },
     },
     peerName: (id) => search.otherArchives.get(id)?.address.name ?? peers.names.forReaders(id),
     partnerNames: async () => partnerNames(gossip.directory.known(), peers.names.forReaders),

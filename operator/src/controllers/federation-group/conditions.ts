@@ -125,8 +125,12 @@ function copiesOf(report: AdminGroup | undefined): GroupVerdict {
   const { collections, space, missingApprovals } = report;
   const { atRisk, total, examples } = collections;
   if (atRisk === 0) return verdict(type, true, "Enough", "every collection has its verified copies");
+  const { damaged = 0, orphaned = 0, copying } = collections.states ?? {};
+  if (copying === atRisk) return verdict(type, undefined, "Copying", "missing copies are being made");
   const causes = [
     `${atRisk} of ${total} collections lack verified copies${examples.length > 0 ? `, such as ${examples.join(", ")}` : ""}`,
+    ...(damaged > 0 ? [`with files that have no intact copy: ${damaged}`] : []),
+    ...(orphaned > 0 ? [`with a lost owner: ${orphaned} (rebuild it, or adopt its collections)`] : []),
     ...(space.missing > 0 ? [`the group needs ${sizeText(space.missing)} more space`] : []),
     ...(missingApprovals > 0 ? [`approvals between members are missing: ${missingApprovals}`] : []),
   ];

@@ -84,7 +84,10 @@ const ANNOUNCED = {
     if (["Accepted", "Pending", "NotAccepted", "Joining", "Leaving", "Unavailable"].includes(reason)) return true;
     // Good news only follows bad news.
     return (
-      type !== "Ready" && type !== "DecisionPending" && status === "True" && (was?.reason ?? "Pending") === "Pending"
+      type !== "Ready" &&
+      type !== "DecisionPending" &&
+      status === "True" &&
+      ["Pending", "Copying"].includes(was?.reason ?? "Pending")
     );
   },
 };

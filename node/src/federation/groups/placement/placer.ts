@@ -273,7 +273,8 @@ export class Placer implements Component, Placements {
     const { services, presentId } = this.#parts;
     const { collectionList } = services;
     const verified = summary?.files === 0 ? summary.holders : summary?.fewestCopies;
-    const missingBytes = this.#missingBytes.get(entry.name) ?? 0;
+    const trashed = collectionList.isTrashed(entry.name);
+    const missingBytes = trashed ? 0 : (this.#missingBytes.get(entry.name) ?? 0);
     const { received: handovers } = collectionList.handovers.of(entry.name);
     // Its holders must not take a closing for a new restriction, and decline it.
     const usual = collectionList.overrides.isClosed(entry.name) ? collectionList.asWritten(entry) : entry;
@@ -287,6 +288,7 @@ export class Placer implements Component, Placements {
       restricted: isRestrictedNow(this.#parts, usual),
       ...(verified !== undefined && { verified }),
       ...(this.#secured.has(entry.name) && { secured: true }),
+      ...(trashed && { trashed }),
       ...(missingBytes > 0 && { missing_bytes: missingBytes }),
       ...(handovers && { handovers }),
     };

@@ -59,7 +59,7 @@ function statusOf(
   const { owner, collection } = state ?? { owner: setting?.peer ?? "", collection: setting?.collection ?? "" };
   const watch = follower.watches.ofEntry(name);
   const { version, copies, ownFilesIn, rules } = state ?? {};
-  const confirmedMs = watch?.confirmedMs;
+  const confirmedMs = watch?.ownerConfirmedMs;
   const peer = presentId(owner);
   const declined = keeper.declinedOf(name);
   return {

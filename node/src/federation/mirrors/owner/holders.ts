@@ -38,6 +38,8 @@ const MAX_EXAMPLES = 20;
 
 export class Holders {
   readonly #parts: HoldersParts;
+  /** The first version of the rules that a report was seen to lack, so that further takedowns do not restart its time. */
+  readonly #behindSince = new WeakMap<Confirmation, number>();
 
   constructor(parts: HoldersParts) {
     this.#parts = parts;
@@ -60,6 +62,32 @@ export class Holders {
   /** The holders in the record that was signed last. Unlike `list`, it writes nothing. */
   known(collection: string): readonly CollectionHolder[] {
     return this.#listed(collection, false).holders;
+  }
+
+  /**
+   * The archives that have confirmed earlier rules and takedowns, but not the latest, the longest overdue first.
+   * Substitutes and closed mirrors show nothing, and older releases never confirm.
+   */
+  behind(collection: string): readonly { readonly nodeId: string; readonly sinceMs: number }[] {
+    const { store, confirmations, ofOwner } = this.#parts;
+    const record = store.own(collection);
+    if (record === undefined) return [];
+    const version = rulesVersionOf(record);
+    const behind = [...confirmations.of(collection)].flatMap(([nodeId, report]) => {
+      if (report.isClosed || (report.rulesVersion ?? version) === version) return [];
+      if (isAmong(record.placement?.substitutes ?? [], ofOwner.current)(nodeId)) return [];
+      // Versions are the times of signing.
+      const sinceMs = Math.min(version, this.#behindSince.get(report) ?? version);
+      this.#behindSince.set(report, sinceMs);
+      return { nodeId, sinceMs };
+    });
+    return behind.sort((one, other) => one.sinceMs - other.sinceMs);
+  }
+
+  /** The known holders that have stopped copying for lack of room. It is cheap while there are none. */
+  full(collection: string): readonly CollectionHolder[] {
+    const isReported = [...this.#parts.confirmations.of(collection).values()].some(({ shortage }) => shortage);
+    return isReported ? this.known(collection).filter(({ shortage }) => shortage) : [];
   }
 
   /** Whether the record that was signed last withdraws files or pages. A holder that loses access must then close. */

@@ -1,0 +1,69 @@
+/** Decides the state of a collection. Nothing else judges whether it needs help. Pure. */
+import type { Actor, Safety, SafetyCause, SafetyState } from "../../contract/collection-safety.ts";
+import type { CopySummary } from "../../contract/copy-map.ts";
+
+/** What keeps missing copies from being made. */
+export interface Obstacle {
+  readonly cause: SafetyCause;
+  readonly actor?: Actor;
+}
+
+export interface SafetyFacts {
+  /** `single`: no second copy is wanted, and some file has none. */
+  readonly copies: "unknown" | "too-few" | "single" | "enough";
+  readonly isDeleted?: boolean;
+  readonly isDamaged?: boolean;
+  readonly lostOwner?: Actor | undefined;
+  readonly obstacle?: Obstacle | undefined;
+  /** For how long copies have been missing without progress. */
+  readonly stalledMs?: number;
+  /** The holder that has owed a confirmation for the longest time. */
+  readonly takedown?: { readonly holder: Actor; readonly unconfirmedMs: number } | undefined;
+  /** The archive lacks files or the identity key of its backups, so good counts prove nothing. */
+  readonly isUnconfirmed?: boolean;
+  readonly hasCurrentBackup?: boolean;
+}
+
+const PATIENCE_MS = 3_600_000;
+
+export function safetyOf(facts: SafetyFacts): Safety {
+  const { copies, lostOwner } = facts;
+  if (facts.isDeleted) return { state: "unknown", cause: "deleted" };
+  if (facts.isDamaged) return { state: "damaged" };
+  if (lostOwner !== undefined) return { state: "orphaned", actor: lostOwner };
+  const risk = riskOf(facts);
+  if (risk !== undefined) return { state: "at-risk", ...risk };
+  if (copies === "unknown" || facts.isUnconfirmed) return { state: "unknown" };
+  if (copies === "too-few") return { state: "copying" };
+  if (copies === "enough") return { state: "safe" };
+  return facts.hasCurrentBackup ? { state: "safe", cause: "backup" } : { state: "single-copy" };
+}
+
+function riskOf({ copies, takedown, obstacle, stalledMs = 0 }: SafetyFacts): Obstacle | undefined {
+  if (takedown !== undefined && takedown.unconfirmedMs >= PATIENCE_MS)
+    return { cause: "takedown-unconfirmed", actor: takedown.holder };
+  if (copies !== "too-few") return undefined;
+  return obstacle ?? (stalledMs >= PATIENCE_MS ? { cause: "stalled" } : undefined);
+}
+
+interface Judged {
+  readonly safety?: Safety | undefined;
+}
+
+const PROBLEMS: readonly SafetyState[] = ["damaged", "orphaned", "at-risk"];
+const WORST_FIRST: readonly SafetyState[] = [...PROBLEMS, "unknown", "copying", "single-copy", "safe"];
+
+/** Older nodes report none. */
+export const safetyIn = ({ safety }: Judged): Safety => safety ?? { state: "unknown" };
+
+export const needsHelp = (one: Judged): boolean => PROBLEMS.includes(safetyIn(one).state);
+
+export function worstFirst<T extends Judged>(all: readonly T[]): readonly T[] {
+  const rankOf = (one: T) => WORST_FIRST.indexOf(safetyIn(one).state);
+  return all.toSorted((one, other) => rankOf(one) - rankOf(other));
+}
+
+/** By the count alone. Every file needs one verified copy, even if no minimum is set. */
+export function lacksCopies({ state, filesAtRisk = 0 }: CopySummary): boolean {
+  return state === "TooFew" || state === "Unattainable" || (state === "NoMinimum" && filesAtRisk > 0);
+}

@@ -1,0 +1,23 @@
+import { expect, test } from "vitest";
+import { copiesVerdict } from "./copy-conditions.ts";
+
+const SHORT = { node: "library", collection: "news", state: "TooFew", isMirror: false, minCopies: 2 } as const;
+const COPYING = { ...SHORT, collection: "films", safety: { state: "copying" } } as const;
+const actor = { nodeId: "ab", name: "Museum" };
+
+test("new files are no fault", () => {
+  expect(copiesVerdict([COPYING])).toMatchObject({ status: "Unknown", reason: "Copying" });
+});
+
+test.for([
+  [{}, "news have fewer than 2 verified copies;"],
+  [{ safety: { state: "damaged" } }, "news have no intact copy"],
+  [{ safety: { state: "at-risk", cause: "unreachable", actor } }, '(unreachable: "Museum")'],
+] as const)("a fault has the released reason, and names its cause: %j", ([reported, text]) => {
+  const message = expect.stringContaining(text) as unknown;
+  expect(copiesVerdict([COPYING, { ...SHORT, ...reported }])).toMatchObject({
+    status: "False",
+    reason: "TooFew",
+    message,
+  });
+});
