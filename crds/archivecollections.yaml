@@ -679,6 +679,18 @@ spec:
                         - NoMinimum
                       maxLength: 12
                       description: "`TooFew`: some files have fewer verified copies than `minCopies`. `Unattainable`: there are fewer known holders than that. `Unverified`: enough only with the copies of older releases. `Unknown`: not counted yet."
+                    safety:
+                      type: string
+                      enum:
+                        - damaged
+                        - orphaned
+                        - at-risk
+                        - unknown
+                        - copying
+                        - single-copy
+                        - safe
+                      maxLength: 11
+                      description: The state of the collection. The first three are problems. Absent for earlier releases.
                     minCopies:
                       type: integer
                       format: int32

@@ -6244,6 +6244,18 @@ spec:
                       mirror:
                         type: boolean
                         description: It is a mirror of another archive's collection.
+                      safety:
+                        type: string
+                        enum:
+                          - damaged
+                          - orphaned
+                          - at-risk
+                          - unknown
+                          - copying
+                          - single-copy
+                          - safe
+                        maxLength: 11
+                        description: The state of the collection. The first three are problems. Absent for earlier releases.
                       minCopies:
                         type: integer
                         format: int32
