@@ -86,3 +86,12 @@ test("the first successor is kept even if another is presented later", () => {
   table.learn(second.signed, "proven", "handshake");
   expect(successions.current(first.old)).toBe(first.nodeId);
 });
+
+test("this node's former id leads to its present one, which a revocation of the former does not affect", () => {
+  const { identityKey, nodeId } = recordSigner(NOW_MS);
+  const move = signSuccession(generateKeyPairSync("ed25519").privateKey, identityKey, NOW_MS);
+  const { old } = move.succession;
+  const successions = follower({ table: new PeerTable(() => true), own: () => [move] });
+  expect(successions.current(old)).toBe(nodeId);
+  expect(successions.trust({ ...firstTrustDocument("n", new Date(NOW_MS)), revoked: [old] })?.revoked).toEqual([old]);
+});

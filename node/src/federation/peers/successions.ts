@@ -67,7 +67,7 @@ export class Successions {
       this.#parts.moved();
     }
     const { node_id: nodeId } = record;
-    return !this.#parts.isWritten(nodeId) && this.#moves.isFollowed(nodeId) && this.current(nodeId) === nodeId;
+    return !this.#parts.isWritten(nodeId) && this.#moves.isFollowed(nodeId) && this.#moves.current(nodeId) === nodeId;
   }
 
   /** Whether this is a former id of any node, including this one. */
@@ -75,9 +75,11 @@ export class Successions {
     return this.#former().includes(nodeId);
   }
 
-  /** The current id of a node that may have moved. */
+  /** The current id of a node that may have moved, including this one. Documents follow only the moves of others. */
   current(nodeId: string): PresentNodeId {
-    return this.#moves.current(nodeId);
+    const own = this.#parts.own();
+    const last = own.some((move) => endsOf(move).old === nodeId) ? own.at(-1) : undefined;
+    return last === undefined ? this.#moves.current(nodeId) : endsOf(last).new;
   }
 
   /** See `Moves`. */
@@ -88,7 +90,7 @@ export class Successions {
   /** The node's id if a document lists it, or else the newest of its former ids that one does. */
   writtenAs(nodeId: string, isWritten: (nodeId: string) => boolean): string {
     if (isWritten(nodeId)) return nodeId;
-    return this.#moves.former.findLast((old) => isWritten(old) && this.current(old) === nodeId) ?? nodeId;
+    return this.#moves.former.findLast((old) => isWritten(old) && this.#moves.current(old) === nodeId) ?? nodeId;
   }
 
   readonly trust = (document: TrustDocument | undefined): TrustDocument | undefined => {
@@ -97,11 +99,11 @@ export class Successions {
     if (before !== undefined) return before;
     const follow = <T extends { readonly nodeID: string }>(entry: T) => ({
       ...entry,
-      nodeID: this.current(entry.nodeID),
+      nodeID: this.#moves.current(entry.nodeID),
     });
     const entries = document.entries.map(follow);
     const conditional = document.conditional === undefined ? {} : { conditional: document.conditional.map(follow) };
-    const revoked = document.revoked.flatMap((nodeId) => [nodeId, this.current(nodeId)]);
+    const revoked = document.revoked.flatMap((nodeId) => [nodeId, this.#moves.current(nodeId)]);
     const followed = {
       ...document,
       entries,
@@ -116,9 +118,11 @@ export class Successions {
     if (document === undefined || this.#moves.isEmpty) return document;
     const before = this.#federation.get(document);
     if (before !== undefined) return before;
-    const peers = document.peers.map((peer) => ({ ...peer, nodeID: this.current(peer.nodeID) }));
+    const peers = document.peers.map((peer) => ({ ...peer, nodeID: this.#moves.current(peer.nodeID) }));
     const follow = (policy: PolicyEntry): PolicyEntry =>
-      policy.peers === undefined ? policy : { ...policy, peers: policy.peers.map((nodeId) => this.current(nodeId)) };
+      policy.peers === undefined
+        ? policy
+        : { ...policy, peers: policy.peers.map((nodeId) => this.#moves.current(nodeId)) };
     const { policies, dryRuns, announcements } = document;
     const followed = {
       ...document,

@@ -35,13 +35,13 @@ export function createDefinitions(needs: DefinitionNeeds, given: Pick<CampaignsP
 }
 
 function campaignPeers(parts: DefinitionNeeds): CampaignPeers {
-  const { identity, peers, gossip, ownIds } = parts;
+  const { identity, peers, gossip } = parts;
   const nodeId = () => identity.keys().nodeId;
   const isTrusted = (id: string) => peers.trust.isNamed(id);
   const ofOwner = ownerPeers(parts, isTrusted);
   return {
     nodeId,
-    current: (id) => (ownIds().includes(id) ? nodeId() : ofOwner.current(id)),
+    current: ofOwner.current,
     isTrusted,
     approvedIn: ofOwner.approvedIn,
     mayBeTrusted: ofOwner.isTrusted,

@@ -19,7 +19,6 @@ interface RostersParts {
   readonly peerSettings: Pick<FederationSettings, "groups" | "peers">;
   readonly lists: GroupLists;
   readonly nodeId: () => PresentNodeId;
-  readonly ownIds: () => readonly string[];
 }
 
 export interface RosterChange {
@@ -40,10 +39,7 @@ export class Rosters {
   }
 
   /** Also for the former ids of this archive. */
-  readonly presentId: PresentId = (nodeId) => {
-    const { peers, ownIds } = this.#parts;
-    return ownIds().includes(nodeId) ? this.#parts.nodeId() : peers.successions.current(nodeId);
-  };
+  readonly presentId: PresentId = (nodeId) => this.#parts.peers.successions.current(nodeId);
 
   readonly isBlocked = (nodeId: string): boolean => {
     const admission = this.#parts.peers.trust.admits(this.presentId(nodeId));
