@@ -3,19 +3,24 @@
  *
  * @module-tag system
  */
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { federationUrl } from "../../../node/src/contract/federation-url.ts";
+import { CollectionRestorer } from "../../../node/src/federation/mirrors/recovery/collection-restorer.ts";
 import { sampleFile } from "../../testkit/clients/uploads.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import type { SyncNode } from "../../testkit/federation/sync-nodes.ts";
 import { freePort } from "../../testkit/free-port.ts";
 import { type OperatedMember, operatedArchive } from "../../testkit/nodes/operated-archive.ts";
+import { world } from "../../testkit/simulation/world.ts";
 
 const file = sampleFile({ name: "town", pages: 2 });
 const [hidden = "", kept = ""] = file.urls;
 
 const isPublic = async (place: SyncNode, name: string): Promise<boolean> =>
   (await place.ask("collection-list", {})).find(({ key }) => key === name)?.value.access === "Public";
+
+/** Of the owner's clock until the restore. Versions stay ahead after its correction. */
+const OFFSETS = ["0d", "1d"] as const;
 
 test("a copied data folder waits for every holder, or for an administrator", async () => {
   await using cleanUp = new AsyncDisposableStack();
@@ -91,32 +96,38 @@ test("a lost record of a former key is applied only on request, and the status s
   await holder.untilMirror("town", { state: "Following" });
 });
 
-test("a reopened owner does not replace the later record of a holder that it cannot call yet", async () => {
+test.each(OFFSETS)("a reopened owner keeps the later record of a holder that it cannot call (%s)", async (offset) => {
   await using cleanUp = new AsyncDisposableStack();
   const { owner, holder } = await MirrorArchive.startAll(cleanUp, "owner", "holder");
   await owner.place.ask("collection-add", { name: "town", access: "Public" });
   await holder.addMirror("town", owner);
   await owner.untilHolder("town", holder, { state: "confirmed" });
   const restore = await owner.snapshot();
+  await owner.restart(async () => world.setClockOffset(owner.place, offset));
   await owner.saveCollection("town", { access: "Private" });
   await holder.untilMirror("town", { dark: true });
   await holder.stop();
+  world.setClockOffset(owner.place, "0d");
   await restore();
   const endpoint = federationUrl(`https://127.0.0.1:${await freePort()}`) ?? "";
   await owner.place.ask("peer-add", { nodeId: holder.id, endpoint });
   await owner.place.ask("collection-reopen", { name: "town" });
   await owner.saveCollection("town", { title: "Signed after the restore" });
 
+  // The owner would otherwise find another route to the holder.
+  using noRoute = vi.spyOn(CollectionRestorer.prototype, "fetch").mockRejectedValue(new Error("no route"));
   await holder.start();
   await owner.until("the collection to close", async () => !(await isPublic(owner.place, "town")));
+  noRoute.mockRestore();
   await owner.place.addPeer(holder.place);
   await owner.untilHolder("town", holder, { state: "confirmed", pending: [] });
   expect(await isPublic(owner.place, "town")).toBe(false);
 });
 
-test("the notice that closed an untrusted mirror also closes the restored collection", async () => {
+test.each(OFFSETS)("the notice that closed an untrusted mirror closes the restored collection (%s)", async (offset) => {
   await using cleanUp = new AsyncDisposableStack();
   const { owner, stranger } = await MirrorArchive.startPublic(cleanUp, "owner", "stranger");
+  await owner.restart(async () => world.setClockOffset(owner.place, offset));
   await owner.place.ask("peer-remove", { nodeId: stranger.id });
   await owner.place.ask("collection-add", { name: "town", access: "Public" });
   await stranger.addMirror("town", owner);
@@ -124,6 +135,7 @@ test("the notice that closed an untrusted mirror also closes the restored collec
   const restore = await owner.snapshot();
   await owner.saveCollection("town", { access: "Private" });
   await stranger.untilMirror("town", { state: "Refused" });
+  world.setClockOffset(owner.place, "0d");
   await restore();
   await owner.until("the collection to close", async () => !(await isPublic(owner.place, "town")));
   expect(await owner.place.ask("collection-restores", {})).toMatchObject([{ collection: "town", isClosed: true }]);

@@ -15,7 +15,6 @@ import { ReconcileQueue, type Requeue } from "../../../platform/scheduling/recon
 import type { CollectionOffer, RecordQuery } from "../../../protocol/collection-messages.ts";
 import { isDeletion, knownHolders, trustedMirrors } from "../../../protocol/collection-record.ts";
 import { ASFP_LIMITS } from "../../../protocol/limits.ts";
-import { isAhead } from "../../../protocol/signed-versions.ts";
 import { isKnownVersion, versionEdit } from "../owner/known-versions.ts";
 import type { PublishOptions } from "../owner/publisher.ts";
 import { RecordError } from "../records/errors.ts";
@@ -397,14 +396,15 @@ export class Recovery implements Component {
     const { collection, after, follows, closed } = query;
     await this.#started.promise;
     this.#absent.delete(caller.nodeId);
-    await rollback.noteReport(caller, query);
+    const lostUpTo = this.#lostUpTo(collection, caller.nodeId);
+    await rollback.noteReport(caller, query, lostUpTo);
     // Earlier releases do not say whether they are closed. A notice is signed and only closes, so it needs no trust.
     const mayHaveNotice = closed !== undefined || (follows === undefined && caller.isTrusted);
     // A holder does not report the version of a former key's record.
     const mayHaveLost =
       after === undefined
         ? caller.isTrusted && this.#restorer.repeatsDeletion(collection)
-        : mayHaveNotice && after <= this.#startedMs;
+        : mayHaveNotice && after <= lostUpTo;
     if (mayHaveLost) await this.#checkNotice(collection, caller.nodeId);
     if (after !== undefined && caller.isTrusted) await this.#compare(collection, caller.nodeId, after);
     else if (store.own(collection) === undefined && mayHave()) await this.#survey(connected());
@@ -509,9 +509,13 @@ export class Recovery implements Component {
   /** A version that this archive has lost was signed before the start, and some mirror has had it since. */
   #mayBeLost(collection: string, peer: string, version: number): boolean {
     const isUnconfirmed = (id: string) => !this.#confirmed.has(`${collection} ${id}`);
-    if (version <= this.#startedMs) return [peer, ...this.#mirrorsOf(collection)].some(isUnconfirmed);
+    return version <= this.#lostUpTo(collection, peer) && [peer, ...this.#mirrorsOf(collection)].some(isUnconfirmed);
+  }
+
+  /** The latest lost version that this holder can have. */
+  #lostUpTo(collection: string, peer: string): number {
     // Versions stay ahead after the correction of a clock that was fast. A thief gains nothing: it could date its record earlier.
-    return isUnconfirmed(peer) && !isAhead(version, this.#startedMs);
+    return this.#startedMs + (this.#confirmed.has(`${collection} ${peer}`) ? 0 : ASFP_LIMITS.clockSlackMs);
   }
 
   /** Somebody else signs with this archive's key. Such a record must not delete files here, or add custodians. */

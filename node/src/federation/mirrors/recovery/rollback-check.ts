@@ -45,8 +45,8 @@ export class RollbackCheck implements Component {
   /** The holders that have responded since the start, by collection. */
   readonly #responded = new Map<string, Set<string>>();
   #unsaved: JournalOrigin | undefined;
-  /** Versions from before this time may be lost. It is 0 after an ordinary start. */
-  #lostBeforeMs = 0;
+  /** False after an ordinary start. */
+  #mayHaveLostVersions = false;
 
   constructor(parts: RollbackCheckParts) {
     this.#parts = parts;
@@ -60,7 +60,7 @@ export class RollbackCheck implements Component {
     const cause = this.#causeAfter(term);
     const records = store.allOwn().map(({ record }) => beforeDeletion(record));
     if (cause !== undefined) {
-      this.#lostBeforeMs = Date.now();
+      this.#mayHaveLostVersions = true;
       const names = records.flatMap((record) => (knownHolders(record).length > 0 ? record.collection : []));
       await services.collectionList.overrides.awaitHolders(names, cause);
       if (records.length > 0) await services.edits.write(...records.map((record) => unconfirmedEdit(record)));
@@ -99,9 +99,10 @@ export class RollbackCheck implements Component {
    * A holder that this archive cannot call still reports its version. That is not signed, so it closes the collection
    * only after a start that may have lost one.
    *
+   * @param lostUpTo - a later version cannot have been lost
    * @throws {StorageError}
    */
-  async noteReport({ nodeId, isTrusted }: PeerCaller, query: RecordQuery): Promise<void> {
+  async noteReport({ nodeId, isTrusted }: PeerCaller, query: RecordQuery, lostUpTo: number): Promise<void> {
     const { services, store } = this.#parts;
     const { collection, id, after, follows, closed, applied = 0 } = query;
     // A restored holder keeps the restrictions of a later record than it has.
@@ -110,7 +111,8 @@ export class RollbackCheck implements Component {
     if (await isKnownVersion(services.edits, collection, version)) {
       // Earlier releases do not say whether a later notice has closed them.
       if (follows !== undefined) this.#noteResponse(collection, nodeId);
-    } else if (version < this.#lostBeforeMs) await services.collectionList.overrides.awaitRecord(collection, version);
+    } else if (this.#mayHaveLostVersions && version <= lostUpTo)
+      await services.collectionList.overrides.awaitRecord(collection, version);
   }
 
   #noteResponse(collection: string, holder: string): void {
