@@ -138,7 +138,9 @@ test("a coordinator whose clock is ahead keeps its role, because it could not si
   const handOver = () => founder.place.ask("group-coordinator", { name: GROUP, member: heir.id });
   world.setClockOffset(founder.place, "10d");
   await expect(handOver()).rejects.toThrow("correct the clock");
-  world.setClockOffset(founder.place, "0d");
+  await founder.restart();
+  await expect(handOver()).rejects.toThrow("correct the clock");
+  await restartAt(founder, "0d");
   await handOver();
   await untilGroup(heir, { coordinator: heir.id });
 });

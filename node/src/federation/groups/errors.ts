@@ -59,6 +59,8 @@ export const GroupError = errorKind(
       `after a restore or failover, the list of the group "${group}" may be outdated, and no member responds; wait for one, or name this archive as the coordinator to continue with this list`,
     CLOCK_AHEAD: ({ member }: { member: string }) =>
       `this archive's clock is more than two days ahead of that of ${member}; correct the clock first`,
+    CLOCK_UNCHECKED: ({ member }: { member: string }) =>
+      `this archive has reached no member since its start; wait for ${member}, or correct the clock if it is wrong`,
     INVALID_RESPONSE: ({ reason }: { reason: string }) => `cannot use what the member sent: ${reason}; try again later`,
     PEER_INVITATION: () => "this is an invitation to become a peer, not to join a group; use archive-node peer accept",
   },
@@ -96,6 +98,7 @@ export const GroupError = errorKind(
     COORDINATOR_PRESENT: "operation-refused",
     CATCHING_UP: "operation-refused",
     CLOCK_AHEAD: "operation-refused",
+    CLOCK_UNCHECKED: "operation-refused",
     INVALID_RESPONSE: "operation-refused",
     PEER_INVITATION: "bad-request",
   },

@@ -125,7 +125,7 @@ export class Coordinator {
 
   /** Needs the lock. Without a list it founds the group, and with that of another coordinator it makes an offer. */
   async sign(roster: Roster, change: ListChange = {}): Promise<void> {
-    const { services, rosters, peers, keys } = this.#parts;
+    const { services, rosters, keys } = this.#parts;
     const { add = [], remove = [], handOverTo, author = "", edits = [] } = change;
     const content = this.contentOf(roster, change);
     if (content.members.length > GROUP_LIMITS.members) throw new GroupError("FULL", { most: GROUP_LIMITS.members });
@@ -135,9 +135,7 @@ export class Coordinator {
     const signer = { ...keys(), nowMs: Date.now(), readersMs, replaced: roster.recordOf(SELF).replaced };
     const signed = signGroupList(origin, { ...content, handOverTo }, signer);
     const { version } = signed.list;
-    // A former coordinator cannot sign the list again.
-    if (handOverTo !== undefined && isAhead(version, peers.links.timeOf(handOverTo) ?? version))
-      throw new GroupError("CLOCK_AHEAD", { member: handOverTo });
+    if (handOverTo !== undefined) this.#checkClock(roster, handOverTo, version);
     // A removal in a replaced version would keep the member from joining again.
     const redated = (record: MemberRecord): MemberRecord =>
       (record.confirmedIn ?? 0) > version ? { ...record, confirmedIn: version } : record;
@@ -148,6 +146,16 @@ export class Coordinator {
     ];
     await rosters.store(roster, signed, { author, records, edits });
     this.#current.add(signed.list.id);
+  }
+
+  /** A former coordinator cannot sign the list again. One that has started with a wrong clock reaches no member. */
+  #checkClock({ members }: Roster, successor: string, version: number): void {
+    const { peers, nodeId: self } = this.#parts;
+    if (successor === self()) return;
+    const nodeIds = [successor, ...members.map(({ nodeId }) => nodeId)];
+    const member = nodeIds.find((nodeId) => peers.links.timeOf(nodeId) !== undefined);
+    if (member === undefined) throw new GroupError("CLOCK_UNCHECKED", { member: successor });
+    if (isAhead(version, peers.links.timeOf(member) ?? version)) throw new GroupError("CLOCK_AHEAD", { member });
   }
 
   /** An invitation is the coordinator's approval of the invitee. */
