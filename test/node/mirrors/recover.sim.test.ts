@@ -253,6 +253,36 @@ test("an owner that has lost a recovery does not sign the deletion again with a 
   await lost.untilShown("news", file.urls[0]);
 });
 
+test("a holder that missed a deletion closes, although the new key cannot repeat that deletion", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { lost, keeper, absent } = await MirrorArchive.startAll(stack, "lost", "keeper", "absent");
+  const file = sample("missed");
+  await mirrored(lost, keeper, "news", file);
+  await absent.addMirror("news", lost);
+  await absent.untilShown("news", file.urls[0]);
+  await absent.stop();
+  await remove(lost, "news", file);
+  await keeper.untilMirror("news", { state: "Closed" });
+  const rollBack = await lost.snapshot();
+  await lost.until("the recovery to begin", () => lost.place.ask("collection-recover", { name: "news" }));
+  await keeper.untilPending("news", { kind: "opening" });
+  await rollBack();
+  const journal = () => readFile(dataFiles(lost.place.dataDir).journal, "utf8");
+  await lost.until("the later record to be noticed", async () => (await journal()).includes('"isSettled":false'));
+  await lost.restart(() => lost.place.command("identity", "rotate"));
+  await absent.start();
+  await absent.untilShown("news", file.urls[0], false);
+  await absent.untilMirror("news", { state: "Refused", pending: [] });
+
+  await lost.until("the second recovery", () => lost.place.ask("collection-recover", { name: "news" }));
+  await lost.untilShown("news", file.urls[0]);
+  expect(await lost.place.ask("collection-restores", {})).toMatchObject([{ collection: "news", isClosed: true }]);
+  await lost.place.command("collection", "restore", keeper.place.node.url);
+  await lost.saveCollection("news", { access: "Public" });
+  await absent.consent("news", await absent.untilPending("news", { kind: "opening" }));
+  await absent.untilShown("news", file.urls[0]);
+});
+
 test("a recovery outlasts a restore, and giving it up withdraws only what was withdrawn", async () => {
   const [kept, missed, late] = [sample("there"), sample("missed"), sample("unsent")];
   await mirrored(owner, holder, "halves", kept);

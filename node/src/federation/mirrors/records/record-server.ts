@@ -3,7 +3,7 @@ import type { AccessPolicy } from "../../../archive/access.ts";
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { PeerCaller } from "../../../archive/caller.ts";
 import type { CollectionTotals } from "../../../archive/collections/collection-totals.ts";
-import type { PresentNodeId } from "../../../contract/present-id.ts";
+import { literalId, type PresentNodeId } from "../../../contract/present-id.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import type { FeedBlock } from "../../../protocol/collection-feed.ts";
 import { isValidHandover, type SignedHandover } from "../../../protocol/collection-handover.ts";
@@ -128,6 +128,8 @@ export class RecordServer {
     const served = this.#find(caller, query);
     if (served === undefined) return undefined;
     const { held, local, isAdmitted } = served;
+    const closure = this.#closureForDeletion(caller, query, held);
+    if (closure !== undefined) return this.#noticeResponse(caller, held, closure);
     const { version } = held.record;
     const signed = version > (query.after ?? -1) && { signed: this.#signedFor(caller, served) };
     const cursor = () => this.tags.cursorFor(caller, versionOf(held, caller, isAdmitted));
@@ -139,8 +141,23 @@ export class RecordServer {
     if (this.#getsExcerpt(caller, held))
       return { ...cursor(), local, version, signed: await this.#parts.excerptOf(held) };
     const notice = held.record.id === query.id ? this.#noticeFor(caller, held) : undefined;
-    if (notice !== undefined && caller.isTrusted && isOwn(held)) this.#noteNotified(caller, held.record);
-    return notice && { state: this.tags.tagsFor(caller).state, version: notice.notice.version, notice };
+    return notice && this.#noticeResponse(caller, held, notice);
+  }
+
+  #noticeResponse(caller: PeerCaller, held: HeldRecord, notice: SignedNotice): RecordResponse {
+    if (caller.isTrusted && isOwn(held)) this.#noteNotified(caller, held.record);
+    return { state: this.tags.tagsFor(caller).state, version: notice.notice.version, notice };
+  }
+
+  /**
+   * Holders ignore a deletion that a former key has signed, and it is not signed again while a lost record may have undone
+   * it. This closes their copies meanwhile, without asking them to erase anything.
+   */
+  #closureForDeletion(caller: PeerCaller, { id }: RecordQuery, held: HeldRecord): SignedNotice | undefined {
+    const { nodeId, closureFor } = this.#parts;
+    if (!isOwn(held) || held.record.deleted !== true || held.record.id !== id) return undefined;
+    const { deleted: _deleted, trashed: _trashed, ...record } = held.record;
+    return literalId(record.owner) === nodeId() ? undefined : closureFor(record, caller.nodeId);
   }
 
   /** The lost owner's notice does not admit an adopter with a new identity. */
