@@ -181,13 +181,14 @@ export class GroupKeeping implements Keeping, Component {
   async #reconcile(signal: AbortSignal): Promise<Requeue> {
     const { memberships, report } = this.#parts;
     const groups = memberships.all().filter(({ id }) => id !== undefined);
-    const plans = new Map<string, Planned>();
-    for (const group of groups) plans.set(group.setting.name, await this.#plan(group, signal));
-    await this.#limitToVolume(plans);
+    const failures = new Map<HeldGroup, unknown>();
+    const plans = await this.#planAll(groups, failures, signal);
     const before = this.#plans;
     this.#plans = plans;
     if (!isDeepStrictEqual(essenceOf(before), essenceOf(plans))) for (const listener of this.#listeners) listener();
-    for (const group of groups) await this.#keepUp(group, signal);
+    for (const group of groups.filter((one) => !failures.has(one)))
+      await this.#keepUp(group, signal).catch((error: unknown) => failures.set(group, error));
+    if (failures.size > 0) throw [...failures.values()][0];
     report(undefined);
     const isBusy = [...plans.values()].some(({ isOpen, decisions, spare }) =>
       decisions.some(
@@ -196,6 +197,25 @@ export class GroupKeeping implements Keeping, Component {
     );
     const quietMs = performance.now() - this.#filesChangedMs;
     return isBusy ? Math.min(BUSY.maxMs, Math.max(BUSY.minMs, quietMs / 10)) : undefined;
+  }
+
+  /** A group that fails keeps its last plan, and does not stop the others. @param failures - gets the errors */
+  async #planAll(
+    groups: readonly HeldGroup[],
+    failures: Map<HeldGroup, unknown>,
+    signal: AbortSignal,
+  ): Promise<ReadonlyMap<string, Planned>> {
+    const plans = new Map<string, Planned>();
+    for (const group of groups) {
+      const plan = await this.#plan(group, signal).catch((error: unknown) => {
+        signal.throwIfAborted();
+        failures.set(group, error);
+        return this.#plans.get(group.setting.name);
+      });
+      if (plan !== undefined) plans.set(group.setting.name, plan);
+    }
+    await this.#limitToVolume(plans);
+    return plans;
   }
 
   /** Does what is due for the stored copies, and leaves to a task what the members must confirm. */
@@ -241,6 +261,8 @@ export class GroupKeeping implements Keeping, Component {
       room -= decisions.reduce((left, { holding }) => left - holding.stored - holding.withdrawn, used);
     }
     for (const [name, plan] of plans) {
+      // The last plan of a failing group has its limit already.
+      if (plan === this.#plans.get(name)) continue;
       plans.set(name, { ...plan, availableTo: (owner) => Math.min(plan.availableTo(owner), coarse(room)) });
     }
   }
