@@ -50,3 +50,9 @@ test("when no site responds, the pauses grow, and sites that stay silent are rep
   watch.responded(nowMs);
   expect(watch.postpone(claimedAt(nowMs, "a", "g", "h"), nowMs)).toEqual(new Set(["g", "h"]));
 });
+
+test("a clock that is set back ends the pause", () => {
+  const watch = new NetworkWatch();
+  watch.postpone(claimedAt(1_000_000, "a", "b", "c"), 1_000_000);
+  expect([watch.pausedUntilMs(1_000_000), watch.pausedUntilMs(1)]).toEqual([1_010_000, undefined]);
+});

@@ -25,12 +25,14 @@ export class NetworkWatch {
   /** These two count since the last response. */
   #silentSites = 0;
   #pauses = 0;
-  #pausedUntilMs = 0;
+  #pause = { fromMs: 0, untilMs: 0 };
   readonly #postponements = new Map<string, number>();
 
   /** When this archive tries again, if it is waiting for its network. */
   pausedUntilMs(nowMs: number): number | undefined {
-    return nowMs < this.#pausedUntilMs ? this.#pausedUntilMs : undefined;
+    const { fromMs, untilMs } = this.#pause;
+    // A clock that is set back ends the pause.
+    return fromMs <= nowMs && nowMs < untilMs ? untilMs : undefined;
   }
 
   postponementsOf(site: string): number {
@@ -59,7 +61,7 @@ export class NetworkWatch {
     if (this.pausedUntilMs(nowMs) === undefined) {
       const pauseMs = PAUSES_MS[this.#pauses];
       if (pauseMs === undefined) return new Set();
-      this.#pausedUntilMs = nowMs + pauseMs;
+      this.#pause = { fromMs: nowMs, untilMs: nowMs + pauseMs };
       this.#pauses += 1;
     }
     for (const site of open) this.#postponements.set(site, this.postponementsOf(site) + 1);
