@@ -47,9 +47,12 @@ async function untilHealthy(names: readonly string[]): Promise<void> {
       ),
       ...(await place.ask("status", {})).problems.filter(({ code }) => !/^(identity-not-exported|backup)/.test(code)),
     ];
-    await expect
-      .poll(async () => (await place.ask("group-show", { name: "heritage" })).collections, POLL)
-      .toHaveLength(3);
+    const isComplete = async () => {
+      const view = await place.ask("group-show", { name: "heritage" });
+      expect(view.collections, `${name}: ${JSON.stringify(view)}`).toHaveLength(3);
+      return true;
+    };
+    await expect.poll(isComplete, POLL).toBe(true);
     await expect.poll(faults, { ...POLL, message: name }).toEqual([]);
   }
 }
@@ -74,12 +77,15 @@ beforeAll(async () => {
 afterAll(() => cleanUp.disposeAsync());
 
 test("a deletion is undone without a step at the holders", async () => {
+  await group.run(`withdraw library ${maps.sha256} --collection maps --trash`);
+  await expect.poll(() => mirrorsShowing(ALL, "library", "maps", maps), POLL).toBe(0);
+  await group.run(`trash library restore maps --file ${maps.sha256}`);
+  await expect.poll(() => mirrorsShowing(ALL, "library", "maps", maps), POLL).toBe(2);
+  // A declared collection is deleted by removing it from the manifest.
   await apply(ALL, { town: DECLARED.town });
   await world.pass("10s");
-  await group.run("collection library remove maps --trash");
-  await expect.poll(() => mirrorsShowing(ALL, "library", "maps", maps), POLL).toBe(0);
-  await group.run("trash library restore maps");
   await apply(ALL);
+  await world.pass("10s");
   await expect.poll(() => mirrorsShowing(ALL, "library", "maps", maps), POLL).toBe(2);
   await untilHealthy(ALL);
 }, 180_000);
