@@ -4,7 +4,9 @@
  */
 
 import { withoutFullText } from "../contract/collection-costs.ts";
+import { searchNamesOf } from "../contract/copy-name.ts";
 import { ALL_ARCHIVES } from "../contract/replay-path.ts";
+import type { CollectionConfig } from "../contract/settings/collections.ts";
 import { type AccessPolicy, audienceOf, holdersFor } from "./access.ts";
 import type {
   ArchiveServices,
@@ -40,12 +42,15 @@ export interface ReaderSources {
   readonly captures: SharedCaptureService;
   readonly mementos: Pick<CaptureSearchService, "listAll">;
   readonly federated: FederatedSearchService;
+  readonly nodeId?: () => string;
 }
 
 export type ReaderFor = (caller: Caller) => Reader;
 
 /** A search of what the caller may read. */
 export interface Search extends FederatedRequest {
+  /** Those of `named` that select nothing in this archive. */
+  readonly elsewhere: readonly string[];
   run(
     signal: AbortSignal,
     change?: Partial<Pick<FederatedRequest, "q" | "offset" | "limit" | "scope" | "snapshot" | "needsListing">>,
@@ -86,7 +91,11 @@ export class Reader {
   /** A named collection that the caller may not read is treated like one that does not exist, so that it stays secret. */
   search(asked: Omit<FederatedRequest, "collections" | "withoutFullText" | "audience">): Search {
     const { access, federated, services } = this.#sources;
-    const readable = access.allReadable(this.#caller).filter(({ name }) => asked.named?.includes(name) ?? true);
+    const self = this.#sources.nodeId?.() ?? "";
+    const selects = (name: string, one: CollectionConfig) => searchNamesOf(one, self).includes(name);
+    const readable = access
+      .allReadable(this.#caller)
+      .filter((one) => asked.named?.some((name) => selects(name, one)) ?? true);
     const collections = readable.map(({ name }) => name);
     const audience = audienceOf(this.#caller) ?? "public";
     const request = { ...asked, collections, withoutFullText: withoutFullText(readable), audience };
@@ -94,6 +103,7 @@ export class Reader {
     const isOffered = (name: string) => asked.named !== undefined || !access.isUnlisted(this.#caller, name);
     return {
       ...request,
+      elsewhere: asked.named?.filter((name) => !readable.some((one) => selects(name, one))) ?? [],
       run: async (signal, change) => {
         const found = await federated.search(change === undefined ? request : { ...request, ...change }, signal);
         const collection = found.facets.collection?.filter(({ value }) => isOffered(value));
@@ -101,6 +111,9 @@ export class Reader {
         return {
           ...found,
           ...(collection && { facets: { ...found.facets, collection } }),
+          ...(found.collections && {
+            collections: found.collections.filter(({ local }) => !local || isOffered(local)),
+          }),
           ...(partlyIndexed.length > 0 && { partlyIndexed: [...partlyIndexed] }),
         };
       },

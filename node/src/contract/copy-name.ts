@@ -22,3 +22,11 @@ export function copyNameOf({ owner, collection }: CollectionOrigin): string {
 export function withoutOwner(copyName: string): string {
   return copyName.replace(OWNER_SUFFIXES, "");
 }
+
+/** The names by which a search selects a collection of this archive. */
+export function searchNamesOf(
+  { name, mirror }: { readonly name: string; readonly mirror?: CollectionOrigin },
+  self: string,
+): readonly string[] {
+  return [name, copyNameOf(mirror ?? { owner: self, collection: name })];
+}

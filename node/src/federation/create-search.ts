@@ -28,6 +28,7 @@ import { PeerCaptures } from "./captures/peer-capture.ts";
 import { PeerReads } from "./captures/peer-reads.ts";
 import { PeerCaptureQueries } from "./captures/query-peers.ts";
 import type { NodeIdentity } from "./identity/node-identity.ts";
+import { originsOf } from "./names/collection-names.ts";
 import { OtherArchiveClients } from "./other-archives/clients.ts";
 import { nearestOfOtherArchives, withOtherArchives } from "./other-archives/other-captures.ts";
 import { ReaderLookups } from "./other-archives/reader-lookups.ts";
@@ -47,6 +48,8 @@ export interface SearchParts {
   readonly services: Pick<
     ArchiveServices,
     | "search"
+    | "collectionList"
+    | "mirrorStates"
     | "pendingText"
     | "leaf"
     | "withdrawals"
@@ -126,6 +129,7 @@ export function createSearch(parts: SearchParts): SearchComponents {
   const service = createFederatedSearch({
     local: services.search,
     leaf: services.leaf,
+    originsOf: (names) => originsOf(services, self(), names),
     client: new PeerClient({
       calls,
       alternates: peers.others,

@@ -111,6 +111,8 @@ export const SearchRequestSchema = Type.Object({
    * unknown: `public`.
    */
   audience: Type.Optional(Type.String({ maxLength: 32 })),
+  /** Asks for `origins`. */
+  origins: Flag,
 });
 export type SearchRequestMessage = Static<typeof SearchRequestSchema>;
 
@@ -219,6 +221,8 @@ export const LevelSchema = Type.Object({
     language: Facet,
     year: Facet,
     collection: Type.Optional(Collections),
+    /** With `origins`: the copies that `collection` leaves out, which count for their owners' collections. */
+    unlisted: Type.Optional(Collections),
   }),
 });
 export type LevelMessage = Static<typeof LevelSchema>;
@@ -252,6 +256,18 @@ export const StatsSchema = Type.Object({
 });
 export type StatsMessage = Static<typeof StatsSchema>;
 
+export const MAX_ORIGINS = 256;
+
+const OriginSchema = Type.Object({
+  /** As in hits and facets. */
+  name: CollectionName,
+  /** The node id of its owner, and its name there. */
+  owner: Type.String({ maxLength: 64 }),
+  collection: CollectionName,
+  title: Type.String({ maxLength: 200 }),
+});
+export type OriginMessage = Static<typeof OriginSchema>;
+
 export const SearchResponseSchema = Type.Object({
   query_id: Type.Optional(Type.String({ maxLength: 64 })),
   took_ms: Type.Optional(Type.Number({ minimum: 0 })),
@@ -275,6 +291,8 @@ export const SearchResponseSchema = Type.Object({
   rest: Type.Optional(Type.Number({ minimum: 0 })),
   /** Those of `filters.collections` that were searched. The others do not exist, or the caller may not read them. */
   collections: Type.Optional(Type.Array(Value, { maxItems: 64 })),
+  /** Of the collections that the request, the hits and the facets name. */
+  origins: Type.Optional(Type.Array(OriginSchema, { maxItems: MAX_ORIGINS })),
   /** Parts of the query that were ignored because they occur on too many pages. */
   left_out: Type.Optional(Type.Array(Type.String({ maxLength: 255 }), { maxItems: 64 })),
   /** A prefix stands for more words than were searched for. */

@@ -194,7 +194,21 @@ export interface CoveredCollection {
 }
 
 /** A hit of one or several archives. */
+/** A collection with all its copies. */
+export interface FoundCollection {
+  /** Selects it in a search. */
+  readonly value: string;
+  /** Untrusted text, unless it has `local`. */
+  readonly title: string;
+  /** A node id. */
+  readonly owner: string;
+  /** Its stored name, if the user can read it in this archive. */
+  readonly local?: string;
+}
+
 export interface FederatedHit extends SearchHit {
+  /** Of a page that only peers have found. */
+  readonly foundIn?: FoundCollection;
   /** Ids of the nodes that have the page. */
   readonly sources: readonly string[];
   /** Number of near-duplicate hits on this result page that were collapsed into this one. */
@@ -210,6 +224,8 @@ export interface FederatedHit extends SearchHit {
 export interface FederatedResponse
   extends Omit<SearchResult, "hits" | "leftOut" | "isCut" | "isPrefixCut" | "mayHaveShifted"> {
   readonly hits: readonly FederatedHit[];
+  /** The facet `collection` with each collection once, if peers were searched by the names that they store. */
+  readonly collections?: (FoundCollection & Facet)[];
   readonly listing?: PageListing;
   readonly coverage: {
     /** Documents of the archives that responded, as a share of those of all archives whose number is known: 0 to 1. */

@@ -7,12 +7,15 @@ import type { FastifyRequest } from "fastify";
 import type { AccessPolicy } from "../../archive/access.ts";
 import type { LeafSearchService } from "../../archive/archive.ts";
 import { ANONYMOUS, type Caller, isKnown, isKnownOrMember } from "../../archive/caller.ts";
+import { searchNamesOf } from "../../contract/copy-name.ts";
 import { FEDERATION_PATH } from "../../contract/federation-url.ts";
+import { originsOf, type TitleSources } from "../../federation/names/collection-names.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { TokenBuckets } from "../../platform/limits/token-buckets.ts";
 import {
   dateOrderOf,
   LOAD_HEADER,
+  MAX_ORIGINS,
   SEARCH_LIMITS,
   type SearchRequestMessage,
   SearchRequestSchema,
@@ -27,7 +30,8 @@ import { HttpProblem } from "../../web/responses/problem.ts";
 import { ProblemReplies } from "../../web/responses/schemas.ts";
 import { type Balancing, type PeerRead, runOnAnyMember, sendJson } from "./peer-read.ts";
 
-export interface LeafSearchRoutesOptions extends Balancing {
+export interface LeafSearchRoutesOptions extends Balancing, TitleSources {
+  readonly nodeId: () => string;
   readonly leaf: LeafSearchService;
   readonly access: AccessPolicy;
   readonly callerOf: CallerOf;
@@ -91,7 +95,7 @@ export const leafSearchRoutes: FastifyPluginAsyncTypebox<LeafSearchRoutesOptions
         const message = request.body;
         const readable = readableFor(message.audience, caller, options.access);
         const unlisted = readable.filter((name) => options.access.isUnlisted(ANONYMOUS, name));
-        const input = { message, readable, unlisted };
+        const input = { message, readable, unlisted, self: options.nodeId() };
         const work = (signal: AbortSignal) => runOnAnyMember(SEARCH_READ, options, input, signal);
         result =
           caller.kind !== "peer" || message.query_id === undefined
@@ -174,9 +178,13 @@ interface AdmittedSearch {
   readonly readable: readonly string[];
   /** Those of them that the facets leave out, because the caller shows the facets to its readers. */
   readonly unlisted?: readonly string[];
+  /** The id of this archive. A primary of an earlier version does not send it. */
+  readonly self?: string;
 }
 
-export const SEARCH_READ: PeerRead<Pick<LeafSearchRoutesOptions, "leaf">, AdmittedSearch> = {
+type SearchServices = Pick<LeafSearchRoutesOptions, "leaf"> & TitleSources;
+
+export const SEARCH_READ: PeerRead<SearchServices, AdmittedSearch> = {
   name: "search",
   needsText: true,
   hedgeMs: ({ message }) => budgetOf(message) / 3,
@@ -184,11 +192,13 @@ export const SEARCH_READ: PeerRead<Pick<LeafSearchRoutesOptions, "leaf">, Admitt
 };
 
 async function runSearch(
-  { leaf }: Pick<LeafSearchRoutesOptions, "leaf">,
-  { message, readable, unlisted = [] }: AdmittedSearch,
+  services: SearchServices,
+  admitted: AdmittedSearch,
   signal: AbortSignal,
   elapsedMs: number,
 ): Promise<SearchResponseMessage> {
+  const { leaf } = services;
+  const { message, unlisted = [] } = admitted;
   const {
     query,
     languages = [],
@@ -204,8 +214,7 @@ async function runSearch(
   if (Buffer.byteLength(query) > SEARCH_LIMITS.queryBytes) {
     throw new HttpProblem("bad-query", `shorten the query: at most ${SEARCH_LIMITS.queryBytes} bytes`);
   }
-  const named = filters.collections;
-  const collections = named === undefined ? readable : readable.filter((name) => named.includes(name));
+  const { collections, named } = selected(services, admitted);
   const found = await leaf.ask(
     {
       query: { ...leaf.parse(query, filters, message.condition), order: dateOrderOf(message.sort) },
@@ -223,16 +232,49 @@ async function runSearch(
   );
   return {
     ...(message.query_id === undefined ? {} : { query_id: message.query_id }),
-    ...forCallerVersion(message, withoutInFacets(found, named === undefined ? unlisted : [])),
-    ...(named === undefined ? {} : { collections: [...collections] }),
+    ...forCallerVersion(message, withoutInFacets(found, named === undefined ? unlisted : [], message)),
+    ...(named === undefined ? {} : { collections: named }),
+    ...originsFor(services, admitted, found, named === undefined ? [] : collections),
   };
 }
 
-function withoutInFacets<T extends Pick<SearchResponseMessage, "levels">>(found: T, names: readonly string[]): T {
+/** The collections to search, and those names of the filter that select any. */
+function selected(
+  { collectionList }: TitleSources,
+  { message, readable, self = "" }: AdmittedSearch,
+): { readonly collections: readonly string[]; readonly named?: string[] } {
+  const wanted = message.filters?.collections;
+  if (wanted === undefined) return { collections: readable };
+  const entries = new Map(collectionList.all().map((one) => [one.name, one]));
+  const selecting = (name: string) =>
+    searchNamesOf(entries.get(name) ?? { name }, self).filter((one) => wanted.includes(one));
+  const collections = readable.filter((name) => selecting(name).length > 0);
+  return { collections, named: [...new Set(collections.flatMap(selecting))] };
+}
+
+/** Only searched collections are described, so the audience may read them. */
+function originsFor(
+  services: TitleSources,
+  { message, self }: AdmittedSearch,
+  { results, levels = [] }: SearchResponseMessage,
+  named: readonly string[],
+): Pick<SearchResponseMessage, "origins"> {
+  if (message.origins !== true || self === undefined) return {};
+  const counted = levels.flatMap(({ facets }) => facets.collection ?? []).map(({ value }) => value);
+  const names = [...named, ...results.flatMap(({ collection }) => collection ?? []), ...counted];
+  return { origins: originsOf(services, self, names).slice(0, MAX_ORIGINS) };
+}
+
+function withoutInFacets<T extends Pick<SearchResponseMessage, "levels">>(
+  found: T,
+  names: readonly string[],
+  { origins }: SearchRequestMessage,
+): T {
   if (names.length === 0) return found;
   const levels = found.levels?.map(({ facets, ...level }) => {
     const collection = facets.collection?.filter(({ value }) => !names.includes(value));
-    return { ...level, facets: { ...facets, ...(collection && { collection }) } };
+    const unlisted = origins && facets.collection?.filter(({ value }) => names.includes(value));
+    return { ...level, facets: { ...facets, ...(collection && { collection }), ...(unlisted && { unlisted }) } };
   });
   return { ...found, ...(levels && { levels }) };
 }

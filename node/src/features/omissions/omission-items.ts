@@ -16,14 +16,13 @@ export function omissionNote(omission: Omission | undefined, language: Language)
   return omission && TEXTS[language].ofHit(TEXTS[language].reasons[omission]);
 }
 
-/** @param titles - of collections, by name */
 export function partlyIndexedNote(
   { partlyIndexed }: FederatedResponse,
-  titles: ReadonlyMap<string, string>,
+  nameOf: (collection: string) => string,
   language: Language,
 ): Html | undefined {
   if (partlyIndexed === undefined) return undefined;
-  const collections = FORMATS[language].list(partlyIndexed.map((name) => titles.get(name) || name));
+  const collections = FORMATS[language].list(partlyIndexed.map(nameOf));
   return html`<p class="facts">${TEXTS[language].partlyIndexed(collections)}</p>`;
 }
 

@@ -58,7 +58,16 @@ function shape(result: FederatedResponse, { nodeId, peerName }: SearchRoutesOpti
 }
 
 function shapeHit(
-  { language, sources, here, simhash: _simhash, isOutOfReach = false, isInMirror = false, ...hit }: FederatedHit,
+  {
+    language,
+    sources,
+    here,
+    simhash: _simhash,
+    foundIn: _foundIn,
+    isOutOfReach = false,
+    isInMirror = false,
+    ...hit
+  }: FederatedHit,
   nodeId: string,
   request: FastifyRequest,
 ) {

@@ -1,5 +1,5 @@
 /** The controls of the results page: order, facets and active filters. All are links. Pure. */
-import type { Facet, FederatedResponse } from "../../archive/services/search-services.ts";
+import type { Facet, FederatedResponse, FoundCollection } from "../../archive/services/search-services.ts";
 import { SORT_ORDERS } from "../../contract/search-results.ts";
 import type { UnderstoodQuery } from "../../search/syntax/understood-query.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
@@ -25,20 +25,37 @@ export function sortLinks(link: SearchLink, language: Language): Html {
   return html`<nav class="sort-order" aria-label="${t.order}">${items}</nav>`;
 }
 
-/** The titles of collections by name. One without a title, or of another archive, is shown by its name. */
-export type CollectionTitles = ReadonlyMap<string, string>;
+export interface Names {
+  /** Of a collection of this archive. */
+  readonly nameOf: (stored: string) => string;
+  readonly peerName: (nodeId: string) => string;
+}
+
+/** A title from a peer is always shown with the owner, so that it cannot pass for a collection of this archive. */
+export function foundName({ local, title, owner }: FoundCollection, { nameOf, peerName }: Names): string {
+  return local === undefined ? `${title} (${peerName(owner)})` : nameOf(local);
+}
+
+/** Names the values of the parameter `collection`. */
+export function filterNames({ collections = [] }: FederatedResponse, names: Names): (value: string) => string {
+  return (value) => {
+    const same = collections.filter((one) => one.value === value);
+    const found = same.find(({ local }) => local !== undefined) ?? same[0];
+    return found === undefined ? names.nameOf(value) : foundName(found, names);
+  };
+}
 
 /** Each with a link that removes it. */
 export function activeFilters(
   link: SearchLink,
   filters: UnderstoodQuery["filters"],
-  titles: CollectionTitles,
+  nameOf: (value: string) => string,
   language: Language,
 ): Html | undefined {
   const t = TEXTS[language];
   const inText = filters.map(({ label, rest }) => ({ label, to: { ...link, q: rest } }));
   const collections = (link.collection ?? []).map((name) => ({
-    label: t.inCollection(titles.get(name) || name),
+    label: t.inCollection(nameOf(name)),
     to: { ...link, collection: link.collection?.filter((other) => other !== name) },
   }));
   const bounds = (["from", "to"] as const).flatMap((name) => {
@@ -58,21 +75,24 @@ const FIELDS = { host: "host", type: "type", language: "lang" } as const;
 
 export function facetLinks(
   link: SearchLink,
-  { facets, cutFacets = [] }: FederatedResponse,
-  titles: CollectionTitles,
+  { facets, cutFacets = [], collections: found }: FederatedResponse,
+  names: Names,
   language: Language,
 ): Html | undefined {
   const t = TEXTS[language];
   const inText = (["host", "type", "language"] as const).map((kind) => {
     const usable = facets[kind].filter(({ value }) => !/[\s"()]/.test(value));
-    return facet(kind, { values: usable, isCut: cutFacets.includes(kind) }, language, (value) => ({
+    return facet(kind, { values: usable, isCut: cutFacets.includes(kind) }, language, ({ value }) => ({
       label: kind === "language" ? languageName(value, language) : value,
       to: { ...link, q: `${link.q} ${FIELDS[kind]}:${value}` },
     }));
   });
-  const listed = { values: facets.collection ?? [], isCut: cutFacets.includes("collection") };
-  const collections = facet("collection", listed, language, (value) => ({
-    label: titles.get(value) || value,
+  const values =
+    found?.flatMap((one) => (one.count > 0 ? { ...one, label: foundName(one, names) } : [])) ??
+    (facets.collection ?? []).map((one) => ({ ...one, label: names.nameOf(one.value) }));
+  const listed = { values, isCut: cutFacets.includes("collection") };
+  const collections = facet("collection", listed, language, ({ value, label }) => ({
+    label,
     to: { ...link, collection: [value] },
   }));
   const shown = [collections, ...inText].filter((each) => each !== undefined);
@@ -83,15 +103,16 @@ export function facetLinks(
 type Kind = keyof (typeof en)["facets"];
 
 /** One value for all hits narrows nothing. */
-function facet(
+function facet<F extends Facet>(
   kind: Kind,
-  { values, isCut }: { readonly values: readonly Facet[]; readonly isCut: boolean },
+  { values, isCut }: { readonly values: readonly F[]; readonly isCut: boolean },
   language: Language,
-  choiceOf: (value: string) => { readonly label: string; readonly to: SearchLink },
+  choiceOf: (value: F) => { readonly label: string; readonly to: SearchLink },
 ): Html | undefined {
   if (values.length < 2) return undefined;
   const t = TEXTS[language];
-  const items = values.map(({ value, count, isEstimate }) => {
+  const items = values.map((value) => {
+    const { count, isEstimate } = value;
     const number = FORMATS[language].number(count);
     const shown = isEstimate === true ? t.estimate(number) : number;
     const { label, to } = choiceOf(value);

@@ -15,14 +15,23 @@ import { searchExports } from "../exports/export-items.ts";
 import { omissionNote, partlyIndexedNote } from "../omissions/omission-items.ts";
 import { fileLink, type TaggedFile } from "../tags/pages.ts";
 import { feedOf, watchLink } from "../watches/watch-items.ts";
-import { activeFilters, type CollectionTitles, facetLinks, firstPagePath, sortLinks, TEXTS } from "./filter-items.ts";
+import {
+  activeFilters,
+  facetLinks,
+  filterNames,
+  firstPagePath,
+  foundName,
+  type Names,
+  sortLinks,
+  TEXTS,
+} from "./filter-items.ts";
 import { spanOf, timeline } from "./timeline.ts";
 import { yearChart } from "./year-chart-items.ts";
 
 /** Hits per page. */
 export const HITS = 20;
 
-export interface SearchPage {
+export interface SearchPage extends Names {
   readonly link: SearchLink;
   /** Absent for an invalid query; `refusal` then gives the reason. */
   readonly answer: FederatedResponse | undefined;
@@ -40,10 +49,8 @@ export interface SearchPage {
   readonly captured: readonly (readonly string[])[];
   /** This archive's id. */
   readonly self: string;
-  readonly peerName: (nodeId: string) => string;
   /** Matching pages by year, without the query's filter by year. */
   readonly years: readonly Facet[];
-  readonly titles: CollectionTitles;
 }
 
 export function searchPage(page: SearchPage, language: Language): string {
@@ -66,19 +73,20 @@ ${refusal === undefined && !hasResults ? html`<p class="facts">${watchLink(link,
   });
 }
 
-function addressBox({ addresses, titles }: SearchPage, language: Language): Html {
+function addressBox({ addresses, nameOf }: SearchPage, language: Language): Html {
   const t = TEXTS[language];
   const rows = addresses.map(
     ({ collection, url, timestamp }) => html`<li><a href="${pagePath(collection, timestamp, url)}">${url}</a>
-<span class="facts">${t.lastCaptured(titles.get(collection) || collection, FORMATS[language].date(timestamp))} · <a href="${calendarPath(collection, url)}">${t.allCaptures}</a></span></li>`,
+<span class="facts">${t.lastCaptured(nameOf(collection), FORMATS[language].date(timestamp))} · <a href="${calendarPath(collection, url)}">${t.allCaptures}</a></span></li>`,
   );
   return html`<section class="box" aria-labelledby="held"><h2 id="held">${t.urlFound}</h2><ul class="plain">${rows}</ul></section>`;
 }
 
-function fileBox({ files, moreFiles }: SearchPage, language: Language): Html {
+function fileBox({ files, moreFiles, nameOf }: SearchPage, language: Language): Html {
   const t = TEXTS[language];
   const rows = files.map(
-    (file) => html`<li>${fileLink(file, language)} <span class="facts">${t.inCollection(file.collection)}</span></li>`,
+    (file) =>
+      html`<li>${fileLink(file, language)} <span class="facts">${t.inCollection(nameOf(file.collection))}</span></li>`,
   );
   return html`<section class="box" aria-labelledby="files"><h2 id="files">${t.taggedFiles}</h2><ul class="plain">${rows}</ul>${moreFiles > 0 ? html`<p class="facts">${t.moreFiles(moreFiles)}</p>` : undefined}</section>`;
 }
@@ -94,15 +102,15 @@ function results(page: SearchPage, response: FederatedResponse, language: Langua
   return html`<div class="results">
 <div class="results-head">
 <div class="results-bar">${summary(page, response, language)}${isSortable ? sortLinks(link, language) : undefined}</div>
-${reading(page, language)}${unsupported(page, response, language)}${withoutOwn(link, response, language)}${switchedOff(response, language)}${stillIndexing(response, language)}${unsorted(link, response, language)}${activeFilters(understood, page.understood.filters, page.titles, language)}
+${reading(page, language)}${unsupported(page, response, language)}${withoutOwn(link, response, language)}${switchedOff(page, response, language)}${stillIndexing(page, response, language)}${unsorted(link, response, language)}${activeFilters(understood, page.understood.filters, filterNames(response, page), language)}
 ${yearChart(understood, page.years, language)}
 <p class="facts results-notes">${watchLink(link, language)}${hasTimelines ? html`<span>${TEXTS[language].timelines}</span>` : undefined}</p>
 </div>
-${facetLinks(understood, response, page.titles, language)}
+${facetLinks(understood, response, page, language)}
 <div class="results-list">
 ${suggestion(link, response, language)}
 ${response.hits.length === 0 ? noResults(link, response, language) : html`<ol class="hits" start="${(link.offset ?? 0) + 1}">${hits}</ol>`}
-${(link.offset ?? 0) + hits.length + similarPages(response) >= response.total ? partlyIndexedNote(response, page.titles, language) : undefined}
+${(link.offset ?? 0) + hits.length + similarPages(response) >= response.total ? partlyIndexedNote(response, page.nameOf, language) : undefined}
 ${paging(page, response, language)}${downloads(page, response, language)}
 </div>
 </div>`;
@@ -142,14 +150,14 @@ function withoutOwn(link: SearchLink, { coverage, hits }: FederatedResponse, lan
   return html`<p class="notice">${t.ownTimedOut} <a href="${searchPath(link)}">${t.retry}</a></p>`;
 }
 
-function switchedOff({ withoutFullText }: FederatedResponse, language: Language): Html | undefined {
+function switchedOff({ nameOf }: Names, { withoutFullText }: FederatedResponse, language: Language): Html | undefined {
   if (withoutFullText === undefined) return undefined;
-  return html`<p class="notice">${TEXTS[language].withoutFullText(FORMATS[language].list(withoutFullText))}</p>`;
+  return html`<p class="notice">${TEXTS[language].withoutFullText(FORMATS[language].list(withoutFullText.map(nameOf)))}</p>`;
 }
 
-function stillIndexing({ indexing }: FederatedResponse, language: Language): Html | undefined {
+function stillIndexing({ nameOf }: Names, { indexing }: FederatedResponse, language: Language): Html | undefined {
   if (indexing === undefined) return undefined;
-  return html`<p class="notice">${TEXTS[language].indexing(FORMATS[language].list(indexing))}</p>`;
+  return html`<p class="notice">${TEXTS[language].indexing(FORMATS[language].list(indexing.map(nameOf)))}</p>`;
 }
 
 function suggestion(link: SearchLink, { suggestion: q }: FederatedResponse, language: Language): Html | undefined {
@@ -196,7 +204,11 @@ function totalOf(response: FederatedResponse, language: Language): string {
 const CONCLUSIVE: ReadonlySet<string> = new Set(["ok", "not_needed", "covered"]);
 const RESPONDED: ReadonlySet<string> = new Set(["ok", "partial", "not_needed", "covered"]);
 
-function coverageOf({ scope }: SearchLink, { peers, coverage, notice }: FederatedResponse, language: Language): string {
+function coverageOf(
+  { scope }: SearchLink,
+  { peers, coverage, notice, withoutFullText }: FederatedResponse,
+  language: Language,
+): string {
   const t = TEXTS[language];
   const { list } = FORMATS[language];
   if (scope === "local") return t.localOnly;
@@ -207,7 +219,7 @@ function coverageOf({ scope }: SearchLink, { peers, coverage, notice }: Federate
   const missing = [own ? "" : t.self, failed > 0 ? t.archives(failed) : ""].filter(Boolean);
   const covered = searched.length === 0 ? t.nothingSearched : t.searched(list(searched));
   if (missing.length > 0) return `${covered}; ${t.missing(list(missing))}`;
-  return notice === undefined ? covered : `${covered}; ${t.incomplete}`;
+  return (notice ?? withoutFullText) === undefined ? covered : `${covered}; ${t.incomplete}`;
 }
 
 function archiveRow(
@@ -224,15 +236,15 @@ function archiveRow(
   return html`<li class="${RESPONDED.has(status) ? "well" : "away"}">${node_id === page.self ? t.selfLabel : archiveName(node_id, page)}: ${outcome}${coveredCollections(node_id, page, language)}</li>`;
 }
 
-/** An archive's collections, grouped by the archives that answered for them. */
+/** The number of an archive's collections, grouped by the archives that answered for them. */
 function coveredCollections(nodeId: string, page: SearchPage, language: Language): readonly Html[] {
   const t = TEXTS[language];
   const own = page.answer?.coverage.collections?.filter(({ node_id }) => node_id === nodeId) ?? [];
   return Array.from(Map.groupBy(own, ({ answered_by }) => answered_by.join()).values(), (same) => {
-    const names = FORMATS[language].list(same.map(({ name }) => name));
+    const count = t.collections(same.length);
     const others = same[0]?.answered_by.filter((one) => one !== nodeId) ?? [];
     const archives = others.map((one) => (one === page.self ? t.self : archiveName(one, page)));
-    const text = others.length === 0 ? t.searchedCollections(names) : t.searchedCopies(names, joined(archives, ", "));
+    const text = others.length === 0 ? t.searchedCollections(count) : t.searchedCopies(count, joined(archives, ", "));
     return html`<br><span class="facts">${text}</span>`;
   });
 }
@@ -251,11 +263,12 @@ function hitItem(hit: FederatedHit, page: SearchPage, times: Html | undefined, l
   // Captures that only peers hold are replayed through the view of all archives.
   const { collection, timestamp, url } = isHere ? (hit.here ?? hit) : { ...hit, collection: ALL_ARCHIVES };
   const title = hit.title.trim() === "" ? hit.url : hit.title;
+  const name = isHere ? page.nameOf(collection) : hit.foundIn && foundName(hit.foundIn, page);
   const captures = capturesOf(hit, language);
   const facts = [
     html`<strong>${FORMATS[language].date(hit.timestamp)}</strong>`,
     hit.isOutOfReach ? captures : html`<a href="${calendarPath(collection, url)}">${captures}</a>`,
-    isHere ? t.inCollection(page.titles.get(collection) || collection) : undefined,
+    name && t.inCollection(name),
     holdersOf(hit, page, language),
     hit.isOutOfReach ? t.outOfReach : undefined,
     omissionNote(hit.omission, language),

@@ -23,8 +23,8 @@ async function ask(path: string, options: FederationOptions, local = localServic
   await using app = createApp({ logger: createLogger("error", "test"), metrics, listener: "test" });
   const services = {
     cdx: { query: async () => ({ contentType: "text/x-ndjson", lines: (async function* () {})() }) },
-    collectionList: { descriptionOf: () => ({ title: "Ferns & mosses" }) },
   } as unknown as ConsoleRoutesOptions["services"];
+  app.decorateRequest("readShownNames", () => (name) => (name === "web" ? "Ferns & mosses" : name));
   await app.register(
     resultsRoutes,
     withReader({

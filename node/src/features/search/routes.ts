@@ -14,7 +14,8 @@ import { withScheme } from "../../web/requests/archived-url.ts";
 import { PUBLIC_SEARCH } from "../../web/requests/declarations.ts";
 import { pageRoute } from "../../web/requests/page-routes.ts";
 import { deadlineSignal } from "../../web/requests/request-signal.ts";
-import { SearchQuery, searchArchives, searchOf } from "../../web/requests/search-request.ts";
+import { SearchQuery, searchKnown, searchOf } from "../../web/requests/search-request.ts";
+import { shownNamesOf } from "../../web/requests/shown-names.ts";
 import { toProblem } from "../../web/responses/error-mapping.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { rowLimitOf } from "../exports/row-limit.ts";
@@ -57,9 +58,7 @@ export const resultsRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = as
       captured,
       self: options.nodeId(),
       peerName: options.peerName,
-      titles: new Map(
-        searchQuery.collections.map((name) => [name, options.services.collectionList.descriptionOf(name).title]),
-      ),
+      nameOf: shownNamesOf(request),
       years: allYears ?? found.answer?.facets.year ?? [],
     };
     return sendPage(reply, (language) => searchPage({ ...page, link: { ...asked, collection } }, language));
@@ -72,7 +71,7 @@ async function runSearch(
   signal: AbortSignal,
 ): Promise<{ readonly answer: FederatedResponse | undefined; readonly refusal?: string }> {
   try {
-    return { answer: await searchArchives(searchQuery, signal) };
+    return { answer: await searchKnown(searchQuery, signal) };
   } catch (error) {
     const problem = toProblem(error);
     if (problem.code !== "bad-query") throw error;

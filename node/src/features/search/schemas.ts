@@ -107,6 +107,21 @@ export const SearchReply = Type.Object({
         "The ten most frequent values of each, and up to 50 years. A page counts in every year in which a matching text was captured",
     },
   ),
+  collections: Type.Optional(
+    Type.Array(
+      Type.Object({
+        ...Facets.items.properties,
+        value: Type.String({ description: "For the parameter `collection`, where it selects all copies" }),
+        title: Type.String({ description: "As the archive that has the collection says" }),
+        owner: Type.String({ description: "Id of the node that owns it" }),
+        local: Type.Optional(Type.String({ description: "Its name in this archive" })),
+      }),
+      {
+        description:
+          "The facet `collection` with all copies of a collection as one. Absent if no peer was searched, or a mirror is named",
+      },
+    ),
+  ),
   cutFacets: Type.Optional(
     Type.Array(Type.Unsafe<FacetName>({ type: "string", enum: ["host", "type", "language", "year", "collection"] }), {
       description: "The facets that have more values than are listed",

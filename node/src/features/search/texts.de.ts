@@ -44,6 +44,7 @@ export const de: typeof en = {
   archives: (archives) => count(archives, "Archiv", "Archive"),
   resultsHere: (results) => `${count(results, "Ergebnis", "Ergebnisse")} auf dieser Seite`,
   covered: "über Kopien durchsucht",
+  collections: (collections) => count(collections, "Sammlung", "Sammlungen"),
   searchedCollections: (collections) => `Durchsucht: ${collections}`,
   searchedCopies: (collections, archives) => html`${collections}: stellvertretend antwortete ${archives}`,
   indexed: (pages) => `insgesamt ${pages}`,

@@ -42,6 +42,7 @@ export const en = {
   archives: (archives: number) => count(archives, "archive", "archives"),
   resultsHere: (results: number) => `${count(results, "result", "results")} on this page`,
   covered: "searched through copies",
+  collections: (collections: number) => count(collections, "collection", "collections"),
   searchedCollections: (collections: string) => `Searched: ${collections}`,
   searchedCopies: (collections: string, archives: Html) => html`Answered by ${archives}: ${collections}`,
   indexed: (pages: string) => `${pages} in total`,

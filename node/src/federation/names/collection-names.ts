@@ -5,6 +5,7 @@ import { type Caller, hasRole } from "../../archive/caller.ts";
 import { withoutOwner } from "../../contract/copy-name.ts";
 import { cleanTitle, shortId } from "../../contract/peer-name.ts";
 import { type CollectionConfig, publicNameOf } from "../../contract/settings/collections.ts";
+import type { OriginMessage } from "../../protocol/search-messages.ts";
 import { skeletonOf } from "./display-name.ts";
 
 export type TitleSources = Pick<ArchiveServices, "collectionList" | "mirrorStates">;
@@ -63,4 +64,14 @@ function distinctName(
   if (mirror === undefined) return hasTwin ? `${title} (${publicNameOf(one)})` : title;
   if (similar.length === 0) return title;
   return `${title} (${peerName(mirror.owner)}${hasTwin ? `, ${mirror.collection}` : ""})`;
+}
+
+/** What a search says about these collections of this archive. It checks no rights. */
+export function originsOf(services: TitleSources, self: string, names: Iterable<string>): OriginMessage[] {
+  const wanted = new Set(names);
+  return services.collectionList.all().flatMap((one) => {
+    if (!wanted.has(one.name)) return [];
+    const { owner = self, collection = one.name } = one.mirror ?? {};
+    return { name: one.name, owner, collection, title: titleOf(services, one) };
+  });
 }

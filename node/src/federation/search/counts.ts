@@ -4,7 +4,7 @@
  * two archives have matches of the same site. Otherwise there is a lower bound and an estimate. Pure.
  */
 import type { Facet, SearchResult } from "../../archive/archive.ts";
-import type { FacetName } from "../../archive/services/search-services.ts";
+import type { FacetName, FoundCollection } from "../../archive/services/search-services.ts";
 import { countOf, joinSamples, unpackSample } from "../../protocol/document-samples.ts";
 import { pageHashOf, unpackPageHashes } from "../../protocol/page-hashes.ts";
 import { type LevelMessage, SEARCH_LIMITS, type StatsMessage } from "../../protocol/search-messages.ts";
@@ -14,7 +14,13 @@ import { MIN_MATCHES } from "../../search/query/relaxation.ts";
 import { siteOfHost } from "../../search/query/site-overlap.ts";
 import { hitsByValue, keyOf, type Leaf, type LeafHit } from "./leaf-response.ts";
 
-export type PageCounts = Pick<SearchResult, "total" | "totalIsLowerBound" | "totalEstimate" | "facets" | "cutFacets">;
+export type PageCounts = Pick<
+  SearchResult,
+  "total" | "totalIsLowerBound" | "totalEstimate" | "facets" | "cutFacets"
+> & {
+  /** The pages of each collection, with all its copies. */
+  readonly collections?: readonly CollectionCount[];
+};
 
 export interface MergedHits {
   /** Strictest level with enough hits. */
@@ -22,10 +28,12 @@ export interface MergedHits {
   /** Whether the merged list uses a hit that can be ranked; `undefined` if it uses all. */
   readonly isUsed: ((hit: LeafHit) => boolean) | undefined;
   readonly untrusted: ReadonlySet<string>;
+  readonly collectionOf?: CollectionOf | undefined;
 }
 
 /** What one archive contributes. */
 interface Share {
+  readonly nodeId: string;
   /** Its hits in the merged list. */
   readonly hits: readonly LeafHit[];
   /** Number of different pages among `hits`. */
@@ -85,6 +93,7 @@ export function countPages(leaves: readonly Leaf[], merged: MergedHits): PageCou
     total,
     totalIsLowerBound: !isKnown || !isAllFound,
     ...(isKnown ? {} : { totalEstimate: Math.max(total, unionOf(counts, overlap.novelty)) }),
+    ...(merged.collectionOf && { collections: countCollections(shares, merged.collectionOf) }),
     ...shownFacets({
       host: facet("host"),
       type: facet("type"),
@@ -175,6 +184,7 @@ function shareOf(leaf: Leaf, { level, isUsed, untrusted }: MergedHits): Share {
   const hits = usedHits(leaf, matches, isUsed);
   const matchingPages = pagesOf(matches);
   return {
+    nodeId,
     minimum,
     pageHashes,
     hits,
@@ -288,4 +298,34 @@ function addedFacet(shares: readonly Share[], name: FacetName, { isDisjoint, nov
     const counts = same.map(({ count }) => count);
     return { value, count: unionOf(counts, novelty), ...(isExact ? {} : { isEstimate: true }) };
   });
+}
+
+export interface CollectionCount extends Omit<Facet, "value"> {
+  readonly collection: FoundCollection;
+}
+
+export type CollectionOf = (nodeId: string, name: string) => FoundCollection | undefined;
+
+/** Copies have the same pages, so a collection has the pages that were sent, or else as many as its largest copy. */
+function countCollections(shares: readonly Share[], collectionOf: CollectionOf): readonly CollectionCount[] {
+  const copies = shares.flatMap((share) => {
+    const sent = hitsByValue(share.hits, "collection");
+    const isListed = share.isAllSent && !sent.has(undefined);
+    const { collection: listed = [], unlisted = [] } = share.facets ?? {};
+    const reported = new Map([...listed, ...unlisted].map(({ value, count }) => [value, count]));
+    return [...new Set([...sent.keys(), ...(isListed ? [] : reported.keys())])].flatMap((name = "") => {
+      const collection = name === "" ? undefined : collectionOf(share.nodeId, name);
+      const count = isListed ? 0 : (reported.get(name) ?? 0);
+      const isCounted = count > 0 && share.isReliable;
+      return collection === undefined ? [] : { collection, hits: sent.get(name) ?? [], count, isListed, isCounted };
+    });
+  });
+  return Array.from(
+    Map.groupBy(copies, ({ collection }) => collection),
+    ([collection, same]) => {
+      const count = Math.max(pagesOf(same.flatMap(({ hits }) => hits)), ...same.map((one) => one.count));
+      const isExact = same.every(({ isListed, isCounted }) => isListed || (isCounted && same.length === 1));
+      return { collection, count, ...(!isExact && { isEstimate: true }) };
+    },
+  );
 }

@@ -2,7 +2,7 @@
 import type { DateOrder } from "../../protocol/search-messages.ts";
 import { byDate, type Dated } from "../../search/query/date-order.ts";
 import { hitScore, weightsOf } from "../../search/query/ranking.ts";
-import { countPages, hasMoreMatches } from "./counts.ts";
+import { type CollectionOf, countPages, hasMoreMatches } from "./counts.ts";
 import { keyOf, type Leaf, type LeafHit } from "./leaf-response.ts";
 import {
   joinCaptures,
@@ -19,7 +19,12 @@ interface DatedHit extends Dated {
   readonly nodeId: string;
 }
 
-export function mergeByDate(unordered: readonly Leaf[], order: DateOrder, untrusted: ReadonlySet<string>): Merged {
+export function mergeByDate(
+  unordered: readonly Leaf[],
+  order: DateOrder,
+  untrusted: ReadonlySet<string>,
+  collectionOf?: CollectionOf,
+): Merged {
   // Of equal hits the first one counts. So trusted archives come first.
   const isUntrusted = ({ nodeId }: { readonly nodeId: string }): number => (untrusted.has(nodeId) ? 1 : 0);
   const leaves = unordered.toSorted((a, b) => isUntrusted(a) - isUntrusted(b) || (a.nodeId < b.nodeId ? -1 : 1));
@@ -45,7 +50,7 @@ export function mergeByDate(unordered: readonly Leaf[], order: DateOrder, untrus
     pages,
     hits: shownHits(pages),
     settled: horizon < 0 ? Number.POSITIVE_INFINITY : horizon,
-    ...countPages(leaves, { level: 0, untrusted, isUsed: (hit) => used.has(keyOf(hit)) }),
+    ...countPages(leaves, { level: 0, untrusted, collectionOf, isUsed: (hit) => used.has(keyOf(hit)) }),
     isExact: hits.length === all.length && pages.every((page, at) => page === found[at]?.page),
   };
 }

@@ -11,7 +11,7 @@ import type {
 } from "../../archive/archive.ts";
 import { type Clock, Deadline } from "../../platform/lifecycle/deadline.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
-import { SEARCH_LIMITS, type SearchRequestMessage } from "../../protocol/search-messages.ts";
+import { type OriginMessage, SEARCH_LIMITS, type SearchRequestMessage } from "../../protocol/search-messages.ts";
 import { plainFormOf } from "../../search/syntax/plain-form.ts";
 import type { KnownPeer } from "../peers/peer-calls.ts";
 import { mergeByDate } from "./date-merge.ts";
@@ -26,6 +26,7 @@ import {
   hitsPerArchive,
   MAX_FIRST_SIZE,
 } from "./follow-ups.ts";
+import { FoundCollections } from "./found-collections.ts";
 import { withCover } from "./holders/covered-response.ts";
 import type { HolderSearch } from "./holders/holder-search.ts";
 import { type Leaf, validateResponse } from "./leaf-response.ts";
@@ -52,6 +53,8 @@ export interface FanOutDeps {
   /** This node's id. */
   readonly self: string;
   readonly leaf: LeafSearchService;
+  /** Describes collections of this archive. Absent: responses have only stored names. */
+  readonly originsOf?: (names: readonly string[]) => readonly OriginMessage[];
   readonly client: PeerClient;
   readonly health: PeerHealth;
   readonly statistics: StatisticsCache;
@@ -105,6 +108,7 @@ interface Results {
   /** The responses that can be used. */
   readonly leaves: readonly Leaf[];
   readonly merged: Merged;
+  readonly found: FoundCollections | undefined;
   /** Peers that were not queried, and trial peers that did not respond. */
   readonly skipped: readonly ArchiveReport[];
 }
@@ -160,7 +164,8 @@ function respond(search: Search, results: Results, languages: readonly string[])
   const { self, health, statistics, request, holders } = search;
   const { outcomes, leaves, merged, skipped } = results;
   const limitations = new Map(leaves.map((leaf) => [leaf.nodeId, limitationOf(leaf, search.query, request)]));
-  const response = buildResponse(request, merged, { self, ...outcomes, skipped, statistics, limitations });
+  const built = buildResponse(request, merged, { self, ...outcomes, skipped, statistics, limitations });
+  const response = results.found?.addTo(built, merged.collections ?? []) ?? built;
   recordUsefulness(health, outcomes, response);
   // Hits of holders no longer have the names by which they could be fetched.
   if (search.mirrors === undefined) search.checks.offer(search.query, languages, peerOnlyHits(outcomes, response));
@@ -198,6 +203,7 @@ export function requestMessage(
     ...(show === undefined ? {} : { show: [...show] }),
     features: true,
     stats: true,
+    origins: true,
     hops: 0,
     audience,
     filters: {
@@ -338,13 +344,30 @@ function merge(search: Search, outcomes: Outcomes, merging: Merging): Results {
   const untrustedPeers = [...asked, ...tried.map(({ peer }) => peer)].filter(({ isTrusted }) => !isTrusted);
   const untrusted = new Set(untrustedPeers.map(({ nodeId }) => nodeId));
   const { offset, limit } = request;
+  const found = foundCollections(search, leaves, untrusted);
+  const collectionOf = found?.countedIn;
   const merged =
     query.order === undefined
-      ? mergeLeaves(leaves, { ...merging, offset, shown: offset + limit, missing, untrusted })
-      : mergeByDate(leaves, query.order, untrusted);
+      ? mergeLeaves(leaves, { ...merging, offset, shown: offset + limit, missing, untrusted, collectionOf })
+      : mergeByDate(leaves, query.order, untrusted, collectionOf);
   // After the request for long lists there is nothing more to ask for.
   const settled = merging.front === undefined ? merged.settled : Number.POSITIVE_INFINITY;
-  return { outcomes, leaves, merged: { ...merged, settled }, skipped: [...skipped, ...coveredPeers(search, covered)] };
+  return {
+    outcomes,
+    leaves,
+    found,
+    merged: { ...merged, settled },
+    skipped: [...skipped, ...coveredPeers(search, covered)],
+  };
+}
+
+/** A search of mirrors has already given the hits of their holders the local names. */
+function foundCollections(search: Search, leaves: readonly Leaf[], untrusted: ReadonlySet<string>) {
+  const { self, request, asked, skipped, mirrors, originsOf } = search;
+  if (originsOf === undefined || mirrors !== undefined) return undefined;
+  const nodeIds = [self, ...asked.map(({ nodeId }) => nodeId), ...skipped.map(({ node_id }) => node_id)];
+  const { collections, named = [] } = request;
+  return new FoundCollections({ self, local: originsOf(collections), named, leaves, nodeIds, untrusted });
 }
 
 /** Their documents are already in the statistics of those that answered for them. */

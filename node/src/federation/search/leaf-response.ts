@@ -99,6 +99,8 @@ export interface Leaf {
   readonly isPrefixCut?: boolean | undefined;
   /** Those of the named collections that it has; absent when not known. */
   readonly collections?: readonly string[] | undefined;
+  /** Absent for earlier versions. */
+  readonly origins?: SearchResponseMessage["origins"];
   /** True if its counts may include pages that this archive does not show. */
   readonly mayCountWithheld?: boolean;
 }
@@ -151,6 +153,7 @@ export function validateResponse(body: unknown, expected: Expected): ValidatedRe
       leftOut: response.left_out,
       isPrefixCut: response.prefix_cut,
       collections: response.collections ?? (hasSearchedNothing(response) ? [] : undefined),
+      origins: response.origins,
       // Hits that were left out could have had any rank, so the order is not known to be exact.
       rest: kept.length === response.results.length + (response.others?.length ?? 0) ? response.rest : undefined,
     },
@@ -346,9 +349,9 @@ export function withoutRemoved(leaf: Leaf, removed: ReadonlySet<LeafHit>): Leaf 
  */
 function withoutHits(entry: LevelMessage, hits: readonly LeafHit[], removed: ReadonlySet<LeafHit>): LevelMessage {
   const sent = hits.filter(({ features }) => (features?.level ?? 0) <= entry.level);
-  const facet = (name: FacetName) => {
+  const facet = (name: FacetName, values = entry.facets[name] ?? []) => {
     const byValue = hitsByValue(sent, name);
-    return (entry.facets[name] ?? [])
+    return values
       .map(({ value, count }) => ({ value, count: shownCount(count, byValue.get(value) ?? [], removed) }))
       .filter(({ count }) => count > 0);
   };
@@ -361,6 +364,7 @@ function withoutHits(entry: LevelMessage, hits: readonly LeafHit[], removed: Rea
       language: facet("language"),
       year: facet("year"),
       ...(entry.facets.collection && { collection: facet("collection") }),
+      ...(entry.facets.unlisted && { unlisted: facet("collection", entry.facets.unlisted) }),
     },
   };
 }

@@ -22,7 +22,7 @@ import {
 import { MIN_MATCHES } from "../../search/query/relaxation.ts";
 import { type Diverse, diversify } from "../../search/query/shown-hits.ts";
 import { STEMMERS } from "../../search/text/stemmers.ts";
-import { countPages, hasMoreMatches, type PageCounts } from "./counts.ts";
+import { type CollectionOf, countPages, hasMoreMatches, type PageCounts } from "./counts.ts";
 import { leadingHits } from "./leading-hits.ts";
 import { keyOf, type Leaf, type LeafCaptures, type LeafHit, type LeafPresentation } from "./leaf-response.ts";
 
@@ -72,6 +72,7 @@ const SETTLED_PAGES = 100;
 const NONE: ReadonlySet<string> = new Set();
 
 export interface MergeOptions {
+  readonly collectionOf?: CollectionOf | undefined;
   /** Number of first hits that matter. */
   readonly shown?: number;
   /** Number of those that are on earlier pages of results. */
@@ -116,7 +117,7 @@ export function mergeLeaves(
     settled: scored.some((leaf) => leaf.sort !== undefined && hasMoreMatches(leaf, level))
       ? Math.min(SETTLED_PAGES, pages.length)
       : Number.POSITIVE_INFINITY,
-    ...countPages(leaves, { level, untrusted, isUsed }),
+    ...countPages(leaves, { level, untrusted, isUsed, collectionOf: options.collectionOf }),
     isExact:
       copies.length === all.length &&
       shared.every((page, at) => page === ordered[at]) &&

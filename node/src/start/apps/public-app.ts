@@ -199,7 +199,7 @@ export function captureOptions(
   captures: SharedCaptureService = options.mementos,
 ) {
   const { services, mementos, federated, access, callerOf, logins, untrusted } = options;
-  const sources = { access, services, captures, mementos, federated };
+  const sources = { access, services, captures, mementos, federated, nodeId: options.nodeId };
   const readerFor: ReaderFor = (caller) => new Reader(sources, caller);
   const { pages, settings } = services;
   return {
@@ -267,7 +267,7 @@ export function featureOptions(options: Omit<PublicAppOptions, "listener">): Fea
 async function lookupRoutes(app: FastifyInstance, options: PublicAppOptions): Promise<void> {
   const { services, access, callerOf, balancer } = options;
   if (options.leafSearch === undefined) return;
-  const leafSearch = { ...services, access, callerOf, balancer, ...options.leafSearch };
+  const leafSearch = { ...services, access, callerOf, balancer, nodeId: options.nodeId, ...options.leafSearch };
   await app.register(leafSearchRoutes, leafSearch);
   await app.register(profileRoutes, leafSearch);
   await app.register(inventoryRoutes, { ...leafSearch, holdersOf: options.holdersOf ?? (() => []) });

@@ -98,10 +98,20 @@ export function searchOf(
  * @throws {AccessError} `COLLECTION_UNKNOWN` when no peer has one of those either; whatever the search throws
  */
 export async function searchArchives(search: Search, ...asked: Parameters<Search["run"]>): Promise<FederatedResponse> {
-  const elsewhere = search.named?.filter((name) => !search.collections.includes(name)) ?? [];
+  const result = await searchKnown(search, ...asked);
+  return withElsewhere(withSwitchedOff(result, search), search);
+}
+
+/** The same without the notices that quote stored names, for pages. @throws as `searchArchives` */
+export async function searchKnown(search: Search, ...asked: Parameters<Search["run"]>): Promise<FederatedResponse> {
+  const { elsewhere, withoutFullText = [] } = search;
   if (search.scope === "local") refuseUnknown(elsewhere);
-  const result = withSwitchedOff(await search.run(...asked), search);
+  const result = await search.run(...asked);
   refuseUnknown(elsewhere.filter((name) => result.unknownToPeers?.includes(name)));
+  return withoutFullText.length === 0 ? result : { ...result, withoutFullText: [...withoutFullText] };
+}
+
+function withElsewhere(result: FederatedResponse, { elsewhere }: Search): FederatedResponse {
   if (elsewhere.length === 0) return result;
   return withNotice(result, `not in this archive, so only peers were asked for them: ${quoted(elsewhere)}`);
 }
@@ -116,7 +126,7 @@ function withSwitchedOff(
 ): FederatedResponse {
   if (names.length === 0) return result;
   const note = `full text is switched off in this archive for ${quoted(names)}`;
-  return withNotice({ ...result, withoutFullText: [...names] }, note);
+  return withNotice(result, note);
 }
 
 const quoted = (names: readonly string[]): string => names.map((name) => `"${name}"`).join(", ");

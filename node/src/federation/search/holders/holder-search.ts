@@ -3,6 +3,7 @@
  * others fails, is slow, or has fewer documents than it listed, the holders are chosen again without it.
  */
 import type { FederatedRequest } from "../../../archive/archive.ts";
+import { copyNameOf } from "../../../contract/copy-name.ts";
 import { isIndexPeer } from "../../../contract/peer-roles.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { type Clock, Deadline } from "../../../platform/lifecycle/deadline.ts";
@@ -86,6 +87,9 @@ export class HolderSearch {
     const all = deps.inventories
       .sharesFor(request)
       .filter(({ nodeId, collection }) => nodeId !== deps.self || readable.has(collection));
+    // Inventories have only stored names, by which the owner would seem to lack the collection.
+    if (all.some(({ nodeId, collection }) => named?.includes(copyNameOf({ owner: nodeId, collection }))))
+      return undefined;
     const shares = all.filter(({ collection }) => named?.includes(collection) ?? true);
     const listed = new Set(
       all.flatMap(({ nodeId, groups }) => (nodeId !== deps.self && groups.length > 0 ? nodeId : [])),
