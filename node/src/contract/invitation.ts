@@ -12,12 +12,14 @@ export const INVITATION_LIMITS = {
   addresses: 8,
   collections: 8,
   offers: 16,
+  titleChars: 63,
   defaultLifetimeMs: 7 * 86_400_000,
   maxLifetimeMs: 90 * 86_400_000,
 } as const;
 
 /** One line without control characters, and without those that change the direction of text. */
 const INVITATION_LINE = "^[^\\u0000-\\u001f\\u007f-\\u009f\\u2028-\\u202e\\u2066-\\u2069]*$";
+const Title = Type.String({ maxLength: INVITATION_LIMITS.titleChars, pattern: INVITATION_LINE });
 
 /** What an archive says about itself in its invitations. Readers ignore members that they do not know. */
 const InviterSchema = Type.Object({
@@ -27,10 +29,8 @@ const InviterSchema = Type.Object({
   addresses: Type.Array(Type.String({ maxLength: 2048, pattern: "^https://[!-~]+$" }), {
     maxItems: INVITATION_LIMITS.addresses,
   }),
-  /** The first of the collections that it shares with trusted peers. For display only. */
-  collections: Type.Optional(
-    Type.Array(Type.String({ maxLength: 63, pattern: INVITATION_LINE }), { maxItems: INVITATION_LIMITS.collections }),
-  ),
+  /** The titles of the first collections that it shares with trusted peers. For display only. */
+  collections: Type.Optional(Type.Array(Title, { maxItems: INVITATION_LIMITS.collections })),
   /** How many further ones it shares. */
   more_collections: Type.Optional(Type.Integer({ minimum: 1 })),
 });
@@ -44,12 +44,15 @@ export const InvitationOfferSchema = Type.Object({
 });
 export type InvitationOffer = Static<typeof InvitationOfferSchema>;
 
+const TitledOfferSchema = Type.Object({ ...InvitationOfferSchema.properties, title: Type.Optional(Title) });
+export type TitledOffer = Static<typeof TitledOfferSchema>;
+
 /** 128 random bits in base64url. */
 export const InvitationSecretSchema = Type.String({ pattern: "^[A-Za-z0-9_-]{22}$" });
 
 export const InvitationSchema = Type.Object({
   ...InviterSchema.properties,
-  offers: Type.Optional(Type.Array(InvitationOfferSchema, { maxItems: INVITATION_LIMITS.offers })),
+  offers: Type.Optional(Type.Array(TitledOfferSchema, { maxItems: INVITATION_LIMITS.offers })),
   /** It is for joining this group. `name` is the founder's name for it. */
   group: Type.Optional(Type.Object({ id: Type.String({ pattern: "^[0-9a-f]{32}$" }), name: Type.String(NAME) })),
   secret: InvitationSecretSchema,

@@ -10,6 +10,7 @@ import { type Html, html } from "../../web/ui/html.ts";
 import { type Catalog, inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { calendarPath, collectionPath } from "../../web/ui/paths.ts";
+import { shownName } from "../../web/ui/slots.ts";
 import { type FormValues, inputField, selectField } from "../crawls/forms.ts";
 import { refusalNotice } from "../peers/forms.ts";
 import { live } from "../peers/pages.ts";
@@ -79,7 +80,7 @@ ${select(
 )}
 ${select(
   "collection",
-  collections.map((name) => [name, name]),
+  collections.map((name) => [name, shownName(name)]),
 )}
 ${select("scope", Object.entries(t.scopes))}${select("versions", Object.entries(t.versions))}
 ${input("from", html`maxlength="100"`)}${input("to", html`maxlength="100"`, t.hints.period)}
@@ -102,7 +103,7 @@ function entryOf(copy: ArchiveCopy, formToken: string, language: Language): List
     state: stateOf(copy, language),
     facts: [
       [
-        t.route(copy.archive_name, html`<a href="${collectionPath(collection)}">${collection}</a>`),
+        t.route(copy.archive_name, html`<a href="${collectionPath(collection)}">${shownName(collection)}</a>`),
         dateTime(copy.started_at),
       ],
       [t.scopes[copy.scope], t.versions[copy.versions], ...period],

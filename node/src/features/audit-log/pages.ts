@@ -5,6 +5,7 @@ import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Catalog, Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
+import { shownName } from "../../web/ui/slots.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
 
@@ -23,5 +24,5 @@ function item({ at, action, author, subject, collection }: Change, language: Lan
   const unnamed = action === "command" ? t.byCommand : t.byToken;
   const anonymous = action.startsWith("file-") ? t.byArchive : unnamed;
   return html`<li>${t.actions[action]}: <b>${subject}</b>
-<span class="facts">${joined([FORMATS[language].dateTime(at), author === "" ? anonymous : author, collection])}</span></li>`;
+<span class="facts">${joined([FORMATS[language].dateTime(at), author === "" ? anonymous : author, collection && shownName(collection)])}</span></li>`;
 }

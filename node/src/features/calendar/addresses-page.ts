@@ -15,8 +15,6 @@ const TEXTS: Catalog<typeof en> = { en, de };
 
 export interface AddressesPage {
   readonly collection: string;
-  /** Of the collection; may be empty. */
-  readonly title: string;
   /** Ends with `*`. */
   readonly prefix: string;
   readonly addresses: readonly ListedAddress[];
@@ -40,7 +38,7 @@ export function addressesPage(page: AddressesPage, language: Language): string {
     ? html`<a href="${path}?show=all">${t.showAll}</a>`
     : html`<a href="${path}">${t.showPages}</a>`;
   const main = html`<h1>${t.heading(urlText(prefix.replace(/\*$/, "")))}</h1>
-<p class="actions">${viewLink(collection, language, page.title)}${toggle}</p>
+<p class="actions">${viewLink(collection, language)}${toggle}</p>
 ${holdersNotice(page.isIncomplete, language)}
 ${page.endsAfter === undefined ? undefined : html`<p class="notice">${t.endsAfter(FORMATS[language].number(page.endsAfter))}</p>`}
 ${addresses.length === 0 ? html`<p class="empty">${t.empty}</p>` : addressTable(page, language)}

@@ -36,8 +36,6 @@ export interface OtherArchivesPart {
 export interface CalendarPage {
   readonly others?: OtherArchivesPart | undefined;
   readonly collection: string;
-  /** Of the collection; may be empty. */
-  readonly title: string;
   readonly url: string;
   /** Of all captures. */
   readonly timestamps: CaptureTimes;
@@ -136,13 +134,13 @@ function otherArchivesNotices({ others, url }: CalendarPage, language: Language)
   ];
 }
 
-function summary({ collection, title, timestamps, isCut, others }: CalendarPage, language: Language): Html {
+function summary({ collection, timestamps, isCut, others }: CalendarPage, language: Language): Html {
   const t = TEXTS[language];
   const { date } = FORMATS[language];
   const first = timestamps.at(0) ?? "";
   const last = timestamps.at(-1) ?? "";
   const captures = isCut ? t.moreThan(t.captures(timestamps.length)) : t.captures(timestamps.length);
-  const place = placeName(collection, others?.archives ?? [], language, title);
+  const place = placeName(collection, others?.archives ?? [], language);
   if (first.slice(0, 8) === last.slice(0, 8)) return t.onDay(captures, place, date(first));
   return t.between(captures, place, date(first), date(last));
 }

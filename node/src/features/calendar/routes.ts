@@ -50,8 +50,7 @@ export async function sendCaptures(
   const choice = { isPagesOnly: all === undefined, offset: Number(from) };
   const found = await listAddresses(view, prefix, choice, signal);
   const listed = { collection: view.name, prefix, isIncomplete: reportHolders(reply, view) };
-  const { title } = options.services.collectionList.descriptionOf(view.name);
-  return sendPage(reply, (language) => addressesPage({ title, ...listed, ...choice, ...found }, language));
+  return sendPage(reply, (language) => addressesPage({ ...listed, ...choice, ...found }, language));
 }
 
 async function sendCalendar(
@@ -80,7 +79,6 @@ async function sendCalendar(
   const recorded = listed.at(-1)?.url ?? url;
   const { access, callerOf, services } = options;
   const own = {
-    title: services.collectionList.descriptionOf(view.name).title,
     tags: services.tags.of(view.name, { url: recorded }),
     isWritable: access.isWritable(callerOf(reply.request), view.name),
     isManageable: access.isManageable(callerOf(reply.request), view.name),

@@ -17,6 +17,7 @@ import { type Html, html, type Part } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { LIVE_SCRIPT, pageOf } from "../../web/ui/layout.ts";
 import { CAMPAIGN_PATHS, campaignPath, collectionPath } from "../../web/ui/paths.ts";
+import { shownName } from "../../web/ui/slots.ts";
 import { timeText } from "../../web/ui/transfer-progress.ts";
 import { note, stackedTable } from "../copies/map-items.ts";
 import { refusalNotice } from "../crawls/forms.ts";
@@ -53,7 +54,7 @@ export function campaignPage(given: CampaignPage, language: Language): string {
   const { name, role, progress, definition, problem } = status;
   const settings = html`<a href="${partPath("settings", name)}">${role === "owner" ? t.page.settings : t.page.ownTerms}</a>`;
   const terms = definition && termRows(definition, partPath("seeds.txt", name), language);
-  const collection = html`<a href="${collectionPath(status.collection)}">${status.collection}</a>`;
+  const collection = html`<a href="${collectionPath(status.collection)}">${shownName(status.collection)}</a>`;
   // The approval is outside of what updates itself, so that its digest stays that of the changes which the user has read.
   // The number of children of `live` is constant, so that the filter keeps what is being typed.
   const main = html`<h1>${t.campaign} <span class="url">${name}</span></h1>${refusalNotice(page.refusal, language)}

@@ -11,6 +11,7 @@ import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { CAMPAIGN_PATHS } from "../../web/ui/paths.ts";
+import { shownName } from "../../web/ui/slots.ts";
 import { checkboxField, inputField, refusalNotice, selectField } from "../crawls/forms.ts";
 import { CRAWL_TEXTS } from "../crawls/pages.ts";
 import { CAMPAIGN_TEXTS, factRows, invitationPath, termRows } from "./campaign-items.ts";
@@ -20,7 +21,7 @@ import { type CampaignForm, INVITE_PREFIX, MULTIPART, optionFields, ownTermField
 export function newCampaignPage(form: CampaignForm, collections: readonly string[], language: Language): string {
   const t = CAMPAIGN_TEXTS[language].form;
   const { values } = form;
-  const choices = collections.map((name) => [name, name] as const);
+  const choices = collections.map((name) => [name, shownName(name)] as const);
   const main = html`<h1>${t.title}</h1>${refusalNotice(form.refusal, language)}
 <form class="fields" ${MULTIPART} action="${CAMPAIGN_PATHS.create}">${formTokenField(form.formToken)}
 ${inputField({ name: "name", label: ENTRY_TEXTS[language].name, hint: t.nameHint, attributes: NAME_ATTRIBUTES }, values)}

@@ -5,6 +5,7 @@ import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Catalog, Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
+import { naming } from "../../web/ui/slots.ts";
 import { type CollectionHead, collectionHead } from "../collections/pages.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
@@ -48,7 +49,7 @@ export function chartsPage({ head, found, growth }: ChartsPage, language: Langua
 <p class="hint">${t.counted}</p>
 ${found.totalIsLowerBound || found.indexing !== undefined ? html`<p class="notice">${t.incomplete}</p>` : undefined}
 <div class="charts">${charts.map((each) => html`<section><h2>${each.title}</h2>${chart(each, language)}${each.limit && html`<p class="hint">${each.limit}</p>`}</section>`)}</div>`;
-  const title = t.title(head.description.title || head.name);
+  const title = naming(t.title, head.name);
   return pageOf({ language, title, main, query: "", collections: [head.name] });
 }
 

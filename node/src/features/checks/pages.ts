@@ -10,6 +10,7 @@ import { Html, html } from "../../web/ui/html.ts";
 import { type Catalog, inEnglish, type Language } from "../../web/ui/language.ts";
 import { LIVE_SCRIPT, pageOf, unsavedInputGuard } from "../../web/ui/layout.ts";
 import { checkPath, checksPath, collectionPath, pagePath } from "../../web/ui/paths.ts";
+import { shownName } from "../../web/ui/slots.ts";
 import { checkboxField, selectField } from "../crawls/forms.ts";
 import { CRAWL_TEXTS } from "../crawls/pages.ts";
 import type { Comparison } from "./comparisons.ts";
@@ -43,7 +44,7 @@ export function checkPage(page: CheckPage, language: Language): string {
   const t = TEXTS[language];
   const { collection, found } = page;
   const { url, timestamp } = found;
-  const place = html`<a href="${collectionPath(collection)}">${collection}</a>`;
+  const place = html`<a href="${collectionPath(collection)}">${shownName(collection)}</a>`;
   const main = html`<h1>${t.title} <span class="url">${url}</span></h1>
 <p>${t.captured(FORMATS[language].date(timestamp), place)} <a href="${pagePath(collection, timestamp, url)}">${t.open}</a></p>
 ${comparisonSection(page, language)}${reviewSection(page, language)}

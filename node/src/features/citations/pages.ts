@@ -34,8 +34,6 @@ export interface References {
 
 export interface CitedCollection {
   readonly name: string;
-  /** May be empty. */
-  readonly title: string;
   /** The node id of its owner, if it is a mirror. */
   readonly owner: string | undefined;
 }
@@ -142,11 +140,11 @@ function copyFacts(copy: Copy, { peerName, collectionOf }: Names, language: Lang
   const t = CITATION_TEXTS[language];
   const { heldBy, status, sizeBytes, isTruncated } = copy;
   const size = FORMATS[language].size(sizeBytes);
-  const { name, title, owner } = collectionOf(copy) ?? {};
+  const { name, owner } = collectionOf(copy) ?? {};
   const more: readonly Fact[] = [
     [t.size, isTruncated ? t.truncated(size) : size],
     ...(status === 200 ? [] : [[t.status, status] as const]),
-    ...(name === undefined ? [] : [[t.collection, viewLink(name, language, title)] as const]),
+    ...(name === undefined ? [] : [[t.collection, viewLink(name, language)] as const]),
     ...(owner === undefined ? [] : [[t.owner, html`<bdi>${peerName(owner)}</bdi>`] as const]),
     [t.heldBy, heldBy === undefined ? t.here : html`<bdi>${peerName(heldBy)}</bdi>`],
   ];

@@ -79,13 +79,12 @@ function sendResolution(
   asked: Asked,
   found: Resolution,
   format: Query["format"],
-  { access, callerOf, services, peerName }: FeatureOptions,
+  { access, callerOf, peerName }: FeatureOptions,
 ): FastifyReply {
   const caller = callerOf(reply.request);
   const collectionOf = ({ shownIn: name }: Copy): CitedCollection | undefined => {
     if (name === undefined || !access.isReadable(caller, name)) return undefined;
-    const { title } = services.collectionList.descriptionOf(name);
-    return { name, title, owner: access.readable(caller, name).mirror?.owner };
+    return { name, owner: access.readable(caller, name).mirror?.owner };
   };
   const names = { peerName, collectionOf };
   const language = languageOf(reply.request);

@@ -9,6 +9,7 @@ import { type Html, html } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { filesPath } from "../../web/ui/paths.ts";
+import { shownName } from "../../web/ui/slots.ts";
 import { collectionExports } from "../exports/export-items.ts";
 import { omissionSection } from "../omissions/omission-items.ts";
 import { tagList, tagsPath } from "../tags/pages.ts";
@@ -39,7 +40,7 @@ export function filesPage(page: FilesPage, language: Language): string {
 ${totals?.captures === 0 ? undefined : collectionExports(name, page.exportRows, language)}
 ${files === undefined ? html`<p class="empty">${t.noDownloads}</p>` : fileList(page, files, language)}
 ${page.omissions && omissionSection(name, page.omissions, language)}`;
-  const title = `${t.filesAndExports}: ${description.title || name}`;
+  const title = html`${t.filesAndExports}: ${shownName(name)}`;
   return pageOf({ language, title, main, query: "", collections: [name] });
 }
 

@@ -11,6 +11,7 @@ import type { Catalog, Language } from "../../web/ui/language.ts";
 import { ARCHIVE_NAME, pageOf, searchForm } from "../../web/ui/layout.ts";
 import { icon } from "../../web/ui/navigation.ts";
 import { CITE_PATH, collectionImagePath, collectionPath } from "../../web/ui/paths.ts";
+import { shownName } from "../../web/ui/slots.ts";
 import { thumbnail } from "../thumbnails/pages.ts";
 import { de } from "./home-texts.de.ts";
 import { en } from "./home-texts.en.ts";
@@ -126,8 +127,8 @@ function partnerSection(names: readonly string[], language: Language): Html | un
 }
 
 export function collectionTitle({ name, description }: ShownCollection): Html {
-  if (description.title === "") return html`${name}`;
-  return html`<span${languageMark(description.language)}>${description.title}</span>`;
+  if (description.title === "") return shownName(name);
+  return html`<span${languageMark(description.language)}>${shownName(name)}</span>`;
 }
 
 /** Decorative: the title is always next to it. */

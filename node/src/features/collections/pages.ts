@@ -6,6 +6,7 @@ import { type Html, html } from "../../web/ui/html.ts";
 import type { Catalog, Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { collectionPath, copiesPath, filesPath, mirrorPath } from "../../web/ui/paths.ts";
+import { shownName } from "../../web/ui/slots.ts";
 import { chartsPath } from "../charts/paths.ts";
 import { collectionSettingsPath } from "../collection-settings/pages.ts";
 import { notesPath } from "../site-list/paths.ts";
@@ -41,7 +42,7 @@ export interface CollectionHead extends ShownCollection, Ownership {
 export function collectionPage(head: CollectionHead, sites: ShownSites, language: Language): string {
   const { name, description } = head;
   const main = html`${collectionHead(head, "sites", language)}${siteCards(sites, language)}${lookUp(name, language)}`;
-  return pageOf({ language, title: description.title || name, main, query: "", collections: [name] });
+  return pageOf({ language, title: shownName(name), main, query: "", collections: [name] });
 }
 
 type Tab = "sites" | "statistics" | "tags" | "files";
@@ -86,14 +87,14 @@ function staffLinks(head: CollectionHead, language: Language): Html | undefined 
 
 /** What administrators see of a mirror that nobody may read. */
 export function darkCopyPage(page: Ownership, totals: CollectionTotals, language: Language): string {
-  const main = html`<h1>${page.name}</h1><p class="notice">${TEXTS[language].darkCopy}</p>${mirrorNote(page, language)}
+  const main = html`<h1>${shownName(page.name)}</h1><p class="notice">${TEXTS[language].darkCopy}</p>${mirrorNote(page, language)}
 ${summary({ ...totals, from: undefined, to: undefined }, language)}
 <p class="actions"><a href="${copiesPath(page.name)}">${TEXTS[language].copies}</a><a href="${mirrorPath(page.name)}">${TEXTS[language].mirror}</a></p>`;
-  return pageOf({ language, title: page.name, main, query: "" });
+  return pageOf({ language, title: shownName(page.name), main, query: "" });
 }
 
 function mirrorNote({ mirror, peerName }: Ownership, language: Language): Html | undefined {
-  return mirror && html`<p class="facts">${TEXTS[language].mirrorOf(mirror.collection, peerName(mirror.owner))}</p>`;
+  return mirror && html`<p class="facts">${TEXTS[language].mirrorOf(peerName(mirror.owner))}</p>`;
 }
 
 function descriptionOf(description: CollectionDescription, language: Language): Html {

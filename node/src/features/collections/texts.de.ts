@@ -47,7 +47,7 @@ export const de: typeof en = {
     },
     unknown: "Herkunft unbekannt",
   },
-  mirrorOf: (collection, owner) => `Schreibgeschützter Spiegel der Sammlung „${collection}“ von ${owner}`,
+  mirrorOf: (owner) => `Schreibgeschützter Spiegel einer Sammlung von ${owner}`,
   darkCopy: "Dies ist eine gesperrte Kopie. Dieses Archiv zeigt sie niemandem, auch Administratoren nicht.",
   mirror: "Einstellungen des Spiegels",
   paging: "Weitere Dateien",

@@ -46,7 +46,7 @@ export const en = {
     },
     unknown: "Origin unknown",
   },
-  mirrorOf: (collection: string, owner: string) => `Read-only mirror of the collection “${collection}” of ${owner}`,
+  mirrorOf: (owner: string) => `Read-only mirror of a collection of ${owner}`,
   darkCopy: "This is a dark copy. This archive shows it to nobody, not even to administrators.",
   mirror: "Settings of the mirror",
   paging: "More files",

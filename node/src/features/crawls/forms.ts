@@ -45,13 +45,20 @@ export function linesField(field: Field, values: FormValues): Html {
 }
 
 /** @param options - values with their labels */
-export function selectField(field: Field, options: readonly (readonly [string, string])[], values: FormValues): Html {
-  const option = ([value, text]: readonly [string, string]) =>
+export function selectField(
+  field: Field,
+  options: readonly (readonly [string, string | Html])[],
+  values: FormValues,
+): Html {
+  const option = ([value, text]: readonly [string, string | Html]) =>
     html`<option value="${value}"${value === values[field.name] ? new Html(" selected") : undefined}>${text}</option>`;
   return labelled(field, (attributes) => html`<select ${attributes}>${options.map(option)}</select>`);
 }
 
-export function checkboxField({ name, label }: Field, values: FormValues): Html {
+export function checkboxField(
+  { name, label }: { readonly name: string; readonly label: string | Html },
+  values: FormValues,
+): Html {
   const checked = values[name] === undefined ? undefined : new Html(" checked");
   return html`<label class="tick"><input type="checkbox" name="${name}"${checked}> ${label}</label>`;
 }

@@ -9,6 +9,7 @@ import { FORMATS } from "../../web/ui/formats.ts";
 import { Html, html } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
+import { shownName } from "../../web/ui/slots.ts";
 import {
   checkboxField,
   exclusionsField,
@@ -107,7 +108,11 @@ function commonFields(form: CrawlForm, language: Language): Html {
   const named = (names: readonly string[]) => names.map((name) => [name, name] as const);
   const session = { name: "session", label: t.session, hint: t.sessionHint };
   return html`${selectField({ name: "scope", label: t.scope }, Object.entries(scopes), values)}
-${selectField({ name: "collection", label: t.collection }, named(collections), values)}
+${selectField(
+  { name: "collection", label: t.collection },
+  collections.map((name) => [name, shownName(name)]),
+  values,
+)}
 ${sessions.length === 0 ? undefined : selectField(session, [["", none], ...named(sessions)], values)}
 ${checkboxField({ name: "linkedPages", label: t.linkedPages }, values)}
 ${checkboxField({ name: "browser", label: t.browser }, values)}

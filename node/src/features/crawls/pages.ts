@@ -8,6 +8,7 @@ import { Html, html, type Part } from "../../web/ui/html.ts";
 import type { Catalog, Language } from "../../web/ui/language.ts";
 import { LIVE_SCRIPT, pageOf } from "../../web/ui/layout.ts";
 import { collectionPath } from "../../web/ui/paths.ts";
+import { shownName } from "../../web/ui/slots.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
 
@@ -57,7 +58,7 @@ ${LIVE_SCRIPT}`;
 function item(crawl: CrawlStatus, language: Language): Html {
   const t = CRAWL_TEXTS[language];
   const { name, collection, scope } = crawl.settings;
-  const place = html`<a href="${collectionPath(collection)}">${collection}</a>`;
+  const place = html`<a href="${collectionPath(collection)}">${shownName(collection)}</a>`;
   return html`<li${runningMark(crawl)}><b><a href="${crawlPath(name)}">${crawlTitle(crawl, language)}</a></b>
 <p class="facts">${dotted([stateText(crawl, language), ...figures(crawl, language)])}</p>
 <p class="facts">${dotted([t.scopes[scope], place, ...times(crawl, language)])}</p></li>`;

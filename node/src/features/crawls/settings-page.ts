@@ -8,6 +8,7 @@ import { formTokenField, minorButtonClass } from "../../web/ui/elements.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { collectionPath } from "../../web/ui/paths.ts";
+import { shownName } from "../../web/ui/slots.ts";
 import type { CollectionOwner } from "../collection-settings/pages.ts";
 import { exclusionsField, type FormValues, scheduleFields, scheduleValues } from "./forms.ts";
 import { CRAWL_TEXTS, crawlPath, editCrawlPath } from "./pages.ts";
@@ -44,7 +45,7 @@ function overview(settings: CrawlConfig, language: Language): Html {
   return html`<dl class="crawl-settings">${[
     row(labels.seeds, seeds.length === 0 ? undefined : [urls, more]),
     row(labels.scope, scopes[scope]),
-    row(labels.collection, html`<a href="${collectionPath(collection)}">${collection}</a>`),
+    row(labels.collection, html`<a href="${collectionPath(collection)}">${shownName(collection)}</a>`),
     row(labels.depth, depth),
     row(t.linkedPages, settings.linkedPages === true ? t.yes : undefined),
     row(t.limits, t.limitsOf(limits.pages, limits.bytes, limits.seconds / 3_600)),

@@ -11,6 +11,7 @@ import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import { type Catalog, inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
+import { naming, shownName } from "../../web/ui/slots.ts";
 import { selectField } from "../crawls/forms.ts";
 import { checkbox, textField } from "../peers/forms.ts";
 import { live } from "../peers/pages.ts";
@@ -76,23 +77,19 @@ function inviteForm({ formToken, typed = {}, shared, offerable }: InvitationsPag
   );
   const custody = offerable.some(({ dark }) => dark) ? html`<p class="hint">${t.custody}</p>` : undefined;
   const offers = html`<fieldset class="choices"><legend>${t.offers}</legend>${boxes}${custody}</fieldset>`;
-  return html`<section><h2>${t.heading}</h2><p>${t.grants} ${collectionNames(shared, 0, language)}</p>
+  return html`<section><h2>${t.heading}</h2><p>${t.grants} ${collectionNames(shared.map(shownName), 0, language)}</p>
 <form class="fields" method="post" action="/invitations">${formTokenField(formToken)}
 ${textField({ name: "name", label: name.label, hint: name.hint, value: typed.name })}
 ${selectField({ name: "expires", label: t.validFor }, Object.entries(t.lifetimes), { expires: typed.expires ?? "7d" })}
 ${boxes.length === 0 ? undefined : offers}<button>${t.submit}</button></form></section>`;
 }
 
-function offerText({ name, dark }: InvitationOffer, language: Language): string {
-  return dark ? INVITATION_TEXTS[language].collections.restricted(name) : name;
+function offerText({ name, dark }: InvitationOffer, language: Language): Html {
+  return dark ? naming(INVITATION_TEXTS[language].collections.restricted, name) : shownName(name);
 }
 
-function offersText(
-  lead: string,
-  offers: readonly InvitationOffer[] | undefined,
-  language: Language,
-): string | undefined {
-  return offers?.length ? `${lead} ${offers.map((offer) => offerText(offer, language)).join(", ")}` : undefined;
+function offersText(lead: string, offers: readonly (string | Html)[] = []): Html | undefined {
+  return offers.length > 0 ? html`${lead} ${joined(offers, ", ")}` : undefined;
 }
 
 function pasteForm({ formToken, typed }: InvitationsPage, language: Language): Html {
@@ -120,7 +117,10 @@ function item(row: InvitationRow, formToken: string, language: Language): Html {
     usedBy && t.usedAt(dateTime(usedBy.at)),
     state === "open" ? t.expiresAt(dateTime(row.expires_at)) : undefined,
     t.createdAt(dateTime(row.created_at)),
-    offersText(t.offers, row.offers, language),
+    offersText(
+      t.offers,
+      row.offers?.map((offer) => offerText(offer, language)),
+    ),
     author,
     html`<code>${id}</code>`,
   ]);
@@ -147,7 +147,11 @@ export function previewPage(page: PreviewPage, language: Language): string {
   const shownAddresses = addresses.map(
     (address) => html`<br><code class="url">${URL.parse(address)?.href ?? address}</code>`,
   );
-  const offers = offersText(t.offers, page.invitation.offers, language);
+  const { restricted } = INVITATION_TEXTS[language].collections;
+  const offered = page.invitation.offers?.map((offer) =>
+    offer.dark ? restricted(offer.name) : (offer.title ?? offer.name),
+  );
+  const offers = offersText(t.offers, offered);
   const main = html`<h1>${t.heading}</h1>${refusalNotice(page.refusal, language) ?? errorNotice(page.isExpired ? errors.EXPIRED : undefined)}
 <p><b>${t.from}</b><br><bdi class="url">${name || shortId(nodeId)}</bdi></p>
 <p><b>${t.addresses}</b>${addresses.length === 0 ? html`<br>${t.noAddress}` : shownAddresses}</p>
@@ -155,7 +159,7 @@ export function previewPage(page: PreviewPage, language: Language): string {
 <p><b>${t.validUntil}</b><br>${FORMATS[language].dateTime(expiresAt)}</p>
 <p class="hint">${t.caution}</p>
 <h2>${t.effects}</h2><ul><li>${t.youMay} ${collectionNames(collections, more, language)}</li>
-<li>${t.theyMay} ${collectionNames(page.shared, 0, language)}</li>${offers && html`<li>${offers}</li>`}<li>${t.limits}</li></ul>
+<li>${t.theyMay} ${collectionNames(page.shared.map(shownName), 0, language)}</li>${offers && html`<li>${offers}</li>`}<li>${t.limits}</li></ul>
 <form class="fields" method="post" action="/invitations/accept">${formTokenField(page.formToken)}<input type="hidden" name="invitation" value="${page.text}">
 ${textField({ name: "name", label: field.label, hint: field.hint, value: page.name })}<button>${t.submit}</button></form>
 <p><a href="/invitations">${t.cancel}</a></p>`;
@@ -165,7 +169,7 @@ ${textField({ name: "name", label: field.label, hint: field.hint, value: page.na
 const SHOWN_COLLECTIONS = 20;
 
 /** @param more - further collections whose names are not known */
-function collectionNames(names: readonly string[], more: number, language: Language): Html {
+function collectionNames(names: readonly (string | Html)[], more: number, language: Language): Html {
   const t = INVITATION_TEXTS[language].collections;
   const omitted = more + Math.max(0, names.length - SHOWN_COLLECTIONS);
   const shown = names.slice(0, SHOWN_COLLECTIONS).map((name) => html`<b class="url">${name}</b>`);

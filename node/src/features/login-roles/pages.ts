@@ -14,6 +14,7 @@ import {
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Catalog, Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
+import { naming, shownName } from "../../web/ui/slots.ts";
 import type { TypedValues } from "../../web/ui/typed-values.ts";
 import { checkboxField, inputField, selectField } from "../crawls/forms.ts";
 import { TEXTS as TOKEN_TEXTS } from "../tokens/pages.ts";
@@ -60,7 +61,9 @@ function listed({ key, value, owner, isInEffect }: ListedRule, formToken: string
 ${entryButton("change", t.change, title)}${entryButton("remove", ENTRY_TEXTS[language].remove, title)}`;
   return {
     title,
-    facts: [[value.collection === undefined ? wholeArchive : t.inCollection(value.collection), roles[value.role]]],
+    facts: [
+      [value.collection === undefined ? wholeArchive : naming(t.inCollection, value.collection), roles[value.role]],
+    ],
     problems: isInEffect ? [] : [html`${t.otherProvider(value.issuer ?? "")}`],
     actions:
       ownerNote(owner, { file: "login.roles", operator: "spec.login.roles" }, language) ??
@@ -71,7 +74,7 @@ ${entryButton("change", t.change, title)}${entryButton("remove", ENTRY_TEXTS[lan
 function form({ collections, formToken, values = {} }: RolesPage, language: Language): Html {
   const t = TEXTS[language];
   const { roles, role, scope, wholeArchive } = TOKEN_TEXTS[language];
-  const scopes = [["", wholeArchive] as const, ...collections.map((name) => [name, name] as const)];
+  const scopes = [["", wholeArchive] as const, ...collections.map((name) => [name, shownName(name)] as const)];
   return html`<form class="fields" method="post" action="/roles">${formTokenField(formToken)}
 ${inputField({ name: "group", label: t.group, hint: t.groupHint, attributes: html`maxlength="256"` }, values)}
 ${checkboxField({ name: "everyone", label: t.everyoneInstead }, values)}

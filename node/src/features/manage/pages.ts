@@ -76,11 +76,12 @@ function stepItem({ name, isDone }: FirstStep, isNext: boolean, language: Langua
 }
 
 function figureList({ figures }: ManagePage, language: Language): Html | undefined {
-  if (figures === undefined || figures.bytes === 0) return undefined;
+  if (figures === undefined || figures.bytes + figures.keptBytes === 0) return undefined;
   const t = TEXTS[language].figures;
   const figure = (label: string, value: string) => html`<div><dt>${label}</dt><dd>${value}</dd></div>`;
   const counted = (name: keyof typeof t) => figure(t[name], figures[name].toLocaleString(language));
-  return html`<dl class="key-figures">${counted("collections")}${counted("captures")}${figure(t.bytes, FORMATS[language].size(figures.bytes))}${counted("partners")}</dl>`;
+  const kept = figures.keptBytes === 0 ? undefined : figure(t.keptBytes, FORMATS[language].size(figures.keptBytes));
+  return html`<dl class="key-figures">${counted("collections")}${counted("captures")}${figure(t.bytes, FORMATS[language].size(figures.bytes))}${counted("partners")}${kept}</dl>`;
 }
 
 function task({ section, pages }: SectionPages, language: Language): Html {

@@ -1,6 +1,7 @@
 /** `/manage`: the start page for the archive's staff. */
 
 import type { FastifyPluginAsync, FastifyRequest } from "fastify";
+import { isShownInLists } from "../../archive/access.ts";
 import { hasRole } from "../../archive/caller.ts";
 import { DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
 import { appearanceOf } from "../../web/requests/appearance.ts";
@@ -53,8 +54,8 @@ async function readOverview(request: FastifyRequest, options: FeatureOptions) {
     readDecisions(options, request),
   ]);
   const all = collectionList.all();
-  const sumOf = (field: "files" | "captures" | "bytes") =>
-    all.reduce((sum, { name }) => sum + (totals.get(name)?.[field] ?? 0), 0);
+  const sumOf = (field: "files" | "captures" | "bytes", some = all) =>
+    some.reduce((sum, { name }) => sum + (totals.get(name)?.[field] ?? 0), 0);
   const partners = trustedPeers(options).length;
   const steps = firstSteps({
     status: options.archiveState().status,
@@ -66,6 +67,14 @@ async function readOverview(request: FastifyRequest, options: FeatureOptions) {
     files: sumOf("files"),
     partners,
   });
-  const figures = { collections: all.length, captures: sumOf("captures"), bytes: sumOf("bytes"), partners };
+  const listed = options.access.allReadable(options.callerOf(request)).filter(isShownInLists);
+  const bytes = sumOf("bytes", listed);
+  const figures = {
+    collections: listed.length,
+    captures: sumOf("captures", listed),
+    bytes,
+    partners,
+    keptBytes: sumOf("bytes") - bytes,
+  };
   return { problems: otherProblems(problems, waiting), waiting, steps, figures };
 }

@@ -1,4 +1,6 @@
 /** What peers offer, and the form for a new mirror. Pure. */
+
+import { withoutOwner } from "../../contract/copy-name.ts";
 import type { MirrorOffer } from "../../contract/mirror-status.ts";
 import type { MirrorFields } from "../../contract/settings/mirror-fields.ts";
 import { formTokenField, joined } from "../../web/ui/elements.ts";
@@ -6,6 +8,7 @@ import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pageOf, unsavedInputGuard } from "../../web/ui/layout.ts";
 import { mirrorPath, peerPath } from "../../web/ui/paths.ts";
+import { shownName } from "../../web/ui/slots.ts";
 import { checkbox, textField } from "../peers/forms.ts";
 import { MIRROR_TEXTS, type MirrorRefusal, mirrorInputs, mirrorRefusalNotice } from "./forms.ts";
 
@@ -52,16 +55,17 @@ export function offerList({ nodeId, offers }: PeerOffers, view: OffersView, lang
   return html`<ul class="plain changes entries">${offers.map((offer) => offerItem(offer, nodeId, view, language))}</ul>`;
 }
 
+const offerName = ({ title, collection }: MirrorOffer): string => title || withoutOwner(collection);
+
 function offerItem(offer: MirrorOffer, peer: string, view: OffersView, language: Language): Html {
   const t = MIRROR_TEXTS[language];
-  const { title, text, collection, owner, dark } = offer;
+  const { text, owner, dark } = offer;
   const facts = joined([
-    title === "" ? undefined : collection,
     t.size(offer.files, offer.bytes),
     owner === peer ? undefined : t.offers.ownedBy(view.peerName(owner)),
   ]);
   const description = text.length > SHOWN_TEXT_CHARS ? `${text.slice(0, SHOWN_TEXT_CHARS).toWellFormed()}…` : text;
-  return html`<li><b><bdi>${title || collection}</bdi></b>${dark ? html` <span class="mark">${t.dark}</span>` : undefined}<br><span class="facts">${facts}</span>
+  return html`<li><b><bdi>${offerName(offer)}</bdi></b>${dark ? html` <span class="mark">${t.dark}</span>` : undefined}<br><span class="facts">${facts}</span>
 ${description === "" ? undefined : html`<p><bdi>${description}</bdi></p>`}${dark ? html`<p class="hint">${t.darkHint}</p>` : undefined}${offerActions(offer, view, language)}</li>`;
 }
 
@@ -69,12 +73,12 @@ function offerActions(offer: MirrorOffer, { mayAdd, formToken }: OffersView, lan
   const t = MIRROR_TEXTS[language].offers;
   const { owner: peer, collection, suggestedName: name, mirroredAs } = offer;
   if (mirroredAs !== undefined) {
-    return html`<p>${t.mirroredAs(html`<a href="${mirrorPath(mirroredAs)}">${mirroredAs}</a>`)}</p>`;
+    return html`<p>${t.mirroredAs(html`<a href="${mirrorPath(mirroredAs)}">${shownName(mirroredAs)}</a>`)}</p>`;
   }
   if (!mayAdd) return undefined;
   const chosen = { peer, collection, name };
   return html`<form class="entry-actions" method="post" action="/mirror/new">${formTokenField(formToken)}${hiddenFields(chosen)}
-<button class="minor" aria-label="${t.add}: ${collection}">${t.add}</button><a href="/mirror/new?${new URLSearchParams(chosen).toString()}" aria-label="${t.options}: ${collection}">${t.options}</a></form>`;
+<button class="minor" aria-label="${t.add}: ${offerName(offer)}">${t.add}</button><a href="/mirror/new?${new URLSearchParams(chosen).toString()}" aria-label="${t.options}: ${offerName(offer)}">${t.options}</a></form>`;
 }
 
 export interface NewMirrorPage extends OffersView {

@@ -34,7 +34,7 @@ export interface TextField {
   /** Needed if a page has several fields of this name. */
   readonly id?: string;
   readonly label: string;
-  readonly hint?: string | undefined;
+  readonly hint?: string | Html | undefined;
   readonly value?: string | undefined;
   readonly isRequired?: boolean;
   readonly isMultiline?: boolean;
@@ -48,7 +48,7 @@ ${hint === undefined ? undefined : html`<p class="hint" id="${id}-hint">${hint}<
 }
 
 /** Sends `true` if it is ticked. */
-export function checkbox(name: string, label: string, isTicked: boolean, hint?: string): Html {
+export function checkbox(name: string, label: string | Html, isTicked: boolean, hint?: string): Html {
   const described = hint === undefined ? undefined : html` aria-describedby="${name}-hint"`;
   const note = hint === undefined ? undefined : html`<p class="hint" id="${name}-hint">${hint}</p>`;
   return html`<label class="tick"><input type="checkbox" name="${name}" value="true"${described}${isTicked ? html` checked` : undefined}> <span>${label}</span></label>${note}`;

@@ -51,7 +51,7 @@ export function policyInputs({ fields, peers, collections }: PolicyForm, languag
     return html`<details class="how"${isOpen ? html` open` : undefined}><summary>${t.groups[group as keyof typeof GROUPS]}</summary>
 <div class="fields">${names.map((name) => input(name, fields, language))}</div></details>`;
   });
-  const hint = `${t.hints.collection} ${t.ownCollections(collections.join(", "))}`;
+  const hint = html`${t.hints.collection} ${t.ownCollections} <code>${collections.join(", ")}</code>`;
   return html`<fieldset class="choices"><legend>${t.labels.peer}</legend>${boxes}<p class="hint">${boxes.length === 0 ? `${t.noPeers} ` : undefined}${t.hints.peer}</p></fieldset>
 ${textField({ name: "collection", label: t.labels.collection, hint, value: fields.collection })}
 ${input("exclude", fields, language)}${input("interval", fields, language)}${groups}

@@ -19,7 +19,7 @@ export const de: typeof en = {
   remove: "Richtlinie entfernen",
 
   noPeers: "Dieses Archiv hat noch keine Partnerarchive.",
-  ownCollections: (names) => `Dieses Archiv hat: ${names}.`,
+  ownCollections: "Dieses Archiv hat:",
   groups: {
     timing: "Zeitplan und Übertragungsfenster",
     replication: "Anzahl der Kopien",

@@ -16,7 +16,7 @@ export const en = {
   remove: "Remove policy",
 
   noPeers: "This archive has no peers yet.",
-  ownCollections: (names: string) => `This archive has: ${names}.`,
+  ownCollections: "This archive has:",
   groups: {
     timing: "Schedule and transfer windows",
     replication: "Number of copies",

@@ -3,8 +3,9 @@
 import type { Effects } from "../../contract/effects.ts";
 import type { Accepted } from "../../contract/schema-fields.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
-import { type Html, html } from "../../web/ui/html.ts";
+import { type Html, html, plainText } from "../../web/ui/html.ts";
 import type { Catalog, Language } from "../../web/ui/language.ts";
+import { naming, shownName } from "../../web/ui/slots.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
 
@@ -29,8 +30,12 @@ export function effectsText(effects: ShownEffects): string {
   const { facts, period, partners } = linesOf(effects, "en");
   const list = (heading: string | undefined, items: readonly string[]) =>
     items.length === 0 ? [] : [heading, ...items.map((item) => `  ${item}`)];
-  const atPartners = partners.map(([who, what]) => `${who}: ${what}`);
-  return [...facts, ...list(period, effects.addresses), ...list(`${en.atPartners}:`, atPartners)].join("\n");
+  const atPartners = partners.map(([who, what]) => plainText(html`${who}: ${what}`));
+  return [
+    ...facts.map((fact) => plainText(html`${fact}`)),
+    ...list(period, effects.addresses),
+    ...list(`${en.atPartners}:`, atPartners),
+  ].join("\n");
 }
 
 /** A command may talk to a later release, whose codes are then shown as they are. */
@@ -42,19 +47,38 @@ function linesOf(effects: ShownEffects, language: Language) {
     (captures > 0 || isCut || notes.some(({ code }) => code === "future-captures")) && t.captures(captures, isCut),
     revisits > 0 ? t.revisits(revisits, areRevisitsCut) : areRevisitsCut && t.revisitsUnknown,
     files > 0 && t.files(files, effects.bytes),
-    ...notes.map(({ code, subject = "", filename }) =>
-      code in t.notes ? t.notes[code](subject, filename) : `${code} ${subject}`,
-    ),
+    ...notes.map((note) => noteText(note, t)),
     undoText(effects, t),
   ];
   return {
     facts: takesAway(effects) ? facts.filter((fact) => fact !== false) : [t.nothing],
     period: first && last && (first === last ? t.on(first) : t.between(first, last)),
     partners: effects.partners.map(({ name, collection, effect }) => [
-      collection === undefined ? name : `${name} (${collection})`,
+      collection === undefined ? name : html`${name} (${shownName(collection)})`,
       effect in t.partners ? t.partners[effect] : effect,
     ]),
   };
+}
+
+type Note = ShownEffects["notes"][number];
+
+/** The notes whose subject is a collection of this archive. */
+const ABOUT_COLLECTION: ReadonlySet<Note["code"]> = new Set([
+  "withdrawn-from",
+  "still-in",
+  "fewer-readers",
+  "collection-deleted",
+  "copy-stays",
+  "taken-from-group",
+  "becomes-mirror",
+  "handed-over",
+  "settings-apply",
+  "restore-ended",
+]);
+
+function noteText({ code, subject = "", filename }: Note, t: typeof en): string | Html {
+  if (!(code in t.notes)) return `${code} ${subject}`;
+  return ABOUT_COLLECTION.has(code) ? naming(t.notes[code], subject) : t.notes[code](subject, filename);
 }
 
 function undoText({ canUndo, partners, notes }: ShownEffects, t: typeof en): string {

@@ -31,14 +31,10 @@ const Form = Type.Object({
 
 export const siteListPageRoutes: Routes = async (app, options) => {
   const { access, callerOf, readerFor, services, settings, deadlineMs } = options;
-  const placeOf = (collection: string) => ({
-    collection,
-    collectionTitle: services.collectionList.descriptionOf(collection).title || collection,
-  });
   const entryOf = ({ collection, host }: SiteSetting) => settings.get("sites", siteEntryKey(collection, host));
   const sendForm = (reply: FastifyReply, note: SiteSetting, refusal?: string) => {
     const { formToken } = reply.request;
-    const page = { ...placeOf(note.collection), note, owner: entryOf(note)?.owner, refusal, formToken };
+    const page = { collection: note.collection, note, owner: entryOf(note)?.owner, refusal, formToken };
     return sendPage(reply, (language) => noteFormPage(page, language));
   };
 
@@ -56,7 +52,7 @@ export const siteListPageRoutes: Routes = async (app, options) => {
       const { site, isUpdating } = await readerFor(caller).site(name, host, deadlineSignal(request, deadlineMs));
       if (site === undefined)
         return sendPage(reply.code(404), (language) => unknownSitePage(placeOf(name), isUpdating, language));
-      const page = { ...placeOf(name), site, isWritable: access.isWritable(caller, name) };
+      const page = { collection: name, site, isWritable: access.isWritable(caller, name) };
       return sendPage(reply, (language) => sitePage(page, language));
     },
   );

@@ -12,6 +12,6 @@ test.each([
     ...{ front: { url: "https://a.example/", timestamp: TIME }, versions: [], mainPages: [] },
     years: Array.from({ length }, (_none, at) => ({ year: 1980 + at, captures: 1 })),
   };
-  const page = { collection: "web", collectionTitle: "Web", site } as unknown as Parameters<typeof sitePage>[0];
+  const page = { collection: "web", site } as unknown as Parameters<typeof sitePage>[0];
   expect(sitePage(page, "en").includes("Only the latest 40 years")).toBe(isCut);
 });

@@ -7,13 +7,13 @@ import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { calendarPath, collectionPath, pagePath } from "../../web/ui/paths.ts";
+import { shownName } from "../../web/ui/slots.ts";
 import { thumbnail } from "../thumbnails/pages.ts";
 import { notesPath, SITE_PATH } from "./paths.ts";
 import { SITE_TEXTS, shownHost, siteTitle } from "./site-items.ts";
 
 export interface SitePlace {
   readonly collection: string;
-  readonly collectionTitle: string;
 }
 
 export interface ShownSite extends SitePlace {
@@ -55,8 +55,8 @@ export function unknownSitePage(place: SitePlace, isUpdating: boolean, language:
   return pageOf({ language, title: t.site.unknown, main, query: "", collections: [place.collection] });
 }
 
-export function trail({ collection, collectionTitle }: SitePlace, language: Language): Html {
-  return html`<nav class="site-trail" aria-label="${SITE_TEXTS[language].site.path}"><a href="${collectionPath(collection)}">← ${collectionTitle}</a></nav>`;
+export function trail({ collection }: SitePlace, language: Language): Html {
+  return html`<nav class="site-trail" aria-label="${SITE_TEXTS[language].site.path}"><a href="${collectionPath(collection)}">← ${shownName(collection)}</a></nav>`;
 }
 
 function timeline({ collection, site }: ShownSite, language: Language): Html {

@@ -18,6 +18,7 @@ import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import { type Catalog, inEnglish, type Language } from "../../web/ui/language.ts";
 import { LIVE_SCRIPT, pageOf } from "../../web/ui/layout.ts";
+import { naming, shownName } from "../../web/ui/slots.ts";
 import type { TypedValues } from "../../web/ui/typed-values.ts";
 import { inputField, linesField, selectField } from "../crawls/forms.ts";
 import { REVIEW } from "../previews/pages.ts";
@@ -104,7 +105,7 @@ function listedCheck({ key, value, owner, status }: ListedSource, formToken: str
     state: { text: t.states[state], level: LEVELS[state] },
     isRunning: state === "checking",
     facts: [
-      [t.types[typeOf(value)], urlText(locationText(value)), t.into(value.collection)],
+      [t.types[typeOf(value)], urlText(locationText(value)), naming(t.into, value.collection)],
       [
         importedFiles === undefined || value.inPlace === true ? undefined : t.imported(importedFiles),
         checkedMs === undefined ? t.unchecked : t.checked(time(checkedMs)),
@@ -127,7 +128,11 @@ export function sourcePage(form: SourceForm, language: Language): string {
   const main = html`<h1>${title}</h1>${notSavedNotice(form.refusal, language)}
 <form class="fields" method="post" action="/source?type=${type}">${formTokenField(form.formToken)}${name}
 ${locationFields(form, language)}
-${selectField({ name: "collection", label: t.collection }, choices(form.collections, values["collection"]), values)}
+${selectField(
+  { name: "collection", label: t.collection },
+  choices(form.collections, values["collection"]).map(([name]) => [name, shownName(name)]),
+  values,
+)}
 ${type === "wasapi" ? undefined : selectField({ name: "storage", label: t.storage, hint: t.storageHint }, Object.entries(t.storages), values)}
 ${selectField({ name: "schedule", label: t.schedule }, Object.entries(t.schedules), values)}
 ${inputField({ name: "cron", label: t.cron, hint: t.cronHint, attributes: html`maxlength="128"` }, values)}

@@ -4,6 +4,7 @@ import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { calendarPath } from "../../web/ui/paths.ts";
+import { shownName } from "../../web/ui/slots.ts";
 import { type CollectionHead, collectionHead } from "../collections/pages.ts";
 import { fileLink, type TaggedItems, TEXTS, tagSearchPath, tagsPath } from "./pages.ts";
 
@@ -25,7 +26,7 @@ export function tagsPage({ head, tagged, having }: TagsPage, language: Language)
   const main = html`${collectionHead(head, "tags", language)}
 ${having === undefined ? undefined : taggedList(collection, having, language)}
 ${all.length === 0 ? html`<p class="empty">${t.empty}</p>` : html`<h2>${t.all}</h2><ul class="tags">${all}</ul>`}`;
-  const title = `${t.title}: ${description.title || collection}`;
+  const title = html`${t.title}: ${shownName(collection)}`;
   return pageOf({ language, title, main, query: "", collections: [collection] });
 }
 

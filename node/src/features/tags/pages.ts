@@ -7,6 +7,7 @@ import { type Html, html } from "../../web/ui/html.ts";
 import type { Catalog, Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { searchPath } from "../../web/ui/paths.ts";
+import { naming } from "../../web/ui/slots.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
 
@@ -46,7 +47,7 @@ ${outcome === "over-limit" ? errorNotice(t.overLimit(TAG_LIMITS.tags, TAG_LIMITS
 <textarea id="tags" name="tags" rows="6" aria-describedby="tags-hint">${tags.join("\n")}</textarea>
 <p class="hint" id="tags-hint">${t.hint}</p>
 <button>${t.save}</button></form>
-<p><a href="${tagsPath(collection)}">${t.allOf(collection)}</a></p>`;
+<p><a href="${tagsPath(collection)}">${naming(t.allOf, collection)}</a></p>`;
   return pageOf({ language, title: t.title, main, query: "" });
 }
 

@@ -5,6 +5,7 @@ import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Catalog, Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
+import { shownName } from "../../web/ui/slots.ts";
 import { type FormValues, inputField, selectField } from "../crawls/forms.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
@@ -68,7 +69,9 @@ function item(
   const t = TEXTS[language];
   const facts = [
     grants.archive === undefined ? undefined : t.roles[grants.archive],
-    ...Object.entries(grants.collections ?? {}).map(([collection, role]) => `${t.roles[role]} (${collection})`),
+    ...Object.entries(grants.collections ?? {}).map(
+      ([collection, role]) => html`${t.roles[role]} (${shownName(collection)})`,
+    ),
     (isExpired ? t.expired : t.expires)(FORMATS[language].date(expiresAt)),
     author === "" ? undefined : t.createdBy(author),
     isSuspended === true ? t.suspended : undefined,
@@ -82,7 +85,9 @@ function form(page: TokensPage, language: Language): Html {
   const t = TEXTS[language];
   const { collections, isForAll, roles, issuerExpiresAt, refused } = page;
   const values = refused ?? { days: 90 };
-  const scopes = [...(isForAll ? [""] : []), ...collections].map((name) => [name, name || t.wholeArchive] as const);
+  const scopes = [...(isForAll ? [""] : []), ...collections].map(
+    (name) => [name, name ? shownName(name) : t.wholeArchive] as const,
+  );
   const choices = roles.map((role) => [role, t.roles[role]] as const);
   const hint = issuerExpiresAt === undefined ? undefined : t.endsWithIssuer(FORMATS[language].date(issuerExpiresAt));
   return html`${errorNotice(refused && t.roleTooHigh)}<form class="fields" method="post" action="/tokens">${formTokenField(page.formToken)}

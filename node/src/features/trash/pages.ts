@@ -6,6 +6,7 @@ import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Catalog, Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
+import { naming, shownName } from "../../web/ui/slots.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
 
@@ -70,11 +71,11 @@ export function trashChoice(language: Language, isTrash = true): Html {
   return html`<fieldset class="trash-choice"><legend>${t.legend}</legend>${option(true, t.trash)}${option(false, t.erase)}</fieldset>`;
 }
 
-const nameOf = ({ collection, hash, filename }: TrashItem): string => filename ?? hash ?? collection;
+const nameOf = ({ collection, hash, filename }: TrashItem): string | Html => filename ?? hash ?? shownName(collection);
 
 function factsOf({ collection, hash, files, bytes }: TrashItem, language: Language): Html {
   const t = TEXTS[language];
-  return joined([hash === undefined ? t.collection(files) : t.file(collection), FORMATS[language].size(bytes)]);
+  return joined([hash === undefined ? t.collection(files) : naming(t.file, collection), FORMATS[language].size(bytes)]);
 }
 
 function itemFields({ collection, hash }: TrashItem, formToken: string): Html {

@@ -4,6 +4,7 @@ import { pageScript } from "../../web/ui/assets.ts";
 import { html } from "../../web/ui/html.ts";
 import { type Catalog, type Language, scriptTexts } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
+import { shownName } from "../../web/ui/slots.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
 
@@ -21,7 +22,8 @@ export interface UploadPage {
 
 export function uploadPage({ collections, chosen, formToken, retryMs }: UploadPage, language: Language): string {
   const t = TEXTS[language];
-  const option = (name: string) => html`<option${name === chosen ? html` selected` : undefined}>${name}</option>`;
+  const option = (name: string) =>
+    html`<option value="${name}"${name === chosen ? html` selected` : undefined}>${shownName(name)}</option>`;
   const main = html`<h1>${t.title}</h1>
 <p>${t.introduction}</p>
 <noscript><p class="notice">${t.noScript}</p></noscript>

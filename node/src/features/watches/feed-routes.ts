@@ -14,6 +14,7 @@ import { pageRoute } from "../../web/requests/page-routes.ts";
 import { deadlineSignal } from "../../web/requests/request-signal.ts";
 import { requestedView } from "../../web/requests/requested-view.ts";
 import { SearchQuery } from "../../web/requests/search-request.ts";
+import { shownNamesOf } from "../../web/requests/shown-names.ts";
 import { periodIn } from "../../web/requests/typed-date.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
@@ -65,7 +66,7 @@ export const feedRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app,
     const found = await find(request, request.query, TEXTS_MS.page, options);
     const mayNotify = hasRole(options.callerOf(request), "administrator");
     const { collectionList } = options.services;
-    const titles = (found.subject.collection ?? []).map((name) => collectionList.descriptionOf(name).title || name);
+    const titles = (found.subject.collection ?? []).map(shownNamesOf(request));
     return sendPage(reply, (language) =>
       feedPage({ ...found, titles, mayNotify, origin: originOf(request) }, language),
     );

@@ -1,7 +1,7 @@
 /** The list of watches, and the form for one. Pure. */
 import type { Entry } from "../../archive/settings/settings.ts";
 import { DEFAULT_PAUSE_MINUTES, type WatchEntry } from "../../contract/settings/watches.ts";
-import { formTokenField, urlText } from "../../web/ui/elements.ts";
+import { formTokenField, joined, urlText } from "../../web/ui/elements.ts";
 import {
   ENTRY_TEXTS,
   entryActions,
@@ -16,6 +16,7 @@ import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
+import { shownName } from "../../web/ui/slots.ts";
 import type { TypedValues } from "../../web/ui/typed-values.ts";
 import { checkboxField, inputField, selectField } from "../crawls/forms.ts";
 import { TICKED, type WatchKind } from "./forms.ts";
@@ -70,7 +71,7 @@ function listed(watch: ListedWatch, formToken: string, language: Language): List
     facts: [
       [
         html`${t.kinds[url === undefined ? "search" : "page"]} ${subject}`,
-        collections === undefined ? t.allCollections : t.inCollections(list(collections)),
+        collections === undefined ? t.allCollections : t.inCollections(joined(collections.map(shownName), ", ")),
       ],
       [
         t.pause(pauseMinutes),

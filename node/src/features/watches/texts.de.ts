@@ -54,7 +54,7 @@ export const de: typeof en = {
   capture: (time) => html`Aufnahme vom ${time}`,
   compare: "Mit der Aufnahme davor vergleichen",
   allCollections: "in allen Sammlungen",
-  inCollections: (names) => `in ${names}`,
+  inCollections: (names) => html`in ${names}`,
 
   card: { title: "Beobachtungen", text: "Benachrichtigungen zu geänderten Seiten und neuen Suchtreffern" },
   introduction: (path) =>

@@ -1,5 +1,5 @@
 import { FORMATS } from "../../web/ui/formats.ts";
-import { type Html, html } from "../../web/ui/html.ts";
+import { type Html, html, type Part } from "../../web/ui/html.ts";
 
 const PAUSES: Readonly<Record<number, string>> = {
   0: "As soon as something is found",
@@ -53,7 +53,7 @@ export const en = {
   capture: (time: Html) => html`Capture of ${time}`,
   compare: "Compare with the capture before",
   allCollections: "in all collections",
-  inCollections: (names: string) => `in ${names}`,
+  inCollections: (names: Part) => html`in ${names}`,
 
   card: { title: "Watches", text: "Notifications when a page changes or a new page matches a search" },
   introduction: (path: string) =>

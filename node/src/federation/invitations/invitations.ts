@@ -9,13 +9,16 @@ import {
   type Invitation,
   type InvitationOffer,
   type Inviter,
+  type TitledOffer,
 } from "../../contract/invitation.ts";
+import { cleanTitle } from "../../contract/peer-name.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { Scheduler } from "../../platform/scheduling/scheduler.ts";
 import type { InvitationStatus } from "../../protocol/invitation-messages.ts";
 import type { Peering } from "../create-peering.ts";
+import { titleOf } from "../names/collection-names.ts";
 import type { FederationSettings } from "../settings/federation-settings.ts";
 import { InvitationError } from "./errors.ts";
 import { InvitationFiles } from "./invitation-files.ts";
@@ -26,7 +29,10 @@ import { offerableCollections } from "./offered-collections.ts";
 import { presentInvitation } from "./present-invitation.ts";
 
 export interface InvitationsParts {
-  readonly services: Pick<ArchiveServices, "settings" | "peerMarks" | "invitationStore" | "collectionList">;
+  readonly services: Pick<
+    ArchiveServices,
+    "settings" | "peerMarks" | "invitationStore" | "collectionList" | "mirrorStates"
+  >;
   readonly settings: FederationSettings;
   readonly peers: Peering;
   readonly nodeId: () => string;
@@ -156,9 +162,10 @@ export class Invitations implements Component {
     if (!this.isAllowed) throw new InvitationError("FORBIDDEN", {});
     const inviter = this.inviter();
     const { row, secret, expiresMs } = await this.issued.issue(fields, author);
+    const offers = row.offers?.map((offer) => this.#withTitle(offer));
     return {
       ...row,
-      text: formatInvitation({ ...inviter, ...(row.offers && { offers: row.offers }), secret, expires_at: expiresMs }),
+      text: formatInvitation({ ...inviter, ...(offers && { offers }), secret, expires_at: expiresMs }),
       addresses: inviter.addresses,
     };
   }
@@ -230,6 +237,19 @@ export class Invitations implements Component {
     return links.isConnected(nodeId);
   }
 
+  /** Anyone who sees the text of an invitation can decode it, so it has no titles of restricted offers. */
+  #withTitle(offer: InvitationOffer): TitledOffer {
+    const title = this.#titleOf(offer.name);
+    return offer.dark || title === offer.name ? offer : { ...offer, title };
+  }
+
+  #titleOf(name: string): string {
+    const { services } = this.#parts;
+    const title = cleanTitle(titleOf(services, services.settings.get("collections", name)?.value ?? { name })) ?? name;
+    const { titleChars } = INVITATION_LIMITS;
+    return title.length > titleChars ? `${title.slice(0, titleChars - 1).replace(/\p{Cs}/u, "")}…` : title;
+  }
+
   /** What this archive says about itself. */
   inviter(): Inviter {
     const { peers, nodeId } = this.#parts;
@@ -241,7 +261,7 @@ export class Invitations implements Component {
       node_id: nodeId(),
       name: peers.names.announced() ?? "",
       addresses: [...new Set(remote.length > 0 ? remote : own)],
-      collections: shared.slice(0, INVITATION_LIMITS.collections),
+      collections: shared.slice(0, INVITATION_LIMITS.collections).map((name) => this.#titleOf(name)),
       ...(more > 0 ? { more_collections: more } : {}),
     };
   }

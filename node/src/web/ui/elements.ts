@@ -23,7 +23,7 @@ export function minorButtonClass(action: string): string {
 }
 
 /** A URL or hash, which may break anywhere. */
-export function urlText(url: string): Html {
+export function urlText(url: string | Html): Html {
   return html`<span class="url">${url}</span>`;
 }
 

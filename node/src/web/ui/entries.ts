@@ -10,7 +10,7 @@ import { NAVIGATION_TEXTS } from "./navigation.ts";
 export const ENTRY_TEXTS: Catalog<typeof en> = { en, de };
 
 export interface ListedEntry {
-  readonly title: string;
+  readonly title: string | Html;
   readonly state?: { readonly text: string; readonly level: "good" | "waiting" | "attention" } | undefined;
   /** One line each. */
   readonly facts: readonly (readonly Part[])[];

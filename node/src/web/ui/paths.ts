@@ -3,6 +3,7 @@ import { ALL_ARCHIVES, archivedPath, PEER_ARCHIVES } from "../../contract/replay
 import { type Html, html } from "./html.ts";
 import type { Language } from "./language.ts";
 import { LAYOUT_TEXTS } from "./layout.ts";
+import { shownName } from "./slots.ts";
 
 export const ROBOTS_PATH = "/robots.txt";
 
@@ -75,15 +76,11 @@ export function collectionImagePath(collection: string, hash: string): string {
   return `${COLLECTION_IMAGE_PATH}?name=${collection}&version=${hash.slice(0, 16)}`;
 }
 
-/**
- * A link to a collection, or to the home page for all archives.
- *
- * @param title - of the collection; empty: its name is shown
- */
-export function viewLink(collection: string, language: Language = "en", title = ""): Html {
+/** A link to a collection, or to the home page for all archives. */
+export function viewLink(collection: string, language: Language = "en"): Html {
   return collection === ALL_ARCHIVES || collection === PEER_ARCHIVES
     ? html`<a href="/">${LAYOUT_TEXTS[language].allArchives}</a>`
-    : html`<a href="${collectionPath(collection)}">${title || collection}</a>`;
+    : html`<a href="${collectionPath(collection)}">${shownName(collection)}</a>`;
 }
 
 export interface SearchLink {

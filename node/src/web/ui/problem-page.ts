@@ -104,9 +104,9 @@ export function searchOffer(
 }
 
 /** The name of the Memento or CDX archive that a view stands for, or else a link to the view. */
-export function placeName(collection: string, archives: readonly ShownArchive[], language: Language, title = ""): Html {
+export function placeName(collection: string, archives: readonly ShownArchive[], language: Language): Html {
   const named = archives.find(({ view }) => view === collection);
-  return named === undefined ? viewLink(collection, language, title) : html`<bdi>${named.name}</bdi>`;
+  return named === undefined ? viewLink(collection, language) : html`<bdi>${named.name}</bdi>`;
 }
 
 /** For pages of a divided mirror. @param isIncomplete - whether one of its other holders did not answer */

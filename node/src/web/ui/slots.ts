@@ -26,6 +26,12 @@ export function shownName(stored: string): Html {
   return html`<!--collection-->${stored}<!--/collection-->`;
 }
 
+/** A plain text of a catalog, with `shownName` in the place of its argument. */
+export function naming(text: (name: string) => string, stored: string): Html {
+  const [first, ...rest] = text("\0").split("\0");
+  return html`${first}${rest.map((part) => [shownName(stored), part])}`;
+}
+
 export function withShownNames(page: string, nameOf: (stored: string) => string): string {
   // Text that is not a name is already escaped.
   return page.replace(SHOWN_NAME, (_slot, name: string) => (name.includes("&") ? name : html`${nameOf(name)}`.text));
