@@ -1,4 +1,6 @@
-/** Test vectors of searches: the tie-breakers of hits, and their order by date. */
+/** Test vectors of searches: the tie-breakers of hits, their order by date, and copy names. */
+
+import { copyNameOf } from "../../node/src/contract/copy-name.ts";
 import { tieBreakerOf } from "../../node/src/search/index/tie-breaker.ts";
 import { byDate } from "../../node/src/search/query/date-order.ts";
 
@@ -25,4 +27,9 @@ export function dateOrderVector(): DateOrderVector {
     newest: dated.toSorted(byDate("newest")).map(({ at }) => at),
     oldest: dated.toSorted(byDate("oldest")).map(({ at }) => at),
   };
+}
+
+export function copyNameVectors() {
+  const owner = "a0f09b88".padEnd(64, "1");
+  return ["town", "t".repeat(63)].map((collection) => ({ owner, collection, name: copyNameOf({ owner, collection }) }));
 }

@@ -39,7 +39,7 @@ import { type CopyListVector, copyListVectors } from "./copy-list-vectors.ts";
 import { sampleGroup } from "./group-vectors.ts";
 import { type InvitationVector, invitationVectors } from "./invitation-vectors.ts";
 import { type LookupVector, lookupVectors } from "./read-vectors.ts";
-import { type DateOrderVector, dateOrderVector } from "./search-vectors.ts";
+import { copyNameVectors, type DateOrderVector, dateOrderVector } from "./search-vectors.ts";
 
 /** PKCS #8 of an Ed25519 key up to its 32 bytes (RFC 8410). */
 const PKCS8_HEAD = "302e020100300506032b657004220420";
@@ -93,6 +93,7 @@ export interface Vectors {
   readonly lookups: readonly LookupVector[];
   readonly unconfirmed: ReturnType<typeof unconfirmedVector>;
   readonly date_order: DateOrderVector;
+  readonly copy_names: ReturnType<typeof copyNameVectors>;
   /** For a line of a control connection: its message, or why it has none. */
   readonly control: readonly { readonly line: string; readonly result: ControlMessage | "unknown" | "invalid" }[];
 }
@@ -413,6 +414,7 @@ export async function makeVectors(): Promise<Vectors> {
     lookups: await lookupVectors(),
     unconfirmed: unconfirmedVector(),
     date_order: dateOrderVector(),
+    copy_names: copyNameVectors(),
     control: CONTROL_LINES.map((line) => ({ line, result: decodeControlMessage(line) })),
   };
 }

@@ -68,7 +68,7 @@ function form({ archives, collections, mayAddArchives, typed, formToken }: Copie
     max_size: sizeText(COPY_LIMITS.bytes.default),
     ...typed,
   };
-  const select = (name: keyof typeof t.fields, options: readonly (readonly [string, string])[]) =>
+  const select = (name: keyof typeof t.fields, options: readonly (readonly [string, string | Html])[]) =>
     selectField({ name, label: t.fields[name] }, options, values);
   const input = (name: keyof typeof t.fields, attributes: Html, hint?: string) =>
     inputField({ name, label: t.fields[name], hint, attributes }, values);

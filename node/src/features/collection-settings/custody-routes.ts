@@ -53,7 +53,12 @@ async function submit(
   const change = { name, fields: typedCustody };
   const effects = asksFirst ? await previewCall(options, request, "collection-set", change) : undefined;
   if (effects !== undefined && takesAway(effects))
-    return sendReview(reply, { effects, question: "restrict", subject: name, back: collectionSettingsPath(name) });
+    return sendReview(reply, {
+      effects,
+      question: "restrict",
+      subject: { collection: name },
+      back: collectionSettingsPath(name),
+    });
   await call(options, request, "collection-set", change);
   return reply.redirect(savedPath(name, "settings"), 303);
 }

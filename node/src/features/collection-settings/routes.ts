@@ -168,7 +168,12 @@ async function sendPreview(
   if (form.do === "preview") return sendSettings(reply, options, { ...view, effects });
   const custodian = form.custodian || undefined;
   const choices = (shown: Language) => (effects && custodian === undefined ? holderEffects(effects, shown) : undefined);
-  const review = { effects: view.preview, subject: view.name, back: collectionSettingsPath(view.name), choices };
+  const review = {
+    effects: view.preview,
+    subject: { collection: view.name },
+    back: collectionSettingsPath(view.name),
+    choices,
+  };
   return sendReview(reply, { ...review, question: "restrict" }, { do: "save", custodian });
 }
 

@@ -35,7 +35,7 @@ export interface FilesPage extends CollectionHead {
 
 export function filesPage(page: FilesPage, language: Language): string {
   const t = TEXTS[language];
-  const { name, totals, files, description } = page;
+  const { name, totals, files } = page;
   const main = html`${collectionHead(page, "files", language)}
 ${totals?.captures === 0 ? undefined : collectionExports(name, page.exportRows, language)}
 ${files === undefined ? html`<p class="empty">${t.noDownloads}</p>` : fileList(page, files, language)}

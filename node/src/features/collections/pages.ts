@@ -40,7 +40,7 @@ export interface CollectionHead extends ShownCollection, Ownership {
 }
 
 export function collectionPage(head: CollectionHead, sites: ShownSites, language: Language): string {
-  const { name, description } = head;
+  const { name } = head;
   const main = html`${collectionHead(head, "sites", language)}${siteCards(sites, language)}${lookUp(name, language)}`;
   return pageOf({ language, title: shownName(name), main, query: "", collections: [name] });
 }

@@ -3,6 +3,7 @@ import { formTokenField } from "../../web/ui/elements.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
+import { naming } from "../../web/ui/slots.ts";
 import { effectsSection, PREVIEW_TEXTS, type ShownEffects } from "./effect-items.ts";
 import type { en } from "./texts.en.ts";
 
@@ -12,7 +13,7 @@ export const REVIEW = "/review";
 export interface Review {
   readonly effects: ShownEffects;
   readonly question: keyof typeof en.questions;
-  readonly subject: string;
+  readonly subject: string | { readonly collection: string };
   /** Where a user who cancels is led. */
   readonly back: string;
   /** What the user can do instead. */
@@ -29,7 +30,8 @@ export interface ReviewPage extends Review {
 
 export function reviewPage(page: ReviewPage, language: Language): string {
   const t = PREVIEW_TEXTS[language];
-  const title = t.questions[page.question](page.subject);
+  const [question, { subject }] = [t.questions[page.question], page];
+  const title = typeof subject === "string" ? question(subject) : naming(question, subject.collection);
   const fields = page.fields.map(([name, value]) => html`<input type="hidden" name="${name}" value="${value}">`);
   const main = html`<h1>${title}</h1>${effectsSection(page.effects, language)}${page.alternatives?.(language)}
 <form class="fields" method="post" action="${page.action}">${formTokenField(page.formToken)}${fields}${page.choices?.(language)}

@@ -30,7 +30,7 @@ const Form = Type.Object({
 });
 
 export const siteListPageRoutes: Routes = async (app, options) => {
-  const { access, callerOf, readerFor, services, settings, deadlineMs } = options;
+  const { access, callerOf, readerFor, settings, deadlineMs } = options;
   const entryOf = ({ collection, host }: SiteSetting) => settings.get("sites", siteEntryKey(collection, host));
   const sendForm = (reply: FastifyReply, note: SiteSetting, refusal?: string) => {
     const { formToken } = reply.request;
@@ -51,7 +51,7 @@ export const siteListPageRoutes: Routes = async (app, options) => {
       }
       const { site, isUpdating } = await readerFor(caller).site(name, host, deadlineSignal(request, deadlineMs));
       if (site === undefined)
-        return sendPage(reply.code(404), (language) => unknownSitePage(placeOf(name), isUpdating, language));
+        return sendPage(reply.code(404), (language) => unknownSitePage({ collection: name }, isUpdating, language));
       const page = { collection: name, site, isWritable: access.isWritable(caller, name) };
       return sendPage(reply, (language) => sitePage(page, language));
     },
@@ -65,7 +65,7 @@ export const siteListPageRoutes: Routes = async (app, options) => {
       return sendForm(reply, entryOf(site)?.value ?? site);
     }
     const entries = settings.entries("sites").filter(({ value }) => value.collection === collection);
-    return sendPage(reply, (language) => notesPage(placeOf(collection), entries, language));
+    return sendPage(reply, (language) => notesPage({ collection }, entries, language));
   });
 
   app.post(NOTES_PATH, formRoute(contributorIn("body.collection"), { body: Form }), async (request, reply) => {

@@ -18,7 +18,7 @@ export interface TagsPage {
 
 export function tagsPage({ head, tagged, having }: TagsPage, language: Language): string {
   const t = TEXTS[language];
-  const { name: collection, description } = head;
+  const { name: collection } = head;
   const all = countsOf(tagged, language).map(
     ([tag, count]) =>
       html`<li><a href="${tagsPath(collection, { tag })}">${tag}</a> <span class="facts">${FORMATS[language].number(count)}</span></li>`,

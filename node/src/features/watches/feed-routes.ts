@@ -65,7 +65,6 @@ export const feedRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app,
   app.get(WATCH_PATH, route, async (request, reply) => {
     const found = await find(request, request.query, TEXTS_MS.page, options);
     const mayNotify = hasRole(options.callerOf(request), "administrator");
-    const { collectionList } = options.services;
     const titles = (found.subject.collection ?? []).map(shownNamesOf(request));
     return sendPage(reply, (language) =>
       feedPage({ ...found, titles, mayNotify, origin: originOf(request) }, language),

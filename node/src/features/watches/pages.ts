@@ -121,6 +121,7 @@ function ticks({ choices, values }: WatchForm, field: keyof typeof TICKED, langu
   const ticked = Object.keys(values).flatMap((name) => (name.startsWith(prefix) ? name.slice(prefix.length) : []));
   const names = [...new Set([...choices[field], ...ticked])];
   if (names.length === 0) return undefined;
+  const labelOf = (name: string) => (field === "collections" ? shownName(name) : name);
   const { legend, hint } = TEXTS[language].ticks[field];
-  return html`<fieldset class="watch-ticks"><legend>${legend}</legend><p class="hint">${hint}</p>${names.map((label) => checkboxField({ name: prefix + label, label }, values))}</fieldset>`;
+  return html`<fieldset class="watch-ticks"><legend>${legend}</legend><p class="hint">${hint}</p>${names.map((name) => checkboxField({ name: prefix + name, label: labelOf(name) }, values))}</fieldset>`;
 }

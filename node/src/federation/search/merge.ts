@@ -91,7 +91,15 @@ export interface MergeOptions {
 
 export function mergeLeaves(
   unordered: readonly Leaf[],
-  { offset = 0, shown = SHOWN_HITS, missing = [], languages = [], untrusted = NONE, front }: MergeOptions = {},
+  {
+    collectionOf,
+    offset = 0,
+    shown = SHOWN_HITS,
+    missing = [],
+    languages = [],
+    untrusted = NONE,
+    front,
+  }: MergeOptions = {},
 ): Merged {
   // When several archives describe the same text, the first one counts. So trusted archives come first.
   const isUntrusted = ({ nodeId }: Leaf): number => (untrusted.has(nodeId) ? 1 : 0);
@@ -117,7 +125,7 @@ export function mergeLeaves(
     settled: scored.some((leaf) => leaf.sort !== undefined && hasMoreMatches(leaf, level))
       ? Math.min(SETTLED_PAGES, pages.length)
       : Number.POSITIVE_INFINITY,
-    ...countPages(leaves, { level, untrusted, isUsed, collectionOf: options.collectionOf }),
+    ...countPages(leaves, { level, untrusted, isUsed, collectionOf }),
     isExact:
       copies.length === all.length &&
       shared.every((page, at) => page === ordered[at]) &&

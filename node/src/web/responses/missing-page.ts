@@ -53,7 +53,7 @@ export function missingPage(page: MissingPage, language: Language): string {
 <style>html{background:Canvas}body{font:1rem/1.5 system-ui,sans-serif;max-width:42rem;margin:3rem auto;padding:0 1rem;overflow-wrap:anywhere}</style>
 <body data-page="${JSON.stringify({ url, timestamp })}">
 <h1>${t.heading}</h1>
-<p>${isViewOfArchives(collection) ? t.nowhere(html`<b>${url}</b>`) : t.text(html`<b>${url}</b>`, html`<b>${collection}</b>`)}</p>
+<p>${isViewOfArchives(collection) ? t.nowhere(html`<b>${url}</b>`) : t.notHere(html`<b>${url}</b>`)}</p>
 ${isIncomplete ? html`<p>${PROBLEM_TEXTS[language].holdersMissing}</p>` : undefined}${searchOffer(page, language)}
 <p><a href="${archive}${calendarPath(collection, url)}" target="_blank">${t.captures}</a></p>${elsewhere && html`\n<p><a href="${elsewhere}">${t.everywhere}</a></p>`}
 ${report}

@@ -56,6 +56,7 @@ export const de: typeof en = {
     heading: "Diese Seite ist nicht im Archiv",
     text: (url, place) => html`Es gibt keine Aufnahme von ${url} (${place}).`,
     ask: (archive) => html`In ${archive} nachsehen`,
+    notHere: (url) => html`In dieser Sammlung gibt es keine Aufnahme von ${url}.`,
     nowhere: (url) => html`Keines der Archive, die geantwortet haben, besitzt eine Aufnahme von ${url}.`,
     embargo: (days) => `Aufnahmen werden angezeigt, sobald sie ${count(days, "Tag", "Tage")} alt sind.`,
     elsewhere: (collection) => `Aufnahmen in ${collection}`,

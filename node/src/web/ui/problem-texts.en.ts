@@ -52,6 +52,7 @@ export const en = {
     heading: "This page is not in the archive",
     text: (url: Html, place: Html) => html`There is no capture of ${url} in ${place}.`,
     ask: (archive: Html) => html`Look in ${archive}`,
+    notHere: (url: Html) => html`There is no capture of ${url} in this collection.`,
     nowhere: (url: Html) => html`None of the archives that responded has a capture of ${url}.`,
     embargo: (days: number) => `Captures are shown when they are ${count(days, "day", "days")} old.`,
     elsewhere: (collection: string) => `Captures in ${collection}`,
