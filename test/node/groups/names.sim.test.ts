@@ -1,6 +1,6 @@
 /**
  * The pages of a group's members call each collection by its title. Stored names begin with `stored`, and may be
- * visible only in addresses and as code.
+ * visible only in addresses, as code, and where they must be typed.
  *
  * @module-tag system
  */
@@ -67,7 +67,10 @@ async function walk(open: Open, unwanted = /stored(?:town|diaries)|<!--|\[object
       const kind = `${link.replace(/\?.*|https?:.*|\d+/g, "")} ${/stored[-\w]*/.exec(link)?.[0]}`;
       if (!paths.has(kind) && !NOT_WALKED.test(link)) paths.set(kind, link);
     }
-    const shown = page.replace(/<(script|style|code|pre|textarea)\b.*?<\/\1>|https?:\/\/[^\s<"]+/gs, "");
+    const shown = page.replace(
+      /<(script|style|code|pre|textarea)\b.*?<\/\1>|To confirm, type \S+”|https?:\/\/[^\s<"]+/gs,
+      "",
+    );
     const texts = [...shown.split(/<[^!>]*>/), ...(shown.match(/ (?:aria-label|title)="[^"]*"/g) ?? [])];
     for (const text of texts.filter((one) => unwanted.test(one))) found.add(`${path}: ${text.trim()}`);
   }
