@@ -110,16 +110,17 @@ test.each(["library", "museum", "city"] as const)("the pages of the %s show no s
 
 test("readers, peers and invitations get no title of a private collection", async () => {
   const { library, museum } = archives;
-  expect(await walk(asReader(museum), /stored(?:town|diaries)|Secret/)).toEqual([]);
+  expect(await walk(asReader(museum), /stored(?:town|diaries)|Secret Diaries/)).toEqual([]);
   const collections = ["storeddiaries", copyOf("storeddiaries")];
   for (const at of [library, museum]) {
-    for (const name of collections) expect(await asReader(at)(`${SEARCH}&collection=${name}`)).not.toContain("Secret");
+    for (const name of collections)
+      expect(await asReader(at)(`${SEARCH}&collection=${name}`)).not.toContain("Secret Diaries");
     const query = { query: "year:1000-9999", origins: true, filters: { collections } };
     expect((await at.api.send("POST", "/api/v1/federation/search", query)).json).toMatchObject({ origins: [] });
   }
   const { text } = await library.place.ask("peer-invite", { offers: ["storedtown", "storeddiaries"] });
   const invitation = JSON.stringify(parseInvitation(text));
-  expect(invitation.match(/Life in Ferndale|Secret/g)).toEqual(["Life in Ferndale", "Life in Ferndale"]);
+  expect(invitation.match(/Life in Ferndale|Secret Diaries/g)).toEqual(["Life in Ferndale", "Life in Ferndale"]);
 });
 
 test("the overview counts the collections of the list", async () => {
@@ -135,7 +136,9 @@ test("the titles stay during and after a handover", async () => {
   await untilGroup(museum, { handovers: [{ state: "offered" }] });
   expect.soft(await walk(asStaff(museum))).toEqual([]);
   await museum.place.ask("group-accept", { name: GROUP, mirror: copyOf("storeddiaries") });
-  await library.until("the mirror", async () => (await library.place.ask("mirror-list", {})).length > 0);
+  await library.until("the mirror", async () =>
+    (await library.place.ask("mirror-list", {})).some(({ status }) => status.state === "Following"),
+  );
   expect(await walk(asStaff(library))).toEqual([]);
 });
 

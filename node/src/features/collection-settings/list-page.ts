@@ -4,6 +4,7 @@ import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { collectionPath, copiesPath } from "../../web/ui/paths.ts";
+import { shownName } from "../../web/ui/slots.ts";
 import { accessMark, collectionTitle, type ShownCollection, summary } from "../collections/home-page.ts";
 import { COLLECTION_SETTINGS_PATH, collectionSettingsPath, TEXTS } from "./pages.ts";
 
@@ -31,7 +32,7 @@ function row(collection: ListedCollection, language: Language): Html {
   const { name, access, description, totals, isWritable, isOverseeable } = collection;
   const featured = description.isFeatured === true ? html` <span class="mark good">${t.featured}</span>` : undefined;
   const link = (path: string, label: string) =>
-    html`<a class="button minor" href="${path}" aria-label="${label}: ${name}">${label}</a>`;
+    html`<a class="button minor" href="${path}" aria-label="${label}: ${shownName(name)}">${label}</a>`;
   const links = [
     isWritable ? link(collectionSettingsPath(name), t.edit) : undefined,
     isOverseeable ? link(copiesPath(name), t.copies) : undefined,

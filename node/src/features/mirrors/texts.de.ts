@@ -14,7 +14,7 @@ export const de: typeof en = {
   allMirrors: "Alle Spiegel",
   forbidden: "Das Plattform-Team erlaubt hier keine neuen Spiegel. Es kann sie in einer SyncPolicy festlegen.",
   heading: (name) => `Spiegel ${name}`,
-  follows: (collection, owner) => html`<b class="url">${collection}</b> von ${owner}`,
+  follows: (collection, owner) => html`<code class="url">${collection}</code> von ${owner}`,
   size: (number, bytes) => `${files(number)}, ${size(bytes)}`,
   missing: (number, bytes) => `Fehlend: ${files(number)}${bytes > 0 ? ` (${size(bytes)})` : ""}`,
   elsewhere: (number) => `${files(number)} bei anderen Archiven`,

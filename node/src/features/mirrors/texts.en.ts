@@ -13,7 +13,7 @@ export const en = {
   allMirrors: "All mirrors",
   forbidden: "The platform team does not allow mirrors to be added here. It can declare them in a SyncPolicy.",
   heading: (name: string) => `Mirror ${name}`,
-  follows: (collection: string, owner: Html) => html`<b class="url">${collection}</b> of ${owner}`,
+  follows: (collection: string, owner: Html) => html`<code class="url">${collection}</code> of ${owner}`,
   size: (number: number, bytes: number) => `${files(number)}, ${size(bytes)}`,
   missing: (number: number, bytes: number) => `${files(number)} missing${bytes > 0 ? ` (${size(bytes)})` : ""}`,
   elsewhere: (number: number) => `${files(number)} kept by other holders`,

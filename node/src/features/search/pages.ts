@@ -33,6 +33,8 @@ export const HITS = 20;
 
 export interface SearchPage extends Names {
   readonly link: SearchLink;
+  /** The same search in this archive. Absent if it names a collection that only peers have. */
+  readonly watched: SearchLink | undefined;
   /** Absent for an invalid query; `refusal` then gives the reason. */
   readonly answer: FederatedResponse | undefined;
   readonly refusal?: string | undefined;
@@ -62,14 +64,14 @@ ${addresses.length > 0 ? addressBox(page, language) : undefined}
 ${files.length > 0 ? fileBox(page, language) : undefined}
 ${errorNotice(refusal === undefined ? undefined : t.invalid(inEnglish(refusal)))}
 ${hasResults ? results(page, answer, language) : undefined}
-${refusal === undefined && !hasResults ? html`<p class="facts">${watchLink(link, language)}</p>` : undefined}`;
+${refusal === undefined && !hasResults ? html`<p class="facts">${page.watched && watchLink(page.watched, language)}</p>` : undefined}`;
   return pageOf({
     language,
     title: link.q,
     main,
     query: link.q,
     collections: link.collection,
-    feed: feedOf(link, language),
+    feed: page.watched && feedOf(page.watched, language),
   });
 }
 
@@ -104,7 +106,7 @@ function results(page: SearchPage, response: FederatedResponse, language: Langua
 <div class="results-bar">${summary(page, response, language)}${isSortable ? sortLinks(link, language) : undefined}</div>
 ${reading(page, language)}${unsupported(page, response, language)}${withoutOwn(link, response, language)}${switchedOff(page, response, language)}${stillIndexing(page, response, language)}${unsorted(link, response, language)}${activeFilters(understood, page.understood.filters, filterNames(response, page), language)}
 ${yearChart(understood, page.years, language)}
-<p class="facts results-notes">${watchLink(link, language)}${hasTimelines ? html`<span>${TEXTS[language].timelines}</span>` : undefined}</p>
+<p class="facts results-notes">${page.watched && watchLink(page.watched, language)}${hasTimelines ? html`<span>${TEXTS[language].timelines}</span>` : undefined}</p>
 </div>
 ${facetLinks(understood, response, page, language)}
 <div class="results-list">

@@ -52,6 +52,8 @@ export const resultsRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = as
     const page = {
       ...shown,
       understood,
+      watched:
+        searchQuery.elsewhere.length > 0 ? undefined : { ...asked, collection: collection && searchQuery.collections },
       exportRows: rowLimitOf(options.callerOf(request)),
       addresses,
       ...tagged,

@@ -44,6 +44,7 @@ import { returnedWithdrawalRoutes } from "../../features/replicas/returned-withd
 import { secretRoutes } from "../../features/replicas/secrets-api.ts";
 import { type SnapshotRoutesOptions, snapshotRoutes } from "../../features/replicas/snapshots-api.ts";
 import { addRobotTags } from "../../features/robots/routes.ts";
+import { shownNames } from "../../federation/names/collection-names.ts";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import { type AppOptions, createApp } from "../../web/app.ts";
 import { COSTLY, limitUntrusted } from "../../web/limits/limit-untrusted.ts";
@@ -184,7 +185,7 @@ export function addArchiveHooks(app: FastifyInstance, options: PublicAppOptions)
   addStrictJson(app);
   refuseDryRuns(app);
   resolvePublicNames(app, options);
-  addShownNames(app, options);
+  addShownNames(app, options.callerOf, (caller) => shownNames(options, caller));
   if (options.primary !== undefined) addPrimaryForwarding(app, options.primary, options.isDividedMirror);
   refuseWhileOutdated(app, options);
   if (options.certificates !== undefined) addClientCertificates(app, options.certificates);

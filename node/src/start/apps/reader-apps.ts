@@ -11,6 +11,7 @@ import { mementoRoutes } from "../../features/memento/api.ts";
 import { waybackAvailableRoutes } from "../../features/memento/wayback-api.ts";
 import { type CaptureRoutesOptions, captureRoutes } from "../../features/replay/api.ts";
 import { addRobotRules } from "../../features/robots/routes.ts";
+import { shownNames } from "../../federation/names/collection-names.ts";
 import { CAPTURES_PATH } from "../../protocol/search-messages.ts";
 import { createApp } from "../../web/app.ts";
 import { limitUntrusted } from "../../web/limits/limit-untrusted.ts";
@@ -108,7 +109,7 @@ export async function createReplayApp(
   keepResponsesPrivate(app, options.logins, options.access);
   reportUnlistedProxies(app, options);
   resolvePublicNames(app, options);
-  addShownNames(app, options);
+  addShownNames(app, options.callerOf, (caller) => shownNames(options, caller));
   redirectForeignLinks(app, options);
   if (options.primary !== undefined) addPrimaryForwarding(app, options.primary, options.isDividedMirror);
   refuseWhileOutdated(app, options);

@@ -1,7 +1,6 @@
 /** Tells pages by which names their viewer sees collections. */
 import type { FastifyInstance, FastifyRequest } from "fastify";
 import { ANONYMOUS, type Caller } from "../../archive/caller.ts";
-import { type NameSources, shownNames } from "../../federation/names/collection-names.ts";
 import type { CallerOf } from "./authenticate.ts";
 
 declare module "fastify" {
@@ -11,17 +10,21 @@ declare module "fastify" {
   }
 }
 
-export function addShownNames(app: FastifyInstance, options: NameSources & { readonly callerOf: CallerOf }): void {
+export function addShownNames(
+  app: FastifyInstance,
+  callerOf: CallerOf,
+  namesFor: (caller: Caller) => (name: string) => string,
+): void {
   const viewer = (request: FastifyRequest): Caller => {
     try {
-      return options.callerOf(request);
+      return callerOf(request);
     } catch {
       // For the page that refuses invalid credentials.
       return ANONYMOUS;
     }
   };
   app.decorateRequest("readShownNames", function (this: FastifyRequest) {
-    return shownNames(options, viewer(this));
+    return namesFor(viewer(this));
   });
 }
 
