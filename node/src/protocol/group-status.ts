@@ -16,6 +16,8 @@ export const GroupIdSchema = PlacementSchema.properties.group;
 
 const OwnCollectionSchema = Type.Object({
   collection: CollectionName,
+  /** For display. Never of a restricted collection. */
+  title: Type.Optional(Type.String({ maxLength: 200 })),
   ...Type.Pick(PlacementSchema, ["copies", "holders", "substitutes", "divided"]).properties,
   bytes: Count,
   /** Only approved members may keep it. */

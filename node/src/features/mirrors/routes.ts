@@ -96,7 +96,7 @@ export const mirrorRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (ap
       const refusal = await saveTyped(entry.value, typed, async (setting) => {
         const effects = path.endsWith(REVIEW) && (await perform(options, reply.request, previewOf(change), setting));
         if (effects && takesAway(effects))
-          review = { effects, question: "change", subject: name, back: mirrorPath(name) };
+          review = { effects, question: "change", subject: { collection: name }, back: mirrorPath(name) };
         else await perform(options, reply.request, change, setting);
       });
       if (refusal !== undefined) return sendMirror(reply.code(400), name, { refusal, typed });
@@ -122,7 +122,7 @@ export const mirrorRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (ap
     const { name, deleteFiles } = request.body;
     const removal = { name, files: deleteFiles ? "delete" : "keep" } as const;
     const effects = await perform(options, request, previewOf(MIRROR_OPERATIONS["mirror-remove"]), removal);
-    return sendReview(reply, { effects, question: "remove", subject: name, back: mirrorPath(name) });
+    return sendReview(reply, { effects, question: "remove", subject: { collection: name }, back: mirrorPath(name) });
   });
 
   app.post("/mirror/remove", formRoute(ADMINISTRATION, { body: Removal }), (request, reply) => {

@@ -127,7 +127,7 @@ export const restorePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asyn
     app.post(`${path}${REVIEW}`, formRoute(ADMINISTRATION, { body }), async (request, reply) => {
       const subject = request.body.name;
       const effects = await perform(options, request, previewOf(RESTORE_OPERATIONS[name]), { name: subject });
-      return sendReview(reply, { effects, question, subject, back: RESTORE_PATH });
+      return sendReview(reply, { effects, question, subject: { collection: subject }, back: RESTORE_PATH });
     });
     app.post(path, formRoute(ADMINISTRATION, { body }), async (request, reply) => {
       await perform(options, request, RESTORE_OPERATIONS[name], { name: request.body.name });

@@ -2,10 +2,12 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { ArchiveServices } from "../../../archive/archive.ts";
+import { DESCRIPTION } from "../../../archive/collections/collection-list.ts";
 import { placementEdit } from "../../../archive/collections/collection-overrides.ts";
 import type { NewEdit } from "../../../archive/edits/edits.ts";
 import { WITHDRAWN_PAGE } from "../../../archive/withdrawals/withdrawn-pages.ts";
 import type { CopySummary } from "../../../contract/copy-map.ts";
+import { cleanTitle } from "../../../contract/peer-name.ts";
 import { type Placement, placedMembers } from "../../../contract/placement.ts";
 import { literalId } from "../../../contract/present-id.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
@@ -85,7 +87,7 @@ export class Placer implements Component, Placements {
     });
     services.settings.onChange("collections", wake);
     services.collectionList.handovers.onChange(wake);
-    services.edits.cached(WITHDRAWN_PAGE).onChange(wake);
+    for (const kind of [WITHDRAWN_PAGE, DESCRIPTION]) services.edits.cached(kind).onChange(wake);
     for (const subscribe of [memberships.onChange, statuses.onChange, copyMap.subscribe]) subscribe(wake);
     // A status without the collections would tell their holders that they are no longer needed.
     await this.#publish();
@@ -278,14 +280,18 @@ export class Placer implements Component, Placements {
     const { received: handovers } = collectionList.handovers.of(entry.name);
     // Its holders must not take a closing for a new restriction, and decline it.
     const usual = collectionList.overrides.isClosed(entry.name) ? collectionList.asWritten(entry) : entry;
+    const restricted = isRestrictedNow(this.#parts, usual);
+    const isPublic = !restricted && entry.access === "Public";
+    const title = isPublic ? cleanTitle(collectionList.descriptionOf(entry.name).title || entry.publicName) : undefined;
     return {
       collection: entry.name,
+      ...(title && { title }),
       copies: placement.copies,
       holders: placement.holders.map(presentId).map(literalId),
       substitutes: placement.substitutes.map(presentId).map(literalId),
       ...(placement.divided === true && { divided: true }),
       bytes,
-      restricted: isRestrictedNow(this.#parts, usual),
+      restricted,
       ...(verified !== undefined && { verified }),
       ...(this.#secured.has(entry.name) && { secured: true }),
       ...(trashed && { trashed }),
