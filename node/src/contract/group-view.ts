@@ -54,6 +54,7 @@ const CollectionSchema = Type.Object({
   owner: text("Node id"),
   ownerName: text("For display. The owner may no longer be a member"),
   collection: optionalText("The owner's name for it. Absent if it is restricted and this archive does not keep it"),
+  title: optionalText("As the owner reports it, unless the collection is restricted"),
   local: optionalText("Its name at this archive"),
   bytes: count("Its size"),
   isRestricted: flag("Only approved members may keep it"),

@@ -6,6 +6,7 @@ import { type Html, html, type Part } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { copiesPath } from "../../web/ui/paths.ts";
+import { shownName } from "../../web/ui/slots.ts";
 import { banner, COPY_TEXTS, holderLevel, levelOf, meter, note, stackedTable, visibleShare } from "./map-items.ts";
 import { safetyIn } from "./safety.ts";
 import { safetyMark } from "./safety-items.ts";
@@ -54,7 +55,7 @@ function summaryCells(summary: CopySummary, language: Language): readonly Part[]
   const { collection, isMirror, files, bytes = 0, fewestCopies, minCopies, filesAtRisk = 0 } = summary;
   const size = files === undefined ? undefined : `${t.files(files)} · ${FORMATS[language].size(bytes)}`;
   return [
-    html`<a href="${copiesPath(collection)}">${collection}</a>${isMirror ? html` <span class="mark">${t.overview.mirror}</span>` : undefined}${note(size)}`,
+    html`<a href="${copiesPath(collection)}">${shownName(collection)}</a>${isMirror ? html` <span class="mark">${t.overview.mirror}</span>` : undefined}${note(size)}`,
     html`${safetyMark(safetyIn(summary), language)}${note(fewestCopies === undefined ? undefined : t.overview.fewest(fewestCopies, minCopies))}${note(filesAtRisk > 0 ? t.overview.atRisk(filesAtRisk) : undefined, "attention")}`,
   ];
 }

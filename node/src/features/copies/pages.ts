@@ -14,6 +14,7 @@ import { type Html, html, type Part } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { LIVE_SCRIPT, pageOf } from "../../web/ui/layout.ts";
 import { copiesPath } from "../../web/ui/paths.ts";
+import { naming } from "../../web/ui/slots.ts";
 import { transferProgress } from "../../web/ui/transfer-progress.ts";
 import { collectionSettingsPath } from "../collection-settings/pages.ts";
 import { holdersLink } from "../holders/pages.ts";
@@ -56,7 +57,7 @@ export function copiesPage(page: CopiesPage, language: Language): string {
     transfers.length > 0 ||
     holders.some((holder) => holder.state === "reading" || isVerifying(holder));
   const report = `/api/v1/collections/${collection}/copies/report?format=`;
-  const main = html`<h1>${t.title(collection)}</h1>
+  const main = html`<h1>${naming(t.title, collection)}</h1>
 <p class="facts">${mirrorNote(map, language)}<a href="/copies">${t.allCollections}</a></p>
 <p id="status" class="unseen" role="status">${finding}</p>
 <div id="live"><div${isChanging ? html` data-running` : undefined}>
@@ -66,13 +67,13 @@ ${banner(levelOf(summary), `${safetyLabel(safetyIn(summary), language)}: ${findi
 <div>${levelChart(map, language)}${verificationTable(holders, language)}${errorNotice(skipped === 0 ? undefined : t.verify.skipped(skipped))}
 ${transferList(map, language)}${holderTable(map, language)}${summary.isMirror ? undefined : holdersLink(collection, language)}${indexTable(map, language)}</div>
 ${atRiskSection(page, language)}</div>${LIVE_SCRIPT}`;
-  return pageOf({ language, title: t.title(collection), main, query: "" });
+  return pageOf({ language, title: naming(t.title, collection), main, query: "" });
 }
 
 function mirrorNote({ mirrorOf, holders }: CollectionCopies, language: Language): Part {
   if (mirrorOf === undefined) return undefined;
   const owner = holders.find(({ nodeId }) => nodeId === mirrorOf.owner)?.name ?? mirrorOf.owner.slice(0, 8);
-  return `${COPY_TEXTS[language].mirrorOf(mirrorOf.collection, owner)} · `;
+  return `${COPY_TEXTS[language].mirrorAt(owner)} · `;
 }
 
 function adviceOf(summary: CopySummary, language: Language): Part {

@@ -4,6 +4,7 @@ import type { CopySummary } from "../../contract/copy-map.ts";
 import type { Mirrors } from "../../federation/mirrors/follow/mirrors.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { copiesPath } from "../../web/ui/paths.ts";
+import { naming } from "../../web/ui/slots.ts";
 import type { StateItem } from "../status/archive-state.ts";
 import { absenceOf, originOf } from "../status/problem-causes.ts";
 import type { ProblemSource } from "../status/problems.ts";
@@ -53,6 +54,7 @@ function itemOf(summary: CopySummary, language: Language): StateItem {
   const item = {
     collection,
     name: title(collection),
+    label: naming(title, collection),
     path: copiesPath(collection),
     state: safetyLabel(safety, language),
   };

@@ -13,6 +13,7 @@ export const de: typeof en = {
   card: { title: "Kopienübersicht", text: "Wie viele geprüfte Kopien es gibt, und wo" },
   title: (collection) => `Kopien von ${collection}`,
   allCollections: "Kopien aller Sammlungen",
+  mirrorAt: (owner) => `Spiegel einer Sammlung von ${owner}`,
   mirrorOf: (collection, owner) => `Spiegel von ${collection} bei ${owner}`,
   reportAsHtml: "Signierter Bericht (HTML)",
   reportAsCsv: "Signierte Liste aller Dateien (CSV)",

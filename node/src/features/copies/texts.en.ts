@@ -12,6 +12,7 @@ export const en = {
   card: { title: "Copy map", text: "How many verified copies exist, and where" },
   title: (collection: string) => `Copies of ${collection}`,
   allCollections: "Copies of all collections",
+  mirrorAt: (owner: string) => `Mirror of a collection of ${owner}`,
   mirrorOf: (collection: string, owner: string) => `Mirror of ${collection} at ${owner}`,
   reportAsHtml: "Signed report (HTML)",
   reportAsCsv: "Signed list of all files (CSV)",

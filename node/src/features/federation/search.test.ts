@@ -4,6 +4,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { localServices, onePageResponse } from "../../../../test/testkit/search/one-page-archives.ts";
 import { AccessPolicy } from "../../archive/access.ts";
 import type { LeafSearchService } from "../../archive/archive.ts";
+import type { TitleSources } from "../../federation/names/collection-names.ts";
 import { createLogger } from "../../platform/observability/logging.ts";
 import { createRegistry } from "../../platform/observability/registry.ts";
 import { SEARCH_LIMITS } from "../../protocol/search-messages.ts";
@@ -32,6 +33,8 @@ async function privateNode() {
     leaf: { ...localServices.leaf, ask },
     access: new AccessPolicy([{ name: "web", access: "Public", embargoSeconds: 0, exclude: [] }]),
     callerOf: createAuthentication({ holderOf: () => undefined, peerOf: () => undefined }, recognised),
+    ...({} as TitleSources),
+    nodeId: () => "self",
     isPrivate: () => true,
     hasSearch: true,
     monotonicMs: () => 0,

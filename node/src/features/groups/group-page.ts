@@ -12,6 +12,7 @@ import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
+import { shownName } from "../../web/ui/slots.ts";
 import type { CollectionOwner } from "../collection-settings/pages.ts";
 import { banner } from "../copies/map-items.ts";
 import { needsHelp, worstFirst } from "../copies/safety.ts";
@@ -178,7 +179,7 @@ function placeForm(page: GroupPage, language: Language): Html | undefined {
   const t = GROUP_TEXTS[language].collections;
   const { group, placeable, typed } = page;
   if (group.state !== "Member" || placeable.length === 0) return undefined;
-  const options = placeable.map((name) => [name, name] as const);
+  const options = placeable.map((name) => [name, shownName(name)] as const);
   const inputs = html`<div>${selectField({ name: "collection", label: t.collection }, options, { collection: typed?.["collection"] ?? "" })}</div>
 <div><label for="copies">${t.copies}</label><input id="copies" name="copies" type="number" min="2" max="100" required value="${typed?.["copies"] ?? DEFAULT_COPIES}"></div><button>${t.place}</button>`;
   return html`${form(`${GROUP_PATH}/place`, page, { name: group.name }, inputs, "inline-fields")}<p class="hint">${t.placeHint}</p>`;
@@ -190,7 +191,7 @@ const possibleOwners = (members: GroupView["members"]) =>
 function handOverForm(page: GroupPage, own: GroupView["collections"], language: Language): Html | undefined {
   const t = GROUP_TEXTS[language].collections;
   const { name, state, members } = page.group;
-  const names = own.flatMap(({ local }) => (local === undefined ? [] : [[local, local] as const]));
+  const names = own.flatMap(({ local }) => (local === undefined ? [] : [[local, shownName(local)] as const]));
   const newOwners = possibleOwners(members).map((newOwner) => [newOwner.nodeId, newOwner.name] as const);
   if (state !== "Member" || names.length === 0 || newOwners.length === 0) return undefined;
   const inputs = html`<div>${selectField({ name: "offered", label: t.collection }, names, {})}</div>

@@ -1,5 +1,6 @@
 /** The finding, the figures and the tables on the page of a group. Pure. */
 
+import { withoutOwner } from "../../contract/copy-name.ts";
 import { isGone, sum } from "../../contract/group-figures.ts";
 import type { GroupCollection, GroupMember, GroupView, WhatIf } from "../../contract/group-view.ts";
 import { joined } from "../../web/ui/elements.ts";
@@ -7,6 +8,7 @@ import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { copiesPath } from "../../web/ui/paths.ts";
+import { shownName } from "../../web/ui/slots.ts";
 import { COPY_TEXTS, meter, note, stackedTable } from "../copies/map-items.ts";
 import { SAFETY_LEVELS, safetyMark } from "../copies/safety-items.ts";
 import { lackOf, riskOf, scopeOf } from "./findings.ts";
@@ -136,7 +138,7 @@ export function whatIfAnswer(group: GroupView, result: WhatIf, language: Languag
     const { outcome, repairedBy } = one;
     const copiers = repairedBy.length === 0 ? undefined : t.copiedBy(joined(repairedBy.map(nameOf).map(named), ", "));
     const level = outcome === "repaired" || outcome === "enough" ? best : "attention";
-    return html`<li><b>${one.collection ?? c.unnamed}</b> ${one.owner === result.member ? undefined : c.of(named(one.ownerName))} ${mark(level, t.outcomes[outcome])}<span class="facts">${joined([t.remaining(one.remainingCopies, one.copies), copiers])}</span></li>`;
+    return html`<li><b>${collectionName(one) ?? c.unnamed}</b> ${one.owner === result.member ? undefined : c.of(named(one.ownerName))} ${mark(level, t.outcomes[outcome])}<span class="facts">${joined([t.remaining(one.remainingCopies, one.copies), copiers])}</span></li>`;
   });
   const rest = items.slice(SHOWN.consequences);
   const more = html`<details class="facts"><summary>${tasks.more(rest.length)}</summary><ul class="plain">${rest}</ul></details>`;
@@ -174,7 +176,7 @@ export function collectionTable(
     ];
     const keepers = holders.map(({ nodeId, state }) => html`<li>${keeper(nodeId, nameOf(nodeId), state)}</li>`);
     return [
-      html`${collection ?? t.unnamed}${note(joined(facts))}`,
+      html`${collectionName(one) ?? t.unnamed}${note(joined(facts))}`,
       copiesCell(group, one, language),
       keepers.length === 0 ? "–" : html`<ul class="plain">${keepers}</ul>`,
       substitutesOf(one),
@@ -195,5 +197,10 @@ function copiesCell(group: GroupView, one: GroupCollection, language: Language):
   const isHere =
     one.owner === group.members[0]?.nodeId || one.holders.some(({ nodeId }) => nodeId === group.members[0]?.nodeId);
   return html`<span class="copy-dots ${level}"><span aria-hidden="true">${dots}</span> ${text}</span>${note(one.safety.state === "safe" ? undefined : safetyMark(one.safety, language))}${note(verifiedCopies === undefined ? t.reported(reportedCopies, copies) : undefined)}
-${note(missingBytes > 0 ? t.missing(missingBytes) : undefined, "attention")}${note(local !== undefined && isHere ? html`<a href="${copiesPath(local)}" aria-label="${t.evidence}: ${local}">${t.evidence}</a>` : undefined)}`;
+${note(missingBytes > 0 ? t.missing(missingBytes) : undefined, "attention")}${note(local !== undefined && isHere ? html`<a href="${copiesPath(local)}" aria-label="${t.evidence}: ${shownName(local)}">${t.evidence}</a>` : undefined)}`;
+}
+
+/** Of a collection without a copy here, only the owner's report is known. */
+function collectionName({ local, title, collection }: Pick<GroupCollection, "local" | "title" | "collection">): Part {
+  return local === undefined ? collection && named(title ?? withoutOwner(collection)) : shownName(local);
 }

@@ -3,6 +3,7 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type from "typebox";
 import { SettingsError } from "../../archive/errors.ts";
+import type { GroupView } from "../../contract/group-view.ts";
 import { INVITATION_LIMITS } from "../../contract/invitation.ts";
 import { GroupError } from "../../federation/groups/errors.ts";
 import { InvitationError } from "../../federation/invitations/errors.ts";
@@ -18,7 +19,7 @@ import type { Language } from "../../web/ui/language.ts";
 import { COLLECTION_OPERATIONS } from "../collection-settings/operations.ts";
 import type { FeatureOptions } from "../options.ts";
 import { takesAway } from "../previews/effect-items.ts";
-import { REVIEW } from "../previews/pages.ts";
+import { REVIEW, type Review } from "../previews/pages.ts";
 import { sendReview } from "../previews/send-review.ts";
 import { GROUP_ACTIONS, type GroupAction } from "./actions.ts";
 import { APPROVE_PREFIX, type Fields, type FormState, type Refusal, sentChoices } from "./forms.ts";
@@ -182,7 +183,12 @@ export const groupRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app
     onGroup(reply, body, async (name) => {
       const offer = offerOf(body);
       const effects = await perform(options, reply.request, previewOf(GROUP_OPERATIONS["group-hand-over"]), offer);
-      return sendReview(reply, { effects, question: "handOver", subject: offer.collection, back: groupPath(name) });
+      return sendReview(reply, {
+        effects,
+        question: "handOver",
+        subject: { collection: offer.collection },
+        back: groupPath(name),
+      });
     }),
   );
 
@@ -217,7 +223,7 @@ export const groupRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app
       // Declining a member that was never approved takes nothing away.
       if (question === undefined || view === undefined || !takesAway(effects))
         return reply.redirect(await decide(reply.request, action, name, key), 303);
-      const subject = action === "free" || action === "remove" ? key : namesIn(view)(key);
+      const subject = subjectOf(view, action, key);
       const page = { group: view, formToken: reply.request.formToken };
       const alternatives = (language: Language) =>
         action === "remove-member" ? adoptionOffer(page, key, language) : undefined;
@@ -251,4 +257,9 @@ function refusalOf(error: unknown): Refusal {
   const isRefusal = [GroupError, OperationError, SettingsError, MirrorError].some((kind) => error instanceof kind);
   if (isRefusal && error instanceof Error) return { message: error.message };
   throw error;
+}
+
+function subjectOf(view: GroupView, action: string, key: string): Review["subject"] {
+  if (action === "free") return { collection: key };
+  return action === "remove" ? key : namesIn(view)(key);
 }

@@ -8,7 +8,7 @@ import { shortId } from "../../contract/peer-name.ts";
 import { joined } from "../../web/ui/elements.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import { type Catalog, inEnglish, type Language } from "../../web/ui/language.ts";
-import { shownName } from "../../web/ui/slots.ts";
+import { naming, shownName } from "../../web/ui/slots.ts";
 import { safetyAdvice, safetyLabel } from "../copies/safety-items.ts";
 import { type StateItem, stepAt } from "../status/archive-state.ts";
 import { absenceOf, originOf } from "../status/problem-causes.ts";
@@ -28,6 +28,8 @@ export interface Task {
   /** The member or the copy that the actions concern, and its name. */
   readonly key: string;
   readonly subject: string;
+  /** The local name, if the subject is a collection. */
+  readonly collection?: string;
   readonly actions: readonly (readonly [GroupAction, label: string])[];
 }
 
@@ -106,7 +108,7 @@ export function tasksOf(group: GroupView, language: Language): readonly Task[] {
     ...handoverTasks(group, language),
     ...approvalTasks(group, waiting, language),
     ...group.released.map(({ local, bytes, isSpare }): Task => {
-      const [task, name] = [{ key: local, subject: local }, html`<b>${local}</b>`];
+      const [task, name] = [{ key: local, subject: local, collection: local }, html`<b>${shownName(local)}</b>`];
       if (isSpare) return { ...task, text: t.released(name, bytes), actions: [["free", t.free]] };
       return { ...task, text: t.unwanted(name, bytes), hint: t.unwantedHint, actions: [] };
     }),
@@ -160,14 +162,14 @@ function handoverTasks(group: GroupView, language: Language): readonly Task[] {
   const t = GROUP_TEXTS[language].tasks;
   const nameOf = namesIn(group);
   return (group.handovers ?? []).map(({ collection: subject, local: key, from, to, state }): Task => {
-    const name = html`<b>${subject}</b>`;
+    const [task, name] = [{ key, subject, collection: key }, html`<b>${shownName(key)}</b>`];
     if (from === group.members[0]?.nodeId) {
       const actions: Task["actions"] = group.state === "Member" ? [["cancel-handover", t.cancelHandover]] : [];
-      return { key, subject, text: t.handingOver(name, named(nameOf(to))), hint: t.handover[state], actions };
+      return { ...task, text: t.handingOver(name, named(nameOf(to))), hint: t.handover[state], actions };
     }
-    if (state === "accepted") return { key, subject, text: t.accepted(name), actions: [] };
+    if (state === "accepted") return { ...task, text: t.accepted(name), actions: [] };
     const text = t.offered(named(nameOf(from)), name);
-    return { key, subject, text, code: "group-handover-offered", hint: t.offeredHint, actions: [["accept", t.accept]] };
+    return { ...task, text, code: "group-handover-offered", hint: t.offeredHint, actions: [["accept", t.accept]] };
   });
 }
 
@@ -243,11 +245,16 @@ export function groupProblems(group: GroupView, language: Language): readonly St
       return item(
         "group-copies-too-few",
         t.tooFew,
-        t.orphaned(local, ownerName, reportedCopies, copies),
+        naming((name) => t.orphaned(name, ownerName, reportedCopies, copies), local),
         absenceOf(owner),
       );
     return lacksSubstitute(group, one)
-      ? item("group-substitutes-missing", t.noSubstitute, t.unrepairable(local, ownerName), absenceOf(owner))
+      ? item(
+          "group-substitutes-missing",
+          t.noSubstitute,
+          naming((name) => t.unrepairable(name, ownerName), local),
+          absenceOf(owner),
+        )
       : [];
   });
   const lack = lackOf(group, language);

@@ -2,6 +2,7 @@
 
 import { freeBytesOf, isGone, sum, takesCopies } from "../../contract/group-figures.ts";
 import type { GroupMember, GroupView, KeptState, LostMember } from "../../contract/group-view.ts";
+import { cleanTitle } from "../../contract/peer-name.ts";
 import type { WithPresentIds } from "../../contract/placement.ts";
 import type { PresentId, PresentNodeId } from "../../contract/present-id.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
@@ -236,6 +237,7 @@ function collectionOf(owned: Owned, members: Members, states: States, facts: Gro
   const unplaced = Math.max(0, copies - present.filter(({ state }) => state !== "full" && state !== "declined").length);
   return {
     ...{ owner, ownerName: facts.nameOf(owner), collection, local, bytes, copies, isDivided, holders, verifiedCopies },
+    title: cleanTitle(reported.title),
     isRestricted: reported.restricted,
     reportedCopies: Number(!isOwnerGone) + atHolders,
     isAtRisk: (verifiedCopies ?? 0) < copies,

@@ -65,9 +65,9 @@ function consequenceOf(
   remainingCopies: number,
   { members, room, approves, statesOf }: Remaining,
 ) {
-  const { owner, ownerName, collection, local, bytes, copies, isRestricted, isDivided } = one;
+  const { owner, ownerName, collection, title, local, bytes, copies, isRestricted, isDivided } = one;
   const result = (outcome: Consequence["outcome"], repairedBy: readonly string[] = [], missingBytes = 0) => ({
-    consequence: { owner, ownerName, collection, local, bytes, copies, remainingCopies, outcome, repairedBy },
+    consequence: { owner, ownerName, collection, title, local, bytes, copies, remainingCopies, outcome, repairedBy },
     missingBytes,
   });
   if (remainingCopies === 0) return result("lost");

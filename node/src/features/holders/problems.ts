@@ -1,5 +1,6 @@
 /** The holders that have stopped copying a collection of this archive because they lack room. */
 import { copiesPath } from "../../web/ui/paths.ts";
+import { naming } from "../../web/ui/slots.ts";
 import { COPY_TEXTS } from "../copies/map-items.ts";
 import type { FeatureOptions } from "../options.ts";
 import type { StateItem } from "../status/archive-state.ts";
@@ -13,7 +14,13 @@ export const holderProblems: ProblemSource<Needs> = ({ collectionHolders, collec
   return own.flatMap(({ name: collection }) =>
     collectionHolders.full(collection).flatMap(({ name, shortage }): StateItem[] => {
       if (shortage === undefined) return [];
-      const item = { collection, name: title(collection), path: copiesPath(collection), state: t.stopped(name) };
+      const item = {
+        collection,
+        name: title(collection),
+        label: naming(title, collection),
+        path: copiesPath(collection),
+        state: t.stopped(name),
+      };
       return [{ ...item, level: "holder-full", reason: t.shortages[shortage], nextStep: t.askForRoom }];
     }),
   );

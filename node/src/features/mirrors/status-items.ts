@@ -4,6 +4,7 @@ import type { Mirrors } from "../../federation/mirrors/follow/mirrors.ts";
 import type { MirrorFiles } from "../../federation/sync/mirrors/mirror-source.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { mirrorPath } from "../../web/ui/paths.ts";
+import { naming } from "../../web/ui/slots.ts";
 import { isProblem, type MirrorWithFiles, STATE_TEXTS, type StateItem, stepAt } from "../status/archive-state.ts";
 import { copyLevel } from "../status/federation-items.ts";
 import type { ProblemSource } from "../status/problems.ts";
@@ -30,7 +31,12 @@ export const mirrorProblems: ProblemSource<MirrorNeeds> = async (needs, { signal
 export function mirrorItems(mirrors: readonly MirrorWithFiles[], language: Language): readonly StateItem[] {
   const t = MIRROR_TEXTS[language];
   return mirrors.flatMap(({ status, files }) => {
-    const named = { collection: status.name, name: t.heading(status.name), path: mirrorPath(status.name) };
+    const named = {
+      collection: status.name,
+      name: t.heading(status.name),
+      label: naming(t.heading, status.name),
+      path: mirrorPath(status.name),
+    };
     const consents = status.pending.map(
       ({ kind, summary }): StateItem => ({
         ...named,

@@ -7,6 +7,7 @@ import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Catalog, Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
+import { naming, shownName } from "../../web/ui/slots.ts";
 import { collectionSettingsPath } from "../collection-settings/pages.ts";
 import { inputField } from "../crawls/forms.ts";
 import { REVIEW } from "../previews/pages.ts";
@@ -89,7 +90,7 @@ ${holders.length === 0 ? undefined : html`<p>${t.holders}:</p><ul aria-label="${
 <form method="post" action="${END_RESTORE_PATH}${REVIEW}">${formTokenField(formToken)}<input type="hidden" name="name" value="${collection}"><button class="minor">${t.end}</button></form>`;
   const reopening = html`<p>${t.closed(collectionSettingsPath(collection))}</p>
 <form method="post" action="${REOPEN_PATH}${REVIEW}">${formTokenField(formToken)}<input type="hidden" name="name" value="${collection}"><button class="minor danger">${t.reopen}</button></form>`;
-  return html`<section><h2>${collection}: ${t.states[state]}</h2>${errorNotice(problem && english(problem))}
+  return html`<section><h2>${shownName(collection)}: ${t.states[state]}</h2>${errorNotice(problem && english(problem))}
 ${state === "Copying" || state === "Restored" ? details : undefined}${status.isClosed === true ? reopening : undefined}</section>`;
 }
 
@@ -109,7 +110,7 @@ function deletedSection(found: Recoverable, formToken: string, language: Languag
     found.keptIn && `${t.holder(t.keptIn[found.keptIn], keptFiles)}.`,
     names.length > 0 ? t.holders(list(names)) : needsHolder && t.noHolder,
   ].filter(Boolean);
-  return html`<section><h3>${isDeleted ? t.collection(collection) : t.files(collection)}</h3>
+  return html`<section><h3>${naming(isDeleted ? t.collection : t.files, collection)}</h3>
 ${sources.length === 0 ? undefined : html`<p>${sources.join(" ")}</p>`}
 ${form(isDeleted ? html`<p class="hint">${t.hint}</p><button>${t.recover}</button>` : table(t.files(collection), t.columns, rows))}</section>`;
 }

@@ -75,6 +75,8 @@ export interface DamagedFile {
 /** One peer, copy, file, backup or certificate. */
 export interface StateItem {
   readonly name: string;
+  /** For pages, if `name` has the stored name of a collection. */
+  readonly label?: Html;
   /** The collection that it concerns, if there is just one. */
   readonly collection?: string;
   /** The same for all problems with one cause. See `problem-causes.ts`. */

@@ -7,6 +7,7 @@ import { FORMATS } from "../../web/ui/formats.ts";
 import type { Part } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { peerPath, policyPath } from "../../web/ui/paths.ts";
+import { naming } from "../../web/ui/slots.ts";
 import { transferProgress } from "../../web/ui/transfer-progress.ts";
 import { findingOf } from "../copies/map-items.ts";
 import { safetyIn } from "../copies/safety.ts";
@@ -195,6 +196,7 @@ export function stoppedPeerItems(page: FederationState, language: Language): rea
   const t = STATE_TEXTS[language].copies;
   return (page.policies.stoppedPeers ?? []).map(({ peer, collection }) => ({
     name: t.copyAtPeer(collection, page.peerName(peer)),
+    label: naming((name) => t.copyAtPeer(name, page.peerName(peer)), collection),
     path: peerPath(peer),
     state: t.restricted,
     level: "copying-stopped",

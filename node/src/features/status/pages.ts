@@ -147,8 +147,8 @@ function section({ heading, items, empty, howToChange }: Section, language: Lang
 ${rows.length === 0 ? html`<p class="empty">${empty}</p>` : html`<ul class="plain changes">${rows}</ul>`}${howToChange}</section>`;
 }
 
-export function itemSummary({ name, path, state, level, facts = [] }: StateItem): Html {
-  return html`<b>${path === undefined ? name : html`<a href="${path}">${name}</a>`}</b> <span class="mark ${isProblem(level) ? "attention" : level}">${state}</span> <span class="facts">${joined(facts)}</span>`;
+export function itemSummary({ name, label = html`${name}`, path, state, level, facts = [] }: StateItem): Html {
+  return html`<b>${path === undefined ? label : html`<a href="${path}">${label}</a>`}</b> <span class="mark ${isProblem(level) ? "attention" : level}">${state}</span> <span class="facts">${joined(facts)}</span>`;
 }
 
 export function itemDetails({ reason, nextStep, command }: StateItem, language: Language): Html {

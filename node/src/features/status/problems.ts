@@ -6,7 +6,10 @@ import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { type FederationState, isProblem, STATE_TEXTS, type StateItem } from "./archive-state.ts";
 
 export interface Problem
-  extends Pick<StateItem, "collection" | "origin" | "state" | "facts" | "path" | "command" | "notice" | "sharedText"> {
+  extends Pick<
+    StateItem,
+    "collection" | "label" | "origin" | "state" | "facts" | "path" | "command" | "notice" | "sharedText"
+  > {
   readonly code: ProblemCode;
   readonly severity: Severity;
   readonly subject: string;
