@@ -154,7 +154,7 @@ export const GroupViewSchema = Type.Object({
 export type GroupView = ValueOf<typeof GroupViewSchema>;
 
 const ConsequenceSchema = Type.Object({
-  ...Type.Pick(CollectionSchema, ["owner", "ownerName", "collection", "local", "bytes", "copies"]).properties,
+  ...Type.Pick(CollectionSchema, ["owner", "ownerName", "collection", "title", "local", "bytes", "copies"]).properties,
   remainingCopies: count("Complete copies at the other members"),
   outcome: stateOf({
     lost: "no complete copy would remain",

@@ -142,10 +142,14 @@ test("the titles stay during and after a handover", async () => {
   expect(await walk(asStaff(library))).toEqual([]);
 });
 
-test("a collection keeps its name and its filter when its owner is lost", async () => {
+test("a collection keeps its name and its filter when its owner is lost, and after its adoption", async () => {
   const { library, museum, city } = archives;
   await library.stop();
   await untilMember(museum, library, { health: "lost" });
   await expectFacets(city, { "Life in Ferndale (library)": 3, Council: 2 });
+  expect(await walk(asStaff(museum))).toEqual([]);
+
+  await museum.place.ask("group-adopt", { name: GROUP, member: library.id });
+  await expectFacets(city, { "Life in Ferndale (museum)": 3, Council: 2 });
   expect(await walk(asStaff(museum))).toEqual([]);
 });

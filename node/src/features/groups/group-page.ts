@@ -102,8 +102,9 @@ type TaskPage = FormState & { readonly group: GroupView };
 
 function actionForm(
   page: TaskPage,
-  { key, subject, actions }: Pick<Task, "key" | "subject" | "actions">,
+  { key, subject, collection, actions }: Pick<Task, "key" | "subject" | "collection" | "actions">,
 ): Html | undefined {
+  const about = collection === undefined ? subject : shownName(collection);
   if (actions.length === 0) return undefined;
   const buttons = actions.map(([action, label]) => {
     const style =
@@ -111,7 +112,7 @@ function actionForm(
         ? undefined
         : html` class="minor${action.startsWith("remove") || action === "free" ? " danger" : ""}"`;
     const review = GROUP_ACTIONS[action].question ? html` formaction="${GROUP_PATH}/decide${REVIEW}"` : undefined;
-    return html`<button name="do" value="${action}"${style}${review}${subject && html` aria-label="${label}: ${subject}"`}>${label}</button>`;
+    return html`<button name="do" value="${action}"${style}${review}${subject && html` aria-label="${label}: ${about}"`}>${label}</button>`;
   });
   return form(`${GROUP_PATH}/decide`, page, { name: page.group.name, key }, buttons, "entry-actions");
 }
