@@ -33,7 +33,7 @@ const copyOf = (name: string): string => `${name}-${archives.library.id.slice(0,
 async function add(at: MirrorArchive, name: string, title: string, access: "Public" | "Private", pages: number) {
   const file = sampleFile({ name: `site${pages}`, pages });
   await at.place.ask("collection-add", { name, access });
-  await at.api.send("PATCH", `/api/v1/collections/${name}/description`, { title });
+  await at.place.ask("collection-describe", { name, title });
   await at.upload(name, file);
   await at.api.searchable(file.sha256, name);
   return file;
@@ -82,7 +82,7 @@ async function facetsAt(at: MirrorArchive): Promise<ReadonlyMap<string, string>>
   const list = /<ul aria-labelledby="facet-collection">.*?<\/ul>/s.exec(await asReader(at)(SEARCH))?.[0] ?? "";
   const links = list.matchAll(/href="([^"]*)"[^>]*>(.*?)<\/a>/g);
   return new Map(
-    links.map(([, path = "", text = ""]) => [text.replace(/<[^>]*>/g, ""), path.replaceAll("&amp;", "&")]),
+    Array.from(links, ([, path = "", text = ""]) => [text.replace(/<[^>]*>/g, ""), path.replaceAll("&amp;", "&")]),
   );
 }
 
@@ -144,6 +144,7 @@ test("the titles stay during and after a handover", async () => {
 
 test("a collection keeps its name and its filter when its owner is lost, and after its adoption", async () => {
   const { library, museum, city } = archives;
+  await untilGroup(museum, { collections: [{ verifiedCopies: 2 }, { verifiedCopies: 2 }] });
   await library.stop();
   await untilMember(museum, library, { health: "lost" });
   await expectFacets(city, { "Life in Ferndale (library)": 3, Council: 2 });
