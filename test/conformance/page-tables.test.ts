@@ -14,6 +14,7 @@ import { SignedSuccessionSchema } from "../../node/src/contract/succession.ts";
 import { AuditFindingsSchema, AuditRequestSchema } from "../../node/src/protocol/audit.ts";
 import { AvailabilitySchema } from "../../node/src/protocol/availability.ts";
 import { CaptureListQuery, CaptureListSchema } from "../../node/src/protocol/capture-messages.ts";
+import { AdoptionSchema } from "../../node/src/protocol/collection-adoption.ts";
 import { SignedHandoverSchema } from "../../node/src/protocol/collection-handover.ts";
 import { OffersSchema, RecordResponseSchema } from "../../node/src/protocol/collection-messages.ts";
 import { SignedCollectionRecordSchema } from "../../node/src/protocol/collection-record.ts";
@@ -128,6 +129,7 @@ const MESSAGES: Readonly<Record<string, TSchema>> = {
   "group list": SignedGroupListSchema.properties.list,
   "member status": MemberStatusSchema,
   placement: PlacementSchema,
+  adoption: AdoptionSchema,
   handover: SignedHandoverSchema.properties.handover,
   "look-up": LookupHeadSchema,
   content: LookupHeadSchema.properties.content,

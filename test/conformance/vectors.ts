@@ -264,6 +264,12 @@ function signedVectors(): readonly SignedVector[] {
       ...{ owner: a.record.node_id, collection: "news", version: BEGIN_MS + 10_000, delegation: a.record.delegation },
       to: { owner: b.record.node_id, collection: "town-news" },
     }),
+    signed("record of B, which has adopted the collection of A", DOMAINS.collectionRecord, "service B", {
+      ...collectionOfA().record,
+      ...{ owner: b.record.node_id, collection: "town-news", delegation: b.record.delegation },
+      ...{ version: BEGIN_MS + 20_000, custodians: [], mirrors: [] },
+      adoptions: [{ owner: a.record.node_id, collection: "news", version: BEGIN_MS + 10_000 }],
+    }),
   ];
 }
 

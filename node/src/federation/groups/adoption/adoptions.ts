@@ -10,7 +10,7 @@ import type { Component } from "../../../platform/lifecycle/component.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import type { Requeue, Task } from "../../../platform/scheduling/reconcile-queue.ts";
 import type { AdoptedCollection } from "../../../protocol/group-status.ts";
-import { refOf } from "../../mirrors/follow/apply-record.ts";
+import { refOf, updateState } from "../../mirrors/follow/apply-record.ts";
 import type { Mirrors } from "../../mirrors/follow/mirrors.ts";
 import { onFileChange } from "../../mirrors/loop/collection-events.ts";
 import { CollectionProblems } from "../../mirrors/loop/collection-problems.ts";
@@ -192,11 +192,17 @@ export class GroupAdoptions implements Adoptions, Component {
     });
     this.#contested = new Map(contested.filter(([, adopters]) => adopters.length > 0));
     const { handovers } = collectionList;
-    return [...this.#contested.keys(), ...handovers.names().filter((name) => handovers.of(name).gathering)];
+    const confirmed = [...services.mirrorStates.all].flatMap(([name, { adopter }]) => (adopter ? name : []));
+    return [
+      ...this.#contested.keys(),
+      ...confirmed,
+      ...handovers.names().filter((name) => handovers.of(name).gathering),
+    ];
   }
 
   async #reconcile(name: string, signal: AbortSignal): Promise<Requeue> {
     const { services, memberships, loop } = this.#parts;
+    await this.#endObsolete(name);
     const group = memberships.get(services.settings.get("collections", name)?.value.group ?? "");
     const task = group && this.gathering.taskFor(group, name);
     if (task === undefined) this.#problems.clear(name);
@@ -211,6 +217,20 @@ export class GroupAdoptions implements Adoptions, Component {
       throw error;
     }
     return undefined;
+  }
+
+  /** A confirmation ends with the claim, so that it never applies to a later one. */
+  async #endObsolete(name: string): Promise<void> {
+    const { services, memberships, statuses, placed, presentId } = this.#parts;
+    const adopter = services.mirrorStates.all.get(name)?.adopter;
+    if (adopter === undefined) return;
+    const [group, id] = [memberships.get(placed.all.get(name)?.group ?? ""), presentId(adopter.owner)];
+    // A substitute's mirror is being discarded.
+    if (group === undefined) return;
+    const isApproved = group.members.some((member) => member.nodeId === id && member.isApproved);
+    const { health } = statuses.presenceOf(group.setting.name, id);
+    const isWithdrawn = health === "connected" && new Claims(group, statuses, presentId).get(adopter) === undefined;
+    if (!isApproved || health === "lost" || isWithdrawn) await updateState(services, name, { adopter: undefined });
   }
 
   #reporting(name: string, task: Task): Task {
