@@ -55,7 +55,9 @@ export function createPublishing(parts: PublishingParts) {
   const ofOwner = ownerPeers(parts, (id) => isTrusted(id) || returning.isAwaited(id));
   const hasFeature = (id: string, name: string) => peers.table.get(id)?.signed?.record.features.includes(name) === true;
   const canEnforce = (id: string) => hasFeature(id, MIRROR_RULES_FEATURE);
+  const ownIds = () => [nodeId(), ...identity.keys().moves.map((move) => endsOf(move).old)];
   const publisher = new Publisher({
+    ownIds,
     loop: parts.loop,
     services,
     store,
@@ -66,7 +68,6 @@ export function createPublishing(parts: PublishingParts) {
     report: state.reporter("record-not-published"),
   });
   const rollback = new RollbackCheck({ ...parts, dataDir: parts.config.dataDir, peers: ofOwner });
-  const ownIds = () => [nodeId(), ...identity.keys().moves.map((move) => endsOf(move).old)];
   const lostHandovers = new LostHandovers({ ...parts, ownIds, nameOf: peers.names.of });
   const recovery = new Recovery({
     ...parts,

@@ -18,8 +18,9 @@ const [shown = "", first = "", second = "", third = ""] = news.urls;
 /** @returns the name of its copies */
 async function place(owner: MirrorArchive, name: string, access: "Public" | "Private", ...files: SampleFile[]) {
   await owner.place.ask("collection-add", { name, access });
+  await owner.place.ask("collection-describe", { name, title: `Town ${name}` });
   await owner.upload(name, ...files);
-  await owner.place.ask("collection-set", { name, fields: { group: GROUP, minCopies: "3", title: `Town ${name}` } });
+  await owner.place.ask("collection-set", { name, fields: { group: GROUP, minCopies: "3" } });
   await untilCopies(owner, name, 3);
   return `${name}-${owner.id.slice(0, 8)}`;
 }

@@ -55,8 +55,17 @@ export function createGroups(parts: GroupsParts) {
   });
   memberships.followLeaving(keeping);
   keeping.onChange(exchange.statusChanged);
+  // A record that a former key of this archive has signed needs no adoption.
+  const { presentId } = membership;
   const { holders } = parts.publishing;
-  const placements = new Placer({ ...parts, memberships, statuses, holders, copyMap: parts.copyMap.service });
+  const placements = new Placer({
+    ...parts,
+    presentId,
+    memberships,
+    statuses,
+    holders,
+    copyMap: parts.copyMap.service,
+  });
   placements.onChange(exchange.statusChanged);
   const ownership = {
     ...{ ...parts, memberships, statuses },
@@ -70,6 +79,7 @@ export function createGroups(parts: GroupsParts) {
   const handovers = new GroupHandovers({ ...ownership, report: parts.state.reporter("handover-failed") });
   const adoptions = new GroupAdoptions({
     ...ownership,
+    presentId,
     isBlocked: membership.isBlocked,
     report: parts.state.reporter("handover-failed"),
   });

@@ -52,6 +52,8 @@ export interface PublisherParts extends TrackerParts {
   readonly confirmations: Pick<Confirmations, "of" | "editsToKeep">;
   readonly store: RecordStore;
   readonly keys: () => Pick<NodeKeys, "nodeId" | "serviceKey" | "delegation">;
+  /** This node's id, then its former ones. */
+  readonly ownIds: () => readonly string[];
   readonly peers: OwnerPeers;
   readonly loop: CollectionLoop;
   /** Gets the reason of a failure, and `undefined` when all records are signed again. */
@@ -257,9 +259,9 @@ export class Publisher implements Component {
 
   /** After a restore without the key, only the stored record tells under which identity a group keeps the collection. */
   async #keepFormerSigner(name: string, last: CollectionRecord | undefined): Promise<void> {
-    const { services, peers, keys } = this.#parts;
+    const { services, ownIds } = this.#parts;
     const state = services.collectionList.handovers.of(name);
-    const restoredFrom = formerSigner(state, last, (nodeId) => peers.current(nodeId) === keys().nodeId);
+    const restoredFrom = formerSigner(state, last, (nodeId) => ownIds().includes(nodeId));
     if (restoredFrom !== undefined && state.restoredFrom === undefined)
       await services.edits.write(handoverEdit(name, { ...state, restoredFrom }));
   }
