@@ -45,7 +45,7 @@ async function confirm(at: MirrorArchive, member: string, adopter: MirrorArchive
 }
 
 const mirrorsAt = async (at: MirrorArchive) =>
-  (await at.place.ask("mirror-list", {})).map(({ status: { name, peer } }) => [name, peer]).toSorted();
+  (await at.place.ask("mirror-list", {})).map(({ status: { name, peer } }) => `${name} ${peer}`).toSorted();
 
 async function expectNothingOpen(...archives: readonly MirrorArchive[]): Promise<void> {
   for (const at of archives) expect((await at.place.ask("group-show", { name: GROUP })).lostMembers ?? []).toEqual([]);
@@ -69,7 +69,7 @@ test("adopted collections stay in the group, and an owner that returns gets one 
   expect(await adopt(city, town.id)).toEqual({ collections: [open, dark] });
   await withdraw(city, open, second);
   await world.pass("10s");
-  const copiesOf = (owner: MirrorArchive) => [open, dark].map((name) => [name, owner.id]);
+  const copiesOf = (owner: MirrorArchive) => [open, dark].map((name) => `${name} ${owner.id}`);
   expect(await mirrorsAt(museum)).toEqual(copiesOf(town));
   expect(await museum.shows(open, second)).toBe(true);
   for (const at of [museum, school]) await confirm(at, town.id, city);
@@ -86,7 +86,7 @@ test("adopted collections stay in the group, and an owner that returns gets one 
   await town.api.withdraw(gone.sha256, "news");
   const requests = await city.until("the requests", async () => {
     const all = await city.place.ask("withdrawal-request-list", {});
-    return all.length >= 2 && all.map(({ request }) => request.file ?? request.address);
+    return all.length >= 2 && all.map(({ request }) => request.file ?? request.address ?? "");
   });
   expect(requests.toSorted()).toEqual([gone.sha256, papers.urls[0]]);
   expect([await mirrorsAt(museum), await mirrorsAt(town), await mirrorsAt(city)]).toEqual([copiesOf(city), [], []]);
@@ -143,7 +143,7 @@ test("of two adopters a holder chooses an approved one, also after the removal, 
   await confirm(museum, museum.id, city);
   await untilCopies(city, local, 3);
   for (const at of [museum, school]) {
-    expect(await mirrorsAt(at)).toEqual([[local, city.id]]);
+    expect(await mirrorsAt(at)).toEqual([`${local} ${city.id}`]);
     expect([await at.shows(local, shown), await at.shows(local, first)]).toEqual([true, false]);
   }
   await expectNothingOpen(city, museum, school);
@@ -171,6 +171,11 @@ test("a holder that was away brings the files and takedowns that the adopter has
   const urls = [late.urls[0], first, gone.urls[0]];
   expect(await Promise.all(urls.map((url) => city.shows(local, url)))).toEqual([true, false, false]);
   expect(await city.stores(gone)).toBe(true);
+
+  // Unlike a restore without the key, a change of the key needs no adoption.
+  await city.restart(() => city.place.command("identity", "rotate"));
+  await untilCopies(city, local, 2);
+  await expectNothingOpen(city, museum);
 }, 300_000);
 
 test("an archive that is restored without its key adopts its former collections", async () => {

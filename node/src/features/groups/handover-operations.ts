@@ -55,7 +55,11 @@ export const HANDOVER_OPERATIONS = {
       ...Named.properties,
       mirror: Type.String({ maxLength: 1_000, description: "Its local name" }),
       as: Type.Optional(
-        Type.String({ ...NAME, description: "Its new name. Default: the owner's if that is free, else the mirror's" }),
+        Type.String({
+          ...NAME,
+          description:
+            "Its new name. Default: the owner's if that is free and it was never this archive's, else the mirror's",
+        }),
       ),
     }),
     output: Type.Object({ collection: text("The name that it will have") }),

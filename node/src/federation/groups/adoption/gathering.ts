@@ -100,9 +100,12 @@ export class Gathering implements MirrorSource {
     const input = [last.version, ...this.#holdersOf(group, former)].join();
     if (isStarting || this.#exhausted.get(name) === input) return undefined;
     const run = async (signal: AbortSignal): Promise<"retry" | undefined> => {
-      const isDone = await this.#gather(group, name, former, signal).finally(() => this.#end(name, refOf(former)));
-      if (isDone) this.#exhausted.set(name, input);
-      return isDone ? undefined : "retry";
+      try {
+        if (!(await this.#gather(group, name, former, signal))) return "retry";
+        return void this.#exhausted.set(name, input);
+      } finally {
+        await this.#end(name, refOf(former));
+      }
     };
     return { input, run };
   }

@@ -82,7 +82,8 @@ export class Taking {
       (entryProblem("collections", { name, ...CLOSED_RULES }) === undefined &&
         !isNameUsed(services, name) &&
         !(await hasFiles(services, name, signal)));
-    const as = signed ?? wanted ?? ((await isFree(record.collection)) ? record.collection : local);
+    const usual = this.#usualName(offered);
+    const as = signed ?? wanted ?? ((await isFree(usual)) ? usual : local);
     if (!(await isFree(as))) throw new GroupError("NAME_NOT_FREE", { as });
     if (as === local) mirrors.checkInheritance(local);
     await services.edits.write(
@@ -121,6 +122,11 @@ export class Taking {
     if (accepted.offer.signed === undefined) return true;
     await this.#own(accepted, author, signal);
     return false;
+  }
+
+  /** Readers have links to a collection that comes back. */
+  #usualName({ local, record }: Offered): string {
+    return this.#parts.placed.all.get(local)?.wasOwn === true ? local : record.collection;
   }
 
   #offersIn({ setting, id }: HeldGroup): readonly Offered[] {

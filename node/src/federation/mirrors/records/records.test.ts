@@ -71,6 +71,7 @@ class Archive {
     const stubs = {
       holdings: { inventory },
       withdrawnPages: this.pages,
+      mirrorStates: { all: new Map() },
       history: { states: async () => new Map() },
       collections: { totals: async () => new Map() },
     };
@@ -82,6 +83,7 @@ class Archive {
       loop: new CollectionLoop({ warn: () => {} }),
       services,
       store,
+      ownIds: () => [nodeId],
       keys,
       peers: { current, approvedIn: () => [], isTrusted: () => true, isBlocked: () => false, addressesOf: () => [] },
       report: () => {},
