@@ -75,7 +75,8 @@ test("a new collection keeps the restrictions of an earlier one with its name, u
   );
   expect(await publicCollections(node)).toEqual(["partly", "news", "empty"]);
   expect([await node.shows("partly", PAGE), await node.shows("partly", OTHER)]).toEqual([false, true]);
-  expect(await node.statusPage()).toContain("staff has files of an earlier one");
+  expect((await node.person.get("/_decisions")).text).toContain("“staff” had stricter rules");
+  expect(await node.statusPage()).toMatch(/waits? for your decision/);
 
   await change(node, { name: "staff", access: "Pulbic" }, closed("old"));
   expect(await change(node, open("staff"), open("old"))).toEqual(["old"]);

@@ -311,6 +311,9 @@ test("a file that no user has put into the trash is kept and reported until one 
   await world.pass("1s");
   expect(await listed(library.api)).toEqual([first.sha256]);
   expect((await library.place.ask("status", {})).problems.map(({ code }) => code)).toContain("trash-unreviewed");
+  const [waiting] = (await library.place.ask("decision-list", {})).decisions;
+  await library.place.command("decision", "make", waiting?.id ?? "", "erase");
+  expect(await listed(library.api)).toEqual([]);
 });
 
 test("an entry that a rollback brings back is kept for a week, which restarts do not prolong", SYSTEM, async () => {

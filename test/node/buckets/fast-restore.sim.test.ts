@@ -110,6 +110,7 @@ test("a snapshot that is newer than the backup adds nothing, and later files can
 
   await archive.restart();
   expect(await problems()).toContain("files-unknown");
+  expect((await archive.place.ask("decision-list", {})).decisions.map(({ kind }) => kind)).toContain("unknown-files");
   const user = await archive.user();
   const importInto = (collection: string) => user.send("/unknown-files", "/unknown-files", { collection });
   for (const refused of ["default", "No name!", "api"]) expect(await importInto(refused), refused).toBe(400);

@@ -42,6 +42,7 @@ test("an uploaded list becomes a campaign, which a partner finds, accepts, appro
   expect(await send(owner, settings, { action: "add-seeds", seeds: "https://late.invalid/" })).toBe(200);
   const seen = await partner.until("the new seed", async () => digestIn(await textOf(partner, page)) || undefined);
   expect(await textOf(partner, "/state")).toContain("Changes wait for approval");
+  expect(await textOf(partner, "/_decisions")).toContain("has widened it");
   const wider = { action: "edit", scope: "Domain", capacity: "0", exclude: "<script>" };
   expect(await send(owner, settings, wider)).toBe(303);
   const changes = await partner.until("the wider scope", async () => {

@@ -70,5 +70,6 @@ test("a removed holder does not count as admitted while no record can be signed"
   expect(await page()).toContain("is admitted");
   await owner.place.ask("peer-remove", { nodeId: holder.id });
   expect(await owner.place.ask("collection-restores", {})).toMatchObject([{ isClosed: true }]);
+  expect((await owner.place.ask("decision-list", {})).decisions).toMatchObject([{ kind: "closed-collection" }]);
   expect(await page()).not.toContain("is admitted");
 });

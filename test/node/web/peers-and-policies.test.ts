@@ -63,7 +63,9 @@ test.skipIf(!hasBrowser())(
     expect(await textOf(atLibrary.page)).toContain(await textOf(atTown.page, "#own-id"));
     await atLibrary.press("Trust this archive");
     await shows(atTown.page, "Waiting for approval");
+    await atTown.open("To decide");
     await atTown.press(/^Approve/);
+    await atTown.open("Partner archives");
     await shows(atLibrary.page, "Town <archive> Connected");
 
     await atLibrary.follow("Town <archive>");

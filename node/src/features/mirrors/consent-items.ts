@@ -18,22 +18,29 @@ export function consentDecision(
   names: MirrorNames,
   language: Language,
 ): Decision {
-  const { consent: t, lastCopy } = MIRROR_TEXTS[language];
+  const { consent: t, findings, lastCopy } = MIRROR_TEXTS[language];
   const { kind, id } = change;
   const input = { name: status.name, id };
   const isDestructive = kind === "deletions";
+  const path = mirrorPath(status.name);
+  const { reason } = status;
+  // The change is then also why the mirror is closed.
+  const isCause =
+    (isDestructive && (reason === "deleted" || reason === "trashed")) ||
+    (kind === "handover" && reason === "new-owner");
   return {
     kind: `consent-${kind}`,
     subject: names.titleOf(status),
-    path: mirrorPath(status.name),
-    happened: t.happened[eventOf(change)](...partiesOf(status, names, language)),
+    path,
+    happened: (isCause ? findings[reason] : t.happened[eventOf(change)])(...partiesOf(status, names, language)),
     details: detailsOf(change, names, language),
     follows: isDestructive ? html`${t.follows[kind]} <strong>${lastCopy}</strong>` : t.follows[kind],
     choices: [
       { name: "accept", label: isDestructive ? t.erase : t.accept, operation: "mirror-consent", input, isDestructive },
       { name: "decline", label: t.decline, operation: "mirror-decline", input },
     ],
-    replaces: ({ code }) => code === "consent-needed",
+    replaces: (one) =>
+      one.path === path && (one.code === "consent-needed" || (isCause && one.code === "mirror-not-following")),
   };
 }
 

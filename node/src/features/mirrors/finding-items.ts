@@ -9,9 +9,9 @@ import { copyLevel } from "../status/federation-items.ts";
 import { MIRROR_TEXTS } from "./forms.ts";
 import type { en } from "./texts.en.ts";
 
-export interface MirrorNames {
+export interface MirrorNames<Title extends Part = string> {
   readonly peerName: (nodeId: string) => string;
-  readonly titleOf: (status: MirrorStatus) => string;
+  readonly titleOf: (status: MirrorStatus) => Title;
 }
 
 export function mirrorNames(peerName: MirrorNames["peerName"], nameOf: (stored: string) => string): MirrorNames {
@@ -20,7 +20,7 @@ export function mirrorNames(peerName: MirrorNames["peerName"], nameOf: (stored: 
 }
 
 /** The owner and the collection, for a sentence. Peers choose both names, in any script. */
-export function partiesOf(status: MirrorStatus, names: MirrorNames, language: Language): readonly [Html, Html] {
+export function partiesOf(status: MirrorStatus, names: MirrorNames<Part>, language: Language): readonly [Html, Html] {
   const title = MIRROR_TEXTS[language].quoted(html`<bdi>${names.titleOf(status)}</bdi>`);
   return [html`<b><bdi>${names.peerName(status.peer)}</bdi></b>`, title];
 }
@@ -47,7 +47,7 @@ const EXPECTED: readonly Situation[] = [
 export function findingOf(
   status: MirrorStatus & { readonly isStandby?: boolean },
   files: MirrorFiles | undefined,
-  names: MirrorNames,
+  names: MirrorNames<Part>,
   language: Language,
 ): Finding {
   const t = MIRROR_TEXTS[language];
@@ -84,6 +84,6 @@ function obstacleOf(files: MirrorFiles | undefined, language: Language): Part {
 /** Whether the owner may be gone. The operation asks it, and refuses if it is not. */
 export function mayBeOrphaned({ state, reason, indexOnly, version }: MirrorStatus): boolean {
   if (indexOnly === true || version === undefined) return false;
-  if (reason === "owner-left" || reason === "deleted") return true;
+  if (reason === "owner-left") return true;
   return state === "OwnerUnreachable" || state === "Removed" || (state === "Refused" && reason === undefined);
 }

@@ -49,7 +49,7 @@ test("a refusal names the owner and the collection, and says what becomes of the
 
 test.each<[Partial<MirrorStatus>, boolean]>([
   [{ state: "Closed", reason: "owner-left" }, true],
-  [{ state: "Closed", reason: "deleted" }, true],
+  [{ state: "Closed", reason: "deleted" }, false],
   [{ state: "OwnerUnreachable" }, true],
   [{ state: "Refused" }, true],
   [{ state: "Removed" }, true],

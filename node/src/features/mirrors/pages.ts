@@ -43,7 +43,7 @@ export interface MirrorsPage extends MirrorView {
 }
 
 export interface MirrorPage extends MirrorView, ListedMirror {
-  /** Those of the mirror, and those of its group about its owner. */
+  /** Those of the mirror, and the adoption of its owner's collections in a group. */
   readonly waiting: DecisionList;
   readonly archive: CollectionOwner;
   readonly formToken: string;
@@ -110,7 +110,7 @@ function figures({ status, entry }: ListedMirror, files: MirrorFiles | undefined
   const isKnown = missingFiles > 0 || (status.state === "Following" && files?.state === "Synced");
   return html`<dl class="figures">${figure(t.files, number(status.files), filesElsewhere > 0 ? elsewhere(filesElsewhere) : undefined)}
 ${figure(t.size, size(status.bytes), quota === undefined ? undefined : t.limit(quota))}
-${figure(t.missing, isKnown ? number(missingFiles) : t.unknown, missingBytes > 0 ? size(missingBytes) : undefined)}</dl>`;
+${isKnown ? figure(t.missing, number(missingFiles), missingBytes > 0 ? size(missingBytes) : undefined) : undefined}</dl>`;
 }
 
 function marksOf(status: MirrorStatus, isStandby: boolean, language: Language): Html {

@@ -53,10 +53,10 @@ export const mirrorRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (ap
     if (mirror === undefined) return sendList(reply.code(404), { code: "MIRROR_UNKNOWN", details: { name } });
     const all = await readDecisions(options, reply.request);
     const group = mirror.entry?.value.placed?.group;
-    const decisions = all.decisions.filter(({ path, member, needsPage }) =>
+    const decisions = all.decisions.filter(({ path, kind, member, needsPage }) =>
       path === mirrorPath(name)
         ? needsPage !== true
-        : member === mirror.status.peer && (group === undefined || path === groupPath(group)),
+        : kind === "adoption" && member === mirror.status.peer && (group === undefined || path === groupPath(group)),
     );
     const page = {
       waiting: { ...all, decisions },

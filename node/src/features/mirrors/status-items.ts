@@ -4,10 +4,11 @@ import type { Mirrors } from "../../federation/mirrors/follow/mirrors.ts";
 import type { MirrorFiles } from "../../federation/sync/mirrors/mirror-source.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { mirrorPath } from "../../web/ui/paths.ts";
-import { naming } from "../../web/ui/slots.ts";
+import { naming, shownName } from "../../web/ui/slots.ts";
 import { isProblem, type MirrorWithFiles, STATE_TEXTS, type StateItem, stepAt } from "../status/archive-state.ts";
 import { copyLevel } from "../status/federation-items.ts";
 import type { ProblemSource } from "../status/problems.ts";
+import { findingOf, type MirrorNames } from "./finding-items.ts";
 import { MIRROR_TEXTS } from "./forms.ts";
 
 interface MirrorNeeds {
@@ -25,10 +26,16 @@ export async function readMirrors(
 }
 
 /** Without their sizes: a poll that waits for those would be late once a minute, and report that as an error. */
-export const mirrorProblems: ProblemSource<MirrorNeeds> = async (needs, { signal, language }) =>
-  mirrorItems(await readMirrors(needs, signal, false), language).map(({ facts: _facts, ...item }) => item);
+export const mirrorProblems: ProblemSource<MirrorNeeds> = async (needs, { signal, language, state }) =>
+  mirrorItems(await readMirrors(needs, signal, false), state().peerName, language).map(
+    ({ facts: _facts, ...item }) => item,
+  );
 
-export function mirrorItems(mirrors: readonly MirrorWithFiles[], language: Language): readonly StateItem[] {
+export function mirrorItems(
+  mirrors: readonly MirrorWithFiles[],
+  peerName: MirrorNames["peerName"],
+  language: Language,
+): readonly StateItem[] {
   const t = MIRROR_TEXTS[language];
   return mirrors.flatMap(({ status, files }) => {
     const named = {
@@ -57,7 +64,10 @@ export function mirrorItems(mirrors: readonly MirrorWithFiles[], language: Langu
       status.dark ? t.dark : undefined,
       status.indexOnly ? t.indexOnly : undefined,
     ];
-    return [{ ...named, facts, ...stateOf(status, files, language) }, ...consents];
+    const item = { ...named, facts, ...stateOf(status, files, language) };
+    if (status.reason === undefined && files?.reason !== "refused") return [item, ...consents];
+    const { text, detail } = findingOf(status, files, { peerName, titleOf: ({ name }) => shownName(name) }, language);
+    return [{ ...item, reason: text, nextStep: detail }, ...consents];
   });
 }
 

@@ -81,7 +81,6 @@ export const de: typeof en = {
     size: "Größe",
     limit: (bytes) => `von höchstens ${size(bytes)}`,
     missing: "Zu kopierende Dateien",
-    unknown: "unbekannt",
   },
   status: {
     pending: {

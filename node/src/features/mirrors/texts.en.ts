@@ -77,7 +77,6 @@ export const en = {
     size: "Size",
     limit: (bytes: number) => `of at most ${size(bytes)}`,
     missing: "Files to copy",
-    unknown: "unknown",
   },
   status: {
     pending: {

@@ -90,7 +90,7 @@ function sectionsOf(page: StatePage, language: Language): Record<"leading" | "te
   const ifUsed: readonly Section[] = [
     {
       heading: MIRROR_TEXTS[language].title,
-      items: mirrorItems(page.mirrors, language).filter(({ level }) => level !== "consent-needed"),
+      items: mirrorItems(page.mirrors, page.peerName, language).filter(({ level }) => level !== "consent-needed"),
       howToChange: link("/mirrors", MIRROR_TEXTS[language].card),
     },
     { heading: CAMPAIGN_TEXTS[language].title, items: campaignStateItems(page.campaigns, language) },
