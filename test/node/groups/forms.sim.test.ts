@@ -76,7 +76,8 @@ test("a member decides on a newcomer, which changes its space and leaves", { tim
   const invitation = (await run(founder, "invite", "heritage")).trim();
   expect(await run(newcomer, "join", invitation, "--space", "500Gi", "--yes")).toContain("joined heritage");
   await untilMember(member.archive, newcomer.archive, { awaitsApproval: true, health: "connected" });
-  expect(await member.open("/state")).toContain("waits for your approval");
+  expect(await member.open("/state")).not.toContain("waits for your approval");
+  expect(await member.open("/_decisions")).toContain("waits for your approval");
   await member.open(PAGE);
   expect(await member.press("Do not approve")).not.toContain("waits for your approval");
   const { name: shown } = await untilMember(member.archive, newcomer.archive, { isApproved: false });

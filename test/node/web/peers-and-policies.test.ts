@@ -184,7 +184,7 @@ test.skipIf(!hasBrowser())("an invitation connects two archives, which then sear
   await atLibrary.page.goto(connected);
   await atLibrary.press("Keep a mirror: minutes");
   await shows(atLibrary.page, "following");
-  await shows(atLibrary.page, "1 file,");
+  await shows(atLibrary.page, "Files here1");
   expect(atLibrary.page.url()).toContain("/mirror?name=minutes");
   // The collection is not public, so the token of the holder grants nothing.
   expect((await ofLibrary.get(`/api/v1/collections/minutes/warcs/${file.sha256}`)).status).toBe(404);

@@ -109,7 +109,7 @@ export function tasksOf(group: GroupView, language: Language): readonly Task[] {
     ...approvalTasks(group, waiting, language),
     ...group.released.map(({ local, bytes, isSpare }): Task => {
       const [task, name] = [{ key: local, subject: local, collection: local }, html`<b>${shownName(local)}</b>`];
-      if (isSpare) return { ...task, text: t.released(name, bytes), actions: [["free", t.free]] };
+      if (isSpare) return { ...task, text: t.released(name, bytes), hint: t.releasedHint, actions: [["free", t.free]] };
       return { ...task, text: t.unwanted(name, bytes), hint: t.unwantedHint, actions: [] };
     }),
   ];

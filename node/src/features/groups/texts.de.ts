@@ -81,6 +81,7 @@ export const de: typeof en = {
       `Das kann die Reparatur von ${count(all, "beschränkten Sammlung", "beschränkten Sammlungen").replace(/^1 /, "einer ")} verhindern.`,
     askThem: "Wenden Sie sich an dessen Verwaltung.",
     released: (name, bytes) => html`Die Gruppe braucht Ihre Kopie ${name} (${size(bytes)}) nicht mehr.`,
+    releasedHint: "Genug andere Kopien sind geprüft. Wenn Sie Ihre löschen, wird ihr Platz frei.",
     unwanted: (name, bytes) =>
       html`Der Eigentümer braucht Ihre Kopie ${name} (${size(bytes)}) nicht mehr, aber dieses Archiv kann nicht bestätigen, dass sie entbehrlich ist.`,
     unwantedHint:

@@ -78,6 +78,7 @@ export const en = {
       `That can block the repair of ${count(all, "restricted collection", "restricted collections")}.`,
     askThem: "Ask its administrators.",
     released: (name: Part, bytes: number) => html`The group no longer needs your copy ${name} (${size(bytes)}).`,
+    releasedHint: "Enough other copies are verified. Deleting yours frees its space.",
     unwanted: (name: Part, bytes: number) =>
       html`The owner no longer needs your copy ${name} (${size(bytes)}), but this archive cannot confirm that it is spare.`,
     unwantedHint:

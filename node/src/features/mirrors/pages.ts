@@ -1,5 +1,6 @@
 /** The list of mirrors, and the page of one. Pure. */
 
+import type { Safety } from "../../contract/collection-safety.ts";
 import type { MirrorStatus } from "../../contract/mirror-status.ts";
 import {
   MIRROR_FIELDS,
@@ -19,6 +20,7 @@ import { collectionPath, copiesPath, mirrorPath, peerPath } from "../../web/ui/p
 import { transferProgress } from "../../web/ui/transfer-progress.ts";
 import type { CollectionOwner } from "../collection-settings/pages.ts";
 import { banner } from "../copies/map-items.ts";
+import { safetyAdvice, safetyMark } from "../copies/safety-items.ts";
 import type { DecisionList } from "../decisions/decision-list.ts";
 import { DECISION_TEXTS, decisionItems, decisionText, failureNotices } from "../decisions/pages.ts";
 import { groupPath } from "../groups/paths.ts";
@@ -45,6 +47,8 @@ export interface MirrorsPage extends MirrorView {
 export interface MirrorPage extends MirrorView, ListedMirror {
   /** Those of the mirror, and the adoption of its owner's collections in a group. */
   readonly waiting: DecisionList;
+  /** Of the collection, with the copies of all holders. */
+  readonly safety?: Safety | undefined;
   readonly archive: CollectionOwner;
   readonly formToken: string;
   /** The fields of a refused form. */
@@ -78,6 +82,7 @@ export function mirrorPage(page: MirrorPage, language: Language): string {
   const title = page.titleOf(status);
   const state = html`<p class="facts">${joined([...factsOf(page, page, language), t.storedAs(name)])}</p>${banner(level, text, detail)}
 ${files?.progress && html`<p>${transferProgress(files.progress, language)}</p>`}${figures(page, files, language)}
+${page.safety && html`<p>${t.allCopies} ${safetyMark(page.safety, language)} ${safetyAdvice(page.safety, language)}</p>`}
 ${status.dark && status.state !== "Closed" ? html`<p class="hint">${t.darkHint}</p>` : undefined}${status.indexOnly ? html`<p class="hint">${t.indexOnlyHint}</p>` : undefined}
 ${moved === undefined ? undefined : html`<p>${t.ownFiles(html`<a href="${collectionPath(moved)}">${moved}</a>`)}</p>`}
 <p>${joined([...linksOf(status, page, language), html`<a href="/mirrors">${t.allMirrors}</a>`])}</p>`;

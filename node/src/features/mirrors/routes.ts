@@ -59,6 +59,7 @@ export const mirrorRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (ap
         : kind === "adoption" && member === mirror.status.peer && (group === undefined || path === groupPath(group)),
     );
     const page = {
+      safety: options.copies.summaries().find(({ collection, isMirror }) => isMirror && collection === name)?.safety,
       waiting: { ...all, decisions },
       ...(await viewOf(reply, [mirror])),
       ...mirror,

@@ -107,6 +107,7 @@ export const de: typeof en = {
     "Dieses Archiv speichert Adressen und Texte und beantwortet Suchanfragen. Zum Anzeigen holt es die Seiten von den Archiven mit Kopien. Es zählt nicht als Kopie.",
   needsConsent: "braucht Ihre Zustimmung",
   ownFiles: (link) => html`Dateien, die der Eigentümer nicht hat, wurden nach ${link} verschoben.`,
+  allCopies: "Zustand der Sammlung:",
   browse: "Ansehen",
   copyMap: "Kopien",
   offers: {

@@ -102,6 +102,7 @@ export const en = {
     "This archive keeps the addresses and texts, and answers searches. It fetches pages from the holders to show them. It does not count as a copy.",
   needsConsent: "needs your consent",
   ownFiles: (link: Html) => html`The files that the owner does not have were moved to ${link}.`,
+  allCopies: "State of the collection:",
   browse: "Browse",
   copyMap: "Copies",
   offers: {

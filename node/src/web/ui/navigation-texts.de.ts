@@ -5,6 +5,7 @@ export const de: typeof en = {
   logIn: "Anmeldung",
   account: "Konto",
   overview: "Übersicht",
+  advanced: "Erweitert",
   more: "Mehr",
   sections: {
     crawl: "Crawlen",

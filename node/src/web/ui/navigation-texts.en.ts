@@ -3,6 +3,7 @@ export const en = {
   logIn: "Staff login",
   account: "Account",
   overview: "Overview",
+  advanced: "Advanced",
   more: "More",
   sections: {
     crawl: "Crawl",
