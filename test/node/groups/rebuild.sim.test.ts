@@ -62,6 +62,7 @@ describe("in a group that users have formed", () => {
       expect(await user.send("/restore", "/restore", { ...fields, ...wrong })).toBe(400);
     expect(await user.send("/restore", "/restore", fields)).toBe(303);
     await untilMember(library, { id }, { name: "Town Library", isSelf: true, isCoordinator: true, space: 1e9 });
+    expect(await pageText(library, "/")).toContain("Town Library");
     await untilGroup(library, { graceSeconds: 86_400 });
     await untilMember(library, museum, { isApproved: true });
     await untilMember(library, city, { awaitsApproval: true });

@@ -8,17 +8,18 @@ export const de: typeof en = {
   },
   introduction: html`Stellt die Sammlungen dieses Archivs mit Regeln, Beschreibungen, Schlagwörtern und Rücknahmen wieder her, kopiert die Dateien zurück und kehrt in seine Gruppen zurück. Spiegel erkennen das Archiv an seinem <a href="/identity">Identitätsschlüssel</a>, den nur ein neues, leeres Archiv importieren kann.`,
   nodeId: (id) => html`Knoten-ID dieses Archivs: ${id}`,
-  address: "Adresse eines Partners, der Kopien aufbewahrt",
-  addressHint: "Zum Beispiel https://archive.example.org:8443. Ihm und den übrigen Spiegeln wird danach vertraut.",
+  address: "Adresse eines Partners",
+  addressHint:
+    "Zum Beispiel https://archive.example.org:8443. Nennen Sie ein Archiv, dem Sie vertrauen und das Ihre Kopien aufbewahrt oder in Ihrer Gruppe ist.",
   mirrorId: "Seine Knoten-ID (optional)",
   mirrorIdHint: "Antwortet unter der Adresse ein anderes Archiv, wird nichts wiederhergestellt.",
   key: "Identitätsschlüssel des verlorenen Archivs",
   keyHint:
     "Die exportierte Datei. Sie entfällt, wenn die Knoten-ID oben schon die des verlorenen Archivs ist. Das verlorene Archiv darf nicht mehr laufen.",
   passphrase: "Passphrase des Schlüssels",
-  space: "Platz für andere Mitglieder, falls das Archiv in einer Gruppe war",
+  space: "Platz für Ihre Gruppe",
   spaceHint:
-    "Zum Beispiel 500 GB. Ohne Angabe bewahrt dieses Archiv keine Kopien für andere auf. Mehrere Gruppen erhalten gleiche Teile.",
+    "Falls das Archiv in einer Gruppe war: zum Beispiel 500 GB. Ohne Angabe bewahrt dieses Archiv keine Kopien für andere auf. Mehrere Gruppen erhalten gleiche Teile.",
   badSpace: "Geben Sie den Platz mit einer Einheit an, etwa 500 GB.",
   groups: {
     heading: "Gruppen",

@@ -4,17 +4,18 @@ export const en = {
   card: { title: "Recover content", text: "Get deleted collections and files back, or rebuild a lost archive." },
   introduction: html`Restores this archive's collections with their rules, descriptions, tags and withdrawals, copies the files back, and rejoins its groups. Mirrors recognise the archive by its <a href="/identity">identity key</a>, which only a new, empty archive can import.`,
   nodeId: (id: Html) => html`Node ID of this archive: ${id}`,
-  address: "Address of a partner that keeps copies",
-  addressHint: "For example https://archive.example.org:8443. It and the other mirrors become trusted peers.",
+  address: "Address of a partner",
+  addressHint:
+    "For example https://archive.example.org:8443. Name an archive that you trust, and that keeps your copies or is in your group.",
   mirrorId: "Its node ID (optional)",
   mirrorIdHint: "Nothing is restored if another archive responds at the address.",
   key: "Identity key of the lost archive",
   keyHint:
     "The file that you exported. Leave it out if the node ID above is already that of the lost archive. The lost archive must no longer run.",
   passphrase: "Passphrase of the key",
-  space: "Space for other members, if the archive was in a group",
+  space: "Space for your group",
   spaceHint:
-    "For example 500 GB. Without it, this archive keeps no copies for others. Several groups share it equally.",
+    "If the archive was in a group: for example 500 GB. Without it, this archive keeps no copies for others. Several groups share it equally.",
   badSpace: "Enter the space with a unit, such as 500 GB.",
   groups: {
     heading: "Groups",

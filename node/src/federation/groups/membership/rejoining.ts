@@ -23,7 +23,7 @@ import { joinsMark, type Roster } from "./roster.ts";
 import type { Rosters } from "./rosters.ts";
 
 interface RejoiningParts {
-  readonly services: Pick<ArchiveServices, "settings" | "peerMarks">;
+  readonly services: Pick<ArchiveServices, "settings">;
   readonly rosters: Rosters;
   readonly peers: Pick<Peering, "names">;
   readonly peerSettings: Pick<FederationSettings, "allowsUserEntries" | "ownName" | "peers">;
@@ -50,7 +50,7 @@ export class Rejoining {
   readonly rejoin: RejoinGroups = async (rebuilt, signal) => {
     const { rosters, fetchMemberships } = this.#parts;
     const { peer, records, choices } = rebuilt;
-    const reported = choices === undefined ? [] : await fetchMemberships(peer, signal);
+    const reported = choices === undefined ? [] : await fetchMemberships(peer, signal).catch(() => []);
     const ids = [...new Set([...records.flatMap(({ placement }) => placement?.group ?? []), ...reported])];
     const asking = ids.filter((id) => !this.#rosterOf(id)).map((id) => this.#newestList(id, rebuilt, signal));
     const lists = (await Promise.all(asking)).filter((one) => one !== undefined);
@@ -174,7 +174,9 @@ export class Rejoining {
   async #takeName({ members }: GroupList, author: string): Promise<void> {
     const { services, rosters, peers, peerSettings, nodeId } = this.#parts;
     const name = cleanName(members.find(({ node_id }) => rosters.presentId(node_id) === nodeId())?.name);
-    if (name !== undefined && peerSettings.ownName.value === undefined && name !== peers.names.announced())
-      await services.peerMarks.setName(nodeId(), name, author);
+    const chosen = peerSettings.ownName.value ?? services.settings.get("appearance", "name");
+    // Peers are told the name on the pages, so it serves both.
+    if (name !== undefined && chosen === undefined && name !== peers.names.announced())
+      await services.settings.save("appearance", { name }, author);
   }
 }
