@@ -57,10 +57,13 @@ async function untilHealthy(names: readonly string[]): Promise<void> {
   }
 }
 
-/** Runs the command in the message of the condition. */
+/** Runs the command in the message of the condition, which must cover both lost collections. */
 async function decide(name: string, reason: string): Promise<void> {
   const pending = async () => (await group.conditions(name))["DecisionPending"];
   await expect.poll(pending, POLL).toMatchObject({ reason });
+  const { lostMembers } = await group.pod(name).place.ask("group-show", { name: "heritage" });
+  const adopters = reason === "OwnerLost" ? [] : [group.pod("museum").id];
+  expect(lostMembers, name).toMatchObject([{ collections: [{ adopters }, { adopters }] }]);
   await group.run(/run: ([^;]+)/.exec((await pending())?.message ?? "")?.[1] ?? "");
 }
 

@@ -43,6 +43,8 @@ export class GroupAdoptions implements Adoptions, Component {
   #contested: ReadonlyMap<string, readonly string[]> = new Map();
   /** By collection: the adopters that have been asked for all its takedowns. */
   readonly #requested = new Map<string, string>();
+  /** The collections of a running decision. They are announced together, so that one confirmation covers them. */
+  #unannounced: ReadonlySet<string> = new Set();
   #endRole: (() => Promise<void>) | undefined;
 
   constructor(parts: AdoptionParts) {
@@ -128,7 +130,8 @@ export class GroupAdoptions implements Adoptions, Component {
     const adopted = handovers.names().flatMap((collection) => {
       const { adoptions, gathering } = handovers.of(collection);
       const entry = services.settings.get("collections", collection)?.value;
-      if (adoptions === undefined || entry?.group !== group.setting.name) return [];
+      if (adoptions === undefined || entry?.group !== group.setting.name || this.#unannounced.has(collection))
+        return [];
       const former = [...(gathering?.members ?? []), ...adoptions.map(({ owner }) => owner)];
       const knows = isApproved && isAmong([...former, ...placedMembers(entry.placement)], presentId)(member);
       return member === nodeId() || knows || !isRestrictedNow(this.#parts, entry) ? { collection, adoptions } : [];
@@ -138,14 +141,22 @@ export class GroupAdoptions implements Adoptions, Component {
 
   /** A refusal of one collection leaves all as they are. */
   async #adopt(group: HeldGroup, all: readonly Candidate[], author: string, signal: AbortSignal): Promise<void> {
-    const { services, mirrors } = this.#parts;
+    const { services, mirrors, loop, statusChanged } = this.#parts;
     const check = async (orphan: Candidate) => {
       const ref = refOf((!orphan.isRestored && services.mirrorStates.all.get(orphan.local)) || orphan);
       await this.gathering.ask(group, ref, signal);
       return { group, orphan, author, contact: await mirrors.checkAdoption(orphan.local, ref, signal) };
     };
-    for (const adopting of await Promise.all(all.filter(({ state }) => state !== "adopting").map(check)))
-      await (adopting.orphan.isRestored ? adoptRestored : adoptKept)(this.#parts, adopting, signal);
+    const checked = await Promise.all(all.filter(({ state }) => state !== "adopting").map(check));
+    this.#unannounced = new Set(checked.map(({ orphan }) => orphan.local));
+    try {
+      for (const adopting of checked)
+        await (adopting.orphan.isRestored ? adoptRestored : adoptKept)(this.#parts, adopting, signal);
+    } finally {
+      this.#unannounced = new Set();
+      statusChanged();
+      for (const { orphan } of checked) loop.queue.add(orphan.local);
+    }
   }
 
   async #confirm({ owner, collection, local }: Candidate, claim: Claim, author: string, signal: AbortSignal) {
@@ -201,6 +212,7 @@ export class GroupAdoptions implements Adoptions, Component {
   }
 
   async #reconcile(name: string, signal: AbortSignal): Promise<Requeue> {
+    if (this.#unannounced.has(name)) return undefined;
     const { services, memberships, loop } = this.#parts;
     await this.#endObsolete(name);
     const group = memberships.get(services.settings.get("collections", name)?.value.group ?? "");
