@@ -62,6 +62,7 @@ test("a removal names what closes and offers adoption, which is still possible a
   expect((await run("adopt", name, museum.id)).exitCode).not.toBe(0);
   await press(library, /Without an owner/, "Adopt", "Confirm");
   const holder = await seeing(museum, /has adopted/);
+  expect(holder.page).toContain("An adoption waits for your decision.");
   expect(holder.page).not.toContain("Confirm removal");
   await holder.press("Confirm and remove the lost member");
   for (const archive of [library, museum]) {

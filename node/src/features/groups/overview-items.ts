@@ -3,6 +3,7 @@
 import { withoutOwner } from "../../contract/copy-name.ts";
 import { isGone, sum } from "../../contract/group-figures.ts";
 import type { GroupCollection, GroupMember, GroupView, WhatIf } from "../../contract/group-view.ts";
+import { adoptionStepsOf } from "../../contract/lost-members.ts";
 import { joined } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";
@@ -48,6 +49,9 @@ export function findingOf(group: GroupView, language: Language): Finding {
       detail: joined([progressOf(group, language), missing, message && inEnglish(message)], " "),
     };
   }
+  // Until then, the collections are counted under both owners, and the advice would be to adopt them.
+  if (adoptionStepsOf(group).some(({ adopter }) => adopter !== undefined))
+    return { level: "attention", text: lost.unconfirmed, detail: lost.unconfirmedHint };
   const risk = riskFinding(group, language);
   if (risk !== undefined) return risk;
   if (group.isUnconfirmed)
