@@ -69,7 +69,7 @@ export class Taking {
     const { services, mirrors, changes, nameOf } = this.#parts;
     const offered = this.#offersIn(group).find((one) => one.local === local);
     if (offered === undefined) throw new GroupError("NOT_OFFERED", { group: group.setting.name, local });
-    const { owner, record, offer } = offered;
+    const { owner, offer } = offered;
     if (!group.members.some(({ nodeId, isApproved }) => nodeId === owner && isApproved))
       throw new GroupError("NOT_APPROVED", { group: group.setting.name, member: nameOf(owner) });
     // The owner may be signing the name that it was told.
