@@ -161,7 +161,7 @@ describe.runIf(hasBrowser())("the tutorial for archivists", () => {
     await use(partner, "button", "Continue");
     await use(partner, "button", "Accept invitation");
     await reloadUntil(partner, "Keep a mirror");
-    await partner.getByRole("button", { name: `${named("Keep a mirror").name}: town` }).click();
+    await partner.getByRole("button", { name: `${named("Keep a mirror").name}: Our town` }).click();
     await partner.waitForURL(/\/mirror\b/);
     const mirrored = () => partner.goto("/").then(() => textOf(partner));
     await expect.poll(mirrored, SOON).toContain("Our town");

@@ -207,7 +207,7 @@ export interface FoundCollection {
 }
 
 export interface FederatedHit extends SearchHit {
-  /** Of a page that only peers have found. */
+  /** Of a page whose collection is known only from a peer. */
   readonly foundIn?: FoundCollection;
   /** Ids of the nodes that have the page. */
   readonly sources: readonly string[];

@@ -265,7 +265,7 @@ function hitItem(hit: FederatedHit, page: SearchPage, times: Html | undefined, l
   // Captures that only peers hold are replayed through the view of all archives.
   const { collection, timestamp, url } = isHere ? (hit.here ?? hit) : { ...hit, collection: ALL_ARCHIVES };
   const title = hit.title.trim() === "" ? hit.url : hit.title;
-  const name = isHere ? page.nameOf(collection) : hit.foundIn && foundName(hit.foundIn, page);
+  const name = collection === ALL_ARCHIVES ? hit.foundIn && foundName(hit.foundIn, page) : page.nameOf(collection);
   const captures = capturesOf(hit, language);
   const facts = [
     html`<strong>${FORMATS[language].date(hit.timestamp)}</strong>`,

@@ -7,6 +7,7 @@ import type { Caller } from "../../archive/caller.ts";
 import type { Reader, Search } from "../../archive/reader.ts";
 import type { NamedCapture } from "../../archive/services/raw-capture-service.ts";
 import { allCaptures } from "../../contract/listed-captures.ts";
+import { ALL_ARCHIVES } from "../../contract/replay-path.ts";
 import { withoutYears, yearsIn } from "../../contract/year-filter.ts";
 import { understoodQuery } from "../../search/syntax/understood-query.ts";
 import { COSTLY } from "../../web/limits/limit-untrusted.ts";
@@ -138,8 +139,8 @@ async function timesOf(
 ): Promise<readonly (readonly string[])[]> {
   return Promise.all(
     (response?.hits ?? []).map(async (hit) => {
-      if (!hit.sources.includes(self) || hit.captures.count < 2) return [];
       const { collection, url } = hit.here ?? hit;
+      if (!hit.sources.includes(self) || collection === ALL_ARCHIVES || hit.captures.count < 2) return [];
       const query = { url, matchType: "exact", fields: "timestamp", collapseTime: MONTH_DIGITS, limit: TICKS } as const;
       return (await allCaptures(reader.local(collection), query, signal)).map(({ timestamp }) => timestamp);
     }),

@@ -43,7 +43,8 @@ export function shownNames(
   const bySkeleton = Map.groupBy(visible, ({ title }) => skeletonOf(title));
   return (name) => {
     const found = byName.get(name);
-    if (found === undefined) return maySee(name) ? titleOf(services, { name }) : name;
+    if (found === undefined)
+      return maySee(name) && !services.collectionList.isErased(name) ? titleOf(services, { name }) : name;
     const similar = bySkeleton.get(skeletonOf(found.title))?.filter((other) => other !== found) ?? [];
     return distinctName(found, similar, peerName);
   };

@@ -1,6 +1,8 @@
 import { expect, test } from "vitest";
+import type { FederatedHit } from "../../archive/archive.ts";
 import type { OriginMessage } from "../../protocol/search-messages.ts";
 import { FoundCollections } from "./found-collections.ts";
+import type { LeafHit } from "./leaf-response.ts";
 
 const [SELF, OWNER, HOLDER, STRANGER] = ["a".repeat(64), "b".repeat(64), "c".repeat(64), "d".repeat(64)];
 const origin = (name: string, owner: string, collection = name, title = "Title") => ({
@@ -10,8 +12,11 @@ const origin = (name: string, owner: string, collection = name, title = "Title")
   title,
 });
 
-function found(sent: Readonly<Record<string, OriginMessage[] | undefined>>): FoundCollections {
-  const empty = { hits: [], levels: [], stats: undefined, total: undefined, showsCaptures: true };
+function found(
+  sent: Readonly<Record<string, OriginMessage[] | undefined>>,
+  hits: readonly LeafHit[] = [],
+): FoundCollections {
+  const empty = { hits, levels: [], stats: undefined, total: undefined, showsCaptures: true };
   return new FoundCollections({
     self: SELF,
     local: [origin("town", SELF, "town", "Ours")],
@@ -52,4 +57,14 @@ test("neither a name, a title nor the claim of a stranger makes a collection one
   expect(claimed.map(({ owner, local }) => local ?? owner)).toEqual([OWNER, HOLDER, STRANGER]);
   expect(all.countedIn(STRANGER, "town-aaaaaaaa")).toBeUndefined();
   expect(all.of(SELF, "town").value).toBe("town-aaaaaaaa");
+});
+
+test.each([
+  [SELF, "town"],
+  [HOLDER, "memento"],
+])("a page of this archive that only a peer has described is not opened under the peer's name", (owner, collection) => {
+  const shown = { url: "https://town.example/", collection: "copy" };
+  const all = found({ [HOLDER]: [origin("copy", owner, "town")] }, [{ shown } as LeafHit]);
+  const hits = [{ ...shown, sources: [SELF, HOLDER] } as unknown as FederatedHit];
+  expect(all.addTo({ hits }, []).hits).toMatchObject([{ here: { collection } }]);
 });

@@ -2,6 +2,7 @@
 import type { FederatedHit, FederatedResponse, FoundCollection } from "../../archive/services/search-services.ts";
 import { type CollectionOrigin, copyNameOf, withoutOwner } from "../../contract/copy-name.ts";
 import { cleanTitle } from "../../contract/peer-name.ts";
+import { ALL_ARCHIVES } from "../../contract/replay-path.ts";
 import type { OriginMessage } from "../../protocol/search-messages.ts";
 import { SHOWN_VALUES } from "../../search/query/facets.ts";
 import type { CollectionCount } from "./counts.ts";
@@ -79,14 +80,20 @@ export class FoundCollections {
   }
 
   #withCollection(hit: FederatedHit): FederatedHit {
-    const { leaves, untrusted } = this.#archives;
+    const { self, leaves, untrusted } = this.#archives;
     const senders = leaves.filter(
       ({ nodeId, hits }) =>
         hit.sources.includes(nodeId) &&
         hits.some(({ shown }) => shown?.url === hit.url && shown.collection === hit.collection),
     );
     const sender = senders.find(({ nodeId }) => !untrusted.has(nodeId)) ?? senders[0];
-    return sender === undefined ? hit : { ...hit, foundIn: this.of(sender.nodeId, hit.collection) };
+    if (sender === undefined) return hit;
+    const foundIn = this.of(sender.nodeId, hit.collection);
+    if (!hit.sources.includes(self)) return { ...hit, foundIn };
+    // The local index has only ranked this page, so the hit has the name under which a peer stores it.
+    const collection = foundIn.local ?? this.#claims.get(`${self}/${hit.collection}`)?.name;
+    const here = { collection: collection ?? ALL_ARCHIVES, timestamp: hit.timestamp, url: hit.url };
+    return { ...hit, here, ...(collection === undefined ? { foundIn } : { collection }) };
   }
 
   /** Two steps, because a holder may still follow a former owner, which now has a mirror itself. */
