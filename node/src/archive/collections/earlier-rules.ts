@@ -6,6 +6,7 @@
 import { isDeepStrictEqual } from "node:util";
 import {
   areAsStrict,
+  areClosed,
   CLOSED_RULES,
   type CollectionRules,
   fromStoredRules,
@@ -105,7 +106,8 @@ export class EarlierRules {
     if (entry === undefined) {
       // Without remembered rules, its files become private.
       const last = this.#remembered(name);
-      return last ? [restoredEdit(name, [last.rules, ...required])] : [];
+      // Closed rules only stand for a deletion, which a recovery may undo.
+      return last ? [restoredEdit(name, [last.rules, ...required.filter((one) => !areClosed(one))])] : [];
     }
     if (entry.owner === "user" || entry.value.mirror !== undefined) return [];
     const isInvalid = isFallback(entry.value);
