@@ -9,6 +9,10 @@ test("new files are no fault", () => {
   expect(copiesVerdict([COPYING])).toMatchObject({ status: "Unknown", reason: "Copying" });
 });
 
+test("the mirror of a deleted collection needs no copies", () => {
+  expect(copiesVerdict([{ ...SHORT, safety: { state: "unknown", cause: "deleted" } }])).toBeUndefined();
+});
+
 test.for([
   [{}, "news have fewer than 2 verified copies;"],
   [{ safety: { state: "damaged" } }, "news have no intact copy"],

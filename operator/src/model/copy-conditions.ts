@@ -28,7 +28,7 @@ function shortageText({ collection, minCopies, safety }: CopySummary): string {
 /** @returns undefined if none of the collections has a number of copies */
 export function copiesVerdict(summaries: readonly At<CopySummary>[]): Verdict<"CopiesSufficient"> | undefined {
   const type = "CopiesSufficient";
-  const wanting = summaries.filter(({ minCopies }) => minCopies !== undefined);
+  const wanting = summaries.filter(({ minCopies, safety }) => minCopies !== undefined && safety?.cause !== "deleted");
   const state = SEVERITY.find((one) => wanting.some((summary) => reasonOf(summary) === one));
   const worst = wanting.filter((one) => reasonOf(one) === state);
   const [first] = worst;

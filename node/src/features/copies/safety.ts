@@ -14,6 +14,7 @@ export interface SafetyFacts {
   readonly isDeleted?: boolean;
   readonly isDamaged?: boolean;
   readonly lostOwner?: Actor | undefined;
+  readonly isBeingAdopted?: boolean;
   readonly obstacle?: Obstacle | undefined;
   /** For how long copies have been missing without progress. */
   readonly stalledMs?: number;
@@ -30,7 +31,8 @@ export function safetyOf(facts: SafetyFacts): Safety {
   const { copies, lostOwner } = facts;
   if (facts.isDeleted) return { state: "unknown", cause: "deleted" };
   if (facts.isDamaged) return { state: "damaged" };
-  if (lostOwner !== undefined) return { state: "orphaned", actor: lostOwner };
+  if (lostOwner !== undefined)
+    return { state: "orphaned", actor: lostOwner, ...(facts.isBeingAdopted && { cause: "adoption-pending" }) };
   const risk = riskOf(facts);
   if (risk !== undefined) return { state: "at-risk", ...risk };
   if (copies === "unknown" || facts.isUnconfirmed) return { state: "unknown" };

@@ -34,6 +34,8 @@ export const de: typeof en = {
         "Kein Archiv kann den Schaden beheben. Der Eigentümer kann die Dateien aus einer Sicherung holen, erneut hochladen oder zurückziehen.",
       orphaned: (owner) =>
         `${owner} ist verloren. Bauen Sie das Archiv mit seinem Schlüssel neu auf, oder übernehmen Sie seine Sammlungen.`,
+      "adoption-pending": (owner) =>
+        `Die Sammlungen von ${owner} werden übernommen. Jedes Archiv mit Kopien bestätigt das einmal.`,
       copying: () => "Kopien werden angelegt und geprüft.",
       "single-copy": () => "Einige Dateien liegen nur in einem Archiv, und es ist keine aktuelle Sicherung bekannt.",
       "takedown-unconfirmed": (holder) =>

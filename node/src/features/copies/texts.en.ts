@@ -32,6 +32,8 @@ export const en = {
       damaged: () =>
         "No holder can repair the damage. The owner can recover the files from a backup, upload them again, or withdraw them.",
       orphaned: (owner: string) => `${owner} is lost. Rebuild it with its key, or adopt its collections.`,
+      "adoption-pending": (owner: string) =>
+        `The collections of ${owner} are being adopted. Each holder confirms that once.`,
       copying: () => "Copies are being made and verified.",
       "single-copy": () => "Some files are kept by one archive only, and no current backup is known.",
       "takedown-unconfirmed": (holder: string) =>

@@ -15,13 +15,18 @@ const TEXTS: Catalog<typeof en> = { en, de };
 const SHOWN = { causes: 3, names: 10 };
 
 /** Presents the worst state. @returns `undefined` if every collection has the copies that its owner wants */
-export function riskOf({ collections, isUnconfirmed }: GroupView, language: Language) {
+export function riskOf({ collections, isUnconfirmed, lostMembers = [] }: GroupView, language: Language) {
   const t = TEXTS[language].findings;
   const troubled = collections.filter(needsHelp);
   const open = collections.filter((one) => ["copying", "unknown"].includes(safetyIn(one).state));
   const concerned = worstFirst(troubled.length > 0 || isUnconfirmed ? troubled : open);
   const [worst] = concerned;
-  if (worst === undefined) return undefined;
+  if (worst === undefined) {
+    // A collection that this archive is adopting is not placed, and so not listed, until that is complete.
+    const adopting = lostMembers.flatMap((lost) => lost.collections).filter(({ state }) => state === "adopting").length;
+    const text = t.atRisk(adopting, collections.length + adopting);
+    return adopting === 0 ? undefined : { concerned, level: SAFETY_LEVELS.unknown, text, causes: [] };
+  }
   const causes = new Set(concerned.flatMap((one) => safetyAdvice(safetyIn(one), language) ?? []));
   return {
     concerned,

@@ -1,7 +1,9 @@
 /** Adds what the members of a group report to this archive's own facts about a collection. Pure. */
+
 import type { Actor } from "../../contract/collection-safety.ts";
 import { freeBytesOf, isGone, sum, takesCopies } from "../../contract/group-figures.ts";
 import type { GroupCollection, GroupMember, KeptState } from "../../contract/group-view.ts";
+import type { Orphan } from "../../federation/groups/interfaces.ts";
 import type { MemberStatus } from "../../protocol/group-status.ts";
 import type { LocalFacts } from "../copies/local-facts.ts";
 import { type Obstacle, type SafetyFacts, safetyOf } from "../copies/safety.ts";
@@ -19,6 +21,7 @@ export interface SafetyContext {
   readonly statusOf: (member: string) => MemberStatus | undefined;
   readonly localFacts: (local: string) => LocalFacts | undefined;
   readonly stalledMs: (key: string, shortage: Shortage) => number;
+  readonly orphans?: readonly Orphan[];
   readonly isUnconfirmed?: boolean;
 }
 
@@ -51,7 +54,8 @@ function countsItself({ owner, holders }: CountedCollection, local: LocalFacts |
 function withoutOwner(one: CountedCollection, local: LocalFacts | undefined, context: SafetyContext): SafetyFacts {
   const isPeer = !context.members.has(one.owner) && local?.followsOwner === true;
   const lostOwner = context.isMember && !isPeer ? { nodeId: one.owner, name: one.ownerName } : undefined;
-  return { copies: "unknown", ...local, lostOwner };
+  const { state = "open", adopters = [] } = context.orphans?.find((orphan) => orphan.local === one.local) ?? {};
+  return { copies: "unknown", ...local, lostOwner, isBeingAdopted: state !== "open" || adopters.length > 0 };
 }
 
 function countedObstacle(one: CountedCollection, counted: LocalFacts | undefined): Obstacle | undefined {

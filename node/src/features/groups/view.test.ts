@@ -2,6 +2,7 @@ import Value from "typebox/value";
 import { expect, test } from "vitest";
 import { type DescribedMember, describedGroup, memberId } from "../../../../test/testkit/components/described-group.ts";
 import { GroupViewSchema } from "../../contract/group-view.ts";
+import { riskOf } from "./findings.ts";
 import { groupProblems } from "./task-items.ts";
 import { approvalsOf, groupViewOf, keptStatesOf } from "./view.ts";
 import { whatIfOf } from "./what-if.ts";
@@ -112,6 +113,20 @@ test.for([
   const view = viewOf([{}, {}, ...further], [{ owner: 0, holders: [1], missing_bytes: 100 }]);
   expect(view).toMatchObject({ space: { missing }, collections: [{ safety: { state: "at-risk", cause } }] });
   expect(JSON.stringify(groupProblems(view, "en")).includes("Offer more space")).toBe(cause === "no-space");
+});
+
+test("a holder is not told to adopt what another member has adopted", () => {
+  const facts = describedGroup(five({ 1: { health: "lost" } }), [{ owner: 1, holders: [0, 2] }]);
+  const orphan = { owner: memberId(1), collection: "c0", local: "kept-c0", state: "open", isRestored: false } as const;
+  const view = groupViewOf({ ...facts, orphans: [{ ...orphan, title: "News", adopters: [memberId(2)] }] });
+  expect(view.collections).toMatchObject([{ safety: { state: "orphaned", cause: "adoption-pending" } }]);
+});
+
+test("the group is not called safe while this archive adopts a collection", () => {
+  const facts = describedGroup(five({ 1: { health: "lost" } }), [{ owner: 0, holders: [2, 3] }]);
+  const orphan = { owner: memberId(1), collection: "news", local: "news", title: "News", isRestored: false };
+  const view = groupViewOf({ ...facts, orphans: [{ ...orphan, state: "adopting", adopters: [] }] });
+  expect(riskOf(view, "en")?.text).toBe("1 of 2 collections lacks verified copies.");
 });
 
 test("a member whose address is refused has never told its space, and is the cause", () => {

@@ -38,6 +38,10 @@ const PASSING: ReadonlySet<string> = new Set<ProblemCode>([
   "volume-low",
 ]);
 
+/** A lost owner explains many of the other problems, whose remedies would mislead. */
+const rankOf = ({ code, severity }: Problem): number =>
+  code === "collection-orphaned" ? -1 : SEVERITIES.indexOf(severity);
+
 export class ProblemList {
   readonly #parts: ProblemListParts;
   #polled: { readonly atMs: number; readonly problems: Promise<readonly Problem[]> } | undefined;
@@ -59,7 +63,7 @@ export class ProblemList {
     const codes = new Set<ProblemCode>(described.map(({ code }) => code).filter((code) => code !== "check-failed"));
     const reported = this.#parts.state.problems.filter(({ code }) => !codes.has(code));
     return [...reported.map((one) => reportedProblem(one, language)), ...described].sort(
-      (one, other) => SEVERITIES.indexOf(one.severity) - SEVERITIES.indexOf(other.severity),
+      (one, other) => rankOf(one) - rankOf(other),
     );
   }
 
