@@ -46,6 +46,7 @@ function verdictOf(group: GroupView): string {
   const risk = riskOf(group, "en");
   if (risk !== undefined) return [risk.text, ...risk.causes.map((cause) => printable(cause))].join("\n");
   if (isUnconfirmed) return copyTexts.findings.unconfirmed;
+  if (group.lostMembers?.length) return en.lost.incomplete;
   if (members.length === 1) return en.findings.alone;
   return collections.length === 0 ? en.findings.noCollections : en.findings.safe(collections.length);
 }

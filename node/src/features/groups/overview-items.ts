@@ -56,6 +56,8 @@ export function findingOf(group: GroupView, language: Language): Finding {
   if (risk !== undefined) return risk;
   if (group.isUnconfirmed)
     return { level: "waiting", text: COPY_TEXTS[language].findings.unconfirmed, detail: missing };
+  // A collection that is being adopted is not listed yet.
+  if (group.lostMembers?.length) return { level: "waiting", text: lost.incomplete, detail: missing };
   if (members.length === 1) return { level: "waiting", text: t.alone, detail: t.invite };
   if (collections.length === 0) return { level: "waiting", text: t.noCollections, detail: t.add };
   return { level: "good", text: t.safe(collections.length), detail: missing ?? t.verified };

@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { type DescribedMember, describedGroup, memberId } from "../../../../test/testkit/components/described-group.ts";
 import type { Orphan } from "../../federation/groups/interfaces.ts";
 import { GROUP_ACTIONS } from "./actions.ts";
+import { findingOf } from "./overview-items.ts";
 import { tasksOf } from "./task-items.ts";
 import { groupViewOf } from "./view.ts";
 
@@ -26,6 +27,13 @@ test.each<[string, DescribedMember, Partial<Orphan>[], string[][]]>([
   ["the owner itself can only accept", { health: "connected" }, [{ owner: self, adopters: [city] }], [["yield"]]],
 ])("%s", (_case, member, orphans, expected) => {
   expect(tasksWith(member, ...orphans).map(({ actions }) => actions.map(([action]) => action))).toEqual(expected);
+});
+
+test("a group is not reported as safe during an adoption", () => {
+  const group = groupViewOf(describedGroup([{}, {}, {}], [{ owner: 1, holders: [0, 2] }]));
+  const collections = [{ local: "news", title: "News", state: "adopting", adopters: [], isRestored: false }] as const;
+  const adopting = { ...group, lostMembers: [{ nodeId: city, name: "City", collections }] };
+  expect([group, adopting].map((one) => findingOf(one, "en").level)).toEqual(["good", "waiting"]);
 });
 
 test("each of two adopters has its own button", () => {

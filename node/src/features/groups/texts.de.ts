@@ -115,6 +115,7 @@ export const de: typeof en = {
       "Bestätigen Sie nur, wenn dessen Verwaltung Ihnen das mitgeteilt hat. Ihre Kopien folgen dann diesem Mitglied. Keine Beschränkung wird aufgehoben, und nichts wird gelöscht.",
     unconfirmed: "Eine Übernahme wartet auf Ihre Entscheidung.",
     unconfirmedHint: "Bis Sie bestätigen, bleibt hier sichtbar, was der neue Eigentümer zurückzieht.",
+    incomplete: "Eine Übernahme ist noch nicht abgeschlossen.",
     contested: "Mehrere Mitglieder haben übernommen. Einigen Sie sich mit den anderen Archiven auf eines.",
     returned: (by, titles) => html`${by} hat ${titles} übernommen. Auch dieses Archiv führt sich als Eigentümer.`,
     returnedHint:

@@ -110,6 +110,7 @@ export const en = {
       "Confirm only if its administrators have told you so. Your copies then follow that member. No restriction is lifted, and nothing is erased.",
     unconfirmed: "An adoption waits for your decision.",
     unconfirmedHint: "Until you confirm it, the new owner's takedowns do not apply here.",
+    incomplete: "An adoption is not complete yet.",
     contested: "Several members have adopted. Agree with the other holders on one.",
     returned: (by: Part, titles: Part) => html`${by} has adopted ${titles}, which this archive also has as its own.`,
     returnedHint:
