@@ -134,7 +134,7 @@ test("the settings page shows the rules that a name inherits, and lifts them", a
   await node.configure({ collections: [STAFF] });
   await expect.poll(() => node.shows("news", PAGE), POLL).toBe(false);
   await configure({ exclude: [] });
-  await untilProblem("removed exclusions: 1");
+  await untilProblem("1 item waits for your decision");
   expect((await node.person.get(page)).text).toContain(HIDDEN);
   expect(await node.shows("news", HIDDEN)).toBe(false);
   expect(await node.person.send(page, "/collection/lift", { name: "news" })).toBe(303);
