@@ -37,8 +37,8 @@ const mark = (level: Level, text: string): Html => html`<span class="mark ${leve
 
 /** Answers whether the collections of the group are safe. */
 export function findingOf(group: GroupView, language: Language): Finding {
-  const { findings: t, states, lost } = GROUP_TEXTS[language];
-  const { state, message, members, collections } = group;
+  const { states, lost } = GROUP_TEXTS[language];
+  const { state, message } = group;
   const missing = lackOf(group, language);
   if (group.hasNewIdentity) return { level: "attention", text: lost.newIdentity, detail: lost.newIdentityHint };
   if (state !== "Member") {
@@ -52,8 +52,12 @@ export function findingOf(group: GroupView, language: Language): Finding {
   // Until then, the collections are counted under both owners, and the advice would be to adopt them.
   if (adoptionStepsOf(group).some(({ adopter }) => adopter !== undefined))
     return { level: "attention", text: lost.unconfirmed, detail: lost.unconfirmedHint };
-  const risk = riskFinding(group, language);
-  if (risk !== undefined) return risk;
+  return riskFinding(group, language) ?? findingWithoutRisk(group, missing, language);
+}
+
+function findingWithoutRisk(group: GroupView, missing: Part, language: Language): Finding {
+  const { findings: t, lost } = GROUP_TEXTS[language];
+  const { members, collections } = group;
   if (group.isUnconfirmed)
     return { level: "waiting", text: COPY_TEXTS[language].findings.unconfirmed, detail: missing };
   // A collection that is being adopted is not listed yet.
