@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { DELETED_COLLECTION } from "../../contract/collection-rules.ts";
+import { type CollectionRules, DELETED_COLLECTION } from "../../contract/collection-rules.ts";
 import { EarlierRules } from "./earlier-rules.ts";
 
 test("a restore keeps the last rules of an erased collection, not the closed ones of its deletion", () => {
-  const rules = { access: "Public", embargoSeconds: 0, exclude: ["example.org/a"] } as const;
+  const rules: CollectionRules = { access: "Public", embargoSeconds: 0, exclude: ["example.org/a"] };
   const stored = { get: () => ({ value: { rules, owner: "nobody" } }), onChange: () => undefined };
   const earlier = new EarlierRules(
     { derive: () => undefined } as never,

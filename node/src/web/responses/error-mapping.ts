@@ -128,6 +128,7 @@ const PROBLEM_CODES: { readonly [Kind in keyof Codes]: Readonly<Record<Codes[Kin
     BAD_KEY_FILE: "internal",
     NO_IDENTITY_KEY: "internal",
     OTHER_IDENTITY: "bad-request",
+    IDENTITY_IN_USE: "bad-request",
     BAD_DELEGATION: "internal",
     BAD_DOCUMENT: "document-invalid",
     DOCUMENT_DIGEST_MISMATCH: "document-invalid",

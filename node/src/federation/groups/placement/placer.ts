@@ -271,6 +271,11 @@ export class Placer implements Component, Placements {
     for (const listener of this.#listeners) listener();
   }
 
+  #publicTitleOf({ name, access, publicName }: CollectionConfig): string | undefined {
+    if (access !== "Public") return undefined;
+    return cleanTitle(this.#parts.services.collectionList.descriptionOf(name).title || publicName);
+  }
+
   #reportOf(entry: CollectionConfig, placement: Placement, bytes: number, summary?: CopySummary): OwnCollection {
     const { services, presentId } = this.#parts;
     const { collectionList } = services;
@@ -281,8 +286,7 @@ export class Placer implements Component, Placements {
     // Its holders must not take a closing for a new restriction, and decline it.
     const usual = collectionList.overrides.isClosed(entry.name) ? collectionList.asWritten(entry) : entry;
     const restricted = isRestrictedNow(this.#parts, usual);
-    const isPublic = !restricted && entry.access === "Public";
-    const title = isPublic ? cleanTitle(collectionList.descriptionOf(entry.name).title || entry.publicName) : undefined;
+    const title = !restricted && this.#publicTitleOf(entry);
     return {
       collection: entry.name,
       ...(title && { title }),
