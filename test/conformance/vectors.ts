@@ -36,7 +36,7 @@ import { innerBaseUrl, tunnelUrl } from "../../node/src/protocol/tunnel.ts";
 import { sampleCampaign, sampleReports } from "./campaign-vectors.ts";
 import { sampleCollection, unconfirmedVector } from "./collection-vectors.ts";
 import { type CopyListVector, copyListVectors } from "./copy-list-vectors.ts";
-import { sampleGroup } from "./group-vectors.ts";
+import { memberStatusVectors, sampleGroup } from "./group-vectors.ts";
 import { type InvitationVector, invitationVectors } from "./invitation-vectors.ts";
 import { type LookupVector, lookupVectors } from "./read-vectors.ts";
 import { copyNameVectors, type DateOrderVector, dateOrderVector } from "./search-vectors.ts";
@@ -93,6 +93,7 @@ export interface Vectors {
   readonly lookups: readonly LookupVector[];
   readonly unconfirmed: ReturnType<typeof unconfirmedVector>;
   readonly date_order: DateOrderVector;
+  readonly statuses: ReturnType<typeof memberStatusVectors>;
   readonly copy_names: ReturnType<typeof copyNameVectors>;
   /** For a line of a control connection: its message, or why it has none. */
   readonly control: readonly { readonly line: string; readonly result: ControlMessage | "unknown" | "invalid" }[];
@@ -420,6 +421,7 @@ export async function makeVectors(): Promise<Vectors> {
     lookups: await lookupVectors(),
     unconfirmed: unconfirmedVector(),
     date_order: dateOrderVector(),
+    statuses: memberStatusVectors(),
     copy_names: copyNameVectors(),
     control: CONTROL_LINES.map((line) => ({ line, result: decodeControlMessage(line) })),
   };

@@ -93,6 +93,11 @@ export const PROBLEM_KINDS = {
   "copying-stopped": error("federation", "restrictions keep a policy from copying", "Use a mirror and a custodian."),
   "copies-too-few": error("federation", "files have too few verified copies", "See the holders in the copy map."),
   "copies-unattainable": error("federation", "a collection has too few holders", "Find another holder."),
+  "copies-below-target": warning(
+    "federation",
+    "a collection in a group has its minimum of copies, but cannot reach its target",
+    "See the cause in the copy map.",
+  ),
   "collection-orphaned": error(
     "federation",
     "the owner of a collection is lost",

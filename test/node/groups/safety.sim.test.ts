@@ -7,9 +7,11 @@ import { writeFile } from "node:fs/promises";
 import { expect, test } from "vitest";
 import { blobPath, dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { logIn } from "../../testkit/clients/logged-in.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { sampleFile } from "../../testkit/clients/uploads.ts";
 import { formGroup, GROUP, untilGroup, untilMember } from "../../testkit/federation/group-archives.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { simulatedBucket } from "../../testkit/simulation/bucket.ts";
 import { world } from "../../testkit/simulation/world.ts";
 
 const name = GROUP;
@@ -154,4 +156,38 @@ test("copying that nobody watches is a problem after an hour without progress", 
   await world.pass("10s");
   expect(await safety()).toEqual({ state: "at-risk", cause: "stalled" });
   expect(await codesAt(owner)).toEqual(["copies-too-few"]);
+});
+
+test("a backup makes a collection safe only while it has all files", SLOW, async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const destination = cleanUp.use(await simulatedBucket()).secrets.all;
+  const { owner } = await MirrorArchive.startAll(cleanUp, "owner");
+  const safety = async () => {
+    await world.pass("5s");
+    return (await owner.place.ask("copies-show", { collection: "news" })).summary.safety;
+  };
+  await owner.declare({ name: "news" });
+  await owner.upload("news", first);
+  expect(await safety()).toEqual({ state: "single-copy" });
+  await owner.restart(() => owner.configure({ backup: { destination } }));
+  await world.pass("20s");
+  expect(await safety()).toEqual({ state: "safe", cause: "backup" });
+  await owner.upload("news", second);
+  expect(await safety()).toEqual({ state: "single-copy" });
+  await owner.restart();
+  expect(await safety()).toEqual({ state: "single-copy" });
+  await owner.place.command("backup");
+  expect(await safety()).toEqual({ state: "safe", cause: "backup" });
+});
+
+test("a target that cannot be reached is a warning, which the command lists under its cause", SLOW, async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { owner, holder } = await safeGroup(cleanUp, 3);
+  await owner.place.command("collection", "set", "news", "--min-copies", "2", "--target-copies", "3");
+  await holder.stop();
+  await untilSafety(owner, { state: "at-risk", cause: "unreachable" });
+  await world.pass("30s");
+  expect((await codesAt(owner)).toSorted()).toEqual(["copies-below-target", "peer-unreachable"]);
+  const { stdout } = await runCommandInProcess("status", "--data", owner.place.dataDir);
+  expect(stdout).toMatch(/\[peer-unreachable]\n {2}same cause: .*\[copies-below-target]/);
 });

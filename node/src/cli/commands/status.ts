@@ -44,12 +44,14 @@ export const COMMANDS: Commands = {
 
 function linesOf(status: OperationResult<"status">): string[] {
   const { name, nodeId, phase, collections, files, bytes, peers, problems } = status;
-  const ofSeverity = (wanted: string) =>
-    problems.flatMap(({ code, severity, subject, message, remedy }) =>
-      severity === wanted ? [`${severity}: ${subject}: ${message}`, `  ${remedy} [${code}]`] : [],
-    );
+  const related = Map.groupBy(problems, ({ sameCauseAs }) => sameCauseAs);
+  const causes = problems.flatMap(({ code, severity, subject, message, remedy, sameCauseAs }, at) => {
+    if (sameCauseAs !== undefined) return [];
+    const others = (related.get(at) ?? []).map((one) => `  same cause: ${one.severity}: ${one.subject} [${one.code}]`);
+    return [`${severity}: ${subject}: ${message}`, `  ${remedy} [${code}]`, ...others];
+  });
   return [
-    ...(problems.length === 0 ? ["no problems"] : [...ofSeverity("error"), ...ofSeverity("warning")]),
+    ...(problems.length === 0 ? ["no problems"] : causes),
     "",
     `name:         ${name}`,
     `node id:      ${nodeId}`,

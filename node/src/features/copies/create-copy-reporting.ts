@@ -54,6 +54,7 @@ export function createCopyReporting(parts: CopyReportingParts) {
     map: async (collection, signal) => {
       const map = await copyMap.map(collection, signal);
       if (map === undefined) return undefined;
+      await localFacts.load(map.summary);
       const counted = judge(localFacts.of(map.summary));
       const summary = buckets.isUnconfirmed() ? doubted(counted) : counted;
       const reports = parts.holders.full(collection);

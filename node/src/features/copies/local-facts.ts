@@ -1,15 +1,15 @@
-/** Gathers what this archive knows by itself about the safety of its collections and mirrors. It reads only memory. */
+/** Gathers what this archive knows by itself about the safety of its collections and mirrors. */
 import type { ArchiveServices } from "../../archive/archive.ts";
 import { hasPartedOwner } from "../../archive/collections/mirror-states.ts";
 import type { AdminStatus } from "../../contract/admin-api.ts";
 import type { Actor } from "../../contract/collection-safety.ts";
 import type { CopySummary } from "../../contract/copy-map.ts";
 import type { PresentId } from "../../contract/present-id.ts";
-import { DAY_MS } from "../../contract/time-units.ts";
 import type { CopyMapService } from "../../federation/copy-map/copy-map-service.ts";
 import type { Holders } from "../../federation/mirrors/owner/holders.ts";
 import type { CollectionRecords } from "../../federation/mirrors/records/interfaces.ts";
 import { isDeletion } from "../../protocol/collection-record.ts";
+import { LastArrivals, usableBackupMs } from "./backup-coverage.ts";
 import { lacksCopies, type Obstacle, type SafetyFacts } from "./safety.ts";
 import { sharedReading } from "./shared-reading.ts";
 import { StallClock } from "./stall-clock.ts";
@@ -23,7 +23,7 @@ export interface LocalFacts extends SafetyFacts {
 interface LocalFactsParts {
   readonly copyMap: Pick<CopyMapService, "summaries" | "subscribe" | "keepersOf">;
   readonly holders: Pick<Holders, "full" | "behind">;
-  readonly services: Pick<ArchiveServices, "mirrorStates" | "settings">;
+  readonly services: Pick<ArchiveServices, "blobs" | "mirrorStates" | "settings">;
   readonly config: { readonly backup?: { readonly includeInPlace?: boolean | undefined } | undefined };
   readonly records: Pick<CollectionRecords, "get">;
   readonly buckets: { readonly isUnconfirmed: () => boolean; readonly status: () => Pick<AdminStatus, "backup"> };
@@ -31,19 +31,23 @@ interface LocalFactsParts {
   readonly nameOf: (nodeId: string) => string;
 }
 
-/** A weekly schedule, and time for the run. */
-const CURRENT_BACKUP_MS = 8 * DAY_MS;
-
 export class LocalFactsReader {
   readonly #parts: LocalFactsParts;
   readonly #clock = new StallClock();
+  readonly #arrivals: LastArrivals;
 
   constructor(parts: LocalFactsParts) {
     this.#parts = parts;
+    this.#arrivals = new LastArrivals(parts.services.blobs);
     // The time must run while nobody looks.
     parts.copyMap.subscribe((summaries) => {
-      for (const summary of summaries) this.#stalledMs(summary);
-      this.#clock.keepOnly(new Set(summaries.map(({ collection }) => collection)));
+      for (const summary of summaries) {
+        this.#stalledMs(summary);
+        void this.load(summary);
+      }
+      const names = new Set(summaries.map(({ collection }) => collection));
+      this.#clock.keepOnly(names);
+      this.#arrivals.keepOnly(names);
     });
   }
 
@@ -53,13 +57,18 @@ export class LocalFactsReader {
       new Map(this.#parts.copyMap.summaries().map((summary) => [summary.collection, this.of(summary)])),
   );
 
+  /** Reads what `of` needs from the catalog. Until then, no backup counts. It never rejects. */
+  async load(summary: CopySummary): Promise<void> {
+    if (this.#parts.config.backup !== undefined) await this.#arrivals.load(summary);
+  }
+
   of(summary: CopySummary): LocalFacts {
     const { collection, isMirror, filesDamaged = 0 } = summary;
-    const { isUnconfirmed, hasCurrentBackup, leftOut } = this.#ofArchive();
+    const { isUnconfirmed, backupMs, leftOut } = this.#ofArchive();
     return {
       summary,
       isUnconfirmed,
-      hasCurrentBackup: hasCurrentBackup && !leftOut.has(collection),
+      hasCurrentBackup: backupMs !== undefined && !leftOut.has(collection) && this.#arrivals.msOf(summary) < backupMs,
       copies: copiesIn(summary),
       isDamaged: filesDamaged > 0,
       obstacle: lacksCopies(summary) ? this.#obstacleOf(summary) : undefined,
@@ -70,11 +79,10 @@ export class LocalFactsReader {
 
   readonly #ofArchive = sharedReading(() => {
     const { buckets, services, config } = this.#parts;
-    const sources = config.backup?.includeInPlace ? [] : services.settings.list("sources");
+    const { backup } = buckets.status();
+    const sources = config.backup?.includeInPlace && !backup?.leftAtSources ? [] : services.settings.list("sources");
     const leftOut = new Set(sources.flatMap(({ collection, inPlace }) => (inPlace ? collection : [])));
-    const { lastSuccess, result } = buckets.status().backup ?? {};
-    const isRecent = lastSuccess !== undefined && Date.now() - Date.parse(lastSuccess) < CURRENT_BACKUP_MS;
-    return { isUnconfirmed: buckets.isUnconfirmed(), hasCurrentBackup: isRecent && result !== "Failed", leftOut };
+    return { isUnconfirmed: buckets.isUnconfirmed(), backupMs: usableBackupMs(backup, Date.now()), leftOut };
   });
 
   #stalledMs(summary: CopySummary): number {

@@ -5,7 +5,7 @@ import { joined } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";
 import type { Catalog, Language } from "../../web/ui/language.ts";
-import { lacksCopies, safetyIn } from "./safety.ts";
+import { lacksCopies, missesTarget, safetyIn } from "./safety.ts";
 import { SAFETY_LEVELS } from "./safety-items.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
@@ -22,7 +22,7 @@ const isSafeByOwner = (summary: CopySummary): boolean =>
 /** One sentence with the count behind the state. */
 export function findingOf(summary: CopySummary, language: Language): string {
   const t = COPY_TEXTS[language].findings;
-  const { state, files, filesAtRisk = 0, minCopies = 1, fewestCopies = 0, holders = 0 } = summary;
+  const { state, files, minCopies = 1, holders = 0 } = summary;
   if (summary.isUnconfirmed) return t.unconfirmed;
   const safety = safetyIn(summary).state;
   if (safety === "damaged") return t.damaged(summary.filesDamaged ?? 1);
@@ -30,7 +30,14 @@ export function findingOf(summary: CopySummary, language: Language): string {
   if (state === "Unattainable" && safety !== "copying") return t.unattainable(minCopies, holders);
   if (state === "Unknown" || files === undefined) return t.unknown;
   if (state === "Unverified") return t.unverified(minCopies);
+  return countFinding(summary, language);
+}
+
+function countFinding(summary: CopySummary, language: Language): string {
+  const t = COPY_TEXTS[language].findings;
+  const { files = 0, filesAtRisk = 0, minCopies = 1, fewestCopies = 0 } = summary;
   if (files === 0) return t.empty;
+  if (missesTarget(summary)) return t.belowTarget(fewestCopies, summary.targetCopies ?? minCopies);
   return filesAtRisk > 0 ? t.tooFew(filesAtRisk, files, minCopies) : t.enough(fewestCopies);
 }
 

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { usableBackupMs } from "./backup-coverage.ts";
 import { type SafetyFacts, safetyOf } from "./safety.ts";
 
 const HOUR_MS = 3_600_000;
@@ -22,4 +23,16 @@ test.each<readonly [string, SafetyFacts]>([
 ])("%s: %j", (expected, facts) => {
   const { state, cause = "" } = safetyOf(facts);
   expect(`${state} ${cause}`.trim()).toBe(expected);
+});
+
+test.for([
+  [true, {}],
+  [false, { lastSuccess: "2026-01-01T00:00:00Z" }],
+  [false, { lastSuccess: "2026-02-01T00:00:00Z" }],
+  [false, { result: "Failed" }],
+  [false, { problem: "the bucket does not exist" }],
+  [false, { available: [] as string[] }],
+] as const)("a backup counts: %s %j", ([counts, changes]) => {
+  const backup = { lastSuccess: "2026-01-09T00:00:00Z", ...changes };
+  expect(usableBackupMs(backup, Date.parse("2026-01-10T00:00:00Z")) !== undefined).toBe(counts);
 });

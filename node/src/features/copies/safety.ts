@@ -69,3 +69,10 @@ export function worstFirst<T extends Judged>(all: readonly T[]): readonly T[] {
 export function lacksCopies({ state, filesAtRisk = 0 }: CopySummary): boolean {
   return state === "TooFew" || state === "Unattainable" || (state === "NoMinimum" && filesAtRisk > 0);
 }
+
+/** It has its minimum, but its group cannot make the further copies that its owner wants. */
+export function missesTarget(summary: CopySummary): boolean {
+  const { safety, targetCopies = 0, fewestCopies = targetCopies } = summary;
+  const isAtRisk = safety?.state === "at-risk" && safety.cause !== "takedown-unconfirmed";
+  return isAtRisk && !lacksCopies(summary) && fewestCopies < targetCopies;
+}

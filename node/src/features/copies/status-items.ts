@@ -9,7 +9,7 @@ import type { StateItem } from "../status/archive-state.ts";
 import { absenceOf, originOf } from "../status/problem-causes.ts";
 import type { ProblemSource } from "../status/problems.ts";
 import { COPY_TEXTS, findingOf, levelOf } from "./map-items.ts";
-import { lacksCopies, needsHelp, safetyIn } from "./safety.ts";
+import { lacksCopies, missesTarget, needsHelp, safetyIn } from "./safety.ts";
 import { safetyAdvice, safetyLabel } from "./safety-items.ts";
 import type { CopyService } from "./service.ts";
 
@@ -39,7 +39,10 @@ export const copyProblems: ProblemSource<CopyNeeds> = async ({ copies, mirrors }
   const takedowns = red
     .filter(awaitsTakedown)
     .map((summary): StateItem => ({ ...itemOf(summary, language), level: "takedown-unconfirmed", reason: undefined }));
-  return [...takedowns, ...shortages];
+  const belowTarget = red
+    .filter(missesTarget)
+    .map((summary): StateItem => ({ ...itemOf(summary, language), level: "copies-below-target" }));
+  return [...takedowns, ...shortages, ...belowTarget];
 };
 
 const awaitsTakedown = ({ safety }: CopySummary): boolean => safety?.cause === "takedown-unconfirmed";

@@ -37,7 +37,8 @@ export const de: typeof en = {
       "adoption-pending": (owner) =>
         `Die Sammlungen von ${owner} werden übernommen. Jedes Archiv mit Kopien bestätigt das einmal.`,
       copying: () => "Kopien werden angelegt und geprüft.",
-      "single-copy": () => "Einige Dateien liegen nur in einem Archiv, und es ist keine aktuelle Sicherung bekannt.",
+      "single-copy": () =>
+        "Einige Dateien liegen nur in einem Archiv und, soweit bekannt, in keiner aktuellen Sicherung.",
       "takedown-unconfirmed": (holder) =>
         `${holder} hat eine Sperrung oder neue Regeln seit über einer Stunde nicht bestätigt und zeigt die Inhalte vielleicht noch. Fragen Sie dort nach, oder entfernen Sie das Archiv, wenn es nicht mehr besteht.`,
       unreachable: (archive) =>
@@ -55,13 +56,14 @@ export const de: typeof en = {
         "Zu wenige Archive können eine Kopie aufbewahren. Der Eigentümer kann ein weiteres suchen oder die Zahl der Kopien senken.",
       "no-verified-copy": () => "Der Eigentümer meldet Dateien ohne geprüfte Kopie. Seine Kopienübersicht nennt sie.",
       stalled: () =>
-        "Das Kopieren stockt. Die Kopienübersicht zeigt, welchem Archiv Dateien fehlen: Fragen Sie dort nach. Dateien mit verborgenen Seiten kopieren nur Verwahrer.",
+        "Das Kopieren stockt, oder eine große Datei braucht lange. Die Kopienübersicht zeigt, welchem Archiv Dateien fehlen: Fragen Sie dort nach. Dateien mit verborgenen Seiten kopieren nur Verwahrer.",
       deleted: () => "Es werden keine Kopien mehr erwartet.",
-      backup: () => "Das Archiv hat eine aktuelle Sicherung. Seitdem hinzugefügte Dateien kommen in die nächste.",
+      backup: () => "Die letzte Sicherung enthält alle ihre Dateien.",
     },
   },
   findings: {
     damaged: (n) => `${files(n)} ${have(n)} keine intakte Kopie.`,
+    belowTarget: (fewest, target) => `Einige Dateien haben ${fewest} der ${target} gewünschten Kopien.`,
     byOwner: "Der Eigentümer meldet genug geprüfte Kopien. Dieses Archiv kann nicht alle nachprüfen.",
     unconfirmed:
       "Die Kopien lassen sich nicht bestätigen, weil diesem Archiv Dateien oder der Identitätsschlüssel seiner Sicherungen fehlen.",

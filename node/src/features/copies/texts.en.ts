@@ -35,7 +35,7 @@ export const en = {
       "adoption-pending": (owner: string) =>
         `The collections of ${owner} are being adopted. Each holder confirms that once.`,
       copying: () => "Copies are being made and verified.",
-      "single-copy": () => "Some files are kept by one archive only, and no current backup is known.",
+      "single-copy": () => "Some files are kept by one archive only, and are not known to be in a current backup.",
       "takedown-unconfirmed": (holder: string) =>
         `${holder} has not confirmed a takedown or new rules for over an hour, and may still show the content. Ask its staff, or remove it if it is gone for good.`,
       unreachable: (archive: string) =>
@@ -52,13 +52,15 @@ export const en = {
         "Too few archives can keep a copy. The owner can find another holder, or lower the number of copies.",
       "no-verified-copy": () => "The owner reports files without any verified copy. Its copy map lists them.",
       stalled: () =>
-        "Copying has stalled. The copy map shows which holder lacks files: ask its staff. Files with hidden pages are copied only by custodians.",
+        "Copying has stalled, or a large file is slow to arrive. The copy map shows which holder lacks files: ask its staff. Files with hidden pages are copied only by custodians.",
       deleted: () => "No copies are expected any more.",
-      backup: () => "The archive has a current backup. Files that were added since will be in the next one.",
+      backup: () => "The last backup has all its files.",
     },
   },
   findings: {
     damaged: (n: number) => `${files(n)} ${have(n)} no intact copy.`,
+    belowTarget: (fewest: number, target: number) =>
+      `Some files have ${fewest} of the ${target} copies that are wanted.`,
     byOwner: "The owner reports enough verified copies. This archive cannot check all of them.",
     unconfirmed: "The copies cannot be confirmed, because this archive lacks files or the identity key of its backups.",
     unknown: "The copies have not been counted yet.",

@@ -170,7 +170,7 @@ export const de: typeof en = {
     onlyGroup: "Das gilt nur für die Sammlungen in der Gruppe. Das Mitglied kann weitere haben.",
     allOwn: "Dieses Archiv hat keine eigenen Dateien außerhalb der Gruppe.",
     outside: {
-      lost: "Außerhalb der Gruppe, ohne weitere Kopie und ohne aktuelle Sicherung",
+      lost: "Außerhalb der Gruppe, mit Dateien ohne weitere Kopie und ohne aktuelle Sicherung",
       unknown: "Außerhalb der Gruppe und noch nicht gezählt",
       backup: "Außerhalb der Gruppe, mit dem Stand der letzten Sicherung wiederherstellbar",
       copied: "Außerhalb der Gruppe, mit Kopien in anderen Archiven",

@@ -165,7 +165,7 @@ export const en = {
     onlyGroup: "This covers only the collections in the group. The member may have others.",
     allOwn: "This archive has no files of its own outside the group.",
     outside: {
-      lost: "Outside the group, without another copy or a current backup",
+      lost: "Outside the group, with files that lack another copy or a current backup",
       unknown: "Outside the group, and not counted yet",
       backup: "Outside the group, and restorable as of the last backup",
       copied: "Outside the group, with copies at other archives",

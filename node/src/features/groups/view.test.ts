@@ -2,6 +2,8 @@ import Value from "typebox/value";
 import { expect, test } from "vitest";
 import { type DescribedMember, describedGroup, memberId } from "../../../../test/testkit/components/described-group.ts";
 import { GroupViewSchema } from "../../contract/group-view.ts";
+import { summariesOf } from "../status/problem-summaries.ts";
+import { problemsAmong } from "../status/problems.ts";
 import { riskOf } from "./findings.ts";
 import { groupProblems } from "./task-items.ts";
 import { approvalsOf, groupViewOf, keptStatesOf } from "./view.ts";
@@ -120,6 +122,15 @@ test("a holder is not told to adopt what another member has adopted", () => {
   const orphan = { owner: memberId(1), collection: "c0", local: "kept-c0", state: "open", isRestored: false } as const;
   const view = groupViewOf({ ...facts, orphans: [{ ...orphan, title: "News", adopters: [memberId(2)] }] });
   expect(view.collections).toMatchObject([{ safety: { state: "orphaned", cause: "adoption-pending" } }]);
+});
+
+test("the operator is not told the titles of adopted collections", () => {
+  const orphan = { owner: memberId(0), collection: "c0", local: "c0", state: "open", isRestored: false } as const;
+  const orphans = [{ ...orphan, title: "Diaries", adopters: [memberId(2)] }];
+  const view = groupViewOf({ ...describedGroup(five(), []), orphans });
+  const problems = problemsAmong(groupProblems(view, "en"));
+  expect(JSON.stringify(problems)).toContain("Diaries");
+  expect(JSON.stringify(summariesOf(problems))).not.toContain("Diaries");
 });
 
 test("the group is not called safe while this archive adopts a collection", () => {

@@ -2,6 +2,7 @@
 
 import { html, type Part, plainText } from "../../web/ui/html.ts";
 import { operation } from "../declare.ts";
+import { byCause } from "./problem-causes.ts";
 import { StatusSchema } from "./schemas.ts";
 
 const textOf = (part: Part): string => plainText(html`${part}`);
@@ -16,6 +17,9 @@ export const STATUS_OPERATIONS = {
       const collections = needs.collectionList.all().map(({ name }) => name);
       const sumOf = (field: "files" | "captures" | "bytes"): number =>
         collections.reduce((sum, name) => sum + (totals.get(name)?.[field] ?? 0), 0);
+      const leads = new Map(
+        byCause(problems).flatMap(({ lead, related }) => related.map((one) => [one, problems.indexOf(lead)])),
+      );
       return {
         name: needs.owner.archive,
         nodeId: status.nodeID,
@@ -28,9 +32,19 @@ export const STATUS_OPERATIONS = {
         peers: { total: peers.peers.length, alive: peers.peers.filter(({ state }) => state === "alive").length },
         lastBackupAt: status.backup?.lastSuccess,
         lastDrillAt: status.backup?.drill?.lastSuccess?.time,
-        problems: problems.map(({ code, severity, subject, state, cause, sharedCause, remedy, command, path }) => {
+        problems: problems.map((problem) => {
+          const { code, severity, subject, state, cause, sharedCause, remedy, command, path } = problem;
           const message = sharedCause ?? [state, textOf(cause)].filter(Boolean).join(": ");
-          return { code, severity, subject, message, remedy: textOf(remedy), command, path };
+          return {
+            code,
+            severity,
+            subject,
+            message,
+            remedy: textOf(remedy),
+            command,
+            path,
+            sameCauseAs: leads.get(problem),
+          };
         }),
       };
     },

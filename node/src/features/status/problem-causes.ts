@@ -17,6 +17,7 @@ const LEADS: readonly ProblemCode[] = [
   "copies-too-few",
   "mirror-at-risk",
   "peer-unreachable",
+  "group-space-missing",
 ];
 /** These have the cause of their collection's state, if it is one of the given ones. */
 const FOLLOWING: Readonly<Partial<Record<ProblemCode, RegExp>>> = {

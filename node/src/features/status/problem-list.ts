@@ -32,6 +32,7 @@ const SETTLE_MS = 5 * 60_000;
 const PASSING: ReadonlySet<string> = new Set<ProblemCode>([
   "peer-unreachable",
   "copies-too-few",
+  "copies-below-target",
   "mirror-at-risk",
   "campaign-participant",
   "other-archive-failing",

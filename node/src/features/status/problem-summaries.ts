@@ -9,7 +9,7 @@ import { html, plainText } from "../../web/ui/html.ts";
 import type { Problem } from "./problems.ts";
 
 /**
- * What may be said of the problems that features find. `state` leaves out a cause that can quote a URL or a rule, or has
+ * What may be said of the problems that features find. `state` leaves out a cause that can quote a URL, title or rule, or has
  * numbers that keep changing, because the operator writes every change. The subjects of other codes are files, pages or
  * strangers, or add nothing to the summary.
  */
@@ -24,7 +24,6 @@ const DISCLOSED: Readonly<Partial<Record<ProblemCode, "state" | "cause">>> = {
   "group-removal-unconfirmed": "cause",
   "group-coordinator-lost": "cause",
   "group-handover-offered": "cause",
-  "group-adoption-pending": "cause",
   "group-approval-missing": "cause",
   "group-substitutes-missing": "cause",
   "group-copies-too-few": "cause",
@@ -33,6 +32,8 @@ const DISCLOSED: Readonly<Partial<Record<ProblemCode, "state" | "cause">>> = {
   "collection-orphaned": "state",
   "takedown-unconfirmed": "state",
   "peer-banned": "state",
+  "group-adoption-pending": "state",
+  "copies-below-target": "state",
   "copies-too-few": "state",
   "copies-unattainable": "state",
   "mirror-at-risk": "state",

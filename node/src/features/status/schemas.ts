@@ -13,6 +13,7 @@ const ProblemSchema = Type.Object({
   remedy: text("What to do"),
   command: Type.Optional(text("A command that helps with that")),
   path: Type.Optional(text("The page on which the subject is changed")),
+  sameCauseAs: Type.Optional(count("The index of another problem in this list, whose remedy comes first")),
 });
 
 export const StatusSchema = Type.Object({
