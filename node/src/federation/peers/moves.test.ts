@@ -34,6 +34,7 @@ test("a peer that was offline during three moves finds the node, and refuses eac
   expect(moves.learn(recordOf(last, { moves: chain }))).toBe("moved");
   expect(moves.current(idOf(first))).toBe(idOf(last));
   expect(moves.former).toEqual([first, second, third].map(idOf));
+  expect(keys.map((key) => moves.movesSince(idOf(key)))).toEqual([3, 2, 1, 0]);
 });
 
 test("a peer that was offline while a node moved and its new key was stolen follows the known recovery key", () => {

@@ -82,6 +82,11 @@ export class Moves {
     return followMoves(this.#moveOf, this.#parts.isRevoked)(nodeId);
   }
 
+  /** How often the node has moved since it had this id. */
+  movesSince(nodeId: string): number {
+    return idsFrom(nodeId, this.#moveOf).length - 1;
+  }
+
   /** The node's next id, if this id's key signed the move; none if that key may be compromised. */
   successor(nodeId: string): string | undefined {
     const move = this.#byOld.get(nodeId);

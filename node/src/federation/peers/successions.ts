@@ -82,6 +82,13 @@ export class Successions {
     return last === undefined ? this.#moves.current(nodeId) : endsOf(last).new;
   }
 
+  /** How often a node, including this one, has moved since it had this id. It orders a node's ids without a clock. */
+  movesSince(nodeId: string): number {
+    const own = this.#parts.own();
+    const at = own.findIndex((move) => endsOf(move).old === nodeId);
+    return at < 0 ? this.#moves.movesSince(nodeId) : own.length - at;
+  }
+
   /** See `Moves`. */
   successor(nodeId: string): string | undefined {
     return this.#moves.successor(nodeId);

@@ -17,6 +17,8 @@ export interface ExchangeParts
     Pick<IntakeParts, "current" | "calls" | "rejected" | "refused">,
     Pick<PollParts, "watches" | "unreachable"> {
   readonly store: ReportStore;
+  /** How often a node has moved since it had this id. */
+  readonly movesSince: (nodeId: string) => number;
   /** Called when there is something new for the other members. @returns a higher revision than ever before */
   readonly revise: () => number;
   /** Called when there may be something new for the readers in this archive. */

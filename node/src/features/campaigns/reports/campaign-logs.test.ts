@@ -23,6 +23,7 @@ test("a log can still be passed on after its replaced batches were only partly d
       deleteRun: async () => {},
     },
     current: (nodeId) => nodeId,
+    movesSince: () => 0,
     nodeId: () => NAME.member,
     budget: () => ({ sites: 0, members: [NAME.member] }),
     sites: () => SiteIndex.of([]),

@@ -15,6 +15,7 @@ interface LogsParts {
   readonly store: Pick<ReportStore, "load" | "batches" | "saveBatches" | "deleteBatches" | "deleteRun">;
   /** The present id of a node that may have moved to another identity. */
   readonly current: (nodeId: string) => string;
+  readonly movesSince: (nodeId: string) => number;
   readonly nodeId: () => PresentNodeId;
   readonly budget: () => LogBudget;
   readonly sites: () => SiteIndex;
@@ -93,12 +94,12 @@ export class CampaignLogs {
   /** By present node id. */
   entries(run: number): ReadonlyMap<string, EntryList> {
     const signers = [...this.#logs.keys()].filter((member) => this.get({ member, run }) !== undefined).sort();
-    const beginOf = (member: string): number => this.get({ member, run })?.versionAt(0) ?? 0;
+    const { current, movesSince } = this.#parts;
     return new Map(
-      Array.from(Map.groupBy(signers, this.#parts.current), ([present, ids]) => {
+      Array.from(Map.groupBy(signers, current), ([present, ids]) => {
         // Later entries replace earlier ones, so the logs of former identities must be in the order of their use.
-        const former = ids.filter((id) => id !== present).sort((one, other) => beginOf(one) - beginOf(other));
-        const inOrder = [...former, ...ids.filter((id) => id === present)];
+        // Versions do not give that order, because a clock may have been wrong.
+        const inOrder = ids.toSorted((one, other) => movesSince(other) - movesSince(one));
         return [present, this.#join(inOrder.flatMap((member) => this.get({ member, run }) ?? []))];
       }),
     );

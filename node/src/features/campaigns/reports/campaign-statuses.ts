@@ -20,6 +20,7 @@ export type Status = Keyed<SignedStatus>;
 interface StatusesParts {
   readonly store: Pick<ReportStore, "saveStatus">;
   readonly current: (nodeId: string) => string;
+  readonly movesSince: (nodeId: string) => number;
   readonly leaseMs: () => number;
   /** @returns the revision of the change */
   readonly changed: () => number;
@@ -138,13 +139,14 @@ export class CampaignStatuses {
     await this.#writes;
   }
 
-  /** What a member signs with its present identity replaces whatever a former one has signed. */
+  /** What a member signs with a later identity replaces whatever an earlier one has signed. */
   #of(member: string): Known | undefined {
+    const { current, movesSince } = this.#parts;
     const former = () =>
       [...this.#known]
-        .flatMap(([signer, known]) => (this.#parts.current(signer) === member ? known : []))
-        .sort((one, other) => compareReports(one.status, other.status));
-    return this.#known.get(member) ?? former().at(-1);
+        .flatMap(([signer, known]) => (current(signer) === member ? { known, moves: movesSince(signer) } : []))
+        .sort((one, other) => other.moves - one.moves || compareReports(one.known.status, other.known.status));
+    return this.#known.get(member) ?? former().at(-1)?.known;
   }
 
   #set(status: Status, heard: Pick<Known, "heardMs">): void {

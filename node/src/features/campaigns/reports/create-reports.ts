@@ -12,6 +12,7 @@ export function createReports(
     definitions: campaigns.definitions,
     stored: campaigns.store,
     current: campaigns.peers.current,
+    movesSince: (nodeId) => peers.successions.movesSince(nodeId),
     edits: services.edits,
     keys: identity.keys,
     calls: reportCalls(peers.links),

@@ -147,6 +147,7 @@ class Member {
         wasStored: () => this.hasJoined,
       },
       ...{ edits: this.#edits, calls: this.#calls, keys: () => this.keys, current: (id) => moves.get(id) ?? id },
+      movesSince: (id) => [...moves.keys()].reverse().indexOf(id) + 1,
       failed: (error) => expect.unreachable(String(error)),
       rejected: (_peer, reason) => this.rejections.push(reason),
       refused: ({ reason }) => this.refusals.push(reason),
@@ -416,6 +417,27 @@ describe("exchange", () => {
       await soon(() => owner.sitesOf(ann)).toHaveLength(at + 1);
     }
     for (const one of [owner, ann]) expect(one.sitesOf(ann)).toEqual(["0.example", "1.example", "2.example"]);
+  });
+
+  test("the reports of a later identity count as later, also if the clock was set back", async () => {
+    const { campaign, ann } = threeMembers();
+    const nowMs = Date.now();
+    const clock = vi.spyOn(Date, "now");
+    onTestFinished(() => clock.mockRestore());
+    for (const at of [0, 1]) {
+      clock.mockReturnValue(nowMs - at * 10 * 86_400_000);
+      await ann.start();
+      await ann.append(`${at}.example`);
+      ann.reports.publish(NAME, { ...active(), capacity: at });
+      await ann.stop();
+      const former = [...campaign.moves.keys(), ann.id];
+      ann.keys = newKeys();
+      for (const id of former) campaign.moves.set(id, ann.id);
+    }
+    clock.mockRestore();
+    await ann.start();
+    expect.soft(ann.sitesOf(ann)).toEqual(["0.example", "1.example"]);
+    expect(ann.heard(ann)?.status.capacity).toBe(1);
   });
 
   test("a member whose clock was far ahead is heard again, also with the results of that time", async () => {

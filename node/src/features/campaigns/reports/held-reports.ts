@@ -15,7 +15,10 @@ import { ReportServer } from "./report-server.ts";
 import { type ReportEdits, ReportStore, storedReportKeys } from "./report-store.ts";
 
 export interface ReportsParts
-  extends Pick<ExchangeParts, "keys" | "current" | "failed" | "rejected" | "refused" | "unreachable" | "watches"> {
+  extends Pick<
+    ExchangeParts,
+    "keys" | "current" | "movesSince" | "failed" | "rejected" | "refused" | "unreachable" | "watches"
+  > {
   readonly definitions: Pick<HeldCampaigns, "all" | "onChange">;
   /** Reports are kept for as long as their definition is, even while its entry has no effect. */
   readonly stored: Pick<DefinitionStore, "get" | "wasStored">;
