@@ -17,6 +17,7 @@ import { BatchLog, packBatch } from "../../node/src/features/campaigns/reports/b
 import { PackedEntries } from "../../node/src/features/campaigns/reports/packed-entries.ts";
 import { AUDIT_DOMAIN, auditDigest } from "../../node/src/protocol/audit.ts";
 import { keyed, signBatch } from "../../node/src/protocol/campaign-report-signatures.ts";
+import type { MembershipsResponse } from "../../node/src/protocol/group-messages.ts";
 import {
   type FirstRound,
   firstRoundHash,
@@ -92,6 +93,8 @@ export interface Vectors {
   readonly tunnels: readonly { readonly address: string; readonly url: string; readonly inner: string }[];
   readonly lookups: readonly LookupVector[];
   readonly unconfirmed: ReturnType<typeof unconfirmedVector>;
+  /** The response of A to B, which are both in the first list of their group. */
+  readonly memberships: MembershipsResponse;
   readonly date_order: DateOrderVector;
   readonly statuses: ReturnType<typeof memberStatusVectors>;
   readonly copy_names: ReturnType<typeof copyNameVectors>;
@@ -420,6 +423,7 @@ export async function makeVectors(): Promise<Vectors> {
     tunnels: WEB_ADDRESSES.map((address) => ({ address, url: tunnelUrl(address), inner: innerBaseUrl(address) })),
     lookups: await lookupVectors(),
     unconfirmed: unconfirmedVector(),
+    memberships: { ids: [groupOfA().first.list.id] },
     date_order: dateOrderVector(),
     statuses: memberStatusVectors(),
     copy_names: copyNameVectors(),

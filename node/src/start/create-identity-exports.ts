@@ -10,7 +10,7 @@ import type { LoadedConfig } from "../platform/config/config.ts";
 
 interface Parts {
   readonly loaded: LoadedConfig;
-  readonly services: Pick<ArchiveServices, "collections">;
+  readonly services: Pick<ArchiveServices, "collections" | "trash">;
   readonly identity: Pick<NodeIdentity, "reloadKeys">;
   readonly peers: Pick<Peering, "links">;
   readonly peerSettings: Pick<FederationSettings, "peers" | "groups">;
@@ -18,6 +18,8 @@ interface Parts {
   readonly collectionList: Pick<CollectionList, "own">;
   readonly records: Pick<CollectionRecords, "own">;
 }
+
+const READ_MS = 30_000;
 
 export function ownsMirroredCollections(collections: Parts["collectionList"], records: Parts["records"]): boolean {
   return collections
@@ -33,9 +35,11 @@ export function createExports(parts: Parts): IdentityExports {
     nodeId,
     isNeeded: () => loaded.config.backup !== undefined || ownsMirroredCollections(collectionList, records),
     isUnused: async () =>
-      loaded.config.backup === undefined &&
+      // The folder in a bucket is named after the node id at the start, and the next start would look in another.
+      (loaded.config.backup ?? loaded.config.objectStore) === undefined &&
       peerSettings.peers.length + peerSettings.groups.length === 0 &&
-      [...(await services.collections.totals()).values()].every(({ files }) => files === 0),
+      [...(await services.collections.totals()).values()].every(({ files }) => files === 0) &&
+      (await services.trash.list(AbortSignal.timeout(READ_MS))).length === 0,
     reload: async () => {
       await identity.reloadKeys();
       peers.links.reconnect();

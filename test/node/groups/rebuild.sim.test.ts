@@ -13,6 +13,7 @@ import { collection, pageText, sample, untilStored } from "../mirrors/recovery-s
 
 const passphrase = "a long passphrase";
 const space = 2 ** 30;
+const named = ({ id, node }: MirrorArchive) => ({ nodeID: id, endpoints: [`${node.url}/api/v1/federation`] });
 
 /** @returns the exported key */
 async function loseDisk(archive: MirrorArchive, importsKey = true): Promise<string> {
@@ -85,15 +86,29 @@ describe("in a group that users have formed", () => {
     await museum.place.ask("group-unapprove", { name: GROUP, member: city.id });
     const file = await keep(museum, "posters", city, "Public");
     await loseDisk(museum);
-    const { stdout, stderr } = await collection(museum, "restore", city.node.url, "--space", "1Gi");
+    const restore = (...options: string[]) =>
+      collection(museum, "restore", city.node.url, "--space", "1Gi", ...options);
+    // Only the library has the collection that shows its approval, and that record could be an old one.
+    expect((await restore()).stderr).toMatch(/"art": Town Library.* is not approved/);
+    await untilMember(museum, library, { awaitsApproval: true });
+    const { stdout, stderr } = await restore("--approve", library.id);
     expect(stdout, stderr).toContain(`member of the group ${GROUP}`);
     expect(stderr).toContain(`group approve ${GROUP} ${city.id}`);
     await untilMember(museum, museum, { name: "Town Museum", isCoordinator: false });
     await untilStored(museum, file);
-    // Only the library has the collection that shows its approval.
     await untilMember(museum, library, { isApproved: true });
     await untilMember(museum, city, { isApproved: false });
     await expectCopied(museum, "art", library, "more");
+  });
+
+  test("the form continues the restore with the members that are approved in it", async () => {
+    await loseDisk(museum);
+    const [user, fields] = [await museum.user(), { address: city.node.url, space: "1 GB" }];
+    expect(await user.send("/restore", "/restore", fields)).toBe(400);
+    const ticked = { ...fields, [`approve.${GROUP}.${library.id}`]: "on" };
+    expect(await user.send("/restore", "/restore/approve", ticked)).toBe(303);
+    await expectCopied(museum, "art", library, "most");
+    await untilMember(museum, city, { isApproved: false });
   });
 
   test("a member without collections returns, and offers no space unless it says so", async () => {
@@ -118,7 +133,6 @@ describe("in a group that users have formed", () => {
 test("a declared founder returns to its group by itself, instead of keeping a new one", async () => {
   await using cleanUp = new AsyncDisposableStack();
   const { library, museum } = await MirrorArchive.startApart(cleanUp, ["library", "museum"]);
-  const named = ({ id, node }: MirrorArchive) => ({ nodeID: id, endpoints: [`${node.url}/api/v1/federation`] });
   await library.configure({ groups: [{ name: GROUP, space, members: [named(museum)] }] });
   await museum.configure({ groups: [{ name: GROUP, space, joins: { ...named(library), group: GROUP } }] });
   await untilMember(library, museum, { health: "connected" });
@@ -128,4 +142,21 @@ test("a declared founder returns to its group by itself, instead of keeping a ne
   await untilStored(library, file);
   await untilMember(library, museum, { health: "connected", space });
   await expectCopied(library, "diaries", museum, "moss");
+});
+
+test("a declared member does not approve again whom its records do not show", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { library, museum, city } = await MirrorArchive.startApart(cleanUp, ["library", "museum", "city"]);
+  await library.configure({ groups: [{ name: GROUP, space, members: [museum, city].map(named) }] });
+  for (const one of [museum, city])
+    await one.configure({ groups: [{ name: GROUP, space, joins: { ...named(library), group: GROUP } }] });
+  await untilMember(museum, city, { health: "connected", isApproved: true });
+  await museum.place.ask("group-unapprove", { name: GROUP, member: city.id });
+  await museum.declare({ name: "diaries", access: "Private", group: GROUP, copies: { minCopies: 3 } });
+  const file = await expectCopied(museum, "diaries", library, "fern");
+  await loseDisk(museum);
+  await untilStored(museum, file);
+  await untilMember(museum, city, { awaitsApproval: true });
+  await expectCopied(museum, "diaries", library, "moss");
+  expect(await city.place.ask("mirror-list", {})).toEqual([]);
 });

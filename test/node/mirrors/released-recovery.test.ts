@@ -1,12 +1,16 @@
 /**
- * What an owner has deleted, at a mirror that runs a released program.
+ * What an owner has deleted or lost, at a mirror that runs a released program.
  *
  * @module-tag system
  */
+import { rm } from "node:fs/promises";
 import { expect, test } from "vitest";
+import { exportIdentity, importIdentity } from "../../../node/src/federation/identity/identity-exports.ts";
+import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
+import { formGroup, GROUP, untilMember } from "../../testkit/federation/group-archives.ts";
 import { killable, MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
-import { mirrored, recover, refusal, remove, sample, untilReported, withdraw } from "./recovery-steps.ts";
+import { mirrored, recover, refusal, remove, sample, untilReported, untilStored, withdraw } from "./recovery-steps.ts";
 
 test("a holder of a release gives a collection back, and a file after its consent", { timeout: 600_000 }, async () => {
   await using stack = new AsyncDisposableStack();
@@ -47,4 +51,33 @@ test("a holder of a release applies withdrawals with causes, and passes the caus
   await late.addMirror("right", owner);
   await late.untilShown("right", trashed.urls[0]);
   await late.untilPending("right", { kind: "opening", examples: [`${takenDown.sha256} (wrong)`] });
+});
+
+test("a rebuilt founder gets its group back from a release that names no memberships", {
+  timeout: 600_000,
+}, async () => {
+  await using stack = new AsyncDisposableStack();
+  const program = await releasedProgram("39c6209b");
+  const { owner, released } = await MirrorArchive.startApart(stack, ["owner", killable("released", program)]);
+  await formGroup([owner, released]);
+  await owner.place.ask("collection-save", {
+    name: "diaries",
+    access: "Private",
+    group: GROUP,
+    copies: { minCopies: 2 },
+  });
+  const [first, next] = [sample("first"), sample("next")];
+  await owner.upload("diaries", first);
+  await untilStored(released, first);
+  const [{ keys }, passphrase] = [dataFiles(owner.place.dataDir), "a long passphrase"];
+  const { text } = await exportIdentity(keys, passphrase);
+  await owner.restart(async () => {
+    await rm(owner.place.dataDir, { recursive: true });
+    await importIdentity(keys, text, passphrase, new Date());
+  });
+  expect(await owner.place.ask("collection-restore", { address: released.node.url })).toEqual(["diaries"]);
+  await untilMember(owner, owner, { isCoordinator: true });
+  await untilStored(owner, first);
+  await owner.upload("diaries", next);
+  await untilStored(released, next);
 });

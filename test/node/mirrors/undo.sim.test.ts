@@ -55,6 +55,20 @@ test("a round through the trash does not end the takedown of a file", async () =
   expect(await holder.shows("news", moss.urls[0])).toBe(false);
 });
 
+test("a file that was erased from the trash returns only with consent", async () => {
+  const [ash, yew] = [sample("ash"), sample("yew")];
+  await mirrored(owner, holder, "erased", ash);
+  await trashFile(ash, "erased");
+  await owner.place.ask("trash-erase-file", { collection: "erased", hash: ash.sha256 });
+  await owner.upload("erased", yew);
+  await holder.untilShown("erased", yew.urls[0]);
+  await holder.untilPending("erased", { kind: "deletions", files: 1 });
+  await recover(owner, "erased", "--file", ash.sha256);
+  await owner.untilShown("erased", ash.urls[0]);
+  await holder.untilPending("erased", { kind: "opening", files: 1 });
+  expect(await holder.shows("erased", ash.urls[0])).toBe(false);
+});
+
 test("a round through the trash does not publish a file of a private collection", async () => {
   const diary = sample("diary");
   await owner.declare({ name: "dark", access: "Private", custodians: [holder.id] });

@@ -15,10 +15,12 @@ export interface Rejoined {
   readonly groups: readonly GroupView[];
   /** Groups that collections name, and that this archive is not in. */
   readonly missing: readonly string[];
+  /** Where a restore has failed. It is repeated after the approvals, because it asks only approved members. */
+  readonly retry?: { readonly address: string; readonly nodeId: string; readonly space: string } | undefined;
 }
 
 export function groupsSection(
-  { groups, missing }: Rejoined,
+  { groups, missing, retry }: Rejoined,
   formToken: string,
   t: (typeof en)["groups"],
   language: Language,
@@ -39,6 +41,9 @@ export function groupsSection(
       ? []
       : html`<fieldset class="choices"><legend>${t.question(name)}</legend>${boxes}</fieldset>`;
   });
-  const form = html`<form class="fields" method="post" action="${APPROVE_PATH}">${formTokenField(formToken)}${questions}<p class="hint">${t.hint}</p><button>${t.approve}</button></form>`;
+  const typed = Object.entries(retry ?? {}).map(
+    ([name, value]) => html`<input type="hidden" name="${name}" value="${value}">`,
+  );
+  const form = html`<form class="fields" method="post" action="${APPROVE_PATH}">${formTokenField(formToken)}${typed}${questions}<p class="hint">${t.hint}</p><button>${t.approve}</button></form>`;
   return html`<section><h2>${t.heading}</h2>${states}${missing.map((name) => html`<p><strong>${t.missing(name)}</strong></p>`)}${questions.length === 0 ? undefined : form}</section>`;
 }

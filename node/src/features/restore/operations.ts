@@ -60,7 +60,7 @@ export const RESTORE_OPERATIONS = {
   }),
   "identity-import": operation({
     summary: "Give a new, empty archive the exported identity of a lost one",
-    description: "It is refused once the archive has files, peers, groups or backups, and in Kubernetes.",
+    description: "It is refused once the archive has files, peers, groups, a bucket or backups, and in Kubernetes.",
     input: Type.Object({
       key: Type.String({ maxLength: KEY_FILE_BYTES, description: "The text of the exported file" }),
       passphrase: Type.String({ maxLength: PASSPHRASE_CHARS.max }),

@@ -2,7 +2,7 @@
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
-import Type from "typebox";
+import Type, { type Static } from "typebox";
 import { messageOf } from "../../contract/coded-error.ts";
 import { PASSPHRASE_CHARS } from "../../contract/identity-export.ts";
 import { previewOf } from "../../operations/preview.ts";
@@ -46,7 +46,7 @@ const Form = Type.Object({
 });
 /** Well above the size of a key, so that another file is refused with a message in the form. */
 const FORM_BYTES = 4 * 1024 ** 2;
-const Ticked = Type.Record(Type.String(), Type.String());
+const Ticked = Type.Record(Type.String(), Type.String({ maxLength: 2048 }));
 const RecoverForm = Type.Object({ name: CollectionName, file: Type.Optional(Hash) });
 
 function rejoinedOf({ groups, collectionList }: FeatureOptions): Rejoined {
@@ -65,7 +65,8 @@ export const restorePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asyn
     const { leftOut } = manual ?? requested ?? atStart ?? {};
     const page = { nodeId: options.nodeId(), leftOut, restores, recoverable, formToken: request.formToken, ...view };
     const mayImport = await options.identityExports.mayImport();
-    const rejoined = (view.recovered?.rebuilt ?? view.typed) ? rejoinedOf(options) : undefined;
+    const rejoined =
+      (view.recovered?.rebuilt ?? view.typed) ? { ...rejoinedOf(options), retry: view.typed } : undefined;
     return sendPage(reply, (language) => restorePage({ ...page, mayImport, rejoined }, language));
   };
 
@@ -90,8 +91,9 @@ export const restorePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asyn
 
   addMultipartForms(app);
   const rebuilding = formRoute({ ...ADMINISTRATION, isCheckedFirst: true }, { body: Form });
-  app.post(RESTORE_PATH, { ...rebuilding, bodyLimit: FORM_BYTES }, (request, reply) => {
-    const { key, passphrase, ...typed } = request.body;
+  const restore = (reply: FastifyReply, { key, passphrase, address, nodeId, space: offered }: Static<typeof Form>) => {
+    const { request } = reply;
+    const typed = { address, nodeId, space: offered };
     const space = typed.space.trim() === "" ? 0 : spaceIn(typed.space, undefined);
     if (space === undefined) return show(reply.code(400), { typed, hasBadSpace: true });
     const mirror = { address: typed.address.trim(), nodeId: typed.nodeId.trim().toLowerCase() || undefined, space };
@@ -103,13 +105,16 @@ export const restorePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asyn
       return { rebuilt: true };
     };
     return begin(reply, rebuild(), { typed });
-  });
+  };
+  app.post(RESTORE_PATH, { ...rebuilding, bodyLimit: FORM_BYTES }, (request, reply) => restore(reply, request.body));
 
   app.post(APPROVE_PATH, formRoute(ADMINISTRATION, { body: Ticked }), async (request, reply) => {
     for (const { name, members } of options.groups.views()) {
       for (const { nodeId: member } of members.filter(({ nodeId }) => approvalField(name, nodeId) in request.body))
         await call(options, request, "group-approve", { name, member });
     }
+    const { address, nodeId = "", space = "" } = request.body;
+    if (address !== undefined) return restore(reply, { address, nodeId, space, passphrase: "" });
     return reply.redirect(progressPath({ rebuilt: true }), 303);
   });
 

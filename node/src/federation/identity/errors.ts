@@ -11,7 +11,7 @@ export const IdentityError = errorKind("IdentityError", {
   OTHER_IDENTITY: ({ nodeId }: { nodeId: string }) =>
     `this folder already has the identity ${nodeId}: import into an empty folder`,
   IDENTITY_IN_USE: () =>
-    "a running archive takes another identity only while it has no files, peers, groups or backups, and not in Kubernetes: import the key before the first start",
+    "a running archive takes another identity only while it has no files, peers, groups, bucket or backups, and not in Kubernetes: import the key before the first start",
   BAD_DELEGATION: (details: { reason: string }) => `delegation refused: ${details.reason}`,
   /** A document does not match its schema. */
   BAD_DOCUMENT: (details: { reason: string }) => `document refused: ${details.reason}`,

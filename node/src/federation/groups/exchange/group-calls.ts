@@ -53,7 +53,12 @@ export function groupCalls(links: Pick<PeerLinks, "json" | "withoutSession">): G
       if (flaw !== undefined) throw invalid(`the list is invalid, because ${flaw}`);
       return response;
     },
-    memberships: (peer, signal) => get(peer, MEMBERSHIPS, {}, signal),
+    memberships: (peer, signal) =>
+      get(peer, MEMBERSHIPS, {}, signal).catch((error: unknown) => {
+        // The call is optional, and other programs may decline it with any status.
+        if (error instanceof GroupError) return undefined;
+        throw error;
+      }),
     notice: async (peer, id, signal) => {
       const limits = { maxBytes: LIST_LIMITS.bytes, signal };
       const body = await links.withoutSession(peer, pathOf(GROUP_EXCHANGE.noticePath, { id }), limits);

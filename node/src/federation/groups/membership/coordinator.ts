@@ -198,7 +198,10 @@ function versionsAfter({ list, recordOf }: Roster, version: number): Pick<Member
 }
 
 /** A member that is being rebuilt announces at most its host name, and takes its real name back from the list. */
-function listedName(record: PeerRecord | undefined, before: ListedMember | undefined): unknown {
+export function listedName(
+  record: Pick<PeerRecord, "name" | "tunnel_endpoint"> | undefined,
+  before: ListedMember | undefined,
+): unknown {
   const isHost = record?.name === URL.parse(record?.tunnel_endpoint ?? "")?.hostname;
   const wasHost = before?.addresses.some((address) => URL.parse(address)?.hostname === before.name);
   return isHost && !wasHost && before?.name ? before.name : (record?.name ?? before?.name);

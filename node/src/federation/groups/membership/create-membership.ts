@@ -27,7 +27,7 @@ export interface MembershipParts {
   readonly peers: Peering;
   readonly peerSettings: FederationSettings;
   readonly invitations: Invitations;
-  readonly records: Pick<CollectionRecords, "get">;
+  readonly records: Pick<CollectionRecords, "get" | "own">;
   readonly nodeId: () => PresentNodeId;
   readonly ownIds: () => readonly string[];
   readonly changes: Pick<AuditLogService, "record">;

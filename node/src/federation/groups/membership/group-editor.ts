@@ -139,8 +139,9 @@ export class Editor implements GroupEditor {
     );
     const isOverruled = approved ? hasEntry && !peers.trust.isNamed(member) : this.#isPartner(member);
     if (isOverruled) throw new GroupError("OTHER_ENTRY", { member });
-    if (roster.recordOf(member).approved === approved) return;
-    await rosters.note(roster, [[member, { ...roster.recordOf(member), approved }]], author);
+    const { presumedAtMs, ...record } = roster.recordOf(member);
+    if (record.approved === approved && presumedAtMs === undefined) return;
+    await rosters.note(roster, [[member, { ...record, approved }]], author);
     await this.#log(author, approved ? "approve-member" : "unapprove-member", group, member);
   };
 

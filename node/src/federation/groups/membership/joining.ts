@@ -1,9 +1,10 @@
 /** Gets the first list of a group: with an invitation, or from the coordinator that an entry names. */
 import Value from "typebox/value";
+import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
 import { type Invitation, invitationId } from "../../../contract/invitation.ts";
-import type { PresentNodeId } from "../../../contract/present-id.ts";
+import { isAmong, type PresentNodeId } from "../../../contract/present-id.ts";
 import { isPeerError } from "../../../platform/outgoing/errors.ts";
 import { backoffMs } from "../../../platform/scheduling/backoff.ts";
 import { isListed, listFlaw, type SignedGroupList, SignedGroupListSchema } from "../../../protocol/group-list.ts";
@@ -11,6 +12,7 @@ import type { Peering } from "../../create-peering.ts";
 import { InvitationError, isTemporary, readInvitation } from "../../invitations/errors.ts";
 import { readInvitationFile } from "../../invitations/invitation-files.ts";
 import { addressesOf, type Invitations } from "../../invitations/invitations.ts";
+import type { CollectionRecords } from "../../mirrors/records/interfaces.ts";
 import { GroupError } from "../errors.ts";
 import type { FetchList, ReceiveList } from "../interfaces.ts";
 import type { HeldGroups, Setback } from "./held-groups.ts";
@@ -19,6 +21,8 @@ import { joinsMark, type Roster } from "./roster.ts";
 import type { RosterChange, Rosters } from "./rosters.ts";
 
 interface JoiningParts {
+  readonly services: Pick<ArchiveServices, "collectionList">;
+  readonly records: Pick<CollectionRecords, "own">;
   readonly rosters: Rosters;
   readonly groups: Pick<HeldGroups, "report">;
   readonly peers: Pick<Peering, "trust" | "links">;
@@ -35,6 +39,8 @@ interface Entering extends Pick<RosterChange, "author" | "edits"> {
   readonly invitation?: Invitation;
   /** Absent: all that are listed, unless this archive has revoked their approval before. */
   readonly approve?: readonly string[] | undefined;
+  /** What to note instead about a member on which nobody has decided. */
+  readonly undecided?: (nodeId: string) => MemberRecord;
 }
 
 interface Attempt {
@@ -84,7 +90,11 @@ export class Joining {
   }
 
   /** Needs the lock. Stores the list, and approves its members. @throws {GroupError} `JOINED` */
-  async enter(roster: Roster, signed: SignedGroupList, { invitation, approve, ...change }: Entering): Promise<void> {
+  async enter(
+    roster: Roster,
+    signed: SignedGroupList,
+    { invitation, approve, undecided = () => ({ approved: true }), ...change }: Entering,
+  ): Promise<void> {
     const { rosters, nodeId: self } = this.#parts;
     const { presentId } = rosters;
     const { name, joins } = roster.setting;
@@ -95,9 +105,10 @@ export class Joining {
     const listed = signed.list.members.map(({ node_id }) => presentId(node_id)).filter((id) => id !== self());
     const records = (recordOf: Roster["recordOf"]): (readonly [string, MemberRecord])[] => [
       ...listed.map((nodeId) => {
-        const approved = chosen?.has(nodeId) ?? recordOf(nodeId).approved ?? true;
+        const approved = chosen?.has(nodeId) ?? recordOf(nodeId).approved;
+        const decision = approved === undefined ? undecided(nodeId) : { approved };
         const endpoints = invitation && nodeId === inviter && { endpoints: [...addressesOf(invitation)] };
-        return [nodeId, { ...recordOf(nodeId), approved, ...endpoints }] as const;
+        return [nodeId, { ...recordOf(nodeId), ...decision, ...endpoints }] as const;
       }),
       [
         SELF,
@@ -179,10 +190,25 @@ export class Joining {
     return roster.isListed ? undefined : NOT_LISTED;
   }
 
+  /** An entry approves the listed members only the first time. On an empty volume that is a guess, which `Rejoining` corrects. */
+  #unattended({ list }: SignedGroupList): (nodeId: string) => MemberRecord {
+    const { services, records, rosters } = this.#parts;
+    // It was invited again, and has lost none of its decisions.
+    if (rosters.all().some((one) => one.list?.id === list.id)) return () => ({ approved: true });
+    const placements = services.collectionList.own().flatMap(({ name }) => records.own(name)?.placement ?? []);
+    const earlier = placements.filter(({ group }) => group === list.id);
+    if (earlier.length === 0) return () => ({ approved: true, presumedAtMs: Date.now() });
+    const wasApproved = isAmong(
+      earlier.flatMap(({ custodians = [] }) => custodians),
+      rosters.presentId,
+    );
+    return (nodeId) => (wasApproved(nodeId) ? { approved: true } : {});
+  }
+
   async #enterNow(group: string, signed: SignedGroupList, entering: Entering): Promise<void> {
     const { rosters, changes } = this.#parts;
     using _permit = await rosters.lock();
-    await this.enter(rosters.named(group), signed, entering);
+    await this.enter(rosters.named(group), signed, { ...entering, undecided: this.#unattended(signed) });
     await changes.record("", { action: "join-group", subject: group });
   }
 }

@@ -11,6 +11,8 @@ export const SELF = "self";
 const MemberRecordSchema = Type.Object({
   /** Absent: the entry of the group decides. */
   approved: Type.Optional(Type.Boolean()),
+  /** When `approved` was set only because the entry joined by itself. A rebuild takes that back. */
+  presumedAtMs: Type.Optional(Type.Number()),
   /** A list has dropped the member, and nobody has confirmed that. These were its addresses. */
   dropped: Type.Optional(Type.Array(Type.String())),
   /** The version of the list by which its removal was confirmed. A list from an older backup does not bring it back. */

@@ -3,7 +3,7 @@ import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import { editOf } from "../../../archive/settings/user-entries.ts";
 import { cleanName } from "../../../contract/peer-name.ts";
-import { isAmong, type PresentNodeId } from "../../../contract/present-id.ts";
+import { isAmong, type PresentId, type PresentNodeId } from "../../../contract/present-id.ts";
 import { GROUP_LIMITS, type GroupSetting } from "../../../contract/settings/groups.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { knownHolders } from "../../../protocol/collection-record.ts";
@@ -37,6 +37,22 @@ interface RejoiningParts {
 const ASK_MS = 5_000;
 
 const placedIn = (id: string, { records }: Rebuilt) => records.filter(({ placement }) => placement?.group === id);
+
+/** A record from before an entry joined by itself shows that it was not the first time. @returns the records that change */
+function withoutPresumed({ records }: Roster, placed: Rebuilt["records"]): ReadonlyMap<string, MemberRecord> {
+  const reset = new Map<string, MemberRecord>();
+  for (const [nodeId, { record }] of records) {
+    const { approved, presumedAtMs = 0, ...rest } = record;
+    if (approved === true && placed.some(({ version }) => version < presumedAtMs)) reset.set(nodeId, rest);
+  }
+  return reset;
+}
+
+/** Any member can sign a list that makes it the coordinator. Where holders disagree on that, an administrator is asked later. */
+export function isPreferred(next: GroupList, held: GroupList, presentId: PresentId): boolean {
+  const standing = standingOf(next, held, presentId);
+  return standing === "newer" || (standing === "ignored" && standingOf(held, next, presentId) === "offer");
+}
 
 export class Rejoining {
   readonly #parts: RejoiningParts;
@@ -80,9 +96,7 @@ export class Rejoining {
     const received = await Promise.all([...holders].map((one) => fetchList(one, { id }, limit).catch(() => undefined)));
     const lists = received.flatMap((one) => (one && "signed" in one ? one.signed : []));
     if (lists.length === 0) return undefined;
-    const newest = lists.reduce((held, next) =>
-      standingOf(next.list, held.list, presentId) === "newer" ? next : held,
-    );
+    const newest = lists.reduce((held, next) => (isPreferred(next.list, held.list, presentId) ? next : held));
     const isRemoved = received.some(
       (one) => one && "notice" in one && standingOf(one.notice.notice, newest.list, presentId) === "newer",
     );
@@ -112,9 +126,15 @@ export class Rejoining {
 
   async #addApprovals(roster: Roster, rebuilt: Rebuilt): Promise<void> {
     const signed = roster.isListed ? roster.held?.signed : undefined;
-    if (signed === undefined || (rebuilt.choices === undefined && !this.#rejoined.has(signed.list.id))) return;
-    const { changed, edits } = this.#approvals(roster, signed.list, rebuilt);
+    if (signed === undefined) return;
+    const reset = withoutPresumed(roster, placedIn(signed.list.id, rebuilt));
+    if (reset.size > 0) this.#rejoined.add(signed.list.id);
+    if (rebuilt.choices === undefined && !this.#rejoined.has(signed.list.id)) return;
+    const recordOf = (nodeId: string) => reset.get(nodeId) ?? roster.recordOf(nodeId);
+    const { changed: approved, edits } = this.#approvals({ ...roster, recordOf }, signed.list, rebuilt);
+    const changed = [...reset, ...approved];
     const { author = "" } = rebuilt.choices ?? {};
+    if (reset.size > 0) await this.#takeName(signed.list, author);
     if (changed.length > 0) await this.#parts.rosters.store(roster, signed, { author, records: () => changed, edits });
   }
 

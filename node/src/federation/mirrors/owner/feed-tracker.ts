@@ -6,6 +6,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { Cause, FileState } from "../../../archive/history/file-state.ts";
 import { latestVersions } from "../../../archive/withdrawals/replacements.ts";
+import { CAUSES } from "../../../contract/withdrawal-cause.ts";
 import {
   type CollectionChange,
   type FeedCause,
@@ -146,10 +147,10 @@ function removalOf(feed: FeedState, file: string, { withdrawal }: FileState): re
   return feed.isWithdrawn(file) || feed.replacements.get(file) === by ? [] : [{ type: "file-replacement", file, by }];
 }
 
-/** A withdrawal is published again only when it becomes a takedown. */
+/** A withdrawal is published again only when its cause becomes stricter. */
 function withdrawalOf(feed: FeedState, file: string, ownCause: Cause | undefined): readonly FileWithdrawal[] {
   const [cause, published] = [ownCause && FEED_CAUSES[ownCause], feed.causeOf(file)];
-  const isNew = cause !== published && (published === undefined || cause === "takedown");
+  const isNew = cause !== undefined && (published === undefined || CAUSES.indexOf(cause) > CAUSES.indexOf(published));
   return isNew ? [{ type: "file-withdrawal", file, withdrawn: true, cause }] : [];
 }
 

@@ -240,7 +240,7 @@ export class CollectionRestorer {
     const { collection, author } = request;
     const [owner = "", ...former] = ownIds();
     const { signed, local, notice } = (await calls.record(peer, { owner, collection }, signal)) ?? {};
-    // A former key may have been stolen, and a rebuild also asks members that are not approved.
+    // A former key may have been stolen, and the peer may have lost its approval since the request.
     const takesFormer = isTrusted(request.peer) && (author !== undefined || store.own(collection) === undefined);
     const signers = takesFormer ? [owner, ...former] : [owner];
     if (signed === undefined || local === undefined || !signers.includes(signed.record.owner)) return undefined;

@@ -412,7 +412,7 @@ export class Recovery implements Component {
       await this.#queue.run(collection, AbortSignal.timeout(WAIT_MS)).catch(() => undefined);
   }
 
-  /** The mirrors of one collection, and the members of its group, may keep others that the first mirror does not. */
+  /** The mirrors of one collection, and the approved members of its group, may keep others that the first mirror does not. */
   async #restoreAll(
     first: string,
     author: string,
@@ -422,6 +422,7 @@ export class Recovery implements Component {
     const { isTrusted } = this.#parts;
     const [asked, restored] = [new Set<string>(), new Set<string>()];
     const failed = new Map<string, string>();
+    let members: readonly string[] = [];
     for (let peers = [first]; peers.length > 0; ) {
       for (const peer of peers) asked.add(peer);
       const waiting = peers[0] === first ? signal : anySignal([signal, AbortSignal.timeout(SURVEY_MS)]);
@@ -433,12 +434,33 @@ export class Recovery implements Component {
       await Promise.all(requests.map((request) => this.#restoreNow(request, failed)));
       const mirrors = [...restored].flatMap((name) => this.#mirrorsOf(name));
       peers = [...new Set(mirrors)].filter((peer) => !asked.has(peer) && isTrusted(peer));
-      if (peers.length === 0) peers = (await rejoin()).filter((peer) => !asked.has(peer));
+      if (peers.length > 0) continue;
+      members = (await rejoin()).filter((peer) => !asked.has(peer));
+      peers = members.filter(isTrusted);
     }
+    for (const [name, problem] of await this.#keptOnlyBy(members, signal))
+      if (!restored.has(name)) failed.set(name, problem);
     const names = [...restored].filter((name) => !failed.has(name)).sort();
     if (failed.size === 0) return names;
     const problems = Array.from(failed, ([name, problem]) => `collection "${name}": ${problem}`);
     throw new RecordError("RESTORE_INCOMPLETE", { restored: names, problems });
+  }
+
+  /**
+   * Nothing is taken from a member that is not approved. It could show an old record, which lacks later takedowns and still
+   * approves that member.
+   *
+   * @returns the collections that are left out for that reason, each with its problem
+   */
+  async #keptOnlyBy(members: readonly string[], signal: AbortSignal): Promise<readonly (readonly [string, string])[]> {
+    const { store, nameOf } = this.#parts;
+    const waiting = anySignal([signal, AbortSignal.timeout(SURVEY_MS)]);
+    const ask = async (peer: string) => {
+      const offers = await this.#ownOffers(peer, waiting).catch(() => []);
+      const problem = `${nameOf(peer)} keeps it, but is not approved; approve that member, or restore from its address`;
+      return offers.flatMap(({ collection }) => (store.own(collection) ? [] : [[collection, problem] as const]));
+    };
+    return (await Promise.all(members.map(ask))).flat();
   }
 
   /** @param failed - gets the problem, unless the restore is tried again and so has it in its status */
