@@ -7,7 +7,7 @@ import {
   type CopyLevel,
   type FileCopies,
 } from "../../contract/copy-map.ts";
-import { safetyIn } from "../../features/copies/safety.ts";
+import { safetyIn } from "../../contract/read-safety.ts";
 import { safetyAdvice, safetyLabel } from "../../features/copies/safety-items.ts";
 import type { CollectionCopies } from "../../features/copies/service.ts";
 import { en } from "../../features/copies/texts.en.ts";

@@ -3,9 +3,9 @@
 import type { Consequence, GroupCollection, GroupView, WhatIf } from "../../contract/group-view.ts";
 import { type AdoptionStep, adoptionCommand, adoptionStepsOf } from "../../contract/lost-members.ts";
 import { shortId } from "../../contract/peer-name.ts";
-import { needsHelp, safetyIn } from "../../features/copies/safety.ts";
+import { needsHelp, safetyIn } from "../../contract/read-safety.ts";
 import { en as copyTexts } from "../../features/copies/texts.en.ts";
-import { riskOf, scopeOf } from "../../features/groups/findings.ts";
+import { riskOf, scopeOf } from "../../features/groups/finding-items.ts";
 import { en } from "../../features/groups/texts.en.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { plainText } from "../../web/ui/html.ts";

@@ -2,7 +2,7 @@
 
 import type { CopySummary } from "../../contract/copy-map.ts";
 import { filesText } from "../../contract/files-text.ts";
-import { lacksCopies, needsHelp, safetyIn } from "./safety.ts";
+import { lacksCopies, needsHelp, safetyIn } from "../../contract/read-safety.ts";
 import { safetyAdvice } from "./safety-items.ts";
 
 export const COPY_EVENTS = ["copies-too-few", "copies-unattainable", "copies-restored"] as const;

@@ -5,12 +5,13 @@ import type { AdminStatus } from "../../contract/admin-api.ts";
 import type { Actor } from "../../contract/collection-safety.ts";
 import type { CopySummary } from "../../contract/copy-map.ts";
 import type { PresentId } from "../../contract/present-id.ts";
+import { lacksCopies } from "../../contract/read-safety.ts";
 import type { CopyMapService } from "../../federation/copy-map/copy-map-service.ts";
 import type { Holders } from "../../federation/mirrors/owner/holders.ts";
 import type { CollectionRecords } from "../../federation/mirrors/records/interfaces.ts";
 import { isDeletion } from "../../protocol/collection-record.ts";
 import { LastArrivals, usableBackupMs } from "./backup-coverage.ts";
-import { lacksCopies, type Obstacle, type SafetyFacts } from "./safety.ts";
+import type { Obstacle, SafetyFacts } from "./safety.ts";
 import { sharedReading } from "./shared-reading.ts";
 import { StallClock } from "./stall-clock.ts";
 

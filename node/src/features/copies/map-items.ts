@@ -1,11 +1,11 @@
 /** The parts of a copy map that its pages and its report share. Pure. */
 
 import type { CopyHolder, CopyIndex, CopyLevel, CopyMap, CopySummary, FileCopies } from "../../contract/copy-map.ts";
+import { lacksCopies, missesTarget, safetyIn } from "../../contract/read-safety.ts";
 import { joined } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";
 import type { Catalog, Language } from "../../web/ui/language.ts";
-import { lacksCopies, missesTarget, safetyIn } from "./safety.ts";
 import { SAFETY_LEVELS } from "./safety-items.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";

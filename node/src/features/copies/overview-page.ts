@@ -1,6 +1,7 @@
 /** All collections by holder. Pure. */
 
 import type { CopyHolder, CopyMap, CopySummary } from "../../contract/copy-map.ts";
+import { safetyIn } from "../../contract/read-safety.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
@@ -8,7 +9,6 @@ import { pageOf } from "../../web/ui/layout.ts";
 import { copiesPath } from "../../web/ui/paths.ts";
 import { shownName } from "../../web/ui/slots.ts";
 import { banner, COPY_TEXTS, holderLevel, levelOf, meter, note, stackedTable, visibleShare } from "./map-items.ts";
-import { safetyIn } from "./safety.ts";
 import { safetyMark } from "./safety-items.ts";
 
 interface OverviewPage {

@@ -8,6 +8,7 @@ import {
   isVerifying,
   type VerificationProgress,
 } from "../../contract/copy-map.ts";
+import { safetyIn } from "../../contract/read-safety.ts";
 import { errorNotice, formTokenField, joined } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";
@@ -32,7 +33,6 @@ import {
   note,
   stackedTable,
 } from "./map-items.ts";
-import { safetyIn } from "./safety.ts";
 import { safetyAdvice, safetyLabel } from "./safety-items.ts";
 import type { CollectionCopies } from "./service.ts";
 

@@ -2,6 +2,7 @@
 
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type from "typebox";
+import { worstFirst } from "../../contract/read-safety.ts";
 import { adminIn } from "../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
@@ -15,7 +16,6 @@ import { COPY_TEXTS } from "./map-items.ts";
 import { found, OVERSIGHT, overseenSummaries } from "./oversight.ts";
 import { overviewPage } from "./overview-page.ts";
 import { copiesPage } from "./pages.ts";
-import { worstFirst } from "./safety.ts";
 import { Cursor } from "./schemas.ts";
 
 const FILES_ON_PAGE = 25;

@@ -1,15 +1,15 @@
 /** The copies of the collections, for the status and the problems of the archive. */
 
 import type { CopySummary } from "../../contract/copy-map.ts";
+import { lacksCopies, missesTarget, needsHelp, safetyIn } from "../../contract/read-safety.ts";
 import type { Mirrors } from "../../federation/mirrors/follow/mirrors.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { copiesPath } from "../../web/ui/paths.ts";
 import { naming } from "../../web/ui/slots.ts";
 import type { StateItem } from "../status/archive-state.ts";
-import { absenceOf, originOf } from "../status/problem-causes.ts";
+import { absenceOf, originOf } from "../status/cause-items.ts";
 import type { ProblemSource } from "../status/problems.ts";
 import { COPY_TEXTS, findingOf, levelOf } from "./map-items.ts";
-import { lacksCopies, missesTarget, needsHelp, safetyIn } from "./safety.ts";
 import { safetyAdvice, safetyLabel } from "./safety-items.ts";
 import type { CopyService } from "./service.ts";
 

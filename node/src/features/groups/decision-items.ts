@@ -2,7 +2,7 @@
 import type { GroupView } from "../../contract/group-view.ts";
 import { html } from "../../web/ui/html.ts";
 import type { Choice, Decision, DecisionQuery } from "../decisions/decision.ts";
-import { GROUP_ACTIONS, type GroupAction } from "./actions.ts";
+import { GROUP_ACTIONS, type GroupAction } from "./action-forms.ts";
 import { groupPath } from "./paths.ts";
 import { GROUP_TEXTS, tasksOf } from "./task-items.ts";
 

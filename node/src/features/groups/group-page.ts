@@ -3,6 +3,7 @@
 import { sum, takesCopies } from "../../contract/group-figures.ts";
 import type { GroupMember, GroupView, WhatIf } from "../../contract/group-view.ts";
 import { adoptionStepsOf } from "../../contract/lost-members.ts";
+import { needsHelp, worstFirst } from "../../contract/read-safety.ts";
 import type { GroupSetting } from "../../contract/settings/groups.ts";
 import type { SettingOwner } from "../../contract/settings/kinds.ts";
 import type { GroupInvitation } from "../../federation/groups/interfaces.ts";
@@ -15,12 +16,11 @@ import { pageOf } from "../../web/ui/layout.ts";
 import { shownName } from "../../web/ui/slots.ts";
 import type { CollectionOwner } from "../collection-settings/pages.ts";
 import { banner } from "../copies/map-items.ts";
-import { needsHelp, worstFirst } from "../copies/safety.ts";
 import { selectField } from "../crawls/forms.ts";
 import { checkbox, ownerNote, textField } from "../peers/forms.ts";
 import { live } from "../peers/pages.ts";
 import { REVIEW } from "../previews/pages.ts";
-import { GROUP_ACTIONS, type GroupAction } from "./actions.ts";
+import { GROUP_ACTIONS, type GroupAction } from "./action-forms.ts";
 import { choiceInputs, type FormState, fieldsOf, form, graceInput, refusalNotice, spaceInput } from "./forms.ts";
 import {
   collectionTable,

@@ -12,7 +12,7 @@ import { copiesPath } from "../../web/ui/paths.ts";
 import { shownName } from "../../web/ui/slots.ts";
 import { COPY_TEXTS, meter, note, stackedTable } from "../copies/map-items.ts";
 import { SAFETY_LEVELS, safetyMark } from "../copies/safety-items.ts";
-import { lackOf, riskOf, scopeOf } from "./findings.ts";
+import { lackOf, riskOf, scopeOf } from "./finding-items.ts";
 import { groupPath } from "./paths.ts";
 import { GROUP_TEXTS, named, namesIn } from "./task-items.ts";
 

@@ -21,7 +21,7 @@ import type { FeatureOptions } from "../options.ts";
 import { takesAway } from "../previews/effect-items.ts";
 import { REVIEW, type Review } from "../previews/pages.ts";
 import { sendReview } from "../previews/send-review.ts";
-import { GROUP_ACTIONS, type GroupAction } from "./actions.ts";
+import { GROUP_ACTIONS, type GroupAction } from "./action-forms.ts";
 import { APPROVE_PREFIX, type Fields, type FormState, type Refusal, sentChoices } from "./forms.ts";
 import { adoptionOffer, type GroupPage, groupPage } from "./group-page.ts";
 import { GROUP_OPERATIONS } from "./operations.ts";

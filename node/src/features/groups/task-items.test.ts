@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { type DescribedMember, describedGroup, memberId } from "../../../../test/testkit/components/described-group.ts";
 import type { Orphan } from "../../federation/groups/interfaces.ts";
-import { GROUP_ACTIONS } from "./actions.ts";
+import { GROUP_ACTIONS } from "./action-forms.ts";
 import { findingOf } from "./overview-items.ts";
 import { tasksOf } from "./task-items.ts";
 import { groupViewOf } from "./view.ts";

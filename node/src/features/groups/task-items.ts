@@ -11,9 +11,9 @@ import { type Catalog, inEnglish, type Language } from "../../web/ui/language.ts
 import { naming, shownName } from "../../web/ui/slots.ts";
 import { safetyAdvice, safetyLabel } from "../copies/safety-items.ts";
 import { type StateItem, stepAt } from "../status/archive-state.ts";
-import { absenceOf, originOf } from "../status/problem-causes.ts";
-import type { GroupAction } from "./actions.ts";
-import { lackOf } from "./findings.ts";
+import { absenceOf, originOf } from "../status/cause-items.ts";
+import type { GroupAction } from "./action-forms.ts";
+import { lackOf } from "./finding-items.ts";
 import { groupPath } from "./paths.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";

@@ -4,7 +4,7 @@ import { type DescribedMember, describedGroup, memberId } from "../../../../test
 import { GroupViewSchema } from "../../contract/group-view.ts";
 import { summariesOf } from "../status/problem-summaries.ts";
 import { problemsAmong } from "../status/problems.ts";
-import { riskOf } from "./findings.ts";
+import { riskOf } from "./finding-items.ts";
 import { groupProblems } from "./task-items.ts";
 import { approvalsOf, groupViewOf, keptStatesOf } from "./view.ts";
 import { whatIfOf } from "./what-if.ts";

@@ -13,7 +13,7 @@ import { trustedPeers } from "../collection-settings/trusted-peers.ts";
 import { otherProblems } from "../decisions/decision-list.ts";
 import { readDecisions } from "../decisions/sources.ts";
 import type { FeatureOptions } from "../options.ts";
-import { byCause } from "../status/problem-causes.ts";
+import { byCause } from "../status/cause-items.ts";
 import { firstSteps } from "./first-steps.ts";
 import { managePage } from "./pages.ts";
 

@@ -79,7 +79,7 @@ export interface StateItem {
   readonly label?: Html;
   /** The collection that it concerns, if there is just one. */
   readonly collection?: string;
-  /** The same for all problems with one cause. See `problem-causes.ts`. */
+  /** The same for all problems with one cause. See `cause-items.ts`. */
   readonly origin?: string | undefined;
   /** The page on which it is changed. */
   readonly path?: string | undefined;

@@ -1,6 +1,7 @@
 /** Describes peers, policies and copies for the pages that show them. Pure. */
 import type { AdminPeers, MissingReason, SyncTarget } from "../../contract/federation-reports.ts";
 import { NO_ADDRESS } from "../../contract/federation-url.ts";
+import { safetyIn } from "../../contract/read-safety.ts";
 import type { PeerRow } from "../../federation/settings/peer-rows.ts";
 import { urlText } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
@@ -10,11 +11,10 @@ import { peerPath, policyPath } from "../../web/ui/paths.ts";
 import { naming } from "../../web/ui/slots.ts";
 import { transferProgress } from "../../web/ui/transfer-progress.ts";
 import { findingOf } from "../copies/map-items.ts";
-import { safetyIn } from "../copies/safety.ts";
 import { safetyLabel } from "../copies/safety-items.ts";
 import { type ArchiveState, type FederationState, isProblem, STATE_TEXTS, type StateItem } from "./archive-state.ts";
+import { absenceOf } from "./cause-items.ts";
 import { commandsFor } from "./commands.ts";
-import { absenceOf } from "./problem-causes.ts";
 
 type Peer = AdminPeers["peers"][number];
 

@@ -9,8 +9,8 @@ import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { viewLink } from "../../web/ui/paths.ts";
 import { IDENTITY_PATH, TEXTS as IDENTITY_TEXTS } from "../identity/pages.ts";
 import { type Damage, type FederationState, STATE_TEXTS, type StateItem, stepAt } from "./archive-state.ts";
+import { damageOf } from "./cause-items.ts";
 import { commandsFor } from "./commands.ts";
-import { damageOf } from "./problem-causes.ts";
 
 export function nodeItem({ status, owner }: FederationState, language: Language): StateItem {
   const t = STATE_TEXTS[language].node;

@@ -2,7 +2,7 @@
 
 import { html, type Part, plainText } from "../../web/ui/html.ts";
 import { operation } from "../declare.ts";
-import { byCause } from "./problem-causes.ts";
+import { byCause } from "./cause-items.ts";
 import { StatusSchema } from "./schemas.ts";
 
 const textOf = (part: Part): string => plainText(html`${part}`);

@@ -21,10 +21,10 @@ import {
   STATE_TEXTS,
   type StateItem,
 } from "./archive-state.ts";
+import { byCause, type Cause } from "./cause-items.ts";
 import { commandsFor } from "./commands.ts";
 import { copyItems, peerItems } from "./federation-items.ts";
 import { backupItems, bucketItems, certificateItems, damagedItems, nodeItem, replayItems } from "./node-items.ts";
-import { byCause, type Cause } from "./problem-causes.ts";
 import type { Problem } from "./problems.ts";
 
 export const DRILL_PATH = "/_drill";

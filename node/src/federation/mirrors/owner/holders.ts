@@ -65,7 +65,7 @@ export class Holders {
   }
 
   /**
-   * The archives that have confirmed earlier rules and takedowns, but not the latest, the longest overdue first.
+   * The archives that have not confirmed the latest rules and takedowns, the longest overdue first.
    * Substitutes and closed mirrors show nothing, and older releases never confirm.
    */
   behind(collection: string): readonly { readonly nodeId: string; readonly sinceMs: number }[] {
@@ -74,10 +74,11 @@ export class Holders {
     if (record === undefined) return [];
     const version = rulesVersionOf(record);
     const behind = [...confirmations.of(collection)].flatMap(([nodeId, report]) => {
-      if (report.isClosed || (report.rulesVersion ?? version) === version) return [];
+      if (report.isClosed || report.follows === undefined || report.rulesVersion === version) return [];
       if (isAmong(record.placement?.substitutes ?? [], ofOwner.current)(nodeId)) return [];
-      // Versions are the times of signing.
-      const sinceMs = Math.min(version, this.#behindSince.get(report) ?? version);
+      // Versions are the times of signing. A new or restored holder owes nothing from before its report.
+      const dueMs = report.rulesVersion === undefined ? Date.now() : version;
+      const sinceMs = Math.min(dueMs, this.#behindSince.get(report) ?? dueMs);
       this.#behindSince.set(report, sinceMs);
       return { nodeId, sinceMs };
     });

@@ -2,11 +2,11 @@
 
 import { takesCopies } from "../../contract/group-figures.ts";
 import type { GroupView, WhatIf } from "../../contract/group-view.ts";
+import { needsHelp, safetyIn, worstFirst } from "../../contract/read-safety.ts";
 import { joined } from "../../web/ui/elements.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Catalog, Language } from "../../web/ui/language.ts";
 import { shownName } from "../../web/ui/slots.ts";
-import { needsHelp, safetyIn, worstFirst } from "../copies/safety.ts";
 import { SAFETY_LEVELS, safetyAdvice } from "../copies/safety-items.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
