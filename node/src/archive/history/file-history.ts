@@ -169,7 +169,7 @@ export class FileHistory {
     return await write(async () => {
       // It arrives anew, after its withdrawal: other histories tell the two arrivals apart by their times.
       const from = storedName(file.collection, shelf);
-      const isBack = await ingest.addStored({ hash: file.hash, from, to, receivedAt: now() });
+      const isBack = await ingest.addStored({ hash: file.hash, from, to });
       if (isBack) await this.#discard(file, shelf);
       return isBack;
     });

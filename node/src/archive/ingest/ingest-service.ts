@@ -218,13 +218,12 @@ export function createIngestService(deps: IngestDeps): IngestService {
     capturesIn: (...file) => capturesIn(deps, ...file),
     withdrawnFiles,
     lockVersion,
-    addStored: async ({ hash, from, to, receivedAt }) => {
+    addStored: async ({ hash, from, to, receivedAt = wholeSeconds(deps.now()) }) => {
       using _held = await locks.acquire(hash);
       const stored = await deps.index.read("blob", { collection: from, hash });
       if (stored === undefined) return false;
       const isAdded = (await deps.index.read("blob", { collection: to, hash })) !== undefined;
-      if (!isAdded)
-        await restore(deps, { ...stored, collection: to, receivedAt: receivedAt ?? stored.receivedAt }, undefined);
+      if (!isAdded) await restore(deps, { ...stored, collection: to, receivedAt }, undefined);
       return true;
     },
     withdraw,
