@@ -39,6 +39,15 @@ test.for([
   expect(planKeeping(GROUP, [{ ...HOLDING, ...changes }], 0).decisions).toMatchObject([{ state }]);
 });
 
+test.for([
+  [100, true],
+  [0, undefined],
+] as const)("a substitute with %i bytes has a copy to show: %s", ([stored, wasHolder]) => {
+  const holding = { ...HOLDING, stored, placement: { ...placement, holders: ["other"], substitutes: ["self"] } };
+  const { copy } = planKeeping(GROUP, [holding], 0).decisions[0] ?? {};
+  expect([copy?.role, copy?.wasHolder]).toEqual(["standby", wasHolder]);
+});
+
 const KEEPING: MemberStatus = {
   ...{ space: 0, used: 0, available: 0, approved: [] },
   collections: [{ collection: "news", ...placement }],

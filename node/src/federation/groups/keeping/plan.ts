@@ -83,6 +83,7 @@ export function planKeeping(group: HeldGroup, holdings: readonly Holding[], nowM
       ...(placement.divided === true && { isDivided: true }),
       ...(next === "holder" && otherHoldersOf(holding)),
       ...(role === "stepped-in" && next === "holder" && { hasSteppedIn: true }),
+      ...(next === "standby" && hasFiles(holding) && { wasHolder: true }),
       ...(holding.newOwner && { newOwner: holding.newOwner.ref }),
       ...(before?.wasOwn === true && { wasOwn: true }),
       ...(before?.delayed && { delayed: before.delayed }),

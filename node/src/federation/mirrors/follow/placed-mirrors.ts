@@ -30,6 +30,8 @@ const PlacedCopySchema = Type.Object({
   full: Type.Optional(Type.Array(Type.String())),
   /** It is a substitute that became a holder while the owner was lost. */
   hasSteppedIn: Type.Optional(Type.Boolean()),
+  /** It is a substitute that still has files from its time as a holder. Readers have links to them. */
+  wasHolder: Type.Optional(Type.Boolean()),
   /** The new owner by its own report, until this archive consents to following it. */
   newOwner: Type.Optional(Type.Object({ owner: Type.String(), collection: Type.String() })),
   /** This archive has handed the collection over. It stays on its site. */
@@ -116,7 +118,7 @@ export class PlacedMirrors {
   }
 }
 
-function showOf({ role, wasOwn }: PlacedCopy, { show = "Unlisted" }: GroupSetting): MirrorShow {
-  if (role === "standby") return "Hidden";
+function showOf({ role, wasOwn, wasHolder }: PlacedCopy, { show = "Unlisted" }: GroupSetting): MirrorShow {
+  if (role === "standby" && wasHolder !== true) return "Hidden";
   return wasOwn === true ? "Listed" : show;
 }
