@@ -1,5 +1,5 @@
 /**
- * The scenario in the simulation, where the seed decides the steps and all their timing.
+ * The scenarios in the simulation, where the seed decides the steps and all their timing.
  *
  * @module-tag system
  */
@@ -8,6 +8,7 @@ import { useDroppedWakeups } from "../../../node/src/platform/scheduling/reconci
 import { chosenSeed, randomFrom } from "../../testkit/seeded-random.ts";
 import { world } from "../../testkit/simulation/world.ts";
 import type { Size } from "./consortium.ts";
+import { runLossScenario } from "./loss-scenario.ts";
 import { LONG, runScenario, SHORT } from "./scenario.ts";
 import { SIMULATED_SURROUNDINGS } from "./surroundings.ts";
 
@@ -23,10 +24,14 @@ const STACK = /"stack":"(?:[^"\\]|\\.)*"/g;
 
 afterEach(() => useDroppedWakeups(() => false));
 
-async function run(seed: number, size: Size) {
+function begin(seed: number): void {
   world.reset(seed);
   const random = randomFrom(seed);
   if (seed % DROPS.everySeeds === 0) useDroppedWakeups(() => random() < DROPS.share, DROPS.resyncMs);
+}
+
+async function run(seed: number, size: Size) {
+  begin(seed);
   const logs = await runScenario(seed, size, SIMULATED_SURROUNDINGS);
   return { trace: world.trace(), logs: logs.map((line) => line.replace(STACK, "")) };
 }
@@ -38,6 +43,15 @@ test("short: every claim agrees with the model and the disks, and two runs have 
   expect(second.trace).toBe(first.trace);
   expect(second.logs).toEqual(first.logs);
 });
+
+function runLosses(seed: number): Promise<void> {
+  begin(seed);
+  return runLossScenario(seed, SIMULATED_SURROUNDINGS);
+}
+
+test("losses: the collections of a group outlive their owners", { timeout: 900_000 }, () => runLosses(SEED));
+
+test.for(seeds(10))("losses, with seed %i", { tags: "full", timeout: 900_000 }, runLosses);
 
 test.for(seeds(20))(
   "short, with seed %i",

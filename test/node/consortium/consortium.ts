@@ -1,17 +1,16 @@
 /** Archives that trust and copy each other over links that can be cut, and the model of what they must do. */
-import { cp, mkdir, mkdtemp, writeFile } from "node:fs/promises";
-import { dirname, join } from "node:path";
+import { mkdir } from "node:fs/promises";
+import { join } from "node:path";
 import { addPeer, sendNodeCommand } from "../../testkit/clients/running-node.ts";
 import { type SampleFile, sha256Of } from "../../testkit/clients/uploads.ts";
 import { freePort } from "../../testkit/free-port.ts";
 import { gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
-import { MACHINE_TMPDIR } from "../../testkit/simulation/core/simulation.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { CAMPAIGN, type CampaignStep, isCampaignStep, SharedCampaign } from "./campaign-steps.ts";
 import { type ClockStep, isClockStep, runClockStep } from "./clock-steps.ts";
 import { ConsortiumGroup, type GroupStep, isGroupStep } from "./group-steps.ts";
 import { isLifeStep, LaterLife, type LifeStep } from "./later-life.ts";
-import { harm, Member, WITHOUT_SOCKETS } from "./member.ts";
+import { harm, Member } from "./member.ts";
 import { isMirrorStep, keptName, type MirrorStep, OWNER, runMirrorStep } from "./mirror-steps.ts";
 import { Model, PAGES, type Page } from "./model.ts";
 import { MOVE_HOLDERS, MOVER, MoveModel } from "./move-model.ts";
@@ -167,17 +166,6 @@ export class Consortium implements AsyncDisposable {
   async reconnect(): Promise<void> {
     await this.run({ kind: "partition", side: [] });
     await Promise.all(this.members.map((member) => member.start()));
-  }
-
-  /** Keeps the folders and logs of the archives, for the analysis of a failure. @returns where they are */
-  async keepEvidence(): Promise<string> {
-    const folder = await mkdtemp(join(MACHINE_TMPDIR, "consortium-failure-"));
-    for (const [at, member] of this.group.members.entries()) {
-      await member.kill();
-      await writeFile(join(folder, `${at}.log`), member.log);
-      await cp(dirname(member.dataDir), join(folder, String(at)), WITHOUT_SOCKETS);
-    }
-    return folder;
   }
 
   [Symbol.asyncDispose](): Promise<void> {

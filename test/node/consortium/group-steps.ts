@@ -7,9 +7,9 @@ import type { Member } from "./member.ts";
 import { insertedAtRandom } from "./mirror-steps.ts";
 
 export const GROUP = "heritage";
-const SPACE = 2 ** 30;
+export const SPACE = 2 ** 30;
 /** Kills, partitions and restores make members lost. */
-const GRACE_SECONDS = 15;
+export const GRACE_SECONDS = 15;
 
 /** The newcomer has the number after that of the last archive. */
 export type GroupStep =

@@ -113,7 +113,7 @@ async function backUp(member: Member): Promise<{ readonly name: string; readonly
 }
 
 /** A new replica catches up, and takes over when the primary is lost with its volume. */
-async function promote(member: Member): Promise<boolean> {
+export async function promote(member: Member): Promise<boolean> {
   await member.start();
   const journalOf = ({ dataDir }: { readonly dataDir: string }) => readFile(join(dataDir, "journal.ndjson"));
   await using replica = await member.startReplica();
@@ -127,7 +127,7 @@ async function promote(member: Member): Promise<boolean> {
   return (await (await member.person()).get("/state")).text.includes("no read replica could serve");
 }
 
-async function rotateKey(member: Member): Promise<void> {
+export async function rotateKey(member: Member): Promise<void> {
   await member.kill();
   const { exitCode, stderr } = await runCommandInProcess("identity", "rotate", "--data", member.identityDir);
   if (exitCode !== 0) throw new Error(`the key was not changed: ${stderr}`);

@@ -40,8 +40,12 @@ export type OnDisk = "intact" | "damaged" | "absent";
 export const WITHOUT_SOCKETS = { recursive: true, filter: (path: string) => !path.endsWith(".sock") };
 
 const LOG_CHARS = 2_000;
-/** Each side may call the addresses that it learns of the other. Among the archives, those would bypass the partitions. */
-const HOSTS = { archive: "127.0.0.1", newcomer: "127.0.0.2" } as const;
+/** Where a member listens, and which learnt addresses it may call. Among the archives, those would bypass the partitions. */
+const HOSTS = {
+  archive: { host: "127.0.0.1", allowed: "127.0.0.2" },
+  newcomer: { host: "127.0.0.2", allowed: "127.0.0.1" },
+  grouped: { host: "127.0.0.1", allowed: "127.0.0.1" },
+} as const;
 
 const newClient = (): Dispatcher => new Agent().compose(interceptors.redirect({ maxRedirections: 20 }));
 
@@ -93,7 +97,7 @@ export class Member {
     if (this.#node !== undefined) return this.#node;
     const [shared, keys] = [this.identityDir, join(this.identityDir, "keys")];
     await ensureLocalIdentity({ keys, accessTokenFile: join(shared, "token") }, new Date());
-    const [host, other] = [HOSTS[this.#side], HOSTS[this.#side === "archive" ? "newcomer" : "archive"]];
+    const { host, allowed } = HOSTS[this.#side];
     const config = {
       schemaVersion: 1,
       name: "member",
@@ -108,7 +112,7 @@ export class Member {
       ...this.settings,
     };
     await writeFile(this.#configFile, JSON.stringify(config));
-    const args = ["--config", this.#configFile, "--allow-net", `${other}/32`];
+    const args = ["--config", this.#configFile, "--allow-net", `${allowed}/32`];
     this.#node = await startArchiveNode({ dataDir: this.dataDir, host, port: this.port, web: true, args });
     this.nodeId = this.#node.nodeId;
     this.nodeIds.add(this.nodeId);
@@ -214,11 +218,11 @@ export class Member {
     await cp(this.#snapshot, this.dataDir, { recursive: true });
   }
 
-  pathOf({ sha256 }: SampleFile): string {
+  pathOf({ sha256 }: Pick<SampleFile, "sha256">): string {
     return join(this.dataDir, "blobs", "sha256", sha256.slice(0, 2), sha256.slice(2, 4), sha256);
   }
 
-  async onDisk(file: SampleFile): Promise<OnDisk> {
+  async onDisk(file: Pick<SampleFile, "sha256">): Promise<OnDisk> {
     if (!existsSync(this.pathOf(file))) return "absent";
     return sha256Of(await readFile(this.pathOf(file))) === file.sha256 ? "intact" : "damaged";
   }

@@ -6,9 +6,7 @@
  */
 
 import { tmpdir } from "node:os";
-import { expect } from "vitest";
 import { randomFrom } from "../../testkit/seeded-random.ts";
-import { waitUntil } from "../../testkit/wait-until.ts";
 import { noteFinishedSites, refetchedSites, unsettledCampaign } from "./campaign-claims.ts";
 import { withCampaignSteps } from "./campaign-steps.ts";
 import { withClockSteps } from "./clock-steps.ts";
@@ -25,6 +23,8 @@ import { withMoveSteps } from "./move-steps.ts";
 import { leaks, unsettledResults } from "./readers.ts";
 import { unsettledAfterConsent, unsettledRules } from "./rule-claims.ts";
 import { withRuleSteps } from "./rule-steps.ts";
+import { lastingDifferences, RunReport } from "./run-report.ts";
+import { unsettledStates } from "./state-claims.ts";
 import { COLLECTIONS, randomRounds } from "./steps.ts";
 import type { Surroundings } from "./surroundings.ts";
 import { undoLeaks, unsettledDeletions, unsettledRecovery } from "./undo-claims.ts";
@@ -34,7 +34,6 @@ export const SHORT: Size = { archives: 4, rounds: 1, policySeconds: 2, leaseSeco
 /** One search returns at most 100 pages, which limits the number of rounds. Short intervals would only add idle polls. */
 export const LONG: Size = { archives: 5, rounds: 12, policySeconds: 6, leaseSeconds: 30 };
 
-const SETTLE = { deadlineMs: 180_000, everyMs: 3_000 };
 /** A failed audit is repeated only within an hour, unless an administrator chooses "Verify now" once the holder is back. */
 const VERIFY_AGAIN_MS = 75_000;
 const CHECKED_AT_ONCE: ReadonlySet<string> = new Set([
@@ -101,19 +100,15 @@ async function unsettled(consortium: Consortium): Promise<readonly string[]> {
 
 const verifyAll = ({ members }: Consortium) => Promise.all(members.map((member, at) => member.verify(keptName(at))));
 
-async function differencesAfterSettling(consortium: Consortium, check: typeof unsettled): Promise<readonly string[]> {
-  let differences: readonly string[] = ["no check was completed"];
+function differencesAfterSettling(consortium: Consortium, check: typeof unsettled): Promise<readonly string[]> {
   let verifyAtMs = Date.now() + VERIFY_AGAIN_MS;
-  const hasSettled = async () => {
-    if (Date.now() > verifyAtMs && differences.some((one) => one.startsWith("the map of"))) {
+  return lastingDifferences(async (previous) => {
+    if (Date.now() > verifyAtMs && previous.some((one) => one.startsWith("the map of"))) {
       verifyAtMs = Number.POSITIVE_INFINITY;
       await verifyAll(consortium);
     }
-    differences = await check(consortium).catch((error: unknown) => [String(error)]);
-    return differences.length === 0;
-  };
-  await waitUntil("the archives to settle", hasSettled, SETTLE).catch(() => undefined);
-  return differences;
+    return check(consortium);
+  });
 }
 
 /** @returns the lines that the archives have logged, without the name of the temporary folder */
@@ -121,11 +116,7 @@ export async function runScenario(seed: number, size: Size, surroundings: Surrou
   const { archives, rounds } = size;
   await using consortium = new Consortium(size, surroundings);
   await consortium.start();
-  const history: string[] = [];
-  const expectNone = async (differences: readonly string[]) => {
-    const kept = differences.length === 0 ? "" : `folders and logs: ${await consortium.keepEvidence()}`;
-    expect(differences, `${differences[0]}, after\n${history.join("\n")}\n${kept}\n`).toEqual([]);
-  };
+  const report = new RunReport(consortium.group.members);
   const random = randomFrom(seed);
   const withMirrors = withMirrorSteps(randomRounds(random, archives, rounds), random, archives);
   const withCampaign = withCampaignSteps(withMirrors, random, archives);
@@ -134,15 +125,15 @@ export async function runScenario(seed: number, size: Size, surroundings: Surrou
   const withGroup = withGroupSteps(withUndoSteps(withLife, random, archives), randomFrom(~seed), archives);
   for (const round of withClockSteps(withMoveSteps(withGroup, random), random)) {
     for (const step of round) {
-      history.push(`${new Date().toISOString()} ${JSON.stringify(step)}`);
-      await consortium.run(step).catch((error: unknown) => expectNone([String(error)]));
-      await expectNone([...(await violationsAfter(consortium, step)), ...(await wrongGroupDisks(consortium))]);
+      report.note(JSON.stringify(step));
+      await consortium.run(step).catch((error: unknown) => report.expectNone([String(error)]));
+      await report.expectNone([...(await violationsAfter(consortium, step)), ...(await wrongGroupDisks(consortium))]);
     }
-    await expectNone(await violations(consortium));
-    history.push("all archives run and are connected");
+    await report.expectNone(await violations(consortium));
+    report.note("all archives run and are connected");
     await consortium.reconnect();
     // These reads also show an archive the changed bytes in its files.
-    await expectNone(await violations(consortium));
+    await report.expectNone(await violations(consortium));
     await verifyAll(consortium);
     for (const check of [
       unsettledRules,
@@ -153,9 +144,10 @@ export async function runScenario(seed: number, size: Size, surroundings: Surrou
       unsettledRecovery,
       unsettledGroup,
       unsettled,
+      unsettledStates,
     ])
-      await expectNone(await differencesAfterSettling(consortium, check));
-    await expectNone(await violations(consortium));
+      await report.expectNone(await differencesAfterSettling(consortium, check));
+    await report.expectNone(await violations(consortium));
     await noteFinishedSites(consortium);
   }
   return consortium.group.members.flatMap(({ log }) => log.replaceAll(tmpdir(), "").split("\n"));

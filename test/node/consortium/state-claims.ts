@@ -1,0 +1,49 @@
+/** Compares the state that each archive reports for its own collections with the copies on the disks. */
+import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
+import type { Consortium } from "./consortium.ts";
+import type { Member } from "./member.ts";
+
+/** Of the file of a collection that is worst off. */
+interface Copies {
+  readonly isIntactHere: boolean;
+  /** Also those that cannot count, such as behind a block. */
+  readonly onDisks: number;
+}
+
+/** What the manual allows once the archives have settled. Pure. */
+function allowedStates({ isIntactHere, onDisks }: Copies, wanted: number): readonly string[] {
+  if (onDisks === 0) return ["damaged"];
+  const damaged = isIntactHere ? [] : ["damaged"];
+  if (wanted > 1) return [...damaged, "at-risk", ...(onDisks >= wanted ? ["copying", "safe"] : [])];
+  return [...damaged, "single-copy", ...(onDisks > 1 ? ["safe"] : [])];
+}
+
+/** @returns `undefined` if the collection is empty */
+async function copiesOf(owner: Member, collection: string, members: readonly Member[]): Promise<Copies | undefined> {
+  const path = `/api/v1/collections/${collection}/warcs?limit=1000`;
+  const { blobs } = await owner.json<{ blobs: readonly { hash: string }[] }>("staff", path);
+  if (blobs.length === 0) return undefined;
+  const disks = await Promise.all(
+    blobs.map(({ hash: sha256 }) => Promise.all(members.map((one) => one.onDisk({ sha256 })))),
+  );
+  return {
+    isIntactHere: disks.every((ofFile) => ofFile[members.indexOf(owner)] === "intact"),
+    onDisks: Math.min(...disks.map((ofFile) => ofFile.filter((disk) => disk === "intact").length)),
+  };
+}
+
+/** Wrong once the archives have settled. @returns the differences */
+export async function unsettledStates({ members, group }: Consortium): Promise<readonly string[]> {
+  const check = async (owner: Member, at: number): Promise<readonly string[]> => {
+    const found: string[] = [];
+    for (const row of (await sendNodeCommand(owner.dataDir, "copies-summaries", {})).filter((one) => !one.isMirror)) {
+      const copies = await copiesOf(owner, row.collection, group.members);
+      // The model does not describe backups.
+      const state = row.safety?.cause === "backup" ? "single-copy" : row.safety?.state;
+      if (copies !== undefined && !allowedStates(copies, row.minCopies ?? 1).includes(state ?? ""))
+        found.push(`archive ${at} reports ${JSON.stringify(row)}, but has ${JSON.stringify(copies)}`);
+    }
+    return found;
+  };
+  return (await Promise.all(members.map(check))).flat();
+}
