@@ -66,7 +66,7 @@ export function requestsOf(parts: RequestParts, group: HeldGroup): readonly Requ
       const { collection } = one;
       if (collection === undefined) continue;
       newOwners.add({ owner: ownerId, collection }, one);
-      if (reports.namesSelf(one) && !isDuplicate({ owner: ownerId, collection, handovers: one.handovers }))
+      if (reports.asksSelf(ownerId, one) && !isDuplicate({ owner: ownerId, collection, handovers: one.handovers }))
         found.set(keyOf(ownerId, collection), { ownerId, collection, local: undefined, before: undefined });
     }
   }
@@ -136,8 +136,12 @@ class Reports {
       : undefined;
   }
 
-  namesSelf({ holders, substitutes }: Pick<OwnCollection, "holders" | "substitutes">): boolean {
-    return this.#isAmong(holders) || this.#isAmong(substitutes);
+  /**
+   * The last status of an absent owner may be older than the record at its holders. A substitute that this record no
+   * longer names would create and remove its mirror again and again.
+   */
+  asksSelf(owner: string, { holders, substitutes }: Pick<OwnCollection, "holders" | "substitutes">): boolean {
+    return this.#isAmong(holders) || (this.#isAmong(substitutes) && this.#healthOf(owner) === "connected");
   }
 
   newOwnerOf({ ownerId: owner, collection, local }: Found, newOwners: NewOwners): NewOwner | undefined {
