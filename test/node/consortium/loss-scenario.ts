@@ -13,7 +13,7 @@ export async function runLossScenario(seed: number, surroundings: Surroundings):
   await using group = new LossGroup();
   await group.start(surroundings);
   const report = new RunReport(group.members);
-  for (const stage of lossStages(randomFrom(seed))) {
+  for (const stage of lossStages(randomFrom(seed), (at, name) => group.seenAt(at, name).files.size > 0)) {
     for (const step of stage) {
       report.note(JSON.stringify(step));
       await group.run(step).catch((error: unknown) => report.expectNone([String(error)]));

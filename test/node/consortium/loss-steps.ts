@@ -1,4 +1,4 @@
-/** Seeded sequences of the losses in a group, and of what its curators do about them. Pure. */
+/** Seeded sequences of the losses in a group, and of what its curators do about them. */
 import { ARCHIVES, DEFUNCT, FOUNDER, NAMES, type Name, RETURNER, WITNESS } from "./loss-model.ts";
 
 export type ContentStep =
@@ -18,6 +18,8 @@ export type LossStep = ContentStep | MemberStep;
 /** The archives settle after each stage. */
 type Stages = readonly (readonly LossStep[])[];
 type Random = () => number;
+/** Whether an archive has files of a collection at present. */
+type Keeps = (at: number, name: Name) => boolean;
 
 const oneOf = <T>(random: Random, values: readonly T[]): T => values[Math.floor(random() * values.length)] as T;
 const changes = (...names: readonly Name[]): readonly LossStep[] =>
@@ -60,9 +62,10 @@ function adoption(random: Random, members: readonly number[], at: number, lost: 
   ];
 }
 
-/** The adopter is away during the owner's last changes. */
-function lossForGood(random: Random, members: readonly number[]): Stages {
-  const adopter = oneOf(random, [FOUNDER, WITNESS, RETURNER]);
+/** The adopter is away during the owner's last changes. A mere substitute would be dropped meanwhile. */
+function lossForGood(random: Random, members: readonly number[], keeps: Keeps): Stages {
+  const others = [FOUNDER, WITNESS, RETURNER];
+  const adopter = [oneOf(random, others), ...others].find((at) => keeps(at, "town") && keeps(at, "diaries")) ?? FOUNDER;
   return [
     [{ kind: "lose", at: adopter }, ...changes("town", "diaries")],
     [
@@ -89,11 +92,13 @@ function believedLoss(random: Random, members: readonly number[]): Stages {
 }
 
 /** Every seed has all events, in its own order, and ends with an upload and a takedown in each collection. */
-export function lossStages(random: Random): Stages {
+export function* lossStages(random: Random, keeps: Keeps): Generator<readonly LossStep[]> {
   const events = [deletion, damage, rebuild, upkeep, lossForGood, believedLoss]
     .map((event) => ({ event, rank: random() }))
     .toSorted((a, b) => a.rank - b.rank)
     .map(({ event }) => event);
   const membersAt = (index: number) => ARCHIVES.filter((at) => at !== DEFUNCT || index <= events.indexOf(lossForGood));
-  return [changes(...NAMES), ...events.flatMap((event, index) => event(random, membersAt(index))), changes(...NAMES)];
+  yield changes(...NAMES);
+  for (const [index, event] of events.entries()) yield* event(random, membersAt(index), keeps);
+  yield changes(...NAMES);
 }
