@@ -194,6 +194,7 @@ function ownedBy(owner: string, members: Members, { self, own, kept, statusOf }:
   const copies = new Map(mirrored.map((copy) => [copy.collection, copy]));
   const listed = (members.has(owner) ? statusOf(owner)?.collections : undefined) ?? [];
   const names = new Set(listed.map(({ collection }) => collection));
+  const isOrphan = ({ known }: KeptCopy) => members.get(owner)?.health === "lost" && known.holders.length > 0;
   return [
     ...listed.map((reported) => {
       const copy = copies.get(reported.collection ?? "");
@@ -201,7 +202,7 @@ function ownedBy(owner: string, members: Members, { self, own, kept, statusOf }:
       return { owner, reported: known, local: copy?.local, isCurrent };
     }),
     ...mirrored
-      .filter(({ collection, state }) => state !== "released" && !names.has(collection))
+      .filter((copy) => (copy.state !== "released" || isOrphan(copy)) && !names.has(copy.collection))
       .map(({ known, collection, local }) => ({ owner, reported: { ...known, collection }, local, isCurrent: false })),
   ];
 }
