@@ -273,6 +273,7 @@ function signedVectors(): readonly SignedVector[] {
       ...{ owner: b.record.node_id, collection: "town-news", delegation: b.record.delegation },
       ...{ version: BEGIN_MS + 20_000, custodians: [], mirrors: [] },
       adoptions: [{ owner: a.record.node_id, collection: "news", version: BEGIN_MS + 10_000 }],
+      gathered: collectionOfA().record.version,
     }),
   ];
 }

@@ -115,6 +115,8 @@ const PresentRecordSchema = Type.Object({
   handovers: Type.Optional(HandoversSchema),
   /** The collections of lost owners that it continues, by the signer's claim. */
   adoptions: Type.Optional(AdoptionsSchema),
+  /** While it takes records of the last of these owners from holders: the newest version that it has had. */
+  gathered: Type.Optional(Type.Integer({ minimum: 0 })),
   /** The trusted and the placed archives that mirror it, as far as the owner knows. */
   mirrors: Type.Array(KnownMirrorSchema, { maxItems: MAX_HOLDERS }),
   /** The newest block of the feed, and the number of blocks. Absent while there are none. */
@@ -295,6 +297,7 @@ export function excerptOf(record: CollectionRecord, hasWithdrawals: boolean): Co
     offer: _offer,
     handovers: _handovers,
     adoptions: _adoptions,
+    gathered: _gathered,
     former: _former,
     ...rest
   } = record;

@@ -5,7 +5,16 @@
  */
 import { rm } from "node:fs/promises";
 import { expect, test } from "vitest";
-import { type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import {
+  adopt,
+  confirm,
+  expectNothingOpen,
+  mirrorsAt,
+  place,
+  untilCopies,
+  withdraw,
+} from "../../testkit/federation/adoption-steps.ts";
 import { formGroup, GROUP, joinGroup, untilGroup, untilMember } from "../../testkit/federation/group-archives.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import { simulatedBucket } from "../../testkit/simulation/bucket.ts";
@@ -14,42 +23,6 @@ import { world } from "../../testkit/simulation/world.ts";
 const fileOf = (name: string) => sampleFile({ name, pages: 4 });
 const [news, papers, late, gone] = [fileOf("news"), fileOf("papers"), fileOf("late"), fileOf("gone")];
 const [shown = "", first = "", second = "", third = ""] = news.urls;
-
-/** @returns the name of its copies */
-async function place(owner: MirrorArchive, name: string, access: "Public" | "Private", ...files: SampleFile[]) {
-  await owner.place.ask("collection-add", { name, access });
-  await owner.place.ask("collection-describe", { name, title: `Town ${name}` });
-  await owner.upload(name, ...files);
-  await owner.place.ask("collection-set", { name, fields: { group: GROUP, minCopies: "3" } });
-  await untilCopies(owner, name, 3);
-  return `${name}-${owner.id.slice(0, 8)}`;
-}
-
-const untilCopies = (owner: MirrorArchive, collection: string, verifiedCopies: number) =>
-  untilGroup(owner, {
-    collections: expect.arrayContaining([expect.objectContaining({ owner: owner.id, collection, verifiedCopies })]),
-  });
-
-const withdraw = (at: MirrorArchive, collection: string, address = "") =>
-  at.place.ask("withdraw-page", { collection, address, reason: "a request" });
-
-const adopt = (at: MirrorArchive, member: string) => at.place.ask("group-adopt", { name: GROUP, member });
-
-async function confirm(at: MirrorArchive, member: string, adopter: MirrorArchive): Promise<void> {
-  await at.until("the claims", async () => {
-    const { lostMembers } = await at.place.ask("group-show", { name: GROUP });
-    const { collections } = lostMembers?.find(({ nodeId }) => nodeId === member) ?? {};
-    return collections?.every(({ adopters }) => adopters.includes(adopter.id));
-  });
-  await at.place.ask("group-confirm-adoption", { name: GROUP, member, adopter: adopter.id });
-}
-
-const mirrorsAt = async (at: MirrorArchive) =>
-  (await at.place.ask("mirror-list", {})).map(({ status: { name, peer } }) => `${name} ${peer}`).toSorted();
-
-async function expectNothingOpen(...archives: readonly MirrorArchive[]): Promise<void> {
-  for (const at of archives) expect((await at.place.ask("group-show", { name: GROUP })).lostMembers ?? []).toEqual([]);
-}
 
 test("adopted collections stay in the group, and an owner that returns gets one back", async () => {
   await using stack = new AsyncDisposableStack();

@@ -24,6 +24,10 @@ const HandoverStateSchema = Type.Object({
       members: Type.Array(Type.String()),
       /** Of the lost owner's newest record that is applied. */
       version: Type.Integer(),
+      /** Of its newest record that holders have given, whether or not that was usable. */
+      seen: Type.Optional(Type.Integer()),
+      /** How many files of the applied record have not arrived. */
+      missing: Type.Optional(Type.Integer()),
       /** The reachable holders may still have more, so it is not placed yet. */
       isPending: Type.Boolean(),
       isRestored: Type.Optional(Type.Boolean()),

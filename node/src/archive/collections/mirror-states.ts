@@ -78,7 +78,7 @@ const MirrorStateSchema = Type.Object({
   isOvertaken: Type.Optional(Type.Boolean()),
   /** The adoption that an administrator has confirmed, until the mirror follows it. The adopter may copy all files. */
   adopter: Type.Optional(Type.Object({ owner: Type.String(), collection: Type.String() })),
-  /** It has changed to an adopter. No consent in advance applies until nothing waits for consent. */
+  /** Its new owner may lack its restrictions. No consent in advance applies until nothing waits for consent. */
   needsReview: Type.Optional(Type.Boolean()),
   ownFilesIn: Type.Optional(Type.String()),
   // The stored form of `Transition` and `OwnerTie`, which read replicas of all releases understand.

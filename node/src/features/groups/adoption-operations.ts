@@ -43,7 +43,9 @@ export const ADOPTION_OPERATIONS = {
     },
     preview: async (needs, input): Promise<Previewed> => {
       const { collections, removal } = lostMemberOf(needs, input);
-      const adopted = collections.map(({ title: subject }): EffectNote => ({ code: "adopted", subject }));
+      const adopted = collections
+        .filter(({ state }) => state !== "confirmed")
+        .map(({ title: subject }): EffectNote => ({ code: "adopted", subject }));
       return { notes: [...adopted, { code: "holders-confirm" }, ...removal], canUndo: false };
     },
     http: { route: `PUT ${PATH}/adoption`, status: 202 },

@@ -112,7 +112,7 @@ export const de: typeof en = {
       "Wenn ihr Schlüssel endgültig verloren ist, übernehmen Sie die Sammlungen. Die aufbewahrenden Archive bestätigen das und behalten ihre Dateien.",
     adopted: (by, titles, name) => html`${by} hat ${titles} von ${name} übernommen.`,
     adoptedHint:
-      "Bestätigen Sie nur, wenn dessen Verwaltung Ihnen das mitgeteilt hat. Ihre Kopien folgen dann diesem Mitglied. Keine Beschränkung wird aufgehoben, und nichts wird gelöscht.",
+      "Bestätigen Sie nur, wenn dessen Verwaltung Ihnen das mitgeteilt hat. Ihre Kopien folgen dann diesem Mitglied, und es kann alle ihre Dateien lesen, auch beschränkte. Keine Beschränkung wird aufgehoben, und nichts wird gelöscht.",
     unconfirmed: "Eine Übernahme wartet auf Ihre Entscheidung.",
     unconfirmedHint: "Bis Sie bestätigen, bleibt hier sichtbar, was der neue Eigentümer zurückzieht.",
     incomplete: "Eine Übernahme ist noch nicht abgeschlossen.",

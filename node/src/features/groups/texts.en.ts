@@ -107,7 +107,7 @@ export const en = {
     restoredHint: "If its key is lost for good, adopt the collections. The holders confirm that, and keep their files.",
     adopted: (by: Part, titles: Part, name: Part) => html`${by} has adopted ${titles} from ${name}.`,
     adoptedHint:
-      "Confirm only if its administrators have told you so. Your copies then follow that member. No restriction is lifted, and nothing is erased.",
+      "Confirm only if its administrators have told you so. Your copies then follow that member, and it can read all their files, including restricted ones. No restriction is lifted, and nothing is erased.",
     unconfirmed: "An adoption waits for your decision.",
     unconfirmedHint: "Until you confirm it, the new owner's takedowns do not apply here.",
     incomplete: "An adoption is not complete yet.",

@@ -15,7 +15,7 @@ import { Placer, type PlacerParts } from "./placement/placer.ts";
 export interface GroupsParts
   extends Pick<ExchangeParts, "config" | "documents" | "presentId">,
     Omit<MembershipParts, "lists" | "fetchList" | "fetchMemberships" | "statuses" | "hasOrphans"> {
-  readonly state: Pick<NodeState, "reporter">;
+  readonly state: Pick<NodeState, "reporter" | "check">;
   readonly mirrors: {
     readonly service: KeepingParts["mirrors"] & AdoptionParts["mirrors"];
     readonly placed: KeepingParts["placed"];

@@ -16,9 +16,10 @@ import type { CollectionRecords } from "../../mirrors/records/interfaces.ts";
 import { isUsableIn, successionOf } from "../handover/succession.ts";
 import type { TakingParts } from "../handover/taking.ts";
 import type { HeldGroup } from "../interfaces.ts";
+import { countMissing, type MissingParts } from "./missing-files.ts";
 import type { Candidate } from "./orphans.ts";
 
-export type AdoptingParts = TakingParts & { readonly records: Pick<CollectionRecords, "own"> };
+export type AdoptingParts = TakingParts & MissingParts & { readonly records: Pick<CollectionRecords, "own"> };
 
 interface Adopting {
   readonly group: HeldGroup;
@@ -42,10 +43,11 @@ export async function adoptKept(parts: AdoptingParts, adopting: Adopting, signal
   const { custody, placement } = successionOf(parts, { group, record, consented: state.custodians, staying: [] });
   // Whoever had the owner's key may have asked for fewer.
   const copies = !isDeepStrictEqual(state.copies, recordCustody(record).copies) && state.copies;
+  const missing = await countMissing(parts, local, refOf(state), signal);
   const how = {
     ...{ as: local, version: record.version, contact },
     custody: { ...custody, ...(copies && { copies }) },
-    edits: [adoptionEdit(orphan, record), placedEdit(local, null), placementEdit(local, placement)],
+    edits: [adoptionEdit(orphan, record, missing), placedEdit(local, null), placementEdit(local, placement)],
   };
   if (!(await mirrors.inherit(local, how, author, signal))) throw changed(local);
   await services.collectionList.publicNames.set(local, collection, (name) => hasFiles(services, name, signal), author);
@@ -61,13 +63,17 @@ export async function adoptRestored(parts: AdoptingParts, { orphan, author }: Ad
   await changes.record(author, { action: "adopt-collection", collection: local, subject });
 }
 
-function adoptionEdit({ owner, collection, local, isRestored }: Candidate, record: CollectionRecord): NewEdit {
+function adoptionEdit(
+  { owner, collection, local, isRestored }: Candidate,
+  record: CollectionRecord,
+  missing = 0,
+): NewEdit {
   const adoption = { owner, collection, version: Math.max(Date.now(), record.version + 1) };
   // A restored record may have been signed again with the new key.
   const version = isRestored && literalId(record.owner) !== owner ? 0 : record.version;
   const members = [...placedMembers(record.placement)];
   return handoverEdit(local, {
     adoptions: [...(record.adoptions ?? []), adoption].slice(-MAX_ADOPTIONS),
-    gathering: { members, version, isPending: true, ...(isRestored && { isRestored }) },
+    gathering: { members, version, missing, isPending: true, ...(isRestored && { isRestored }) },
   });
 }

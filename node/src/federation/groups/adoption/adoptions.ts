@@ -7,6 +7,7 @@ import { placedMembers } from "../../../contract/placement.ts";
 import { isAmong } from "../../../contract/present-id.ts";
 import { GROUP_LIMITS } from "../../../contract/settings/groups.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
+import type { CollectionCause, NodeState } from "../../../platform/lifecycle/node-state.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import type { Requeue, Task } from "../../../platform/scheduling/reconcile-queue.ts";
 import type { AdoptedCollection } from "../../../protocol/group-status.ts";
@@ -26,7 +27,7 @@ import { giveWay, requestTakedowns, type YieldingParts } from "./yielding.ts";
 
 export type AdoptionParts = HandoverParts &
   GatheringParts &
-  YieldingParts & { readonly mirrors: Pick<Mirrors, "checkAdoption"> };
+  YieldingParts & { readonly mirrors: Pick<Mirrors, "checkAdoption">; readonly state: Pick<NodeState, "check"> };
 
 /** Changes within this time share a run. */
 const PAUSE_MS = 300;
@@ -68,6 +69,9 @@ export class GroupAdoptions implements Adoptions, Component {
     handovers.onChange(statusChanged);
     services.edits.cached(WITHDRAWN_PAGE).onChange(withdrawn);
     onFileChange(services.holdings, withdrawn);
+    this.#parts.state.check("handover-failed", () =>
+      handovers.names().flatMap((name) => this.#shortfallOf(name) ?? []),
+    );
     this.#endRole = loop.register("adoption", {
       keys: () => this.#keys(),
       reconcile: (name, signal) => this.#reconcile(name, signal),
@@ -86,12 +90,14 @@ export class GroupAdoptions implements Adoptions, Component {
   };
 
   readonly adopt: Adoptions["adopt"] = async (group, member, author, signal) => {
-    const { nodeId, nameOf } = this.#parts;
+    const { nodeId, nameOf, placed } = this.#parts;
     using _permit = await this.#decisions.acquire(undefined, signal);
     const held = this.#joined(group);
     if (held.state === "Leaving") throw new GroupError("SELF_LEAVING", { group });
     const orphans = candidatesIn(this.#parts, held).filter(({ owner }) => owner === member && owner !== nodeId());
-    await this.#adopt(held, orphans, author, signal);
+    // The others have a new owner already.
+    const open = orphans.filter(({ local, state }) => state === "open" && !placed.all.get(local)?.newOwner);
+    await this.#adopt(held, open, author, signal);
     const adopted = this.#decidedAbout(member, "adoptions");
     if (adopted.length === 0) throw new GroupError("NOTHING_TO_ADOPT", { group, member: nameOf(member) });
     return adopted;
@@ -117,7 +123,7 @@ export class GroupAdoptions implements Adoptions, Component {
       return claims.slice(0, 1).map((claim) => ({ orphan, claim }));
     });
     for (const { orphan, claim } of chosen) await this.#confirm(orphan, claim, author, signal);
-    const confirmed = chosen.length > 0 ? chosen.map(({ orphan }) => orphan.local) : this.#decidedAbout(member, "left");
+    const confirmed = chosen.length > 0 ? chosen.map(({ orphan }) => orphan.local) : this.#following(member, adopter);
     if (confirmed.length === 0) throw new GroupError("NOT_ADOPTED", details);
     return confirmed;
   };
@@ -185,6 +191,17 @@ export class GroupAdoptions implements Adoptions, Component {
     return handovers.names().filter((name) => presentId(handovers.of(name)[decision]?.at(-1)?.owner ?? "") === member);
   }
 
+  /** The mirrors that have changed from a member to an adopter, so that a confirmation can be repeated. */
+  #following(member: string, adopter: string | undefined): readonly string[] {
+    const { services, presentId } = this.#parts;
+    return this.#decidedAbout(member, "left").filter((name) => {
+      // A substitute has discarded its mirror.
+      const state = services.mirrorStates.all.get(name);
+      const owner = state && presentId((state.adopter ?? state).owner);
+      return owner === undefined || (owner !== member && owner === (adopter ?? owner));
+    });
+  }
+
   #joined(group: string): HeldGroup {
     const held = this.#parts.memberships.get(group);
     if (held === undefined) throw new GroupError("UNKNOWN", { group });
@@ -243,6 +260,17 @@ export class GroupAdoptions implements Adoptions, Component {
     const { health } = statuses.presenceOf(group.setting.name, id);
     const isWithdrawn = health === "connected" && new Claims(group, statuses, presentId).get(adopter) === undefined;
     if (!isApproved || health === "lost" || isWithdrawn) await updateState(services, name, { adopter: undefined });
+  }
+
+  /** The copy map knows only the files that have arrived. */
+  #shortfallOf(collection: string): CollectionCause | undefined {
+    const { services, memberships, nameOf } = this.#parts;
+    const group = memberships.get(services.settings.get("collections", collection)?.value.group ?? "");
+    const lack = group && this.gathering.shortfallOf(group, collection);
+    if (lack === undefined) return undefined;
+    const holders = lack.holders.map((nodeId) => nameOf(nodeId)).join(", ");
+    const cause = `the adopted collection "${collection}" lacks ${lack.files} of its files; to get them, this archive needs room, and ${holders} must respond and confirm the adoption`;
+    return { collection, cause };
   }
 
   #reporting(name: string, task: Task): Task {

@@ -8,9 +8,10 @@ import { type HandoverState, handoverEdit } from "../../../archive/collections/c
 import { placementEdit } from "../../../archive/collections/collection-overrides.ts";
 import { isMirror } from "../../../archive/collections/mirror-states.ts";
 import type { NewEdit } from "../../../archive/edits/edits.ts";
-import { CLOSED_RULES, tightened } from "../../../contract/collection-rules.ts";
+import { areAsStrict, CLOSED_RULES, tightened } from "../../../contract/collection-rules.ts";
 import { placedMembers } from "../../../contract/placement.ts";
 import { literalId, type PresentId, type PresentNodeId } from "../../../contract/present-id.ts";
+import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { background } from "../../../platform/scheduling/background.ts";
 import type { Task } from "../../../platform/scheduling/reconcile-queue.ts";
@@ -30,9 +31,10 @@ import { type ApplyParts, applyContent } from "../../mirrors/recovery/apply-reco
 import type { FileSource, MirrorFiles, MirrorPlan, MirrorSource } from "../../sync/mirrors/mirror-source.ts";
 import { isUsableIn, successionOf } from "../handover/succession.ts";
 import type { HeldGroup, MemberStatuses } from "../interfaces.ts";
+import { countMissing } from "./missing-files.ts";
 
 export interface GatheringParts extends Omit<ApplyParts, "current"> {
-  readonly services: ApplyParts["services"] & Pick<ArchiveServices, "holdings" | "mirrorStates">;
+  readonly services: ApplyParts["services"] & Pick<ArchiveServices, "inheritedRules" | "mirrorStates">;
   readonly records: Pick<RecordStore, "get" | "feed" | "listedFiles" | "signedFiles" | "remove">;
   readonly recordClient: Pick<CollectionClient, "pull">;
   readonly statuses: MemberStatuses;
@@ -110,8 +112,26 @@ export class Gathering implements MirrorSource {
     return { input, run };
   }
 
+  /** Holders that still follow the lost owner may have the files, so this lasts until they follow or are removed. */
+  shortfallOf(
+    group: HeldGroup,
+    name: string,
+  ): { readonly files: number; readonly holders: readonly string[] } | undefined {
+    const { adoptions, gathering } = this.#parts.services.collectionList.handovers.of(name);
+    const [last, files] = [adoptions?.at(-1), gathering?.missing ?? 0];
+    const holders = last === undefined || files === 0 || gathering?.isPending ? [] : this.#keepersOf(group, last);
+    return holders.length === 0 ? undefined : { files, holders };
+  }
+
+  #holdersOf(group: HeldGroup, ref: CollectionRef): readonly string[] {
+    const { statuses } = this.#parts;
+    return this.#keepersOf(group, ref).filter(
+      (id) => statuses.presenceOf(group.setting.name, id).health === "connected",
+    );
+  }
+
   /** The name of a restricted collection is not told to a new identity, so all copies of that owner count there. */
-  #holdersOf({ setting, members }: HeldGroup, { owner, collection }: CollectionRef): readonly string[] {
+  #keepersOf({ setting, members }: HeldGroup, { owner, collection }: CollectionRef): readonly string[] {
     const { statuses, presentId } = this.#parts;
     const keeps = (nodeId: string) =>
       statuses
@@ -119,9 +139,7 @@ export class Gathering implements MirrorSource {
         ?.kept.some(
           (one) => presentId(one.owner) === presentId(owner) && (one.collection ?? collection) === collection,
         );
-    return members
-      .map(({ nodeId }) => nodeId)
-      .filter((nodeId) => statuses.presenceOf(setting.name, nodeId).health === "connected" && keeps(nodeId) === true);
+    return members.flatMap(({ nodeId, isBlocked }) => (!isBlocked && keeps(nodeId) === true ? nodeId : []));
   }
 
   /** @returns whether the reachable holders have nothing more */
@@ -133,11 +151,13 @@ export class Gathering implements MirrorSource {
       sources = await this.ask(group, ref, signal);
     }
     const record = this.#usableRecord(name, former);
+    const seen = Math.max(this.#stateOf(name)?.seen ?? 0, this.#parts.records.get(ref)?.record.version ?? 0);
     if (record !== undefined) await this.#apply(group, name, record, signal);
     const isCopied = record === undefined || (await this.#copy(name, record, sources, signal));
+    const counted = record && { missing: await countMissing(this.#parts, name, ref, signal) };
     // The watch of the former mirror removes the record when it ends.
-    if (sources.length > 0 && this.#parts.records.get(ref) === undefined) return false;
-    await this.#update(name, { isPending: false }, signal);
+    if ((sources.length > 0 || record !== undefined) && this.#parts.records.get(ref) === undefined) return false;
+    await this.#update(name, { isPending: false, seen, ...counted }, signal);
     return isCopied && sources.length === this.#holdersOf(group, ref).length;
   }
 
@@ -148,7 +168,7 @@ export class Gathering implements MirrorSource {
     return isPending === true && isRestored === true && this.#holdersOf(group, ref).some((id) => placed.includes(id));
   }
 
-  /** Afterwards, neither an owner that has returned nor a stolen key decides anything. */
+  /** Afterwards, an owner that has returned or is blocked decides nothing. */
   #usableRecord(name: string, former: Adoption): CollectionRecord | undefined {
     const { records, isBlocked } = this.#parts;
     const record = records.get(refOf(former))?.record;
@@ -157,7 +177,7 @@ export class Gathering implements MirrorSource {
     return record.version < former.version && !isBlocked(former.owner) ? record : undefined;
   }
 
-  /** Only hides more. @throws {MirrorError} if the collection is declared with looser rules */
+  /** Only hides more. @throws {MirrorError} if the collection is declared with other custodians or holders */
   async #apply(group: HeldGroup, name: string, record: CollectionRecord, signal: AbortSignal): Promise<void> {
     const { services, records, presentId } = this.#parts;
     const before = this.#stateOf(name);
@@ -171,10 +191,10 @@ export class Gathering implements MirrorSource {
     const own = collectionList.asWritten(entry);
     const rules = { ...(recordRules(record) ?? CLOSED_RULES), networks: own.networks ?? [] };
     const stricter = tightened(own, { ...rules, ...ownerCustody(record), group: group.setting.name }, presentId);
-    const isDeclared = collectionList.isDeclared(name);
-    if (stricter !== undefined && !isDeclared) await collectionList.save(name, stricter, "", stricter);
+    if (stricter !== undefined) await this.#restrict({ name, ...stricter });
     await applyContent(parts, { ...record, collection: name }, feed, editedAt, signal);
-    if (stricter !== undefined && isDeclared) {
+    // Only rules are inherited on their own.
+    if (stricter !== undefined && collectionList.isDeclared(name) && areAsStrict(own, stricter)) {
       const reason = `its declaration is less restricted than its record; set ${JSON.stringify(stricter).slice(0, 600)}`;
       throw new MirrorError("NOT_ADOPTABLE", { name, reason });
     }
@@ -184,9 +204,16 @@ export class Gathering implements MirrorSource {
     await this.#update(name, { version: record.version, members }, signal, edits);
   }
 
+  async #restrict(required: CollectionConfig): Promise<void> {
+    const { collectionList, inheritedRules } = this.#parts.services;
+    const { name, ...stricter } = required;
+    if (collectionList.isDeclared(name)) await inheritedRules.keep(name, [required]);
+    else await collectionList.save(name, stricter, "", stricter);
+  }
+
   /** @returns whether it has all files that the sources can give */
   async #copy(name: string, record: CollectionRecord, sources: readonly FileSource[], signal: AbortSignal) {
-    if (sources.length === 0 || !(await this.#lacksFiles(name, refOf(record), signal))) return true;
+    if (sources.length === 0 || (await countMissing(this.#parts, name, refOf(record), signal)) === 0) return true;
     this.#copying.set(name, { record, plan: { collection: name, owner: this.#parts.nodeId(), sources } });
     for (const listener of this.#listeners) listener();
     for (;;) {
@@ -195,15 +222,6 @@ export class Gathering implements MirrorSource {
       const isBusy = reports.some(({ state, reason }) => ["Pending", "Syncing"].includes(state) || reason === "queued");
       if (reports.length > 0 && !isBusy) return missingFiles === 0 && reports.every(({ state }) => state === "Synced");
     }
-  }
-
-  async #lacksFiles(name: string, ref: CollectionRef, signal: AbortSignal): Promise<boolean> {
-    const { services, records } = this.#parts;
-    for await (const listed of records.listedFiles(ref, undefined, signal)) {
-      const signed = await records.signedFiles(ref, listed, signal);
-      if ((await services.holdings.heldOf(name, [...signed], signal)).size < signed.size) return true;
-    }
-    return false;
   }
 
   async #end(name: string, ref: CollectionRef): Promise<void> {

@@ -53,5 +53,7 @@ export async function giveWay(parts: YieldingParts, name: string, adopter: Colle
   const version = Math.max(Date.now(), (records.own(name)?.version ?? 0) + 1);
   if (isAhead(version, links.timeOf(to.owner) ?? Date.now()))
     throw new GroupError("CLOCK_AHEAD", { member: nameOf(to.owner) });
-  await lostHandovers.repeat(signHandover({ owner, collection: name, version, delegation, to }, serviceKey));
+  const signed = signHandover({ owner, collection: name, version, delegation, to }, serviceKey);
+  // The adopter may never have seen the rules that apply here.
+  await lostHandovers.repeat(signed, version, { needsReview: true });
 }

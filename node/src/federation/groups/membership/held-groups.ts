@@ -24,7 +24,7 @@ export interface Setback {
 }
 
 const REMOVED =
-  "the coordinator has removed this archive; ask it for a new invitation, or confirm that by removing the group here";
+  "the coordinator has removed this archive, so its takedowns no longer reach the members, who may have adopted its collections; ask the coordinator for a new invitation, or confirm that by removing the group here";
 
 export class HeldGroups implements Memberships {
   readonly #parts: HeldGroupsParts;

@@ -6,7 +6,7 @@ import { areAsStrict } from "../../../contract/collection-rules.ts";
 import { literalId } from "../../../contract/present-id.ts";
 import { subjectOf } from "../../../protocol/collection-feed.ts";
 import { handoverBetween, isStanding } from "../../../protocol/collection-handover.ts";
-import type { CollectionRef } from "../../../protocol/collection-record.ts";
+import { type CollectionRecord, type CollectionRef, rulesVersionOf } from "../../../protocol/collection-record.ts";
 import type { StoredRecord } from "../records/interfaces.ts";
 import { type ApplyParts, refOf, updateState } from "./apply-record.ts";
 import { follows } from "./binding.ts";
@@ -52,7 +52,25 @@ export function adopterOf(parts: ApplyParts, name: string): CollectionRef | unde
   const state = parts.services.mirrorStates.all.get(name);
   const stored = state?.adopter && parts.records.get(refOf(state));
   const found = stored && newOwnerOf(parts, name, stored);
-  return found?.stored.isRevoked === false ? found.ref : undefined;
+  if (stored === undefined || found?.stored.isRevoked !== false) return undefined;
+  // The record can arrive before the status that withdraws the claim.
+  if (!isInGroupOf(found.stored.record, stored.record)) return undefined;
+  return isAwaited(parts, stored.record, found.stored.record) ? undefined : found.ref;
+}
+
+const isInGroupOf = (adopted: CollectionRecord, held: CollectionRecord): boolean =>
+  adopted.placement !== undefined && adopted.placement.group === (held.placement ?? adopted.placement).group;
+
+/** Following removes the lost owner's record, which may be the only one with its last restrictions. */
+function isAwaited(
+  { presentId }: ApplyParts,
+  held: CollectionRecord,
+  { adoptions, gathered }: CollectionRecord,
+): boolean {
+  const last = adoptions?.at(-1);
+  if (last === undefined || gathered === undefined) return false;
+  const isAdopted = follows({ peer: last.owner, collection: last.collection }, held, presentId);
+  return isAdopted && gathered < rulesVersionOf(held) && held.version < last.version;
 }
 
 /** Whether the new owner hides something that the record of the former one does not. */

@@ -101,11 +101,18 @@ export function relayedEntry(mirror: CollectionConfig, last: CollectionRecord): 
   return { name: mirror.name, ...rulesOf(mirror), ...recordCustody(last), ...(placement && { placement }) };
 }
 
-export function wireHandovers(state: HandoverState): Pick<RecordContent, "offer" | "handovers" | "adoptions"> {
-  const { offer, received } = state;
+export function wireHandovers(
+  state: HandoverState,
+): Pick<RecordContent, "offer" | "handovers" | "adoptions" | "gathered"> {
+  const { offer, received, gathering } = state;
   // Holders would follow it, and could then no longer give the lost owner's record.
-  const adoptions = state.gathering?.isPending !== true && state.adoptions;
-  return { ...(offer && { offer }), ...(received && { handovers: received }), ...(adoptions && { adoptions }) };
+  const adoptions = gathering?.isPending !== true && state.adoptions;
+  const gathered = gathering && { gathered: Math.max(gathering.version, gathering.seen ?? 0) };
+  return {
+    ...(offer && { offer }),
+    ...(received && { handovers: received }),
+    ...(adoptions && { adoptions, ...gathered }),
+  };
 }
 
 /** For a collection from the backup of another identity that has not changed its owner since. @param last - its record */

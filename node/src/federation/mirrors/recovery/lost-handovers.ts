@@ -5,6 +5,7 @@
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { handoverEdit, withoutOffer } from "../../../archive/collections/collection-handovers.ts";
 import { placementEdit } from "../../../archive/collections/collection-overrides.ts";
+import type { MirrorState } from "../../../archive/collections/mirror-states.ts";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import { CLOSED_RULES, rulesOf } from "../../../contract/collection-rules.ts";
 import { literalId } from "../../../contract/present-id.ts";
@@ -50,7 +51,11 @@ export class LostHandovers implements Component {
   }
 
   /** Makes the collection a mirror, which is closed until a record of its new owner is applied. @throws {StorageError} */
-  async repeat(signed: SignedHandover, since = signed.handover.version): Promise<void> {
+  async repeat(
+    signed: SignedHandover,
+    since = signed.handover.version,
+    review?: Pick<MirrorState, "needsReview">,
+  ): Promise<void> {
     const { services, changes, nameOf } = this.#parts;
     const { settings, collectionList, mirrorStates } = services;
     const { collection: name, version, to } = signed.handover;
@@ -67,6 +72,7 @@ export class LostHandovers implements Component {
         collection,
         ...(rules && { rules }),
         version: 0,
+        ...review,
         transition: { type: "taking-over", rules: CLOSED_RULES },
       },
       handoverEdit(name, { offer: { to: owner, since, signed }, ...origin }),
