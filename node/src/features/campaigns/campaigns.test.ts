@@ -304,6 +304,24 @@ test("a restored owner continues with the definition of its participants", async
   expect(owner.settings.get("crawls", NAME)?.value.campaign?.capacity).toBe(0);
 });
 
+test("a restored owner keeps the seeds that it got before it reached a participant", async () => {
+  const { owner, careful, trusting } = await threeArchives();
+  const backup = new Map(owner.rows);
+  await owner.service.removeSeeds(NAME, ["b.org"], "ann");
+  await owner.service.addSeeds(NAME, ["https://c.org/"], "ann");
+  await soon(() => careful.sites).toContain("c.org");
+  for (const archive of [owner, careful, trusting]) await archive.stop();
+
+  owner.rows = backup;
+  await owner.start();
+  await owner.service.addSeeds(NAME, ["https://d.org/"], "ann");
+  await careful.start();
+  await soon(() => owner.sites).toContain("c.org");
+  expect(owner.sites).toEqual(["a.org", "c.org", "d.org"]);
+  await soon(() => careful.sites).toEqual(owner.sites);
+  expect(await careful.seedsOf("d.org")).toEqual([]);
+});
+
 test("an archive that the owner had blocked before its restore returns with a new invitation", async () => {
   const { owner, careful, trusting } = await threeArchives();
   const backup = new Map(owner.rows);

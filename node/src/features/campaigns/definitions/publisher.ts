@@ -28,6 +28,7 @@ import {
   type SignedDefinition,
   signDefinition,
 } from "../../../protocol/campaign.ts";
+import { seedLines } from "../../../protocol/campaign-seeds.ts";
 import { ASFP_LIMITS } from "../../../protocol/limits.ts";
 import { needsNewVersion, nextVersion } from "../../../protocol/signed-versions.ts";
 import type { SeedChange } from "../campaign-service.ts";
@@ -214,31 +215,32 @@ export class Publisher {
     const unchanged = { seeds: before?.seeds ?? NO_SEEDS, change: NO_CHANGE };
     const isLowered = isBelow(version, before);
     if (edit === undefined && !isLowered) return unchanged;
-    const { store } = this.#parts;
-    const { signal } = this.#lifetime;
-    const ref = ownRef(name);
-    const blocks = {
-      hashes: unchanged.seeds.blocks,
-      read: (block: string) => store.block(ref, block, signal),
-      save: (built: ReadonlyMap<string, string>) => store.saveBlocks(ref, built),
-    };
     try {
       const { seeds, change } = await buildSeeds(
         { action: "add", lists: [], ...edit, version, isLowered },
-        blocks,
-        signal,
+        this.#blocksOf(name, unchanged.seeds),
+        this.#lifetime.signal,
       );
       if (before === undefined && seeds.count === 0)
         throw new CampaignError("CAMPAIGN_INVALID", { reason: "the list has no http or https URL" });
       return { seeds, change };
     } catch (error) {
       if (!(error instanceof CampaignError)) throw error;
-      await store.dropStaged(ref);
+      await this.#parts.store.dropStaged(ownRef(name));
       if (source === undefined) throw error;
       this.#refused.set(name, { source, reason: error.message });
       if (before === undefined) throw error;
       return { ...unchanged, problem: error.message };
     }
+  }
+
+  #blocksOf(name: string, { blocks }: Content["seeds"]) {
+    const { store } = this.#parts;
+    return {
+      hashes: blocks,
+      read: (block: string) => store.block(ownRef(name), block, this.#lifetime.signal),
+      save: (built: ReadonlyMap<string, string>) => store.saveBlocks(ownRef(name), built),
+    };
   }
 
   async #declaredSeeds({ name, seeds, seedsFile }: CrawlConfig, known: string | undefined): Promise<ListedSeeds> {
@@ -312,8 +314,8 @@ export class Publisher {
     const own = store.get(ref)?.definition;
     if (own !== undefined && descendsFrom(own, theirs.version)) return;
     const isFork = own !== undefined && !descendsFrom(theirs, own.version);
-    const next = isFork ? this.#merged(own, theirs) : signed;
-    await calls.fetchBlocks(peer, next.definition, { store, ref }, this.#lifetime.signal);
+    if (!(isFork && own.deleted === true)) await calls.fetchBlocks(peer, theirs, { store, ref }, this.#lifetime.signal);
+    const next = isFork ? await this.#merged(own, theirs) : signed;
     const entry = settings.get("crawls", name);
     const isOfUser = entry === undefined ? !theirs.declared : entry.owner === "user" && "campaign" in entry.value;
     const crawl = next.definition.deleted === true ? null : restoredEntry(next.definition, entry?.value);
@@ -324,8 +326,12 @@ export class Publisher {
     this.wake();
   }
 
-  /** Both were signed without knowing the other. That of the participants applies, with the restrictions of the own one. */
-  #merged(own: CampaignDefinition, theirs: CampaignDefinition): SignedDefinition {
+  /**
+   * Both were signed without knowing the other. That of the participants applies, with the restrictions and the new
+   * seeds of the own one.
+   */
+  async #merged(own: CampaignDefinition, theirs: CampaignDefinition): Promise<SignedDefinition> {
+    const version = this.#nextVersion([own, theirs]);
     // Only one of them may know that a participant has changed its key.
     const { current } = this.#parts.peers;
     const stillInvited = new Set(own.invited.map(({ node_id }) => current(node_id)));
@@ -333,9 +339,31 @@ export class Publisher {
     const content = {
       ...contentIn(theirs),
       ...{ owner: literalId(this.#parts.peers.nodeId()), paused: own.paused || theirs.paused },
-      ...(own.deleted === true ? { deleted: true, seeds: NO_SEEDS } : { invited }),
+      ...(own.deleted === true
+        ? { deleted: true, seeds: NO_SEEDS }
+        : { invited, seeds: await this.#mergedSeeds(own, theirs, version) }),
     };
-    return this.#signed(content, this.#nextVersion([own, theirs]), [own, theirs]);
+    return this.#signed(content, version, [own, theirs]);
+  }
+
+  /** The added seeds get the new version, so that no earlier approval covers them. */
+  async #mergedSeeds(own: CampaignDefinition, theirs: CampaignDefinition, version: number): Promise<Content["seeds"]> {
+    if (theirs.deleted === true || theirs.id !== own.id) return theirs.seeds;
+    const blocks = this.#blocksOf(theirs.campaign, theirs.seeds);
+    const added: string[] = [];
+    for (const block of own.seeds.blocks) {
+      const lines = seedLines(await blocks.read(block));
+      added.push(...lines.flatMap(({ since, url }) => (descendsFrom(theirs, since) ? [] : url)));
+    }
+    if (added.length === 0) return theirs.seeds;
+    const job = { action: "add", lists: [added], version, isLowered: isBelow(version, theirs) } as const;
+    try {
+      return (await buildSeeds(job, blocks, this.#lifetime.signal)).seeds;
+    } catch (error) {
+      // Together they exceed the limits. Without a merge, the participants would take no further definition.
+      if (error instanceof CampaignError && error.code === "CAMPAIGN_INVALID") return theirs.seeds;
+      throw error;
+    }
   }
 
   /** This archive's clock may be behind, so a version goes back only if the clock of an invited archive agrees. */
