@@ -24,7 +24,7 @@ export const SafetySchema = Type.Object(
         "too-few-holders": "too few archives can keep it",
         "no-verified-copy": "its owner reports a file without a verified copy",
         stalled: "copying makes no progress",
-        "adoption-pending": "a member has adopted it, which is not confirmed or completed here",
+        "adoption-pending": "a member has adopted it, which is not completed, or not confirmed by a holder",
         deleted: "its owner has deleted it, so no copies are expected",
         backup: "it is safe only by a backup",
       }),

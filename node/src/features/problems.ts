@@ -9,7 +9,7 @@ import type { FeatureOptions } from "./options.ts";
 import { otherArchiveProblems } from "./other-archives/problems.ts";
 import { OUTER } from "./outer.ts";
 import type { FederationState } from "./status/archive-state.ts";
-import { copyItems, peerItems } from "./status/federation-items.ts";
+import { copyItems, peerItems, withLostMembers } from "./status/federation-items.ts";
 import {
   backupItems,
   bucketItems,
@@ -25,7 +25,7 @@ import { settingProblems, trashProblems, withdrawalProblems } from "./status/res
 const SOURCES: Readonly<Record<string, ProblemSource<FeatureOptions>>> = {
   volume: (_needs, { state, language }) => volumeItems(state(), language),
   bucket: (_needs, { state, language }) => bucketItems(state(), language),
-  peers: (_needs, { state, language }) => peerItems(state(), language),
+  peers: ({ groups }, { state, language }) => withLostMembers(peerItems(state(), language), groups.views(), language),
   mirrors: mirrorProblems,
   policies: (_needs, { state, language }) => copyItems(state(), language),
   copies: copyProblems,

@@ -72,6 +72,30 @@ test("a removal names what closes and offers adoption, which is still possible a
   }
 }, 180_000);
 
+test("until a holder confirms, it lists the collection once, and the adopter says what it waits for", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { library, museum, city, town } = await MirrorArchive.startApart(cleanUp, [
+    "library",
+    "museum",
+    "city",
+    "town",
+  ]);
+  await formGroup([library, museum, city, town], { graceSeconds: 5 });
+  await town.place.ask("collection-add", { name: "diaries", access: "Private" });
+  await town.upload("diaries", files.diaries);
+  await town.place.ask("collection-set", { name: "diaries", fields: { group: name, minCopies: "3" } });
+  await untilGroup(town, { collections: [{ verifiedCopies: 3 }] });
+  await town.stop();
+  await untilGroup(museum, { collections: [{ verifiedCopies: 3, safety: { state: "orphaned" } }] });
+  await press(museum, /Without an owner/, "Adopt", "Confirm");
+  await untilGroup(museum, { collections: [{ safety: { state: "copying", cause: "adoption-pending" } }] });
+  await world.pass("5s");
+  await untilGroup(library, { collections: [{ owner: town.id }] });
+  const holder = await seeing(library, /has adopted/);
+  expect(await holder.open("/state")).toContain("do not apply here yet");
+  expect(await holder.open(`/mirror?name=diaries-${town.id.slice(0, 8)}`)).not.toContain("are being adopted");
+}, 180_000);
+
 test("an owner that returns is told, and the confirmation of its removal lapses", async () => {
   await using cleanUp = new AsyncDisposableStack();
   const { library, museum, town } = await startGroup(cleanUp);
@@ -80,6 +104,7 @@ test("an owner that returns is told, and the confirmation of its removal lapses"
   await press(library, /has adopted/, "Confirm adoption");
   await untilOwned(library, museum);
   await untilMember(museum, town, { isGivenUp: true });
+  expect(await new Administrator(museum).open("/state")).toContain("You have agreed to remove it.");
 
   await town.start();
   await press(town, /has adopted .* also has as its own/, "Accept adoption", "Confirm");

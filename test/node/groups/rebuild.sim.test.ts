@@ -69,6 +69,7 @@ describe("in a group that users have formed", () => {
     await untilMember(library, city, { awaitsApproval: true });
     const box = `approve.${GROUP}.${city.id}`;
     expect(await pageText(library, "/restore?rebuilt=true")).toContain(box);
+    expect(await pageText(library, "/restore?rebuilt=true")).toContain("<summary>Restore from another mirror");
     expect(await user.send("/restore", "/restore/approve", { [box]: "on" })).toBe(303);
     await untilMember(library, city, { isApproved: true, health: "connected" });
     for (const file of files) await untilStored(library, file);

@@ -14,6 +14,8 @@ export interface SafetyFacts {
   readonly isDamaged?: boolean;
   readonly lostOwner?: Actor | undefined;
   readonly isBeingAdopted?: boolean;
+  /** The former owner, while a holder has not confirmed the adoption. */
+  readonly followedOwner?: Actor | undefined;
   readonly obstacle?: Obstacle | undefined;
   /** For how long copies have been missing without progress. */
   readonly stalledMs?: number;
@@ -35,14 +37,18 @@ export function safetyOf(facts: SafetyFacts): Safety {
   const risk = riskOf(facts);
   if (risk !== undefined) return { state: "at-risk", ...risk };
   if (copies === "unknown" || facts.isUnconfirmed) return { state: "unknown" };
-  if (copies === "too-few") return { state: "copying" };
+  if (copies === "too-few") return { state: "copying", ...delayOf(facts) };
   if (copies === "enough") return { state: "safe" };
   return facts.hasCurrentBackup ? { state: "safe", cause: "backup" } : { state: "single-copy" };
 }
 
-function riskOf({ copies, takedown, obstacle, stalledMs = 0 }: SafetyFacts): Obstacle | undefined {
+const delayOf = ({ followedOwner: actor }: SafetyFacts): Obstacle | undefined =>
+  actor && { cause: "adoption-pending", actor };
+
+function riskOf(facts: SafetyFacts): Obstacle | undefined {
+  const { copies, takedown, obstacle, stalledMs = 0 } = facts;
   if (takedown !== undefined && takedown.unconfirmedMs >= PATIENCE_MS)
     return { cause: "takedown-unconfirmed", actor: takedown.holder };
   if (copies !== "too-few") return undefined;
-  return obstacle ?? (stalledMs >= PATIENCE_MS ? { cause: "stalled" } : undefined);
+  return obstacle ?? (stalledMs >= PATIENCE_MS ? (delayOf(facts) ?? { cause: "stalled" }) : undefined);
 }

@@ -35,7 +35,7 @@ export const de: typeof en = {
       orphaned: (owner) =>
         `${owner} ist verloren. Bauen Sie das Archiv mit seinem Schlüssel neu auf, oder übernehmen Sie seine Sammlungen.`,
       "adoption-pending": (owner) =>
-        `Die Sammlungen von ${owner} werden übernommen. Jedes Archiv mit Kopien bestätigt das einmal.`,
+        `Die Sammlungen von ${owner} werden übernommen. Jedes Archiv mit Kopien muss das einmal unter „Zu entscheiden“ bestätigen.`,
       copying: () => "Kopien werden angelegt und geprüft.",
       "single-copy": () =>
         "Einige Dateien liegen nur in einem Archiv und, soweit bekannt, in keiner aktuellen Sicherung.",

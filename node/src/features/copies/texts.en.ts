@@ -33,7 +33,7 @@ export const en = {
         "No holder can repair the damage. The owner can recover the files from a backup, upload them again, or withdraw them.",
       orphaned: (owner: string) => `${owner} is lost. Rebuild it with its key, or adopt its collections.`,
       "adoption-pending": (owner: string) =>
-        `The collections of ${owner} are being adopted. Each holder confirms that once.`,
+        `The collections of ${owner} are being adopted. The staff of each holder must confirm that once, under “To decide”.`,
       copying: () => "Copies are being made and verified.",
       "single-copy": () => "Some files are kept by one archive only, and are not known to be in a current backup.",
       "takedown-unconfirmed": (holder: string) =>

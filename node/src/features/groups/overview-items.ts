@@ -49,7 +49,6 @@ export function findingOf(group: GroupView, language: Language): Finding {
       detail: joined([progressOf(group, language), missing, message && inEnglish(message)], " "),
     };
   }
-  // Until then, the collections are counted under both owners, and the advice would be to adopt them.
   if (adoptionStepsOf(group).some(({ adopter }) => adopter !== undefined))
     return { level: "attention", text: lost.unconfirmed, detail: lost.unconfirmedHint };
   return riskFinding(group, language) ?? findingWithoutRisk(group, missing, language);

@@ -11,6 +11,12 @@ import type { Shortage } from "../copies/stall-clock.ts";
 
 export type CountedCollection = Omit<GroupCollection, "safety">;
 
+/** What a collection was before an adoption. */
+export interface Former {
+  readonly owner: Actor;
+  readonly collection: string;
+}
+
 export interface SafetyContext {
   readonly self: string;
   /** Otherwise this archive is told nothing about the owners. */
@@ -26,10 +32,20 @@ export interface SafetyContext {
 }
 
 /** An owner reports all copies that have no place. Those for which a member has room need no more space. */
-export function withSafety(one: CountedCollection, context: SafetyContext): GroupCollection {
+export function withSafety(
+  one: CountedCollection,
+  context: SafetyContext,
+  formers: readonly Former[] = [],
+): GroupCollection {
   const barred = one.missingBytes > 0 ? barredMembers(one, context) : [];
   const missingBytes = Math.max(0, one.missingBytes - barred.length * one.bytes);
-  return { ...one, missingBytes, safety: safetyOf(factsOf(one, barred, context)) };
+  const awaited = one.holders.filter(
+    ({ nodeId, state }) => state === undefined && !isGone(context.members.get(nodeId)),
+  );
+  const followedOwner = formers.find(({ owner, collection }) =>
+    awaited.some(({ nodeId }) => context.states(owner.nodeId, collection)?.has(nodeId)),
+  )?.owner;
+  return { ...one, missingBytes, safety: safetyOf({ ...factsOf(one, barred, context), followedOwner }) };
 }
 
 function factsOf(one: CountedCollection, barred: readonly Obstacle[], context: SafetyContext): SafetyFacts {

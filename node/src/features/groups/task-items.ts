@@ -215,7 +215,7 @@ function lostOwnerItems(group: GroupView, language: Language): readonly StateIte
     all.slice(0, 1).map(({ owner, ownerName, safety }) => ({
       ...{ name: t.ofOwner(ownerName), path, level: "collection-orphaned", origin: absenceOf(owner) },
       state: safetyLabel(safety, language),
-      reason: t.ownerless(
+      reason: (all.every((one) => one.safety.cause === "adoption-pending") ? t.unfollowed : t.ownerless)(
         joined(
           all.map(({ local = "" }) => shownName(local)),
           ", ",

@@ -310,6 +310,7 @@ export const de: typeof en = {
     approval: "Freigabe fehlt",
     ownerless: (names) =>
       html`Diese Sammlungen haben keinen Eigentümer, der Inhalte sperren oder Regeln ändern könnte: ${names}.`,
+    unfollowed: (names) => html`Sperren und Regeln des neuen Eigentümers gelten hier noch nicht: ${names}.`,
     ofOwner: (owner) => `Sammlungen von ${owner}`,
     noSubstitute: "kein Ersatz",
     unrepairable: (collection, owner) =>

@@ -291,6 +291,7 @@ export const en = {
     approval: "approval missing",
     ownerless: (names: Part) =>
       html`These collections have no owner, so nobody can take content down or change their rules: ${names}.`,
+    unfollowed: (names: Part) => html`The new owner's takedowns and rules do not apply here yet: ${names}.`,
     ofOwner: (owner: string) => `Collections of ${owner}`,
     noSubstitute: "no substitute",
     unrepairable: (collection: string, owner: string) =>

@@ -9,7 +9,7 @@ import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import type { HeldGroup, KeptCopy, Member, Orphan, Presence } from "../../federation/groups/interfaces.ts";
 import type { KeptCollection, MemberStatus, OwnCollection } from "../../protocol/group-status.ts";
 import { departureMessageOf } from "./departure.ts";
-import { type CountedCollection, type SafetyContext, withSafety } from "./safety-facts.ts";
+import { type CountedCollection, type Former, type SafetyContext, withSafety } from "./safety-facts.ts";
 
 export interface GroupFacts extends Pick<SafetyContext, "localFacts" | "stalledMs"> {
   readonly held: HeldGroup;
@@ -36,6 +36,7 @@ export interface GroupFacts extends Pick<SafetyContext, "localFacts" | "stalledM
 /** `undefined` if that member has not reported its approvals. */
 export type Approves = (by: string, of: string) => boolean | undefined;
 
+type Formers = ReadonlyMap<string, readonly Former[]>;
 type Members = ReadonlyMap<string, GroupMember>;
 /** What the members report of a collection, by member. */
 export type States = (owner: string, collection?: string) => ReadonlyMap<string, KeptState | undefined> | undefined;
@@ -55,20 +56,15 @@ export function groupViewOf(facts: GroupFacts): GroupView {
   const states = keptStatesOf(facts);
   // An archive that has left learns nothing more about the collections.
   const owners = state === "Left" ? [] : [...new Set([...byId.keys(), ...facts.kept.map(({ owner }) => owner)])];
-  const adopted = adoptedKeysOf(facts);
-  const reported = owners.flatMap((owner) =>
-    ownedBy(owner, byId, facts)
-      .filter(
-        ({ local, isCurrent, reported: { collection } }) =>
-          isCurrent || local !== undefined || !adopted.has(keyOf(owner, collection)),
-      )
-      .filter((one) => !isDeleted(one, facts))
-      .map((one) => collectionOf(one, byId, states, facts)),
-  );
+  const formers = formersOf(facts);
+  const owned = owners.flatMap((owner) => ownedBy(owner, byId, facts));
+  const reported = listedOnce(owned, formers)
+    .filter((one) => !isDeleted(one, facts))
+    .map((one) => collectionOf(one, byId, states, facts));
   const approves = approvalsOf(facts);
   const offering = members.filter(takesCopies);
   const context = { ...facts, members: byId, approves, states, isMember: state === "Member" || state === "Leaving" };
-  const collections = reported.map((one) => withSafety(one, context));
+  const collections = reported.map((one) => withSafety(one, context, formers.get(keyOf(one.owner, one.collection))));
   const departure = departureMessageOf({ ...facts, approves }, byId, (copy) => states(copy.owner, copy.collection));
   const message = [facts.held.message, departure].filter(Boolean).join("; ") || undefined;
   return {
@@ -92,11 +88,35 @@ export function groupViewOf(facts: GroupFacts): GroupView {
   };
 }
 
-/** The last status of a lost owner still lists the collections that have been adopted since. */
-function adoptedKeysOf({ held, adopted = [], statusOf, presentId }: GroupFacts): ReadonlySet<string> {
-  const ofOthers = held.members.flatMap(({ nodeId, isApproved }) => (isApproved && statusOf(nodeId)?.adopted) || []);
-  const former = [...adopted, ...ofOthers].flatMap(({ adoptions }) => adoptions);
-  return new Set(former.map(({ owner, collection }) => keyOf(presentId(owner), collection)));
+/** By the key of each collection that this archive or an approved member has adopted. */
+function formersOf({ held, self, adopted, statusOf, presentId, nameOf }: GroupFacts): Formers {
+  const formers = new Map<string, readonly Former[]>();
+  for (const member of [self, ...held.members.flatMap(({ nodeId, isApproved }) => (isApproved ? nodeId : []))]) {
+    for (const { collection, adoptions } of (member === self ? adopted : statusOf(member)?.adopted) ?? []) {
+      const all = adoptions.map((one) => {
+        const nodeId = presentId(one.owner);
+        return { owner: { nodeId, name: nameOf(nodeId) }, collection: one.collection };
+      });
+      formers.set(keyOf(member, collection), all);
+    }
+  }
+  return formers;
+}
+
+/**
+ * An adopted collection is reported by its adopter, and in the last status of its lost owner. It is listed under the one
+ * that the copy here follows, or else under the adopter.
+ */
+function listedOnce(owned: readonly Owned[], formers: Formers): readonly Owned[] {
+  const keyIn = ({ owner, reported }: Owned) => keyOf(owner, reported.collection);
+  const formerKey = ({ owner, collection }: Former) => keyOf(owner.nodeId, collection);
+  const adopted = new Set([...formers.values()].flat().map(formerKey));
+  const here = new Set(owned.filter(({ local }) => local !== undefined).map(keyIn));
+  return owned.filter((one) => {
+    if (one.local !== undefined) return true;
+    if (formers.get(keyIn(one))?.some((former) => here.has(formerKey(former)))) return false;
+    return one.isCurrent || !adopted.has(keyIn(one));
+  });
 }
 
 function lostMembersOf({ orphans = [], nameOf }: GroupFacts): readonly LostMember[] {

@@ -82,13 +82,19 @@ export function mirrorPage(page: MirrorPage, language: Language): string {
   const title = page.titleOf(status);
   const state = html`<p class="facts">${joined([...factsOf(page, page, language), t.storedAs(name)])}</p>${banner(level, text, detail)}
 ${files?.progress && html`<p>${transferProgress(files.progress, language)}</p>`}${figures(page, files, language)}
-${page.safety && html`<p>${t.allCopies} ${safetyMark(page.safety, language)} ${safetyAdvice(page.safety, language)}</p>`}
+${safetyLine(page, language)}
 ${status.dark && status.state !== "Closed" ? html`<p class="hint">${t.darkHint}</p>` : undefined}${status.indexOnly ? html`<p class="hint">${t.indexOnlyHint}</p>` : undefined}
 ${moved === undefined ? undefined : html`<p>${t.ownFiles(html`<a href="${collectionPath(moved)}">${moved}</a>`)}</p>`}
 <p>${joined([...linksOf(status, page, language), html`<a href="/mirrors">${t.allMirrors}</a>`])}</p>`;
   const main = html`<h1><bdi>${title}</bdi></h1>${mirrorRefusalNotice(page.refusal, language)}${live(state, isBusy([status], page))}
 ${decisionSection(page, language)}${adoptSection(page, language)}${declinedSection(page, language)}${settingsSection(page, language)}${removeSection(page, language)}`;
   return pageOf({ language, title: t.heading(title), main, query: "" });
+}
+
+function safetyLine({ safety, waiting }: MirrorPage, language: Language): Html | undefined {
+  if (safety === undefined) return undefined;
+  const isInDecision = safety.state === "orphaned" && waiting.decisions.length > 0;
+  return html`<p>${MIRROR_TEXTS[language].allCopies} ${safetyMark(safety, language)} ${isInDecision ? undefined : safetyAdvice(safety, language)}</p>`;
 }
 
 function isBusy(statuses: readonly MirrorStatus[], { refusal, copying }: MirrorView): boolean {

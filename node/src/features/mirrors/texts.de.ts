@@ -62,7 +62,8 @@ export const de: typeof en = {
       "Bitten Sie den Eigentümer, diesem Archiv zu vertrauen und es bei einer beschränkten Sammlung als Verwahrer zu benennen.",
     Removed:
       "Sie können die Sammlung erneut spiegeln, sie nach dem Verlust des Eigentümers übernehmen oder die Kopie löschen.",
-    trashed: "Leser sehen die Sammlung nicht. Der Eigentümer kann sie innerhalb von 30 Tagen wiederherstellen.",
+    trashed:
+      "Sie müssen nichts tun. Leser sehen die Sammlung wieder, wenn der Eigentümer sie innerhalb von 30 Tagen wiederherstellt.",
     deleted:
       "Leser sehen die Sammlung nicht. War das ein Versehen, kann der Eigentümer zurückholen, was hier aufbewahrt ist.",
     "owner-left":

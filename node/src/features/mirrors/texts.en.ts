@@ -59,7 +59,7 @@ export const en = {
     OwnerUnreachable: "The last known rules apply, and copying resumes when the owner is back.",
     Refused: "Ask the owner to trust this archive, and to name it as a custodian if the collection is restricted.",
     Removed: "You can mirror the collection again, adopt it if its owner is lost, or delete the copy.",
-    trashed: "Readers cannot see the collection. The owner can restore it within 30 days.",
+    trashed: "You need not do anything. Readers see the collection again if the owner restores it within 30 days.",
     deleted: "Readers cannot see the collection. If that was a mistake, the owner can recover what is kept here.",
     "owner-left":
       "Readers cannot see the collection, because takedowns would not arrive. Adopt it if the owner is lost, or become partners again.",

@@ -41,7 +41,7 @@ export interface RestorePage {
 
 export function restorePage(page: RestorePage, language: Language): string {
   const t = TEXTS[language];
-  const { restores, refusal, typed = {} } = page;
+  const { restores, refusal } = page;
   const isDone = page.isStarted === true && restores.length === 0 && !page.recovered?.missingFiles;
   const deleted = page.recoverable.filter(({ isDeleted, files }) => isDeleted || files.length > 0);
   const sections = deleted.map((one) => deletedSection(one, page.formToken, language));
@@ -49,14 +49,23 @@ export function restorePage(page: RestorePage, language: Language): string {
 ${errorNotice(page.hasBadSpace ? t.badSpace : undefined)}${notices(page, language)}${page.rejoined && groupsSection(page.rejoined, page.formToken, t.groups, language)}${restores.map((status) => section(status, page.formToken, language))}
 ${restores.length === 0 ? undefined : html`<p><a href="${progressPath(page.recovered)}">${t.refresh}</a></p>`}
 ${sections.length === 0 ? undefined : html`<h2>${t.deleted.heading}</h2><p>${t.deleted.introduction}</p>${sections}`}
-<h2>${restores.some(({ holders }) => holders.length > 0) ? t.another : t.rebuild}</h2>
-<p>${t.introduction}</p><p class="facts">${t.nodeId(urlText(page.nodeId))}</p>
+${rebuildSection(page, language)}`;
+  return pageOf({ language, title: t.card.title, main, query: "" });
+}
+
+function rebuildSection(page: RestorePage, language: Language): Html {
+  const t = TEXTS[language];
+  const { restores, typed = {} } = page;
+  const form = html`<p>${t.introduction}</p><p class="facts">${t.nodeId(urlText(page.nodeId))}</p>
 <form class="fields" method="post" action="${RESTORE_PATH}" enctype="multipart/form-data">${formTokenField(page.formToken)}${page.mayImport ? keyFields(language) : undefined}
 ${inputField({ name: "address", label: t.address, hint: t.addressHint, attributes: html`required inputmode="url" maxlength="2048"` }, typed)}
 ${inputField({ name: "nodeId", label: t.mirrorId, hint: t.mirrorIdHint, attributes: html`maxlength="64"` }, typed)}
 ${inputField({ name: "space", label: t.space, hint: t.spaceHint, attributes: html`maxlength="40"` }, typed)}
 <button>${t.submit}</button></form>`;
-  return pageOf({ language, title: t.card.title, main, query: "" });
+  // An open form would look like a further step.
+  if (page.recovered?.rebuilt === true && page.typed === undefined)
+    return html`<details class="how"><summary>${t.another}</summary>${form}</details>`;
+  return html`<h2>${restores.some(({ holders }) => holders.length > 0) ? t.another : t.rebuild}</h2>${form}`;
 }
 
 function keyFields(language: Language): Html {

@@ -1,6 +1,7 @@
 /** Describes peers, policies and copies for the pages that show them. Pure. */
 import type { AdminPeers, MissingReason, SyncTarget } from "../../contract/federation-reports.ts";
 import { NO_ADDRESS } from "../../contract/federation-url.ts";
+import type { GroupView } from "../../contract/group-view.ts";
 import { safetyIn } from "../../contract/read-safety.ts";
 import type { PeerRow } from "../../federation/settings/peer-rows.ts";
 import { urlText } from "../../web/ui/elements.ts";
@@ -29,6 +30,20 @@ export function peerItems(page: FederationState, language: Language): readonly S
   }));
   const addresses = page.peers.addresses.map((address) => addressItem(address, language));
   return [...peers, ...addresses, ...applicants(page, language)];
+}
+
+/** A member that has been away for the whole grace period needs more than a look at the firewall. */
+export function withLostMembers(
+  peers: readonly StateItem[],
+  groups: readonly GroupView[],
+  language: Language,
+): readonly StateItem[] {
+  const lost = groups.flatMap(({ members }) => members.filter(({ health }) => health === "lost"));
+  const t = STATE_TEXTS[language].peers;
+  return peers.map((item) => {
+    const member = lost.find(({ nodeId }) => absenceOf(nodeId) === item.origin);
+    return member === undefined ? item : { ...item, nextStep: member.isGivenUp ? t.givenUpStep : t.lostStep };
+  });
 }
 
 /** The same for rows of the list of peers, which also has those that are discovered, only trusted or only blocked. */

@@ -98,6 +98,9 @@ export const de: typeof en = {
     pending: "Wartet auf Freigabe",
     pendingStep:
       "Lassen Sie sich die Knoten-ID von den Betreibern bestätigen. Geben Sie das Archiv dann frei oder sperren Sie es.",
+    lostStep:
+      "Es gilt in Ihrer Gruppe als verloren. Prüfen Sie die Verbindung und fragen Sie dort nach. Kehrt es nicht zurück, kann der Koordinator es entfernen.",
+    givenUpStep: "Sie haben zugestimmt, es zu entfernen. Bitten Sie den Koordinator der Gruppe darum.",
     banned: "Downloads ausgesetzt",
     bannedStep: (until) =>
       html`Bitten Sie die Betreiber, ihren Speicher zu prüfen. Downloads werden am ${until} fortgesetzt.`,

@@ -89,6 +89,9 @@ export const en = {
     identifiedStep: "Confirm the node ID with its operators, then add the peer with that ID.",
     pending: "Waiting for approval",
     pendingStep: "Confirm the node ID with its operators, then approve or block it.",
+    lostStep:
+      "Your group counts it as lost. Check the connection, and ask its staff. If it is gone for good, the coordinator can remove it.",
+    givenUpStep: "You have agreed to remove it. Ask the group's coordinator to do so.",
     banned: "Downloads suspended",
     bannedStep: (until: Html) => html`Ask its operators to check their storage. Downloads resume on ${until}.`,
     steps: {
