@@ -14,24 +14,30 @@ import { en } from "./texts.en.ts";
 const TEXTS: Catalog<typeof en> = { en, de };
 const SHOWN = { causes: 3, names: 10 };
 
+/** A collection that this archive is adopting leaves the list, and is placed again only when that is complete. */
+export function tallyOf({ collections, lostMembers = [] }: GroupView) {
+  const adopting = lostMembers.flatMap((lost) => lost.collections).filter(({ state }) => state === "adopting");
+  const others = collections.filter(({ local }) => !adopting.some((one) => one.local === local));
+  return { others, adopting: adopting.length, total: others.length + adopting.length };
+}
+
 /** Presents the worst state. @returns `undefined` if every collection has the copies that its owner wants */
-export function riskOf({ collections, isUnconfirmed, lostMembers = [] }: GroupView, language: Language) {
+export function riskOf(group: GroupView, language: Language) {
+  const { others, adopting, total } = tallyOf(group);
   const t = TEXTS[language].findings;
-  const troubled = collections.filter(needsHelp);
-  const open = collections.filter((one) => ["copying", "unknown"].includes(safetyIn(one).state));
-  const concerned = worstFirst(troubled.length > 0 || isUnconfirmed ? troubled : open);
+  const troubled = others.filter(needsHelp);
+  const open = others.filter((one) => ["copying", "unknown"].includes(safetyIn(one).state));
+  const concerned = worstFirst(troubled.length > 0 || group.isUnconfirmed ? troubled : open);
   const [worst] = concerned;
   if (worst === undefined) {
-    // A collection that this archive is adopting is not placed, and so not listed, until that is complete.
-    const adopting = lostMembers.flatMap((lost) => lost.collections).filter(({ state }) => state === "adopting").length;
-    const text = t.atRisk(adopting, collections.length + adopting);
+    const text = t.atRisk(adopting, total);
     return adopting === 0 ? undefined : { concerned, level: SAFETY_LEVELS.unknown, text, causes: [] };
   }
   const causes = new Set(concerned.flatMap((one) => safetyAdvice(safetyIn(one), language) ?? []));
   return {
     concerned,
     level: SAFETY_LEVELS[safetyIn(worst).state],
-    text: (troubled.length > 0 ? t.needHelp : t.atRisk)(concerned.length, collections.length),
+    text: troubled.length > 0 ? t.needHelp(concerned.length, total) : t.atRisk(concerned.length + adopting, total),
     causes: [...causes].slice(0, SHOWN.causes),
   };
 }

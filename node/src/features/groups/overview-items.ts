@@ -12,7 +12,7 @@ import { copiesPath } from "../../web/ui/paths.ts";
 import { shownName } from "../../web/ui/slots.ts";
 import { COPY_TEXTS, meter, note, stackedTable } from "../copies/map-items.ts";
 import { SAFETY_LEVELS, safetyMark } from "../copies/safety-items.ts";
-import { lackOf, riskOf, scopeOf } from "./finding-items.ts";
+import { lackOf, riskOf, scopeOf, tallyOf } from "./finding-items.ts";
 import { groupPath } from "./paths.ts";
 import { GROUP_TEXTS, named, namesIn } from "./task-items.ts";
 
@@ -81,14 +81,15 @@ function progressOf({ state, leaving }: GroupView, language: Language): Html | u
   return html`${GROUP_TEXTS[language].findings.leaving(done, leaving.collections, leaving.remainingBytes)}${meter(done, leaving.collections)}`;
 }
 
-export function figures({ members, collections, space }: GroupView, language: Language): Html {
+export function figures(group: GroupView, language: Language): Html {
+  const { members, collections, space } = group;
   const t = GROUP_TEXTS[language].figures;
   const { number, size } = FORMATS[language];
   const figure = (label: string, value: Part, detail?: Part) =>
     html`<div><dt>${label}</dt><dd><b>${value}</b><span class="facts">${detail}</span></dd></div>`;
   const connected = members.filter(({ health }) => health === "connected").length;
   return html`<dl class="figures">${figure(t.members, number(members.length), t.connected(connected))}
-${figure(t.collections, number(collections.length), size(sum(collections.map(({ bytes }) => bytes))))}
+${figure(t.collections, number(tallyOf(group).total), size(sum(collections.map(({ bytes }) => bytes))))}
 ${figure(t.used, size(space.used), t.offered(space.offered))}
 ${figure(t.missing, space.missing > 0 ? html`<span class="failed">${size(space.missing)}</span>` : t.none)}</dl>`;
 }

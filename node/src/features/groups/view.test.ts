@@ -124,6 +124,15 @@ test("a holder is not told to adopt what another member has adopted", () => {
   expect(view.collections).toMatchObject([{ safety: { state: "orphaned", cause: "adoption-pending" } }]);
 });
 
+test("collections that are being adopted count once, whether they are still listed or not", () => {
+  const facts = describedGroup(five({ 1: { health: "lost" } }), [{ owner: 1, holders: [0, 2] }]);
+  const orphan = { owner: memberId(1), title: "News", state: "adopting", adopters: [], isRestored: false } as const;
+  const orphans = ["c0", "c1"].map((collection) => ({ ...orphan, collection, local: `kept-${collection}` }));
+  const risk = riskOf(groupViewOf({ ...facts, orphans }), "en");
+  expect(risk?.level).toBe("waiting");
+  expect(risk?.text).toContain("2 of 2");
+});
+
 test("the operator is not told the titles of adopted collections", () => {
   const orphan = { owner: memberId(0), collection: "c0", local: "c0", state: "open", isRestored: false } as const;
   const orphans = [{ ...orphan, title: "Diaries", adopters: [memberId(2)] }];
