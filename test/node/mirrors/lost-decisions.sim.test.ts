@@ -185,6 +185,28 @@ describe("a recovery does not show a page that was taken down while only erased 
   }
 });
 
+test("a lost record that was given up before a deletion does not make the recovered collection private", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, holder } = await MirrorArchive.startAll(stack, "owner", "holder");
+  await mirrored(owner, holder, "news", fern);
+  const rollBack = await owner.snapshot();
+  await owner.place.ask("collection-save", { name: "news", exclude: [excluded] });
+  await world.pass("5s");
+  const forget = await holder.snapshot();
+  await holder.stop();
+  await rollBack();
+  await owner.restart(() => owner.place.command("identity", "rotate"));
+  await holder.start();
+  await world.pass("20s");
+  await owner.place.ask("collection-reopen", { name: "news" });
+  await world.pass("5s");
+  await remove(owner, "news", fern);
+  await world.pass("5s");
+  await owner.restart(forget);
+  await recover(owner);
+  expect(await entryOf(owner, "news")).toMatchObject({ access: "Public" });
+});
+
 test("a deletion that has replaced a lost record reaches a holder after a change of keys", async () => {
   await using stack = new AsyncDisposableStack();
   const { owner, holder, absent } = await MirrorArchive.startAll(stack, "owner", "holder", "absent");

@@ -122,6 +122,12 @@ export class CollectionOverrides {
     return value !== undefined && isLostRecord(value) && !value.isSettled ? value.version : undefined;
   }
 
+  /** Whether the loss of this version, or of a later one, was settled. */
+  isSettled(collection: string, version: number): boolean {
+    const value = this.#lost.get(collection)?.value;
+    return isLostRecord(value) && value.isSettled && value.version >= version;
+  }
+
   /** Closes the collection, unless this version or a later one was settled. @throws {StorageError} */
   async awaitRecord(collection: string, version: number): Promise<void> {
     using _held = await this.#locks.acquire(collection);

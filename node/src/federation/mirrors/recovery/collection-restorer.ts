@@ -208,8 +208,11 @@ export class CollectionRestorer {
       former.includes(one.owner) &&
       !(await isKnownVersion(services.edits, collection, one.version));
     const record = signed && (await isLost(signed.record)) ? beforeDeletion(signed.record) : undefined;
-    if (record === undefined && !(await isLost(notice?.notice))) return;
-    await services.collectionList.overrides.awaitHolders([collection], "restore");
+    const lost = [record, (await isLost(notice?.notice)) ? notice?.notice : undefined];
+    const { overrides } = services.collectionList;
+    // A holder that was away or restored may still have a record whose loss was settled long ago.
+    if (lost.some((one) => one !== undefined && !overrides.isSettled(collection, one.version)))
+      await overrides.awaitHolders([collection], "restore");
     if (record === undefined) return;
     await calls.fetchBlocks(peer, ownRef(collection), record, signal);
     const feed = await store.readFeed(ownRef(collection), record, signal);
