@@ -57,7 +57,7 @@ export const de: typeof en = {
     standby: "Es kopiert die Sammlung, wenn ein anderes Archiv verloren geht.",
     suspended: "Neue Beschränkungen des Eigentümers gelten hier weiterhin.",
     OwnerUnreachable:
-      "Es gelten die zuletzt bekannten Regeln. Das Kopieren geht weiter, sobald der Eigentümer zurück ist.",
+      "Die zuletzt bekannten Regeln gelten, bis der Eigentümer zurück ist oder dieser Spiegel einem neuen folgt.",
     Refused:
       "Bitten Sie den Eigentümer, diesem Archiv zu vertrauen und es bei einer beschränkten Sammlung als Verwahrer zu benennen.",
     Removed:

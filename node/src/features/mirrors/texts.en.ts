@@ -56,7 +56,7 @@ export const en = {
     current: "This archive is following the owner's new files, rules and takedowns.",
     standby: "It copies the collection when a holder or the owner is lost.",
     suspended: "The owner's new restrictions still apply here.",
-    OwnerUnreachable: "The last known rules apply, and copying resumes when the owner is back.",
+    OwnerUnreachable: "The last known rules apply until the owner is back or this mirror follows a new one.",
     Refused: "Ask the owner to trust this archive, and to name it as a custodian if the collection is restricted.",
     Removed: "You can mirror the collection again, adopt it if its owner is lost, or delete the copy.",
     trashed: "You need not do anything. Readers see the collection again if the owner restores it within 30 days.",
