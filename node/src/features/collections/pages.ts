@@ -87,10 +87,11 @@ function staffLinks(head: CollectionHead, language: Language): Html | undefined 
 
 /** What administrators see of a mirror that nobody may read. */
 export function darkCopyPage(page: Ownership, totals: CollectionTotals, language: Language): string {
-  const main = html`<h1>${shownName(page.name)}</h1><p class="notice">${TEXTS[language].darkCopy}</p>${mirrorNote(page, language)}
+  const title = TEXTS[language].darkCopyHeading;
+  const main = html`<h1>${title}</h1><p class="notice">${TEXTS[language].darkCopy}</p>${mirrorNote(page, language)}
 ${summary({ ...totals, from: undefined, to: undefined }, language)}
 <p class="actions"><a href="${copiesPath(page.name)}">${TEXTS[language].copies}</a><a href="${mirrorPath(page.name)}">${TEXTS[language].mirror}</a></p>`;
-  return pageOf({ language, title: shownName(page.name), main, query: "" });
+  return pageOf({ language, title, main, query: "" });
 }
 
 function mirrorNote({ mirror, peerName }: Ownership, language: Language): Html | undefined {

@@ -48,6 +48,7 @@ export const de: typeof en = {
     unknown: "Herkunft unbekannt",
   },
   mirrorOf: (owner) => `Schreibgeschützter Spiegel einer Sammlung von ${owner}`,
+  darkCopyHeading: "Zugangsbeschränkte Sammlung",
   darkCopy: "Dies ist eine gesperrte Kopie. Dieses Archiv zeigt sie niemandem, auch Administratoren nicht.",
   mirror: "Einstellungen des Spiegels",
   paging: "Weitere Dateien",

@@ -47,6 +47,7 @@ export const en = {
     unknown: "Origin unknown",
   },
   mirrorOf: (owner: string) => `Read-only mirror of a collection of ${owner}`,
+  darkCopyHeading: "Restricted collection",
   darkCopy: "This is a dark copy. This archive shows it to nobody, not even to administrators.",
   mirror: "Settings of the mirror",
   paging: "More files",
