@@ -32,18 +32,43 @@ async function copiesOf(owner: Member, collection: string, members: readonly Mem
   };
 }
 
+/** Whether the map of the archive `at` must know of an intact copy at `holder`. */
+async function hasKnownCopy(consortium: Consortium, at: number, holder: number, collection: string, sha256: string) {
+  const { model, files } = consortium;
+  if ((await consortium.member(holder).onDisk({ sha256 })) !== "intact") return false;
+  if (holder !== at && !model.arePeers(at, holder)) return false;
+  if (collection !== "news") return true;
+  const file = files.findIndex((one) => one.sha256 === sha256);
+  const { access, mustHold, withWithdrawnPage } = model.of(holder).news;
+  return mustHold.has(file) && (holder === at || (access !== "Private" && !withWithdrawnPage.has(file)));
+}
+
+/** A map also includes the files that only other holders have or had. One of them may have no intact copy. */
+async function hasLostFile(consortium: Consortium, at: number, collection: string): Promise<boolean> {
+  const path = `/api/v1/collections/${collection}/copies/files`;
+  const { files } = await consortium.member(at).json<{ files: readonly { hash: string }[] }>("staff", path);
+  for (const { hash } of files) {
+    const copies = consortium.members.map((_member, holder) => hasKnownCopy(consortium, at, holder, collection, hash));
+    if (!(await Promise.all(copies)).includes(true)) return true;
+  }
+  return false;
+}
+
+async function wrongStatesAt(consortium: Consortium, at: number): Promise<readonly string[]> {
+  const owner = consortium.member(at);
+  const found: string[] = [];
+  for (const row of (await sendNodeCommand(owner.dataDir, "copies-summaries", {})).filter((one) => !one.isMirror)) {
+    const copies = await copiesOf(owner, row.collection, consortium.group.members);
+    // The model does not describe backups.
+    const state = row.safety?.cause === "backup" ? "single-copy" : row.safety?.state;
+    if (copies === undefined || allowedStates(copies, row.minCopies ?? 1).includes(state ?? "")) continue;
+    if (state !== "damaged" || !(await hasLostFile(consortium, at, row.collection)))
+      found.push(`archive ${at} reports ${JSON.stringify(row)}, but has ${JSON.stringify(copies)}`);
+  }
+  return found;
+}
+
 /** Wrong once the archives have settled. @returns the differences */
-export async function unsettledStates({ members, group }: Consortium): Promise<readonly string[]> {
-  const check = async (owner: Member, at: number): Promise<readonly string[]> => {
-    const found: string[] = [];
-    for (const row of (await sendNodeCommand(owner.dataDir, "copies-summaries", {})).filter((one) => !one.isMirror)) {
-      const copies = await copiesOf(owner, row.collection, group.members);
-      // The model does not describe backups.
-      const state = row.safety?.cause === "backup" ? "single-copy" : row.safety?.state;
-      if (copies !== undefined && !allowedStates(copies, row.minCopies ?? 1).includes(state ?? ""))
-        found.push(`archive ${at} reports ${JSON.stringify(row)}, but has ${JSON.stringify(copies)}`);
-    }
-    return found;
-  };
-  return (await Promise.all(members.map(check))).flat();
+export async function unsettledStates(consortium: Consortium): Promise<readonly string[]> {
+  return (await Promise.all(consortium.members.map((_member, at) => wrongStatesAt(consortium, at)))).flat();
 }
