@@ -37,10 +37,13 @@ async function hasKnownCopy(consortium: Consortium, at: number, holder: number, 
   const { model, files } = consortium;
   if ((await consortium.member(holder).onDisk({ sha256 })) !== "intact") return false;
   if (holder !== at && !model.arePeers(at, holder)) return false;
-  if (collection !== "news") return true;
+  // The bytes may belong to another collection. A mirror with another name shares no files.
+  const listed = await consortium.member(holder).call("staff", `/api/v1/collections/${collection}/warcs?limit=1000`);
+  if (listed.status === 200 && !String(listed.body).includes(sha256)) return false;
+  if (collection !== "news" || holder === at) return true;
   const file = files.findIndex((one) => one.sha256 === sha256);
-  const { access, mustHold, withWithdrawnPage } = model.of(holder).news;
-  return mustHold.has(file) && (holder === at || (access !== "Private" && !withWithdrawnPage.has(file)));
+  const { access, withWithdrawnPage } = model.of(holder).news;
+  return access !== "Private" && !withWithdrawnPage.has(file);
 }
 
 /** A map also includes the files that only other holders have or had. One of them may have no intact copy. */
