@@ -15,6 +15,7 @@ import { signSuccession } from "../../node/src/contract/succession.ts";
 import { SiteIndex } from "../../node/src/features/campaigns/definitions/site-index.ts";
 import { BatchLog, packBatch } from "../../node/src/features/campaigns/reports/batch-log.ts";
 import { PackedEntries } from "../../node/src/features/campaigns/reports/packed-entries.ts";
+import { AdoptionInquiry } from "../../node/src/protocol/adoption-inquiry.ts";
 import { AUDIT_DOMAIN, auditDigest } from "../../node/src/protocol/audit.ts";
 import { keyed, signBatch } from "../../node/src/protocol/campaign-report-signatures.ts";
 import type { MembershipsResponse } from "../../node/src/protocol/group-messages.ts";
@@ -190,6 +191,21 @@ function groupOfA() {
   return sampleGroup(a.record.delegation, keyOf("service A"), b.record.node_id);
 }
 
+/** The private keys for the shared secret are 32 bytes of 1 and of 2. */
+export function inquiryOfA() {
+  const { a, b } = meeting();
+  const both = { id: groupOfA().first.list.id, nowMs: BEGIN_MS };
+  const ofA = { ...both, delegation: a.record.delegation, serviceKey: keyOf("service A") };
+  const ofB = { ...both, delegation: b.record.delegation, serviceKey: keyOf("service B") };
+  const inquiry = new AdoptionInquiry(ofA, Buffer.alloc(32, 1)).ask(b.record.node_id);
+  return {
+    ofA,
+    ofB,
+    inquiry,
+    response: new AdoptionInquiry(ofB, Buffer.alloc(32, 2)).respond(inquiry, () => ["news"]),
+  };
+}
+
 function signedVectors(): readonly SignedVector[] {
   const { a, b, first, of } = meeting();
   const { delegation } = a.record.delegation;
@@ -275,6 +291,18 @@ function signedVectors(): readonly SignedVector[] {
       adoptions: [{ owner: a.record.node_id, collection: "news", version: BEGIN_MS + 10_000 }],
       gathered: collectionOfA().record.version,
     }),
+    signed(
+      "inquiry of A, with a private key of 32 bytes 0x01",
+      DOMAINS.adoptionInquiry,
+      "service A",
+      inquiryOfA().inquiry.message,
+    ),
+    signed(
+      "response of B, which has adopted news",
+      DOMAINS.adoptionInquiry,
+      "service B",
+      inquiryOfA().response?.message,
+    ),
   ];
 }
 

@@ -47,5 +47,7 @@ export const DOMAINS = {
   groupNotice: "asfp-v1/group-notice\n",
   /** The role of a group's coordinator passes to another node. */
   groupTerm: "asfp-v1/group-term\n",
+  /** A removed owner asks a member what it has adopted, and the member responds. */
+  adoptionInquiry: "asfp-v1/adoption-inquiry\n",
 } as const;
 export type Domain = (typeof DOMAINS)[keyof typeof DOMAINS];

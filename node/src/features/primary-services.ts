@@ -113,7 +113,10 @@ export const ON_REPLICA = {
     >(),
   collectionHolders:
     service<
-      Pick<Holders, "report" | "admit" | "known" | "full" | "hasWithdrawals" | "custodyNeed" | "admittedUnder">
+      Pick<
+        Holders,
+        "report" | "admit" | "known" | "isCutOff" | "full" | "hasWithdrawals" | "custodyNeed" | "admittedUnder"
+      >
     >(),
   relayedPeers: service<() => readonly RelayedPeer[]>(),
   unknownFiles: service<Pick<UnknownFiles, "list" | "importInto" | "dismiss">>(),

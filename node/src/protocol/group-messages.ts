@@ -11,6 +11,8 @@ export const GROUP_EXCHANGE = {
   listPath: "/groups/list",
   /** Needs no session, because a former member gets none. */
   noticePath: "/groups/notice",
+  /** Needs none either. */
+  adoptedPath: "/groups/adopted",
   membershipsPath: "/groups/memberships",
   statusPath: "/groups/status",
   statusBytes: 4 * 1024 * 1024,
@@ -39,6 +41,12 @@ export const MembershipsResponseSchema = Type.Object({
 export type MembershipsResponse = Static<typeof MembershipsResponseSchema>;
 
 export const StatusQuerySchema = Type.Object({ id: GroupIdSchema });
+
+export const AdoptedQuerySchema = Type.Object({
+  id: GroupIdSchema,
+  inquiry: Type.String({ maxLength: 4096, description: "The former owner's signed inquiry, as JSON" }),
+});
+export type AdoptedQuery = Static<typeof AdoptedQuerySchema>;
 
 export const StatusResponseSchema = Type.Object({ ...TagSchema.properties, status: MemberStatusSchema });
 export type StatusResponse = Static<typeof StatusResponseSchema>;

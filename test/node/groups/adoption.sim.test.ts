@@ -191,3 +191,34 @@ test("an archive that is restored without its key adopts its former collections"
   await museum.untilShown(open, third, false);
   await expectNothingOpen(town, city, museum);
 }, 300_000);
+
+test("a removed owner learns of the adoption, and passes its takedowns on when it has joined again", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { town, city, museum } = await MirrorArchive.startApart(stack, ["town", "city", "museum"]);
+  await formGroup([city, town, museum]);
+  const dark = await place(town, "papers", "Private", papers);
+  await world.pass("5s");
+  await town.stop();
+  await adopt(city, town.id);
+  await confirm(museum, town.id, city);
+  await museum.untilMirror(dark, { peer: city.id });
+  for (const at of [city, museum]) {
+    if (at !== city) await untilMember(at, town, { departure: "removed" });
+    await at.place.ask("group-remove-member", { name: GROUP, member: town.id });
+  }
+
+  await town.start();
+  await untilGroup(town, { state: "Removed", message: expect.stringMatching(/; city[^;]* has adopted papers; ask/i) });
+  await withdraw(town, "papers", papers.urls[0]);
+  await world.skip("8d");
+  await world.pass("20s");
+  expect(await city.place.ask("withdrawal-request-list", {})).toEqual([]);
+  await joinGroup(town, city);
+  const { request } = await city.until(
+    "the request",
+    async () => (await city.place.ask("withdrawal-request-list", {}))[0],
+  );
+  expect(request.address).toBe(papers.urls[0]);
+  await confirm(town, town.id, city);
+  await town.untilMirror("papers", { peer: city.id, state: "Following" });
+}, 300_000);

@@ -94,6 +94,7 @@ test("documents every path, with problem responses for errors", () => {
     "/api/v1/federation/coverage",
     "/api/v1/federation/crawls/{campaign}",
     "/api/v1/federation/documents/wait",
+    "/api/v1/federation/groups/adopted",
     "/api/v1/federation/groups/list",
     "/api/v1/federation/groups/memberships",
     "/api/v1/federation/groups/notice",

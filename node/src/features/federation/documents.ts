@@ -3,9 +3,15 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import { FEDERATION_PATH } from "../../contract/federation-url.ts";
 import type { DocumentWaits } from "../../federation/documents/document-tags.ts";
+import type { Inquiries } from "../../federation/groups/adoption/inquiries.ts";
 import type { GroupServer } from "../../federation/groups/exchange/group-server.ts";
 import { DOCUMENTS } from "../../protocol/document-messages.ts";
-import { GROUP_EXCHANGE, ListQuerySchema, StatusQuerySchema } from "../../protocol/group-messages.ts";
+import {
+  AdoptedQuerySchema,
+  GROUP_EXCHANGE,
+  ListQuerySchema,
+  StatusQuerySchema,
+} from "../../protocol/group-messages.ts";
 import type { CallerOf } from "../../web/requests/authenticate.ts";
 import { asPeer } from "../../web/requests/enforce-roles.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
@@ -17,6 +23,7 @@ export interface DocumentRoutesOptions {
   readonly next: DocumentWaits["next"];
   /** `undefined` while the archive has no group. */
   readonly groups: () => Pick<GroupServer, "list" | "memberships" | "notice" | "status"> | undefined;
+  readonly inquiries: () => Pick<Inquiries, "respond"> | undefined;
   /** Aborts when the node begins to stop. */
   readonly draining: AbortSignal;
 }
@@ -59,6 +66,19 @@ export const documentRoutes: FastifyPluginAsyncTypebox<DocumentRoutesOptions> = 
       },
     },
     async (request) => groups()?.notice(request.query.id) ?? unknown(),
+  );
+
+  app.get(
+    `${FEDERATION_PATH}${GROUP_EXCHANGE.adoptedPath}`,
+    {
+      config: { ...config, role: "anyone" },
+      schema: {
+        summary: "What this archive has adopted from a former member; for that member",
+        querystring: AdoptedQuerySchema,
+        response,
+      },
+    },
+    async (request) => options.inquiries()?.respond(request.query) ?? unknown(),
   );
 
   app.get(

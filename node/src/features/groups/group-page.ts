@@ -73,7 +73,7 @@ export function groupPage(page: GroupPage, language: Language): string {
 ${isMember || state === "Leaving" ? memberView(page, language) : undefined}`;
   const main = html`<h1>${name}</h1><p class="facts">${joined(facts)}</p>${refusalNotice(page, language)}${invitation && shownOnce(invitation, language)}
 ${live(overview, isChanging && page.refusal === undefined && invitation === undefined)}
-${group.hasNewIdentity ? pasteForm(page, language) : undefined}${isMember ? inviteSection(page, coordinator, language) : undefined}${settingsSection(page, language)}`;
+${group.hasNewIdentity || state === "Removed" ? pasteForm(page, language) : undefined}${isMember ? inviteSection(page, coordinator, language) : undefined}${settingsSection(page, language)}`;
   return pageOf({ language, title: t.problems.subject(name), main, query: "" });
 }
 

@@ -10,7 +10,7 @@ import type { Holders } from "../../federation/mirrors/owner/holders.ts";
 import type { Call, Previewed } from "../../operations/operation.ts";
 
 export interface ContentNeeds extends Pick<ArchiveServices, "blobs" | "withdrawnPages"> {
-  readonly collectionHolders: Pick<Holders, "known">;
+  readonly collectionHolders: Pick<Holders, "known" | "isCutOff">;
   readonly backups: Pick<BackupsOnDemand, "keptUntil"> | undefined;
 }
 
@@ -25,7 +25,8 @@ export function atHolders(
   return collectionHolders.known(collection).flatMap((holder) => {
     const { nodeId, name, role, state } = holder;
     const ofFormerHolder = state === "closed" ? "keeps-copy" : "unknown";
-    const effect = role === "not-admitted" ? ofFormerHolder : effectAt(holder);
+    const effect =
+      role === "not-admitted" || collectionHolders.isCutOff(collection) ? ofFormerHolder : effectAt(holder);
     return effect === undefined ? [] : { nodeId, name, effect, collection };
   });
 }

@@ -4,8 +4,10 @@ import { literalId } from "../../contract/present-id.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import type { MemberStatus } from "../../protocol/group-status.ts";
+import type { Holders } from "../mirrors/owner/holders.ts";
 import type { MirrorSource } from "../sync/mirrors/mirror-source.ts";
 import { type AdoptionParts, GroupAdoptions } from "./adoption/adoptions.ts";
+import { Inquiries } from "./adoption/inquiries.ts";
 import { createExchange, type ExchangeParts } from "./exchange/create-exchange.ts";
 import { GroupHandovers, type HandoverParts } from "./handover/handovers.ts";
 import { GroupKeeping, type KeepingParts } from "./keeping/keeping.ts";
@@ -27,7 +29,10 @@ export interface GroupsParts
   readonly mirrorFiles: KeepingParts["filesOf"];
   readonly copyMap: { readonly service: KeepingParts["copyMap"] & PlacerParts["copyMap"] };
   readonly loop: HandoverParts["loop"];
-  readonly publishing: Pick<PlacerParts, "holders"> & Pick<HandoverParts, "lostHandovers">;
+  readonly publishing: { readonly holders: PlacerParts["holders"] & Pick<Holders, "isCutOff"> } & Pick<
+    HandoverParts,
+    "lostHandovers"
+  >;
 }
 
 export type Groups = ReturnType<typeof createGroups>;
@@ -84,6 +89,10 @@ export function createGroups(parts: GroupsParts) {
     report: parts.state.reporter("handover-failed"),
   });
   parts.sync.mirrors.add(adoptions.gathering);
+  const inquiries = new Inquiries({ ...ownership, presentId, isBlocked: membership.isBlocked });
+  holders.isCutOff = (name) =>
+    adoptions.isContested(name) ||
+    memberships.get(parts.services.settings.get("collections", name)?.value.group ?? "")?.state === "Removed";
 
   const statusFor = (group: string, member: string): MemberStatus | undefined => {
     const held = memberships.get(group);
@@ -115,7 +124,15 @@ export function createGroups(parts: GroupsParts) {
   /** Derive peers and mirrors from the journal. They start before the listeners and the mirrors, and write nothing. */
   const stored: Component[] = [membership.components.stored, exchanged.stored];
   /** They start after the listeners, the mirrors and the copy map. */
-  const work: Component[] = [placements, keeping, handovers, adoptions, exchanged.work, membership.components.work];
+  const work: Component[] = [
+    placements,
+    keeping,
+    handovers,
+    adoptions,
+    inquiries,
+    exchanged.work,
+    membership.components.work,
+  ];
   return {
     memberships,
     editor,
@@ -125,6 +142,7 @@ export function createGroups(parts: GroupsParts) {
     keeping,
     handovers,
     adoptions,
+    inquiries,
     server,
     components: { stored, work },
   };

@@ -43,6 +43,7 @@ export async function createPeerListeners(
     documents: {
       next: parts.documents.waits.next,
       groups: () => parts.groups.current?.server,
+      inquiries: () => parts.groups.current?.inquiries,
       draining: parts.state.draining,
     },
     mirrorRecords: parts.publishing.routes,

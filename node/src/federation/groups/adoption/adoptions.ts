@@ -128,6 +128,11 @@ export class GroupAdoptions implements Adoptions, Component {
     return confirmed;
   };
 
+  /** Whether a member claims this collection of this archive. */
+  isContested(name: string): boolean {
+    return this.#contested.has(name);
+  }
+
   /** @param member - who is told; this archive's own id for everything */
   report(group: HeldGroup, member: string): AdoptedCollection[] {
     const { services, nodeId, presentId } = this.#parts;

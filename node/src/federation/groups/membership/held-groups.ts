@@ -23,8 +23,8 @@ export interface Setback {
   readonly isRefused?: boolean;
 }
 
-const REMOVED =
-  "the coordinator has removed this archive, so its takedowns no longer reach the members, who may have adopted its collections; ask the coordinator for a new invitation, or confirm that by removing the group here";
+const removal = (adoptions = "they may have adopted its collections"): string =>
+  `the coordinator has removed this archive, so its takedowns no longer reach the members; ${adoptions}; ask the coordinator for a new invitation to pass takedowns on and get collections back, or confirm the removal by removing the group here`;
 
 export class HeldGroups implements Memberships {
   readonly #parts: HeldGroupsParts;
@@ -65,7 +65,7 @@ export class HeldGroups implements Memberships {
   }
 
   /** @param source - the task that reports it */
-  report(group: string, source: "joining" | "list", setback: Setback | undefined): void {
+  report(group: string, source: "joining" | "list" | "adoption", setback: Setback | undefined): void {
     const key = `${source} ${group}`;
     if (isDeepStrictEqual(this.#setbacks.get(key), setback)) return;
     if (setback === undefined) this.#setbacks.delete(key);
@@ -133,7 +133,8 @@ export class HeldGroups implements Memberships {
     const state = this.#stateOf(roster, setback);
     return {
       ...{ setting, state },
-      message: state === "Removed" ? REMOVED : setback?.message,
+      message:
+        state === "Removed" ? removal(this.#setbacks.get(`adoption ${setting.name}`)?.message) : setback?.message,
       id: list?.id,
       coordinator: list && rosters.presentId(coordinatorOf(list)),
       ...(roster.hasNewIdentity && { hasNewIdentity: true }),

@@ -37,6 +37,8 @@ const MAX_CHECKED_FILES = 2_000;
 const MAX_EXAMPLES = 20;
 
 export class Holders {
+  /** Whether its holders may no longer follow this archive, after a removal from its group or an adoption. Groups set it. */
+  isCutOff: (collection: string) => boolean = () => false;
   readonly #parts: HoldersParts;
   /** The first version of the rules that a report was seen to lack, so that further takedowns do not restart its time. */
   readonly #behindSince = new WeakMap<Confirmation, number>();
