@@ -121,6 +121,11 @@ export const PROBLEM_KINDS = {
   "group-removal-unconfirmed": warning("federation", "a member was removed from a group", "Confirm the removal."),
   "group-coordinator-lost": warning("federation", "the coordinator of a group is lost", "Agree on a successor."),
   "group-handover-offered": warning("federation", "a member offers a collection", "Accept it, or tell that member."),
+  "adopted-files-lost": warning(
+    "federation",
+    "an adopted collection lacks files that no member has",
+    "Upload them if other copies exist. The warning ends after 30 days.",
+  ),
   "group-adoption-pending": warning(
     "federation",
     "a group has another owner for a collection of this archive",

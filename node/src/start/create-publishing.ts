@@ -67,7 +67,7 @@ export function createPublishing(parts: PublishingParts) {
     confirmations,
     report: state.reporter("record-not-published"),
   });
-  const rollback = new RollbackCheck({ ...parts, dataDir: parts.config.dataDir, peers: ofOwner });
+  const rollback = new RollbackCheck({ ...parts, ownIds, dataDir: parts.config.dataDir, peers: ofOwner });
   const lostHandovers = new LostHandovers({ ...parts, ownIds, nameOf: peers.names.of });
   const recovery = new Recovery({
     ...parts,

@@ -5,6 +5,7 @@
  */
 import { rm } from "node:fs/promises";
 import { expect, test } from "vitest";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { sampleFile } from "../../testkit/clients/uploads.ts";
 import {
   adopt,
@@ -176,9 +177,12 @@ test("an archive that is restored without its key adopts its former collections"
   await untilMember(museum, town, { health: "connected" });
   await museum.place.ask("group-approve", { name: GROUP, member: town.id });
   await world.pass("30s");
+  const isClosed = async () => (await town.place.ask("collection-show", { name: "news" })).isClosed === true;
+  expect(await isClosed()).toBe(true);
   expect(await adopt(town, former)).toEqual({ collections: ["news", "papers"] });
   await world.pass("20s");
   expect(await town.stores(late)).toBe(false);
+  expect(await isClosed()).toBe(true);
   for (const at of [city, museum]) await confirm(at, former, town);
   for (const at of [city, museum]) {
     await at.untilMirror(open, { peer: town.id, state: "Following", files: 1, pending: [] });
@@ -186,6 +190,7 @@ test("an archive that is restored without its key adopts its former collections"
     expect(await mirrorsAt(at)).toHaveLength(2);
   }
   expect(await town.stores(late)).toBe(true);
+  await town.until("the reopening", async () => !(await isClosed()));
   expect(await Promise.all([shown, first, second].map((url) => town.shows("news", url)))).toEqual([true, false, false]);
   await withdraw(town, "news", third);
   await museum.untilShown(open, third, false);
@@ -208,7 +213,13 @@ test("a removed owner learns of the adoption, and passes its takedowns on when i
   }
 
   await town.start();
-  await untilGroup(town, { state: "Removed", message: expect.stringMatching(/; city[^;]* has adopted papers; ask/i) });
+  const { members } = await untilGroup(town, { state: "Removed" });
+  const adopter = members.find(({ nodeId }) => nodeId === city.id)?.name;
+  await untilGroup(town, { message: expect.stringContaining(`members; ${adopter} has adopted papers; ask`) });
+  const takedown = ["withdraw-page", papers.urls[0] ?? "", "--collection", "papers", "--reason", "a request"];
+  const { stdout: preview } = await runCommandInProcess(...takedown, "--dry-run", "--data", town.place.dataDir);
+  expect(preview).toContain("unknown");
+  expect(preview).not.toContain("hides it too");
   await withdraw(town, "papers", papers.urls[0]);
   await world.skip("8d");
   await world.pass("20s");

@@ -28,6 +28,8 @@ const HandoverStateSchema = Type.Object({
       seen: Type.Optional(Type.Integer()),
       /** How many files of the applied record have not arrived. */
       missing: Type.Optional(Type.Integer()),
+      /** When no member was left that could have them. */
+      lostAtMs: Type.Optional(Type.Integer()),
       /** The reachable holders may still have more, so it is not placed yet. */
       isPending: Type.Boolean(),
       isRestored: Type.Optional(Type.Boolean()),

@@ -19,7 +19,7 @@ const DISCLOSED: Readonly<Partial<Record<ProblemCode, "state" | "cause">>> = {
   "copying-stopped": "cause",
   "holder-full": "cause",
   "consent-needed": "cause",
-  "group-not-joined": "state",
+  "group-not-joined": "cause",
   "group-member-waiting": "cause",
   "group-removal-unconfirmed": "cause",
   "group-coordinator-lost": "cause",

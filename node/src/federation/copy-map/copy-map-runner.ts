@@ -79,7 +79,7 @@ export class CopyMapRunner implements Component {
 
   readonly summaries = (): readonly CopySummary[] =>
     this.#parts.collections().map((config) => {
-      const summary = this.#mapping?.summary(config.name) ?? this.uncounted(config);
+      const summary = this.#mapping?.summary(config) ?? this.uncounted(config);
       // That is known without counting.
       return summary.minCopies === undefined ? { ...summary, state: "NoMinimum" } : summary;
     });

@@ -108,6 +108,11 @@ export class Holder {
     this.#state = "reading";
   }
 
+  /** Its list does not count until it responds again. */
+  doubt(nowMs: number): void {
+    if (this.#state === "current" || this.#state === "unverified") this.beginReading(nowMs);
+  }
+
   /** Its list has been read to the end. */
   confirm(state: "current" | "unverified", { head, verification }: ListPage, nowMs: number): void {
     this.head = head;

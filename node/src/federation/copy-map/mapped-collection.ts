@@ -220,6 +220,7 @@ export class MappedCollection {
     const { policiesOf, mirrorsOf, currentId, nodeId } = this.#parts;
     if (config !== this.#config && JSON.stringify(config) !== JSON.stringify(this.#config))
       for (const holder of this.holders.values()) holder.dueMs = 0;
+    if (!this.hasOwnerOf(config)) for (const holder of this.holders.values()) holder.doubt(this.#parts.monotonicMs());
     this.#config = config;
     this.#plan = planOf(config, policiesOf(this.name), mirrorsOf(config));
     const { wanted, mirrors, sameName } = this.#plan;
@@ -233,6 +234,12 @@ export class MappedCollection {
     ];
     this.#candidates = new Set(candidates.filter((peer) => peer !== nodeId()));
     for (const peer of this.#candidates) this.holderOf(peer);
+  }
+
+  /** What was counted under one owner says nothing about the copies of the next. */
+  hasOwnerOf({ mirror }: CollectionConfig, before = this.#config): boolean {
+    const { currentId, nodeId } = this.#parts;
+    return currentId(mirror?.owner ?? nodeId()) === currentId(before.mirror?.owner ?? nodeId());
   }
 
   /** Adds the holder if it is new. @returns `undefined` if there are too many */

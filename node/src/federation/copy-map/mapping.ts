@@ -48,7 +48,10 @@ export class Mapping {
   /** As of the last run of each collection's loop. */
   readonly #planInputs = new WeakMap<MappedCollection, string>();
   /** With the inputs from which each was computed. */
-  readonly #summaries = new WeakMap<MappedCollection, { readonly inputs: string; readonly summary: CopySummary }>();
+  readonly #summaries = new WeakMap<
+    MappedCollection,
+    { readonly inputs: string; readonly config: CollectionConfig; readonly summary: CopySummary }
+  >();
   #configs: readonly CollectionConfig[] | undefined;
 
   constructor(parts: MappingParts) {
@@ -89,9 +92,10 @@ export class Mapping {
     return this.#mapped.get(name);
   }
 
-  summary(name: string): CopySummary | undefined {
-    const collection = this.#mapped.get(name);
-    return collection && this.#summaries.get(collection)?.summary;
+  summary(config: CollectionConfig): CopySummary | undefined {
+    const collection = this.#mapped.get(config.name);
+    const counted = collection && this.#summaries.get(collection);
+    return counted && collection.hasOwnerOf(config, counted.config) ? counted.summary : undefined;
   }
 
   /** Applies changes of the settings and of the own copies. It does not wait for the turn of any collection. */
@@ -170,9 +174,9 @@ export class Mapping {
 
   async #count(collection: MappedCollection): Promise<void> {
     const { counted, failed, signal } = this.#parts;
-    const inputs = collection.countInputs;
+    const { countInputs: inputs, config } = collection;
     try {
-      this.#summaries.set(collection, { inputs, summary: summaryOf(await this.census(collection)) });
+      this.#summaries.set(collection, { inputs, config, summary: summaryOf(await this.census(collection)) });
       counted();
       await background.pause(BATCH_MS, { signal });
     } catch (error) {

@@ -6,12 +6,14 @@ import { messageOf } from "../../../contract/coded-error.ts";
 import { placedMembers } from "../../../contract/placement.ts";
 import { isAmong } from "../../../contract/present-id.ts";
 import { GROUP_LIMITS } from "../../../contract/settings/groups.ts";
+import { DAY_MS } from "../../../contract/time-units.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import type { CollectionCause, NodeState } from "../../../platform/lifecycle/node-state.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import type { Requeue, Task } from "../../../platform/scheduling/reconcile-queue.ts";
 import type { AdoptedCollection } from "../../../protocol/group-status.ts";
 import { refOf, updateState } from "../../mirrors/follow/apply-record.ts";
+import { MirrorError } from "../../mirrors/follow/errors.ts";
 import type { Mirrors } from "../../mirrors/follow/mirrors.ts";
 import { onFileChange } from "../../mirrors/loop/collection-events.ts";
 import { CollectionProblems } from "../../mirrors/loop/collection-problems.ts";
@@ -22,8 +24,8 @@ import { isRestrictedNow } from "../placement/gather-facts.ts";
 import { adoptKept, adoptRestored } from "./adopting.ts";
 import { type Claim, Claims, lastChangeOf } from "./claims.ts";
 import { Gathering, type GatheringParts } from "./gathering.ts";
-import { type Candidate, candidatesIn, ownLineage } from "./orphans.ts";
-import { giveWay, requestTakedowns, type YieldingParts } from "./yielding.ts";
+import { type Candidate, candidatesIn, laterHolderOf, ownLineage } from "./orphans.ts";
+import { giveWay, mayKnowTakedowns, requestTakedowns, type YieldingParts } from "./yielding.ts";
 
 export type AdoptionParts = HandoverParts &
   GatheringParts &
@@ -33,6 +35,11 @@ export type AdoptionParts = HandoverParts &
 const PAUSE_MS = 300;
 /** Of the owners that one mirror has left. */
 const MAX_LEFT = 16;
+/** Afterwards, only the audit log has the loss. */
+const LOSS_SHOWN_MS = 30 * DAY_MS;
+
+const lossText = (name: string, files: number): string =>
+  `"${name}" was adopted without ${files} of its files, which no remaining member has`;
 
 export class GroupAdoptions implements Adoptions, Component {
   readonly name = "adoptions in groups";
@@ -71,6 +78,13 @@ export class GroupAdoptions implements Adoptions, Component {
     onFileChange(services.holdings, withdrawn);
     this.#parts.state.check("handover-failed", () =>
       handovers.names().flatMap((name) => this.#shortfallOf(name) ?? []),
+    );
+    this.#parts.state.check("adopted-files-lost", () =>
+      handovers.names().flatMap((collection) => {
+        const { missing = 0, lostAtMs = 0 } = handovers.of(collection).gathering ?? {};
+        const isShown = missing > 0 && Date.now() < lostAtMs + LOSS_SHOWN_MS;
+        return isShown ? { collection, cause: lossText(collection, missing) } : [];
+      }),
     );
     this.#endRole = loop.register("adoption", {
       keys: () => this.#keys(),
@@ -154,6 +168,11 @@ export class GroupAdoptions implements Adoptions, Component {
   async #adopt(group: HeldGroup, all: readonly Candidate[], author: string, signal: AbortSignal): Promise<void> {
     const { services, mirrors, loop, statusChanged } = this.#parts;
     const check = async (orphan: Candidate) => {
+      const holder = laterHolderOf(this.#parts, group, orphan);
+      if (holder !== undefined) {
+        const reason = `${this.#parts.nameOf(holder)} has followed an earlier adopter, and may have later takedowns; let that member adopt, and confirm it here`;
+        throw new MirrorError("NOT_ADOPTABLE", { name: orphan.local, reason });
+      }
       const ref = refOf((!orphan.isRestored && services.mirrorStates.all.get(orphan.local)) || orphan);
       await this.gathering.ask(group, ref, signal);
       return { group, orphan, author, contact: await mirrors.checkAdoption(orphan.local, ref, signal) };
@@ -235,13 +254,17 @@ export class GroupAdoptions implements Adoptions, Component {
 
   async #reconcile(name: string, signal: AbortSignal): Promise<Requeue> {
     if (this.#unannounced.has(name)) return undefined;
-    const { services, memberships, loop } = this.#parts;
+    const { services, memberships, loop, presentId } = this.#parts;
     await this.#endObsolete(name);
-    const group = memberships.get(services.settings.get("collections", name)?.value.group ?? "");
+    const entry = services.settings.get("collections", name)?.value;
+    const group = memberships.get(entry?.group ?? "");
     const task = group && this.gathering.taskFor(group, name);
     if (task === undefined) this.#problems.clear(name);
     loop.queue.setTask(name, "gather", task && this.#reporting(name, task));
-    const adopters = (group && this.#contested.get(name)) ?? [];
+    await this.#noteLoss(group, name);
+    const adopters = ((group && this.#contested.get(name)) ?? []).filter(
+      (id) => entry && mayKnowTakedowns(entry, id, presentId),
+    );
     if (adopters.join() === (this.#requested.get(name) ?? "")) return undefined;
     this.#requested.set(name, adopters.join());
     try {
@@ -251,6 +274,16 @@ export class GroupAdoptions implements Adoptions, Component {
       throw error;
     }
     return undefined;
+  }
+
+  async #noteLoss(group: HeldGroup | undefined, name: string): Promise<void> {
+    const { services, changes } = this.#parts;
+    const { gathering, ...state } = services.collectionList.handovers.of(name);
+    if (group === undefined || gathering === undefined || gathering.lostAtMs !== undefined) return;
+    const files = this.gathering.lossOf(group, name);
+    if (files === 0) return;
+    await services.edits.write(handoverEdit(name, { ...state, gathering: { ...gathering, lostAtMs: Date.now() } }));
+    await changes.record("", { action: "adopt-collection", collection: name, subject: lossText(name, files) });
   }
 
   /** A confirmation ends with the claim, so that it never applies to a later one. */

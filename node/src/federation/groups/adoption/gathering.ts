@@ -91,22 +91,21 @@ export class Gathering implements MirrorSource {
 
   /** @returns `undefined` if there is nothing to get for this collection of this archive */
   taskFor(group: HeldGroup, name: string): Task | undefined {
-    const { services, statuses, presentId } = this.#parts;
+    const { services, presentId } = this.#parts;
     const { adoptions, gathering } = services.collectionList.handovers.of(name);
     const last = adoptions?.at(-1);
     if (gathering === undefined || last === undefined) return undefined;
-    const isStarting = group.members.some(
-      ({ nodeId, isBlocked }) => !isBlocked && statuses.presenceOf(group.setting.name, nodeId).health === "unknown",
-    );
     const former = { ...last, owner: literalId(presentId(last.owner)) };
     const input = [last.version, ...this.#holdersOf(group, former)].join();
-    if (isStarting || this.#exhausted.get(name) === input) return undefined;
+    if (this.#isStarting(group) || this.#exhausted.get(name) === input) return undefined;
     const run = async (signal: AbortSignal): Promise<"retry" | undefined> => {
       try {
         if (!(await this.#gather(group, name, former, signal))) return "retry";
-        return void this.#exhausted.set(name, input);
+        this.#exhausted.set(name, input);
+        this.#parts.loop.queue.add(name, CHECK_MS);
+        return undefined;
       } finally {
-        await this.#end(name, refOf(former));
+        await this.#end(name, refOf(former), signal.aborted);
       }
     };
     return { input, run };
@@ -121,6 +120,20 @@ export class Gathering implements MirrorSource {
     const [last, files] = [adoptions?.at(-1), gathering?.missing ?? 0];
     const holders = last === undefined || files === 0 || gathering?.isPending ? [] : this.#keepersOf(group, last);
     return holders.length === 0 ? undefined : { files, holders };
+  }
+
+  /** @returns how many missing files no member can give any more */
+  lossOf(group: HeldGroup, name: string): number {
+    const { missing = 0, isPending } = this.#stateOf(name) ?? {};
+    if (missing === 0 || isPending || this.#isStarting(group) || this.taskFor(group, name) !== undefined) return 0;
+    return this.shortfallOf(group, name) === undefined ? missing : 0;
+  }
+
+  #isStarting({ setting, members }: HeldGroup): boolean {
+    const { statuses } = this.#parts;
+    return members.some(
+      ({ nodeId, isBlocked }) => !isBlocked && statuses.presenceOf(setting.name, nodeId).health === "unknown",
+    );
   }
 
   #holdersOf(group: HeldGroup, ref: CollectionRef): readonly string[] {
@@ -224,12 +237,14 @@ export class Gathering implements MirrorSource {
     }
   }
 
-  async #end(name: string, ref: CollectionRef): Promise<void> {
+  async #end(name: string, ref: CollectionRef, isInterrupted: boolean): Promise<void> {
     const { services, records, loop } = this.#parts;
     if (this.#copying.delete(name)) for (const listener of this.#listeners) listener();
     const mirrored = [...services.mirrorStates.all.values()].filter(isMirror).map(refOf);
     const isUnused = records.get(ref) !== undefined && !mirrored.some((one) => isDeepStrictEqual(one, ref));
-    if (isUnused && !loop.queue.lifetime.aborted) await records.remove(ref);
+    // The last holder may follow as soon as its files have arrived, and the next run must still count them.
+    const isNeeded = isInterrupted && services.settings.get("collections", name)?.value.group !== undefined;
+    if (isUnused && !isNeeded && !loop.queue.lifetime.aborted) await records.remove(ref);
   }
 
   #stateOf(name: string): HandoverState["gathering"] {

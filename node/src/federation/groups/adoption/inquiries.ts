@@ -70,8 +70,10 @@ export class Inquiries implements Component {
   async #reconcile(name: string, signal: AbortSignal): Promise<Requeue> {
     const { memberships, links, nameOf } = this.#parts;
     const group = memberships.get(name);
-    if (group?.state !== "Removed" || group.id === undefined)
-      return void memberships.report(name, "adoption", undefined);
+    if (group?.state !== "Removed" || group.id === undefined) {
+      memberships.report(name, "adoption", undefined);
+      return undefined;
+    }
     const [id, own] = [group.id, this.#ownIn(group)];
     const asked = own.length === 0 ? [] : group.members.filter(({ isApproved, isBlocked }) => isApproved && !isBlocked);
     const claims = asked.map(async ({ nodeId }) => {

@@ -58,6 +58,27 @@ export function candidatesIn(parts: OrphanParts, group: HeldGroup): readonly Can
   ];
 }
 
+/** A member that follows an absent adopter of this collection. Another adoption here would not gather that record. */
+export function laterHolderOf(
+  { statuses, presentId }: OrphanParts,
+  group: HeldGroup,
+  orphan: Candidate,
+): string | undefined {
+  const { name } = group.setting;
+  const healthOf = (nodeId: string) => statuses.presenceOf(name, nodeId).health;
+  const absent = new Claims(group, statuses, presentId)
+    .related(orphan)
+    .filter(({ owner }) => healthOf(owner) !== "connected");
+  const follows = (nodeId: string) =>
+    statuses
+      .of(name, nodeId)
+      ?.kept.some((one) =>
+        absent.some(({ owner, collection }) => presentId(one.owner) === owner && one.collection === collection),
+      );
+  const able = group.members.filter(({ isApproved, isBlocked, isRemoved }) => isApproved && !isBlocked && !isRemoved);
+  return able.find(({ nodeId }) => healthOf(nodeId) !== "lost" && follows(nodeId))?.nodeId;
+}
+
 function keptCandidate(parts: OrphanParts, group: HeldGroup, all: Claims, local: string): Candidate | undefined {
   const { services, records, statuses, presentId, placed } = parts;
   const state = services.mirrorStates.all.get(local);

@@ -1,6 +1,8 @@
 /** The side of an owner whose collection another member has adopted: it passes its takedowns on, and can give way. */
+import { AccessPolicy } from "../../../archive/access.ts";
 import type { ArchiveServices } from "../../../archive/archive.ts";
-import { isAmong, literalId } from "../../../contract/present-id.ts";
+import { isAmong, literalId, type PresentId } from "../../../contract/present-id.ts";
+import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import { signHandover } from "../../../protocol/collection-handover.ts";
 import type { CollectionRef } from "../../../protocol/collection-record.ts";
 import { isAhead } from "../../../protocol/signed-versions.ts";
@@ -18,6 +20,12 @@ const REASON = "It is taken down at the former owner of the collection that you 
 
 const subjectOf = ({ file, address, since, until }: RequestedWithdrawal): string =>
   JSON.stringify([file, address, since, until]);
+
+/** Any approved member can claim a collection. Without a confirmation, it gets only what the record would tell it. */
+export function mayKnowTakedowns(entry: CollectionConfig, nodeId: string, presentId: PresentId): boolean {
+  const access = new AccessPolicy([entry], undefined, presentId);
+  return access.isMirrorable({ kind: "peer", nodeId, isTrusted: true }, entry.name);
+}
 
 /** Requests each takedown once. An adopter that has it already responds without asking its staff. */
 export async function requestTakedowns(parts: YieldingParts, name: string, adopter: string, signal: AbortSignal) {

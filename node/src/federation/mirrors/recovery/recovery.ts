@@ -342,6 +342,8 @@ export class Recovery implements Component {
       const remedy = `recover the files that you want back, check its settings, and run archive-node collection reopen ${collection}`;
       return `it is closed, because ${what} in a state that this archive has lost; ${remedy}. Holders may then erase the other files`;
     }
+    if (rollback.needsAdoption(collection))
+      return `it is closed, because its holders may have later rules under this archive's former identity; adopt it on the group's page, or check its settings and run archive-node collection reopen ${collection}`;
     const awaited = rollback.awaited(collection).map((id) => nameOf(id));
     // A record of a former key is restored only on request, because that key may have been stolen.
     const onRequest =

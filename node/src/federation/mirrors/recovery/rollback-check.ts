@@ -17,7 +17,7 @@ import type { Logger } from "../../../platform/observability/logging.ts";
 import type { RecordQuery } from "../../../protocol/collection-messages.ts";
 import { beforeDeletion, knownHolders } from "../../../protocol/collection-record.ts";
 import { isKnownVersion, unconfirmedEdit } from "../owner/known-versions.ts";
-import type { OwnerPeers } from "../owner/record-content.ts";
+import { formerSigner, type OwnerPeers } from "../owner/record-content.ts";
 import { RecordError } from "../records/errors.ts";
 import type { RecordStore } from "../records/record-store.ts";
 
@@ -28,6 +28,7 @@ export interface RollbackCheckParts {
   readonly services: Pick<ArchiveServices, "edits" | "collectionList">;
   readonly store: Pick<RecordStore, "own" | "allOwn" | "onChange">;
   readonly peers: Pick<OwnerPeers, "current" | "isBlocked">;
+  readonly ownIds: () => readonly string[];
   readonly logger: Pick<Logger, "warn">;
 }
 
@@ -85,6 +86,15 @@ export class RollbackCheck implements Component {
     return collectionList.overrides.rollbackOf(collection) !== undefined && !collectionList.isErased(collection);
   }
 
+  /** Holders have nothing under a new identity. After a restore without the key, only an adoption brings their record. */
+  needsAdoption(collection: string): boolean {
+    const { services, store, ownIds } = this.#parts;
+    const state = services.collectionList.handovers.of(collection);
+    const { isRestored = false, isPending, seen = 0 } = state.gathering ?? {};
+    if (isRestored && (isPending || seen === 0)) return true;
+    return formerSigner(state, store.own(collection), (id) => ownIds().includes(id)) !== undefined;
+  }
+
   /** The holders for which the collection is closed. */
   awaited(collection: string): readonly string[] {
     const { store, peers } = this.#parts;
@@ -128,6 +138,7 @@ export class RollbackCheck implements Component {
    */
   async askHolders(collection: string, ask: (holder: string) => Promise<void>): Promise<void> {
     const { overrides } = this.#parts.services.collectionList;
+    if (this.needsAdoption(collection)) throw new RecordError("RECORD_NOT_READY", { collection });
     await Promise.allSettled(
       this.awaited(collection).map((id) => ask(id).then(() => this.#noteResponse(collection, id))),
     );
