@@ -8,6 +8,7 @@ import { Tags } from "../../archive/edits/tags.ts";
 import { createLogger } from "../../platform/observability/logging.ts";
 import { createApp } from "../../web/app.ts";
 import { createHttpMetrics } from "../../web/metrics.ts";
+import { addShownNames } from "../../web/requests/shown-names.ts";
 import type { FeatureOptions } from "../options.ts";
 import { tagPageRoutes } from "./routes.ts";
 
@@ -26,6 +27,11 @@ test("tags name and count only pages and files that the collection shows", async
     listener: "web",
     idleMs: 10_000,
   });
+  addShownNames(
+    app,
+    () => ANONYMOUS,
+    () => (name) => (name === "web" ? "Ferns" : name),
+  );
   const services = {
     tags,
     collections: { totals: async () => new Map() },
