@@ -120,13 +120,16 @@ async function runThrough(forward: PortForward, cluster: Cluster, task: LocalTas
   }
 }
 
-function ioFor({ onOutput, textOf }: LocalTask, json: boolean, signal: AbortSignal): Io {
+function ioFor({ args, onOutput, textOf }: LocalTask, json: boolean, signal: AbortSignal): Io {
   const write: CommandOutput["write"] = (text, done) => {
     onOutput?.(text);
     done();
     return true;
   };
   const io = processIo(json, signal, onOutput && { write });
+  // Its results name the next command. Those of other commands can hold archived text, which must stay as it is.
+  if (args[0] === "group")
+    return { ...io, show: (data, text = "", ...notes) => io.show(data, inPluginSpelling(text), ...notes) };
   if (textOf === undefined) return io;
   return { ...io, show: (data, _text, ...notes) => io.show(data, json ? "" : textOf(data), ...notes) };
 }

@@ -5,6 +5,9 @@ const UNSAFE = /[^\P{Cc}\n\t]|[\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/gu;
 /** Approximately the characters that take two columns. */
 const WIDE = /[\u1100-\u115f\u2e80-\ud7a3\uf900-\ufaff\uff00-\uff60\u{1f000}-\u{3ffff}\p{Emoji_Presentation}]/gu;
 
+/** A node id or a hash, which people copy. */
+const ID = /^[0-9a-f]{64}[,.;:]?$/;
+
 export function printable(text: string): string {
   return text.replaceAll(UNSAFE, "\ufffd");
 }
@@ -23,7 +26,7 @@ function columnsOf(text: string): number {
 }
 
 /**
- * Breaks a text between words, and inside those that are longer than a line.
+ * Breaks a text between words, and inside those that are longer than a line. An id gets a smaller indent instead.
  *
  * @param start - precedes the first line, and is never broken
  * @param indent - the number of spaces before the others
@@ -32,11 +35,13 @@ export function wrapped(text: string, width: number, start = "", indent = 0): re
   const words = printable(text.replaceAll(/\s+/g, " ").trim()).split(" ");
   const lines: string[] = [];
   let line = start;
-  for (const piece of words.flatMap((word) => piecesOf(word, width - indent))) {
+  const roomFor = (word: string) => width - (ID.test(word) && word.length < width ? 0 : indent);
+  for (const piece of words.flatMap((word) => piecesOf(word, roomFor(word)))) {
     if (line.trim() !== "" && columnsOf(line + piece) > width) {
       lines.push(line);
       line = " ".repeat(indent);
     }
+    if (line.trim() === "" && ID.test(piece)) line = line.slice(0, width - piece.length);
     line += `${piece} `;
   }
   return [...lines, line].map((one) => one.trimEnd());

@@ -146,6 +146,12 @@ test.each([40, 80, 120])("hostile text neither controls a terminal of %i columns
   expect(JSON.parse(jsonText(result))).toEqual(result);
 });
 
+test("a node id stays in one piece", () => {
+  const id = "5f".repeat(32);
+  const result = overview(object("ArchiveNode", `${READY}, ProblemFree False ProblemsFound lost; adopt ${id} now`));
+  expect(tableOf(result, false, 85).rows).toContain(id.padStart(85));
+});
+
 const TOO_FEW = "CopiesSufficient False TooFew too few copies; see kubectl archive copies library news";
 const withStatus = (one: KubeObject, fields: object): KubeObject => ({ ...one, status: { ...one.status, ...fields } });
 const rowsOf = (...objects: readonly KubeObject[]) =>

@@ -101,6 +101,12 @@ test("a curator with a token needs neither the Secret nor exec, and uses local f
   await forwardsAreClosed(plugin);
 });
 
+test("a group's next step is a command of the plugin", async () => {
+  await using plugin = await pluginAt(node);
+  const text = await printed(plugin, "group", "library", "create", "heritage", "--space", "1Mi");
+  expect(text).toContain("run kubectl archive group ARCHIVE invite heritage");
+});
+
 test("failures have the exit codes and the JSON of the command line", async () => {
   await using plugin = await pluginAt(node);
   const failure = async (...args: readonly string[]) => {
