@@ -48,6 +48,8 @@ export const FEDERATION_GROUP_CONDITIONS = {
       Ready: "Nothing to do.",
       Pending: "The message names the members that have not joined or responded yet. Wait.",
       ...refusals,
+      RejoinNeeded:
+        "The founder has lost its volume, and is not back in the group yet. Restore a backup, or run the command in the message.",
       Away: "The message names members that do not respond. Their copies are replaced after the grace period.",
       Lost: "The message names members that have been away for longer than the grace period. Restore or remove them.",
     },

@@ -109,7 +109,7 @@ function listedArchive(
   const listed = { name: nameIn(founder, item), approved: true, addresses: item.addresses ?? [] };
   if (item.nodeRef === undefined) return { ...listed, key: undefined, nodeID: listed.name };
   const key = keyIn(founder, item.nodeRef);
-  const refusal = refusalOf(founder, key, item, around);
+  const refusal = refusalOf(founder, key, item, around) ?? absenceOf(key, lastId, around);
   const node = refusal === undefined ? around.node(key) : undefined;
   return { ...listed, key, node, nodeID: listedId(node, lastId), refusal };
 }
@@ -135,7 +135,14 @@ function refusalOf(
     const message = `ArchiveNode ${keyText(key)} has not agreed; it needs ${isLocal ? "space in spec.members, or " : ""}${object}`;
     return { reason: "NotMutual", message };
   }
-  return around.node(key) === undefined ? nodeNotFound(key) : undefined;
+  return undefined;
+}
+
+function absenceOf(key: ObjectKey, lastId: string | undefined, around: GroupsAround): GroupRefusal | undefined {
+  if (around.node(key) !== undefined) return undefined;
+  if (lastId === undefined) return nodeNotFound(key);
+  const message = `ArchiveNode ${keyText(key)} does not exist any more; create it again with its identity key, or remove it from spec.members once its collections are adopted`;
+  return { reason: "NodeNotFound", message };
 }
 
 export function nodeNotFound(key: ObjectKey): GroupRefusal {

@@ -3,6 +3,7 @@ import type { ArchiveNode, FederationGroup, FederationGroupSpec } from "@archive
 import { keyText, parseKey } from "@archivestream/kube-runtime/client/objects.ts";
 import { expect, test } from "vitest";
 import { localNodesOf } from "./group-index.ts";
+import { type Listing, listingOf } from "./group-listing.ts";
 import { membershipsOf } from "./group-memberships.ts";
 
 const id = (digit: string) => digit.repeat(64);
@@ -143,4 +144,14 @@ test.each([
   ];
   expect(at("b/city", groups, IDS, status)[0]?.entry?.joins?.nodeID).toBe(id(stays ? "9" : "1"));
   expect(at("a/library", groups, IDS, status)[0]?.entry?.approve).toEqual([id(stays ? "9" : "3")]);
+});
+
+test("a deleted member needs its key, and one that never existed may be mistyped", () => {
+  const around = { node: () => undefined, group: () => undefined, at: () => [], watches: () => true };
+  const adviceWith = (...archives: readonly object[]) => {
+    const object = group("a/heritage", "library", { members: [MUSEUM] }, { listed: { archives } });
+    return (listingOf(object, around) as Listing).archives[1]?.refusal?.message;
+  };
+  expect(adviceWith()).toContain("correct the name");
+  expect(adviceWith({ name: "a/museum", nodeID: id("2") })).toContain("with its identity key");
 });

@@ -122,3 +122,22 @@ test("a lost member takes one command at each archive, and its removal from the 
   await group.run(`withdraw-page museum ${news.urls[0]} --collection ${adopted} --reason order`);
   await expect.poll(() => mirrorsShowing(STAYING, "town", "news", news), POLL).toBe(0);
 }, 180_000);
+
+test("a founder without collections is told how to return to its group", async () => {
+  await using pods = new AsyncDisposableStack();
+  const pair = new OperatedGroup();
+  for (const name of ["hub", "annex"]) await pair.create(pods, name);
+  const members = [{ nodeRef: { name: "annex" }, space: "1Gi" }];
+  await pair.apply({ nodeRef: { name: "hub" }, space: "1Gi", members }, {});
+  const condition = async () => (await pair.conditions("hub", ["annex"]))["MembersReady"];
+  await expect.poll(condition, POLL).toMatchObject({ status: "True" });
+  const hub = pair.pod("hub");
+  await hub.place.end();
+  await rm(hub.place.dataDir, { recursive: true });
+  await hub.start();
+  await expect.poll(condition, POLL).toMatchObject({ reason: "RejoinNeeded" });
+  const command = "kubectl archive collection hub restore";
+  expect((await condition())?.message).toContain(`run: ${command} https://annex.archives.svc:8443`);
+  await pair.run(`${command} ${pair.pod("annex").url}`);
+  await expect.poll(condition, POLL).toMatchObject({ status: "True" });
+}, 180_000);

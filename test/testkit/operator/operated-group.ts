@@ -70,12 +70,16 @@ export class OperatedGroup {
     }
   }
 
-  /** By type, as they follow from the report of one ArchiveNode. */
-  async conditions(name: string) {
-    const [report] = ((await this.pod(name).client.call(ADMIN_PATHS.groups)).json as AdminGroups).groups;
-    const own = { name, report, refusal: undefined, silence: undefined, isCurrent: true };
-    const verdicts = groupVerdicts({ own, inline: [], listing: undefined, isInvited: false });
+  /** By type, as they follow from the report of one ArchiveNode, and those of members without an object of their own. */
+  async conditions(name: string, members: readonly string[] = []) {
+    const inline = await Promise.all(members.map((member) => this.#at(member)));
+    const verdicts = groupVerdicts({ own: await this.#at(name), inline, listing: undefined, isInvited: false });
     return Object.fromEntries(verdicts.map((verdict) => [verdict.type, verdict]));
+  }
+
+  async #at(name: string) {
+    const [report] = ((await this.pod(name).client.call(ADMIN_PATHS.groups)).json as AdminGroups).groups;
+    return { namespace, name, report, refusal: undefined, silence: undefined, isCurrent: true };
   }
 
   /** Runs `kubectl archive WORD NAME ...` as the plugin does: with the archive's token, over its web port. */

@@ -1,6 +1,7 @@
 /** The conditions of a FederationGroup. Pure. */
 import type { FederationGroupConditionType, FederationGroupReason } from "@archivestream/crds";
 import { type AdminGroup, adoptionCommand } from "@archivestream/node/contract";
+import { serviceUrl } from "../../cluster/peer-address.ts";
 import { sizeText } from "../../model/amounts.ts";
 import { afterLoss } from "../../model/archive-loss.ts";
 import type { Verdict } from "../../model/kstatus.ts";
@@ -27,9 +28,22 @@ function verdict<T extends FederationGroupConditionType>(
   };
 }
 
-/** While its own archive is down, another one of the object knows the group too. */
-export function anyReport({ own, inline }: GroupObjectView): AdminGroup | undefined {
-  return own.report ?? inline.find(({ report }) => report?.state === "Member")?.report;
+/** On an empty volume, the founder founds a second group of the same name. @returns a member of its first group */
+function leftBehind({ own: { report: own }, inline }: GroupObjectView): AtNode | undefined {
+  if (own?.state !== "Member") return undefined;
+  const founder = own.members.find(({ isSelf }) => isSelf)?.nodeID;
+  return inline.find(
+    ({ report }) =>
+      report?.state === "Member" &&
+      report.id !== own.id &&
+      report.members.some(({ nodeID, departure }) => nodeID === founder && departure === undefined),
+  );
+}
+
+/** While its own archive is down or has lost the group, another one of the object knows the group too. */
+export function anyReport(view: GroupObjectView): AdminGroup | undefined {
+  const { own, inline } = view;
+  return leftBehind(view)?.report ?? own.report ?? inline.find(({ report }) => report?.state === "Member")?.report;
 }
 
 export function groupVerdicts(view: GroupObjectView): readonly GroupVerdict[] {
@@ -41,7 +55,7 @@ export function groupVerdicts(view: GroupObjectView): readonly GroupVerdict[] {
   return [
     accepted,
     ready,
-    afterLoss(membersOf(view, report), view.loss),
+    afterLoss(rejoinNeeded(view) ?? membersOf(view, report), view.loss),
     afterLoss(copiesOf(report), view.loss),
     ...decision,
     ...progressOf(view, accepted, ready),
@@ -99,6 +113,15 @@ const namesOf = (members: readonly Member[]): string => listText(members.map(({ 
 
 const isIn = (report: AdminGroup | undefined): report is AdminGroup =>
   report !== undefined && !["Joining", "Refused", "Left"].includes(report.state);
+
+function rejoinNeeded(view: GroupObjectView): GroupVerdict | undefined {
+  const member = leftBehind(view);
+  if (member === undefined) return undefined;
+  const { name } = view.own;
+  const command = `kubectl archive collection ${name} restore ${new URL(serviceUrl(member)).origin}`;
+  const message = `ArchiveNode ${name} has lost its list of members; to bring it back into the group, run: ${command}`;
+  return verdict("MembersReady", false, "RejoinNeeded", message);
+}
 
 function membersOf({ inline, listing }: GroupObjectView, report: AdminGroup | undefined): GroupVerdict {
   const type = "MembersReady";

@@ -15,8 +15,7 @@ import { type GroupRefusal, keyIn, type Listing, listingOf, nodeNotFound } from 
 import type { Membership } from "../../model/group-memberships.ts";
 import { groupReportsOf } from "../../model/group-reports.ts";
 
-export interface AtNode {
-  readonly name: string;
+export interface AtNode extends ObjectKey {
   readonly refusal: GroupRefusal | undefined;
   readonly silence: "unpolled" | "unavailable" | undefined;
   /** It may be about an earlier entry. */
@@ -70,7 +69,7 @@ function atNode(
   { group, entry, refusal }: Membership,
   facts: FactBoard,
 ): AtNode {
-  const unreported = { name: key.name, refusal, silence: undefined, report: undefined, isCurrent: false };
+  const unreported = { ...key, refusal, silence: undefined, report: undefined, isCurrent: false };
   if (node === undefined) return { ...unreported, refusal: nodeNotFound(key), silence: "unavailable" };
   const reports = groupReportsOf(facts, node);
   if (reports === "tooOld") return { ...unreported, refusal: tooOld(key) };
