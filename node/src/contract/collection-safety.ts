@@ -22,7 +22,7 @@ export const SafetySchema = Type.Object(
         "no-approval": "a member has not approved another",
         "no-space": "there is no room for a copy",
         "too-few-holders": "too few archives can keep it",
-        "no-verified-copy": "its owner reports a file without a verified copy",
+        "no-verified-copy": "no archive that counts has a verified copy of some file",
         stalled: "copying makes no progress",
         "adoption-pending": "a member has adopted it, which is not completed, or not confirmed by a holder",
         deleted: "its owner has deleted it, so no copies are expected",

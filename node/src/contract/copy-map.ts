@@ -46,6 +46,7 @@ export const CopySummarySchema = Type.Object({
   filesAtRisk: Type.Optional(count("Files with fewer verified copies than `minCopies`, or with none")),
   bytesAtRisk: Type.Optional(FILE_COUNT.bytes),
   filesDamaged: Type.Optional(count("Files of which no holder claims an intact copy; absent if there are none")),
+  filesUnavailable: Type.Optional(count("Files that only holders claim who do not count; absent if there are none")),
   absentHolders: Type.Optional(
     list(
       Type.Object({ nodeId: text("Its node id"), state: Type.Enum(["unreachable", "unproven"]) }),

@@ -57,6 +57,9 @@ async function hasLostFile(consortium: Consortium, at: number, collection: strin
   return false;
 }
 
+const reportsLoss = (state: string | undefined, fewestCopies: number | undefined): boolean =>
+  state === "damaged" || (state === "at-risk" && fewestCopies === 0);
+
 async function wrongStatesAt(consortium: Consortium, at: number): Promise<readonly string[]> {
   const owner = consortium.member(at);
   const found: string[] = [];
@@ -65,7 +68,7 @@ async function wrongStatesAt(consortium: Consortium, at: number): Promise<readon
     // The model does not describe backups.
     const state = row.safety?.cause === "backup" ? "single-copy" : row.safety?.state;
     if (copies === undefined || allowedStates(copies, row.minCopies ?? 1).includes(state ?? "")) continue;
-    if (state !== "damaged" || !(await hasLostFile(consortium, at, row.collection)))
+    if (!reportsLoss(state, row.fewestCopies) || !(await hasLostFile(consortium, at, row.collection)))
       found.push(`archive ${at} reports ${JSON.stringify(row)}, but has ${JSON.stringify(copies)}`);
   }
   return found;

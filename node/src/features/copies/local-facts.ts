@@ -104,6 +104,7 @@ export class LocalFactsReader {
         cause: absent.state === "unproven" ? "audits-failed" : "unreachable",
         actor: this.#actor(absent.nodeId),
       };
+    if (summary.filesUnavailable !== undefined) return { cause: "no-verified-copy" };
     const full = isMirror ? [] : this.#parts.holders.full(collection);
     return full[0] && full.length > spare ? { cause: "no-space", actor: this.#actor(full[0].nodeId) } : undefined;
   }

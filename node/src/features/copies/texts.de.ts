@@ -54,7 +54,8 @@ export const de: typeof en = {
           : `${holder} hat keinen Platz. Bitten Sie um mehr, oder suchen Sie ein weiteres Archiv.`,
       "too-few-holders": () =>
         "Zu wenige Archive können eine Kopie aufbewahren. Der Eigentümer kann ein weiteres suchen oder die Zahl der Kopien senken.",
-      "no-verified-copy": () => "Der Eigentümer meldet Dateien ohne geprüfte Kopie. Seine Kopienübersicht nennt sie.",
+      "no-verified-copy": () =>
+        "Manche Dateien haben bei keinem Partner eine geprüfte Kopie. Die Kopienübersicht des Eigentümers nennt sie.",
       stalled: () =>
         "Das Kopieren stockt, oder eine große Datei braucht lange. Die Kopienübersicht zeigt, welchem Archiv Dateien fehlen: Fragen Sie dort nach. Dateien mit verborgenen Seiten kopieren nur Verwahrer.",
       deleted: () => "Es werden keine Kopien mehr erwartet.",

@@ -50,7 +50,7 @@ export const en = {
           : `${holder} has no room. Ask it for more space, or find another holder.`,
       "too-few-holders": () =>
         "Too few archives can keep a copy. The owner can find another holder, or lower the number of copies.",
-      "no-verified-copy": () => "The owner reports files without any verified copy. Its copy map lists them.",
+      "no-verified-copy": () => "Some files have no verified copy at any partner. The owner's copy map lists them.",
       stalled: () =>
         "Copying has stalled, or a large file is slow to arrive. The copy map shows which holder lacks files: ask its staff. Files with hidden pages are copied only by custodians.",
       deleted: () => "No copies are expected any more.",

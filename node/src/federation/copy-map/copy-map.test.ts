@@ -340,3 +340,14 @@ test("audits that a restarting holder has not answered are repeated within a min
   network.skippedMs += 60_000;
   await expectHolder(owner, b, { audits: { confirmed: { files: 1 } } });
 });
+
+test("a file that only an uncounted holder has is unavailable", SLOW, async () => {
+  const network = await archives();
+  const owner = network.create("owner", { copies: { minCopies: 1 } }).add([1]);
+  const b = network.mirror("b", owner).add([1, 2]);
+  await Promise.all([owner.start(), b.start()]);
+  await expectLevels(owner, { state: "Enough", 1: 1, 2: 1 });
+  expect((await owner.map()).summary).not.toHaveProperty("filesUnavailable");
+  await b.stop();
+  expect((await owner.map()).summary).toMatchObject({ filesUnavailable: 1 });
+});

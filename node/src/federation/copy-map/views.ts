@@ -52,6 +52,7 @@ export function summaryOf({ collection, states, counts, isReady }: Census): Copy
   const state = isKnown ? copyStateOf({ counts, minCopies: wanted?.minCopies, holders, isReading }) : "Unknown";
   if (state === "Unknown") return uncounted;
   const [fewest] = counts.verified;
+  const filesUnavailable = (counts.claimed.find(({ copies }) => copies === 0)?.files ?? 0) - counts.damagedFiles;
   const absentHolders = states.flatMap(({ holder, state }) =>
     state === "unreachable" || state === "unproven" ? { nodeId: holder.peer, state } : [],
   );
@@ -64,6 +65,7 @@ export function summaryOf({ collection, states, counts, isReady }: Census): Copy
     filesAtRisk: counts.atRisk.files,
     bytesAtRisk: counts.atRisk.bytes,
     ...(counts.damagedFiles > 0 && { filesDamaged: counts.damagedFiles }),
+    ...(filesUnavailable > 0 && { filesUnavailable }),
     ...(absentHolders.length > 0 && { absentHolders }),
   };
 }
