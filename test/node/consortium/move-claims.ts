@@ -58,12 +58,16 @@ export async function unsettledMoves(consortium: Consortium): Promise<readonly s
   for (const at of holdersOf(consortium)) {
     const holder = consortium.member(at);
     const offered = moves.disturbed.has(MOVER) || moves.disturbed.has(at) ? [] : ofOwner;
+    const shown = await spotsAt(holder, "public", ["right"]);
+    const isInDoubt = (spot: Spot) => moves.mayBeInDoubtAt(at, fileAt(spot)) && !shown.includes(spot);
     const problems = await differencesAt(
       consortium,
       at,
-      offered.filter((spot) => !moves.mayNeedConsent.has(fileAt(spot))),
+      offered.filter((spot) => !(moves.mayNeedConsent.has(fileAt(spot)) || isInDoubt(spot))),
     );
-    const waiting = offered.filter((spot) => spot.startsWith("right/") && moves.guardedAt(at).has(fileAt(spot)));
+    const waiting = offered.filter(
+      (spot) => spot.startsWith("right/") && (moves.guardedAt(at).has(fileAt(spot)) || isInDoubt(spot)),
+    );
     const { status } = await sendNodeCommand(holder.dataDir, "mirror-show", { name: "right" });
     const asked = status.pending.reduce((sum, one) => sum + (one.kind === "opening" ? one.files : 0), 0);
     if (asked < waiting.length) problems.push(`does not ask about all of ${waiting.join()}`);
@@ -97,6 +101,7 @@ export async function unsettledMovesAfterConsent(consortium: Consortium): Promis
     found.push(...(await described(holder, at, await differencesAt(consortium, at, ofOwner))));
   }
   if (found.length > 0) return found;
+  moves.recentRemovals.clear();
   for (const at of holders) moves.disturbed.delete(at);
   if (holders.length === MOVE_HOLDERS.length) moves.disturbed.delete(MOVER);
   return [];

@@ -27,6 +27,9 @@ export class MoveModel {
   /** Archives that were blocked, or went back to an older state, since the holders last consented. */
   readonly disturbed = new Set<number>();
   readonly #guarded = new Map<number, Set<number>>();
+  readonly #withWithdrawnPages = new Set<Box>();
+  /** The removals since the holders last consented, each with the archives that had a failover after it. */
+  readonly recentRemovals = new Map<Spot, Set<number>>();
   #snapshot: ReadonlySet<Spot> = new Set();
 
   /** The files that a holder knows as private or taken down. It shows them nowhere until its administrator consents. */
@@ -47,6 +50,19 @@ export class MoveModel {
     this.present.delete(spotOf(box, file));
     this.removed.add(spotOf(box, file));
     if (how === "takedown" || how === "page") this.mayNeedConsent.add(file);
+    if (how === "page") this.#withWithdrawnPages.add(box);
+    else this.recentRemovals.set(spotOf(box, file), new Set());
+  }
+
+  promote(at: number): void {
+    for (const promoted of this.recentRemovals.values()) promoted.add(at);
+  }
+
+  /** A new replica does not know the captures of a removed file, so it cannot rule out a withdrawn page. */
+  mayBeInDoubtAt(holder: number, file: number): boolean {
+    return [...this.#withWithdrawnPages].some(
+      (box) => this.recentRemovals.get(spotOf(box, file))?.has(holder) === true,
+    );
   }
 
   snapshot(at: number): void {
