@@ -348,6 +348,6 @@ test("a file that only an uncounted holder has is unavailable", SLOW, async () =
   await Promise.all([owner.start(), b.start()]);
   await expectLevels(owner, { state: "Enough", 1: 1, 2: 1 });
   expect((await owner.map()).summary).not.toHaveProperty("filesUnavailable");
-  await b.stop();
+  network.dead.add(b.nodeId);
   expect((await owner.map()).summary).toMatchObject({ filesUnavailable: 1 });
 });
