@@ -85,6 +85,14 @@ async function agree(owner: Member, holder: Member): Promise<void> {
   }
 }
 
+/** An owner that went back takes its custodians from a record, which lacks those that were blocked at the time. */
+async function nameCustodiansAgain(consortium: Consortium, holder: Member): Promise<void> {
+  if (!consortium.moves.disturbed.has(MOVER)) return;
+  if (!(await mirrorsAt(holder)).some(({ name, reason }) => name === "inner" && reason === "not-custodian")) return;
+  const custodians = MOVE_HOLDERS.map((at) => consortium.member(at).nodeId);
+  await sendNodeCommand(consortium.member(MOVER).dataDir, "collection-set", { name: "inner", fields: { custodians } });
+}
+
 /** The holders agree to open. They must then have each file where the owner has it. */
 export async function unsettledMovesAfterConsent(consortium: Consortium): Promise<readonly string[]> {
   const { moves } = consortium;
@@ -98,6 +106,7 @@ export async function unsettledMovesAfterConsent(consortium: Consortium): Promis
     const holder = consortium.member(at);
     moves.guardedAt(at).clear();
     await agree(owner, holder);
+    await nameCustodiansAgain(consortium, holder);
     found.push(...(await described(holder, at, await differencesAt(consortium, at, ofOwner))));
   }
   if (found.length > 0) return found;

@@ -45,7 +45,10 @@ export const COMMANDS: Commands = {
 function linesOf(status: OperationResult<"status">): string[] {
   const { name, nodeId, phase, collections, files, bytes, peers, problems } = status;
   const related = Map.groupBy(problems, ({ sameCauseAs }) => sameCauseAs);
-  const causes = problems.flatMap(({ code, severity, subject, message, remedy, sameCauseAs }, at) => {
+  const errorsFirst = [...problems.entries()].sort(
+    ([, one], [, other]) => Number(other.severity === "error") - Number(one.severity === "error"),
+  );
+  const causes = errorsFirst.flatMap(([at, { code, severity, subject, message, remedy, sameCauseAs }]) => {
     if (sameCauseAs !== undefined) return [];
     const others = (related.get(at) ?? []).map((one) => `  same cause: ${one.severity}: ${one.subject} [${one.code}]`);
     return [`${severity}: ${subject}: ${message}`, `  ${remedy} [${code}]`, ...others];
