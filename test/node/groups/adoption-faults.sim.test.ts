@@ -76,6 +76,46 @@ test("a founder without its key gets the restrictions of every holder, whatever 
   await museum.untilMirror(local, { pending: [] });
 }, 300_000);
 
+test("a collection that is restored without its key stays closed until every holder has given its record", async () => {
+  await using stack = new AsyncDisposableStack();
+  const destination = stack.use(await simulatedBucket()).secrets.all;
+  const { town, city, museum } = await MirrorArchive.startApart(stack, ["town", "city", "museum"]);
+  await formGroup([city, town, museum]);
+  const former = town.id;
+  await town.declare({ name: "news", group: name, copies: { minCopies: 3 }, access: "Private" });
+  await town.upload("news", news);
+  await untilCopies(town, "news", 3);
+  await town.restart(() => town.configure({ backup: { destination } }));
+  await world.pass("20s");
+  await town.restart(() => town.configure({ backup: undefined }));
+  await city.stop();
+  await withdraw(town, "news", second);
+  await world.pass("10s");
+  await museum.stop();
+  await town.restart(async () => {
+    await rm(town.place.dataDir, { recursive: true });
+    await town.configure({ restoreFrom: destination });
+  });
+  await city.start();
+  await joinGroup(town, city);
+  await untilMember(town, city, { health: "connected" });
+  await adopt(town, former);
+  await confirm(city, former, town);
+  await world.pass("20s");
+
+  await museum.start();
+  await untilMember(museum, town, { health: "connected" });
+  await museum.place.ask("group-approve", { name, member: town.id });
+  await town.place.ask("group-approve", { name, member: museum.id });
+  await world.pass("90s");
+  expect(await problemsAt(town)).toMatch(/it is closed.*wait for \S+ to confirm the adoption/);
+
+  await confirm(museum, former, town);
+  await untilCopies(town, "news", 3);
+  expect(await problemsAt(town)).not.toContain("it is closed");
+  expect(JSON.stringify(await town.place.ask("withdrawn-page-list", { collection: "news" }))).toContain(second);
+}, 300_000);
+
 test("the adopter of a divided collection reports missing files until it has all", async () => {
   await using stack = new AsyncDisposableStack();
   const { town, city, museum } = await MirrorArchive.startApart(stack, ["town", "city", "museum"]);

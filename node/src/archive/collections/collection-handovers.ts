@@ -33,6 +33,8 @@ const HandoverStateSchema = Type.Object({
       /** The reachable holders may still have more, so it is not placed yet. */
       isPending: Type.Boolean(),
       isRestored: Type.Optional(Type.Boolean()),
+      /** After a restore: those of `members` that may have a later record. */
+      awaited: Type.Optional(Type.Array(Type.String())),
     }),
   ),
   /** It is from the backup of another identity, which had placed it in the group with this id. */

@@ -96,7 +96,7 @@ export class Gathering implements MirrorSource {
     const last = adoptions?.at(-1);
     if (gathering === undefined || last === undefined) return undefined;
     const former = { ...last, owner: literalId(presentId(last.owner)) };
-    const input = [last.version, ...this.#holdersOf(group, former)].join();
+    const input = [last.version, this.#holdersOf(group, former), this.#possibleHolders(group, name, former)].join(" ");
     if (this.#isStarting(group) || this.#exhausted.get(name) === input) return undefined;
     const run = async (signal: AbortSignal): Promise<"retry" | undefined> => {
       try {
@@ -155,6 +155,17 @@ export class Gathering implements MirrorSource {
     return members.flatMap(({ nodeId, isBlocked }) => (!isBlocked && keeps(nodeId) === true ? nodeId : []));
   }
 
+  /** The members that have a restored collection under its former identity, or cannot be asked. None once all have given their records. */
+  #possibleHolders(group: HeldGroup, name: string, ref: CollectionRef): readonly string[] {
+    const { statuses, presentId } = this.#parts;
+    const { isRestored, members = [], awaited } = this.#stateOf(name) ?? {};
+    if (isRestored !== true || awaited?.length === 0) return [];
+    const [placed, keepers] = [members.map(presentId), this.#keepersOf(group, ref)];
+    return group.members
+      .flatMap(({ nodeId, isBlocked }) => (!isBlocked && placed.includes(nodeId) ? nodeId : []))
+      .filter((id) => keepers.includes(id) || statuses.of(group.setting.name, id) === undefined);
+  }
+
   /** @returns whether the reachable holders have nothing more */
   async #gather(group: HeldGroup, name: string, former: Adoption, signal: AbortSignal): Promise<boolean> {
     const ref = refOf(former);
@@ -170,7 +181,8 @@ export class Gathering implements MirrorSource {
     const counted = record && { missing: await countMissing(this.#parts, name, ref, signal) };
     // The watch of the former mirror removes the record when it ends.
     if ((sources.length > 0 || record !== undefined) && this.#parts.records.get(ref) === undefined) return false;
-    await this.#update(name, { isPending: false, seen, ...counted }, signal);
+    const awaited = this.#possibleHolders(group, name, ref).filter((id) => !sources.some(({ peer }) => peer === id));
+    await this.#update(name, { isPending: false, seen, awaited, ...counted }, signal);
     return isCopied && sources.length === this.#holdersOf(group, ref).length;
   }
 

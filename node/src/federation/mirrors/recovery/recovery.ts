@@ -345,12 +345,13 @@ export class Recovery implements Component {
     if (rollback.needsAdoption(collection))
       return `it is closed, because its holders may have later rules under this archive's former identity; adopt it on the group's page, or check its settings and run archive-node collection reopen ${collection}`;
     const awaited = rollback.awaited(collection).map((id) => nameOf(id));
+    const step = rollback.unconfirmed(collection).length > 0 ? " to confirm the adoption" : "";
     // A record of a former key is restored only on request, because that key may have been stolen.
     const onRequest =
       ownIds().length > 1 ? " (after a change of keys, with archive-node collection restore ADDRESS)" : "";
     const cause =
       services.collectionList.overrides.awaitedVersion(collection) === undefined
-        ? `its holders may have later rules after a restore or failover; wait for ${awaited.join(", ") || "them"}`
+        ? `its holders may have later rules after a restore or failover; wait for ${awaited.join(", ") || "them"}${step}`
         : `this archive has lost a later version of its rules; connect a holder that has them${onRequest}`;
     return `it is closed, because ${cause}, or check its settings and run archive-node collection reopen ${collection}`;
   }

@@ -100,9 +100,16 @@ export class RollbackCheck implements Component {
     const { store, peers } = this.#parts;
     const record = store.own(collection);
     if (record === undefined || !this.isWaiting(collection)) return [];
-    return knownHolders(beforeDeletion(record))
+    const silent = knownHolders(beforeDeletion(record))
       .map(peers.current)
-      .filter((id) => !peers.isBlocked(id) && this.#responded.get(collection)?.has(id) !== true);
+      .filter((id) => this.#responded.get(collection)?.has(id) !== true);
+    return [...new Set([...silent, ...this.unconfirmed(collection)])].filter((id) => !peers.isBlocked(id));
+  }
+
+  /** After an adoption from a backup: the holders that have not given the record of the former identity. */
+  unconfirmed(collection: string): readonly string[] {
+    const { services, peers } = this.#parts;
+    return services.collectionList.handovers.of(collection).gathering?.awaited?.map(peers.current) ?? [];
   }
 
   /**
