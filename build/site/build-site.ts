@@ -1,5 +1,5 @@
 /** Builds the documentation site with VitePress, which is installed into the cache from its own lock file. */
-import { cpSync, existsSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, cpSync, existsSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { CACHE } from "../../tools/cluster/cache-folder.mjs";
 import { keyOf, once } from "../../tools/cluster/once.mjs";
@@ -20,10 +20,16 @@ const PROJECT = join(INSTALLED, "project");
 /**
  * @param root - of the repository
  * @param folder - is replaced with the site, if the build succeeds
+ * @param appendices - Markdown to add to pages, by their paths
  */
-export async function buildSite(root: string, folder: string): Promise<void> {
+export async function buildSite(
+  root: string,
+  folder: string,
+  appendices: Readonly<Record<string, string>> = {},
+): Promise<void> {
   await locked("site", async () => {
     writeProject(root);
+    for (const [path, text] of Object.entries(appendices)) appendFileSync(join(PROJECT, path), `\n${text}`);
     const key = keyOf(MANIFESTS.map((name) => join(GENERATOR, name)));
     await once("site-generator", key, install, { title: "site generator", present: () => existsSync(PROGRAM) });
     cpSync(MERMAID, join(PROJECT, "public/mermaid.js"));

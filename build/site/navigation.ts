@@ -1,5 +1,5 @@
 /**
- * The navigation of the documentation site. Each row of the manual's table of contents is a section. A page that the
+ * The navigation of the documentation site. Each heading of the manual's table of contents is a section. A page that the
  * table does not list appears below a page that links to it.
  */
 import { dirname } from "node:path";
@@ -45,12 +45,17 @@ export function navigationOf(pages: Pages): Entry[] {
 function sectionsOf(pages: Pages): { name: string; paths: string[] }[] {
   const chapter = (pages.get(CONTENTS) ?? "").split(/^## /m).find((text) => /^Contents\s/.test(text)) ?? "";
   const placed = new Set([HOME, CONTENTS]);
-  const sections = [...chapter.matchAll(/^\|([^|]+)\|(.*\]\(.*)$/gm)].map(([, name = "", cell = ""]) => {
-    const paths = linkedPages(pages, cell, CONTENTS).filter((path) => !placed.has(path));
-    for (const path of paths) placed.add(path);
-    return { name: name.trim(), paths };
-  });
-  if (sections.length === 0) throw new PlainError(`${CONTENTS} needs a table of pages under "## Contents".`);
+  const sections = chapter
+    .split(/^### /m)
+    .slice(1)
+    .map((section) => {
+      const [name = ""] = section.split("\n");
+      const paths = linkedPages(pages, section, CONTENTS).filter((path) => !placed.has(path));
+      for (const path of paths) placed.add(path);
+      return { name: name.trim(), paths };
+    });
+  if (sections.length === 0)
+    throw new PlainError(`${CONTENTS} needs headings with lists of pages under "## Contents".`);
   return sections;
 }
 

@@ -41,7 +41,6 @@ export async function generatedPages(
     "docs/reference/configuration.md": configurationPage(),
     "docs/reference/data-folder.md": dataFolderPage(),
     "docs/reference/errors.md": errorsPage(),
-    "docs/reference/http-api.md": httpApiPage(await openApiDocument()),
     "docs/reference/problems.md": problemsPage(),
     "docs/reference/operations.md": operationsPage(),
     "node/src/client/operations.generated.ts": clientTypes(),
@@ -56,6 +55,11 @@ export async function generatedPages(
     ),
     "docs/internals/decisions.md": decisionsPage(await records("node/decisions"), await records("operator/decisions")),
   };
+}
+
+/** Text that only the site adds to pages, by their paths. */
+export async function siteAppendices(): Promise<Readonly<Record<string, string>>> {
+  return { "docs/reference/http-api.md": httpApiPage(await openApiDocument()) };
 }
 
 /** As a running node serves it to peers: the only listener with all paths. */

@@ -1,5 +1,5 @@
-/** `docs/reference/http-api.md`, from the OpenAPI document of a node. Pure. */
-import { code, GENERATED, page, sentence, table } from "./markdown.ts";
+/** The routes on the site's page of the HTTP API, from the OpenAPI document of a node. Pure. */
+import { code, page, sentence, table } from "./markdown.ts";
 import { type DescribedSchema, schemaRows, typeName } from "./schema-rows.ts";
 
 interface Parameter {
@@ -54,10 +54,7 @@ export function httpApiPage({ paths }: OpenApiDocument): string {
   const isForPeers = ({ name }: { readonly name: string }) => name.includes(FEDERATION);
   const forAll = operations.filter((one) => !isForPeers(one));
   return page(
-    "# HTTP API",
-    GENERATED,
-    `\`GET /api/v1/openapi.json\` of a node describes the same for programs (OpenAPI 3.1). Who may call what: [Access](../curate/restrict.md). Errors:
-[error codes](errors.md).`,
+    "## Routes",
     table(
       ["call", "answer"],
       forAll.map(({ name, operation }) => [`[${code(name)}](#${anchor(name)})`, sentence(operation.summary ?? "")]),

@@ -12,7 +12,7 @@ const links = (entries: readonly Entry[] = []): string[] =>
 test("follows the table of contents, and puts other pages below their overview", () => {
   const pages = {
     "README.md": "# Home",
-    "docs/README.md": "# Manual\r\n## Contents\r\n| part | pages |\r\n|-|-|\r\n| start | [a](a.md), [b](b.md) |\r\n",
+    "docs/README.md": "# Manual\r\n## Contents\r\n### Start\r\n- [a](a.md)\r\n- [b](b.md)\r\n",
     "docs/a.md": "# A <name>\n[two](two.md)",
     "docs/b.md": "# B\n[one](one.md), [two](two.md), [home](../README.md), [contents](README.md)",
     "docs/one.md": "# One\n[back](b.md)",
@@ -32,7 +32,7 @@ test("follows the table of contents, and puts other pages below their overview",
 });
 
 test("names the missing table", () => {
-  expect(() => navigationOf(new Map([["README.md", "# Home"]]))).toThrow("needs a table of pages");
+  expect(() => navigationOf(new Map([["README.md", "# Home"]]))).toThrow("needs headings with lists of pages");
 });
 
 test("has each page of the manual once", { tags: "system" }, () => {

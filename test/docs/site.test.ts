@@ -16,6 +16,7 @@ import { buildSite } from "../../build/site/build-site.ts";
 import { anchors } from "../../tools/scripts/map-paths.mjs";
 import { hasBrowser, openBrowser } from "../testkit/clients/browser.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
+import { siteAppendices } from "./generated-pages.ts";
 
 const BUILD_MS = 600_000;
 const TYPES: Record<string, string> = {
@@ -27,7 +28,7 @@ const TYPES: Record<string, string> = {
 const PLAIN_TEXT = "Use <name>, {{ 1 + 1 }}, <script>alert(1)</script>, :100: and [[toc]] {.wide}";
 const SAMPLE = {
   "README.md": "# Sample\n\n[text](docs/text.md)\n",
-  "docs/README.md": "# Manual\n\n## Contents\n\n| part | pages |\n|-|-|\n| start | [text](text.md) |\n",
+  "docs/README.md": "# Manual\n\n## Contents\n\n### Start\n\n- [text](text.md)\n",
   "docs/text.md": `# A <b> {{ c }}\n\n${PLAIN_TEXT}\n\n::: tip\n\n\`{{ code }}\`\n\n![square](square.svg)\n`,
   "docs/square.svg": `<svg xmlns="http://www.w3.org/2000/svg" width="9" height="9"><!--${"x".repeat(9000)}--></svg>`,
 };
@@ -58,7 +59,11 @@ async function sampleRepository(files: Record<string, string>) {
 afterAll(() => served.remove());
 
 describe("the documentation site", () => {
-  beforeAll(() => buildSite(ROOT, manual), BUILD_MS);
+  beforeAll(async () => buildSite(ROOT, manual, await siteAppendices()), BUILD_MS);
+
+  test("lists the routes of the OpenAPI document", () => {
+    expect(idsOf("docs/reference/http-api.html")).toContain("get-apiv1search");
+  });
 
   test("has each page of the manual, with the anchors of GitHub", () => {
     const sources = globSync("docs/**/*.md", { cwd: ROOT });

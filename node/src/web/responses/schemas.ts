@@ -1,4 +1,4 @@
-/** JSON schemas of `/api/v1`. The OpenAPI document and `docs/reference/http-api.md` are generated from them, too. */
+/** JSON schemas of `/api/v1`. The OpenAPI document is generated from them, too. */
 import Type from "typebox";
 import { FileOriginSchema } from "../../contract/file-origin-schema.ts";
 import { count } from "../../contract/schema-fields.ts";
