@@ -25,7 +25,7 @@ import { containerHost, WAIT } from "./container-host.ts";
 
 const TEST_MS = 60 * 60_000;
 const CLUSTER = "archive-other";
-const VERSION = "0.1.1";
+const VERSION = "0.2.1";
 const LONG = { maxBuffer: 64 * 1024 ** 2 };
 const run = promisify(execFile);
 
