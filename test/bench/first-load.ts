@@ -1,6 +1,6 @@
 /**
  * Bench `first-load`: from adding a folder whose files stay in place until all captures are served, next to `cdxj-indexer`,
- * and from then until their text is searchable, next to the last release. On one core and on two.
+ * and from then until their text is searchable, next to the last release and Tantivy. On one core and on two.
  */
 import { execFile } from "node:child_process";
 import { mkdir, readdir, readFile, stat, utimes, writeFile } from "node:fs/promises";
@@ -10,15 +10,20 @@ import { releasedFolder } from "../../tools/cluster/released-program.mjs";
 import { LAST_RELEASE } from "../../tools/cluster/releases.mjs";
 import { PYTHON_PINS, pythonEnv } from "../interop/python-env.ts";
 import { inPlaceNode } from "../testkit/nodes/in-place-node.ts";
+import { gzipEach } from "../testkit/samples/warc-builder.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 import { pinToCores } from "./cores.ts";
-import { crawledFile } from "./crawled-files.ts";
+import { openOriginals } from "./corpus/originals.ts";
+import { realCaptures, recordsOf } from "./corpus/pages.ts";
 import { anonymousBytes, processorMs } from "./processes.ts";
+import { realCorpus } from "./search-corpus.ts";
 import { table } from "./table.ts";
+import { openTantivy, TANTIVY_VERSION } from "./tantivy.ts";
 
-const FILES = Number(process.env["BENCH_LOAD_FILES"] ?? 16);
-const CAPTURES_PER_FILE = 8_000;
+const FILES = Number(process.env["BENCH_LOAD_FILES"] ?? 4);
+const PAGES_PER_FILE = 500;
+const OTHER_FILES = process.env["BENCH_LOAD_DIR"];
 const WAIT = { deadlineMs: 3_600_000, everyMs: 100 };
 
 interface Measured {
@@ -34,7 +39,7 @@ interface Loaded extends Measured {
 
 export async function run(): Promise<void> {
   await using temp = await tempDir("first-load");
-  const folder = process.env["BENCH_LOAD_DIR"] ?? (await generate(join(temp.path, "warcs")));
+  const folder = OTHER_FILES ?? (await writeFiles(join(temp.path, "warcs")));
   const files = (await readdir(folder)).map((name) => join(folder, name));
   const bytes = (await Promise.all(files.map((file) => stat(file)))).reduce((sum, { size }) => sum + size, 0);
   const peer = await indexWithPeer(files, join(temp.path, "index.cdxj"));
@@ -64,6 +69,7 @@ export async function run(): Promise<void> {
     const name = loaded === released ? `${cores}, ${LAST_RELEASE}` : cores;
     return [name, text.elapsedMs / 1e3, text.usedMs / 1e3, rate({ captures, ...text }), text.peakBytes / 1e6];
   });
+  if (OTHER_FILES === undefined) texts.push(await tantivyRow(join(temp.path, "tantivy")));
   console.log(`\n${table(["full text, cores", "elapsed s", "processor s", "captures/s", "peak MB"], texts)}`);
   const [ofCaptures, ofText] = [one.elapsedMs / two.elapsedMs, one.text.elapsedMs / two.text.elapsedMs];
   console.log(
@@ -72,15 +78,24 @@ export async function run(): Promise<void> {
   console.log(`\n${files.length} files, ${Math.round(bytes / 1e6)} MB`);
 }
 
-async function generate(folder: string): Promise<string> {
+async function writeFiles(folder: string): Promise<string> {
   await mkdir(folder);
+  const originals = await openOriginals();
   for (let id = 0; id < FILES; id += 1) {
     const file = join(folder, `crawl-${id}.warc.gz`);
-    await writeFile(file, crawledFile(id, CAPTURES_PER_FILE));
+    const captures = realCaptures(originals, id * PAGES_PER_FILE, (id + 1) * PAGES_PER_FILE);
+    await writeFile(file, gzipEach(captures.flatMap((capture) => recordsOf(capture))));
     // A file that has just been written counts as growing.
     await utimes(file, 1, 1);
   }
   return folder;
+}
+
+async function tantivyRow(folder: string): Promise<(string | number)[]> {
+  const { texts, documents } = await realCorpus(FILES * PAGES_PER_FILE);
+  await using _pinned = await pinToCores(2);
+  const { seconds, cpuSeconds } = (await openTantivy(folder, texts(), 2)).filled;
+  return [`2, Tantivy ${TANTIVY_VERSION}`, seconds, cpuSeconds, documents / seconds, ""];
 }
 
 async function indexWithPeer(files: readonly string[], index: string): Promise<Measured> {

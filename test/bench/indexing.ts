@@ -1,11 +1,13 @@
-/** Bench `indexing`: the pages of the bench `search`, indexed on one core and on two, next to Tantivy. */
+/** Bench `indexing`: real pages, indexed on one core and on two, next to Tantivy. */
 import { join } from "node:path";
 import { tempDir } from "../testkit/temp-dir.ts";
 import { pinToCores } from "./cores.ts";
-import { type FillTime, fillIndex, PAGES } from "./search-index.ts";
-import { type StoredPages, storePages } from "./stored-pages.ts";
+import { describeCorpus, realCorpus, type SearchCorpus } from "./search-corpus.ts";
+import { type FillTime, fillIndex } from "./search-index.ts";
 import { table } from "./table.ts";
 import { openTantivy, TANTIVY_VERSION } from "./tantivy.ts";
+
+const PAGES = Number(process.env["BENCH_INDEXING_PAGES"] ?? 3_000);
 
 interface Round {
   readonly cores: number;
@@ -13,18 +15,18 @@ interface Round {
   readonly tantivy: FillTime;
 }
 
-async function measure(pages: StoredPages, cores: number): Promise<Round> {
+async function measure(corpus: SearchCorpus, cores: number): Promise<Round> {
   await using folder = await tempDir("bench-indexing");
   await using _pinned = await pinToCores(cores);
-  const own = await fillIndex(join(folder.path, "fulltext.db"), pages);
+  const own = await fillIndex(join(folder.path, "fulltext.db"), corpus);
   if (own === undefined) throw new Error("the index was not empty");
-  return { cores, own, tantivy: (await openTantivy(join(folder.path, "tantivy"), pages, cores)).filled };
+  return { cores, own, tantivy: (await openTantivy(join(folder.path, "tantivy"), corpus.texts(), cores)).filled };
 }
 
 export async function run(): Promise<void> {
-  await using folder = await tempDir("bench-pages");
-  const pages = await storePages(folder.path, PAGES);
-  const [one, two] = [await measure(pages, 1), await measure(pages, 2)];
+  const corpus = await realCorpus(PAGES);
+  console.log(`${describeCorpus(corpus)}\n`);
+  const [one, two] = [await measure(corpus, 1), await measure(corpus, 2)];
   const rates = ({ seconds, cpuSeconds }: FillTime) => [PAGES / seconds, PAGES / cpuSeconds];
   const rows = [one, two].flatMap(({ cores, own, tantivy }) => [
     ["archive node", cores, ...rates(own)],

@@ -9,6 +9,7 @@ const BENCHES: Readonly<Record<string, () => Promise<{ readonly run: () => Promi
   },
   search: () => import("./search.ts"),
   "search-load": () => import("./search-load.ts"),
+  sizing: () => import("./sizing.ts"),
   scale: () => import("./scale.ts"),
   "old-archive": () => import("./old-archive.ts"),
   "shared-engines": () => import("./shared-engines.ts"),

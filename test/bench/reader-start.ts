@@ -12,11 +12,12 @@ import { archiveMembers } from "../testkit/nodes/archive-members.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 import { type BenchBucket, startBenchBucket } from "./bench-bucket.ts";
+import { openOriginals } from "./corpus/originals.ts";
+import { realPage } from "./corpus/pages.ts";
 import { processorMs } from "./processes.ts";
-import { CAPTURES_PER_PAGE, resourceUrl } from "./scale/files.ts";
+import { resourceUrl } from "./scale/files.ts";
 import { copyFolder, currentFolder, EMBEDDED } from "./scale/folders.ts";
-import { loadedPages, readProgress } from "./scale/progress.ts";
-import { makePage } from "./synthetic-pages.ts";
+import { loadedCaptures, loadedPages, readProgress } from "./scale/progress.ts";
 import { table } from "./table.ts";
 
 const SNAPSHOT_WAIT = { deadlineMs: 3_600_000, everyMs: 500 };
@@ -26,7 +27,8 @@ export async function run(): Promise<void> {
   const root = process.env["BENCH_SCALE_DIR"] ?? "";
   const size = process.env["BENCH_READER_PAGES"];
   const source = size === undefined ? currentFolder(root) : copyFolder(root, Number(size));
-  const pages = loadedPages(await readProgress(source));
+  const progress = await readProgress(source);
+  const pages = loadedPages(progress);
   if (pages === 0)
     throw new Error(`${source} has no archive: run the bench scale first, with the same BENCH_SCALE_DIR`);
   await using resources = new AsyncDisposableStack();
@@ -38,11 +40,12 @@ export async function run(): Promise<void> {
   const snapshot = await firstSnapshot(primary);
   const primaryCpuMs = await processorMs(primary.process.pid);
 
+  // A PDF, on a host that has only a few.
+  const [last] = realPage(await openOriginals(), pages - 1);
   const startedMs = performance.now();
   await using api = new NodeArchive(await reader.start());
-  const last = makePage(pages - 1);
   const captures = await api.cdx(resourceUrl(pages - 1, 1));
-  const hits = await api.search(`"${last.title}"`);
+  const hits = await api.search(`pdf host:${new URL(last.url).host}`);
   if (captures.length !== 1 || !hits.includes(last.url)) throw new Error("the reader lacks the last page");
   const seconds = [performance.now() - startedMs, await processorMs(reader.process.pid), primaryCpuMs].map(
     (ms) => ms / 1_000,
@@ -60,7 +63,7 @@ export async function run(): Promise<void> {
     "reader CPU s",
     "primary CPU s",
   ];
-  console.log(table(head, [[pages * CAPTURES_PER_PAGE, pages, ...sizes, ...seconds]]));
+  console.log(table(head, [[loadedCaptures(progress), pages, ...sizes, ...seconds]]));
 }
 
 async function addBucket(configFile: string, { settings }: BenchBucket): Promise<void> {

@@ -1,6 +1,6 @@
 /**
- * Bench `scale`: loads generated captures and pages into a node with the embedded index and one with OpenSearch, and prints the
- * costs at growing sizes. Then it measures latency. README.md lists the settings.
+ * Bench `scale`: loads real pages and their resources into a node with the embedded index and one with OpenSearch, and prints the
+ * costs at growing sizes. Then it measures latency. `results/scale.md` lists the settings.
  */
 import { tempDir } from "../testkit/temp-dir.ts";
 import { costTables } from "./scale/costs.ts";
@@ -14,7 +14,7 @@ export async function run(): Promise<void> {
   await using temporary = await tempDir("bench-scale");
   const root = process.env["BENCH_SCALE_DIR"] ?? temporary.path;
   const phase = process.env["BENCH_SCALE_PHASE"];
-  const pages = setting("PAGES", 2_000_000);
+  const pages = setting("PAGES", 100_000);
   if (![undefined, "load", "latency"].includes(phase)) throw new Error("BENCH_SCALE_PHASE must be load or latency");
   if (!(pages > 0 && pages % PAGES_PER_FILE === 0)) {
     throw new Error(`BENCH_SCALE_PAGES must be a multiple of ${PAGES_PER_FILE}`);

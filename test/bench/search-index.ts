@@ -1,7 +1,4 @@
-/**
- * The index of generated pages for the local search benches. `BENCH_SEARCH_PAGES` sets how many pages it has, `BENCH_SEARCH_DIR`
- * keeps it for other runs.
- */
+/** The index of the local search benches. `results/search.md` lists the settings. */
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { Registry } from "prom-client";
@@ -11,23 +8,20 @@ import { createLocalSearch } from "../../node/src/search/local-search.ts";
 import { createSearchMetrics } from "../../node/src/search/metrics.ts";
 import { openFullTextIndex } from "../../node/src/search/query/reader-pool.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
-import type { StoredPages } from "./stored-pages.ts";
+import { generatedCorpus, realCorpus, type SearchCorpus } from "./search-corpus.ts";
 import { PAGES_PER_BLOB } from "./synthetic-pages.ts";
 
-export const PAGES = Number(process.env["BENCH_SEARCH_PAGES"] ?? 100_000);
-/** A hundred pages a second are fast enough. */
-const INDEX_MS = Math.max(30 * 60_000, PAGES * 10);
+const INDEX_MS = 24 * 3_600_000;
 const QUERY_MS = 30_000;
-const GENERATED = new URL("./synthetic-pages.ts", import.meta.url);
-const STORED = new URL("./stored-pages.ts", import.meta.url);
 
 export interface FillTime {
   readonly seconds: number;
-  /** Processor time of all threads; including the generation of the pages, unless they were stored. */
+  /** Processor time of all threads, which includes reading or generating the pages. */
   readonly cpuSeconds: number;
 }
 
 export interface SearchFolder extends AsyncDisposable {
+  readonly corpus: SearchCorpus;
   readonly path: string;
   readonly index: string;
   /** `undefined` when the index is from an earlier run, so the rate is unknown. */
@@ -36,15 +30,23 @@ export interface SearchFolder extends AsyncDisposable {
 
 /** The folder with the filled index. An index that an earlier run left unfinished is completed. */
 export async function openSearchFolder(): Promise<SearchFolder> {
+  const pages = Number(process.env["BENCH_SEARCH_PAGES"] ?? 20_000);
+  const corpus = process.env["BENCH_SEARCH_GENERATED"] === "1" ? generatedCorpus(pages) : await realCorpus(pages);
   const dir = await tempDir("bench-search");
-  const path = process.env["BENCH_SEARCH_DIR"] ?? dir.path;
+  const path = join(process.env["BENCH_SEARCH_DIR"] ?? dir.path, corpus.name);
   await mkdir(path, { recursive: true });
   const index = join(path, "fulltext.db");
-  return { path, index, filled: await fillIndex(index), [Symbol.asyncDispose]: () => dir[Symbol.asyncDispose]() };
+  return {
+    corpus,
+    path,
+    index,
+    filled: await fillIndex(index, corpus),
+    [Symbol.asyncDispose]: () => dir[Symbol.asyncDispose](),
+  };
 }
 
-export async function fillIndex(file: string, stored?: StoredPages): Promise<FillTime | undefined> {
-  const last = Math.ceil(PAGES / PAGES_PER_BLOB);
+export async function fillIndex(file: string, { pages, source }: SearchCorpus): Promise<FillTime | undefined> {
+  const last = Math.ceil(pages / PAGES_PER_BLOB);
   const done = Promise.withResolvers<void>();
   let isKept = false;
   const onEvent = (event: IndexerEvent): void => {
@@ -55,8 +57,7 @@ export async function fillIndex(file: string, stored?: StoredPages): Promise<Fil
   const indexer = new Indexer(
     {
       file,
-      sourceModule: (stored === undefined ? GENERATED : STORED).href,
-      sourceOptions: stored ?? { pages: PAGES },
+      ...source,
       pollMs: 60_000,
       program: "bench",
       stallMs: 120_000,

@@ -4,8 +4,9 @@
  * those of the bench `search`, whose indexes are reused if they exist. Tantivy answers the same queries for one client.
  */
 import { join } from "node:path";
-import { openSearcher, openSearchFolder, PAGES } from "./search-index.ts";
-import { QUERY_KINDS, type QueryKind } from "./search-queries.ts";
+import { describeCorpus } from "./search-corpus.ts";
+import { openSearcher, openSearchFolder } from "./search-index.ts";
+import type { QueryKind } from "./search-queries.ts";
 import { randomNumbers } from "./synthetic-pages.ts";
 import { percentile, table } from "./table.ts";
 import { openKeptTantivy, TANTIVY_VERSION } from "./tantivy.ts";
@@ -13,7 +14,7 @@ import { openKeptTantivy, TANTIVY_VERSION } from "./tantivy.ts";
 /** As many as a node has. */
 const READERS = 2;
 const WARM_UP_MS = 3_000;
-const LOAD_MS = 15_000;
+const LOAD_MS = 1_000 * Number(process.env["BENCH_SEARCH_SECONDS"] ?? 15);
 /** How many of ten queries are of each kind. */
 const TYPICAL = { "two words": 5, "three words": 2, "one common word": 1, phrase: 1, "word and host": 1 };
 /** Half of all pages match, and all of them are counted for the facets. */
@@ -27,25 +28,26 @@ const LOADS = [
 ] as const;
 
 /** Each kind as often as its share says, so that one of them can be drawn. */
-function drawnKinds(shares: Readonly<Record<string, number>>): readonly QueryKind[] {
-  return QUERY_KINDS.flatMap((kind) => Array<QueryKind>(shares[kind.name] ?? 0).fill(kind));
+function drawnKinds(kinds: readonly QueryKind[], shares: Readonly<Record<string, number>>): readonly QueryKind[] {
+  return kinds.flatMap((kind) => Array<QueryKind>(shares[kind.name] ?? 0).fill(kind));
+}
+
+interface Load {
+  readonly name: string;
+  readonly clients: number;
+  readonly kinds: readonly QueryKind[];
 }
 
 type Search = (query: string) => Promise<unknown>;
 
 /** @returns how long each query took, milliseconds */
-async function load(
-  search: Search,
-  { clients, shares }: (typeof LOADS)[number],
-  forMs: number,
-): Promise<readonly number[]> {
-  const kinds = drawnKinds(shares);
+async function load(search: Search, { clients, kinds }: Load, forMs: number): Promise<readonly number[]> {
   const tookMs: number[] = [];
   const endMs = performance.now() + forMs;
   const client = async (_none: unknown, seed: number): Promise<void> => {
     const random = randomNumbers(seed + 1);
     while (performance.now() < endMs) {
-      const query = kinds[Math.floor(random() * kinds.length)]?.make(random, PAGES) ?? "";
+      const query = kinds[Math.floor(random() * kinds.length)]?.make(random) ?? "";
       const startedMs = performance.now();
       await search(query);
       tookMs.push(performance.now() - startedMs);
@@ -55,7 +57,7 @@ async function load(
   return tookMs;
 }
 
-async function measure(search: Search, one: (typeof LOADS)[number]): Promise<(string | number)[]> {
+async function measure(search: Search, one: Load): Promise<(string | number)[]> {
   await load(search, one, WARM_UP_MS);
   const cpu = process.cpuUsage();
   const tookMs = await load(search, one, LOAD_MS);
@@ -67,14 +69,15 @@ async function measure(search: Search, one: (typeof LOADS)[number]): Promise<(st
 export async function run(): Promise<void> {
   await using folder = await openSearchFolder();
   await using searcher = openSearcher(folder.index, READERS);
+  const loads = LOADS.map((one) => ({ ...one, kinds: drawnKinds(folder.corpus.queryKinds, one.shares) }));
   const rows: (string | number)[][] = [];
-  for (const one of LOADS) rows.push(["archive node", ...(await measure(searcher.search, one))]);
-  const tantivy = await openKeptTantivy(join(folder.path, "tantivy"), PAGES);
+  for (const one of loads) rows.push(["archive node", ...(await measure(searcher.search, one))]);
+  const tantivy = await openKeptTantivy(join(folder.path, "tantivy"), folder.corpus);
   // Its binding blocks the calling thread, so more clients would only wait.
-  for (const one of LOADS.filter(({ clients }) => clients === 1)) {
+  for (const one of loads.filter(({ clients }) => clients === 1)) {
     rows.push([`Tantivy ${TANTIVY_VERSION}`, ...(await measure(async (query) => tantivy.search(query), one))]);
   }
-  console.log(`${PAGES} pages\n`);
+  console.log(`${describeCorpus(folder.corpus)}\n`);
   const head = ["engine", "clients", "queries/s", "p50 ms", "p95 ms", "p99 ms", "longest ms", "CPU ms per query"];
   console.log(table(head, rows));
 }

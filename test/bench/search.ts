@@ -1,15 +1,15 @@
 /**
- * Local search at 100,000 pages: latency by kind of query, from the request to the presented page of 20 hits with
+ * Local search: latency by kind of query, from the request to the presented page of 20 hits with
  * total, facets and snippets, and the processor time that took (which depends less on other load). The baselines, over the same texts, are
  * Tantivy with equivalent responses, and SQLite's own `ORDER BY bm25() LIMIT 40`. Also index rate, disk and memory.
- * `BENCH_SEARCH_PAGES` sets another number of pages, `BENCH_SEARCH_DIR` keeps our database and that of SQLite between runs.
  */
-import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
-import { type FillTime, openSearcher, openSearchFolder, PAGES } from "./search-index.ts";
-import { QUERY_KINDS, type QueryKind } from "./search-queries.ts";
-import { makePage, randomNumbers } from "./synthetic-pages.ts";
+import { databaseBytes, folderBytes } from "./disk-space.ts";
+import { describeCorpus, type SearchCorpus } from "./search-corpus.ts";
+import { type FillTime, openSearcher, openSearchFolder } from "./search-index.ts";
+import type { QueryKind } from "./search-queries.ts";
+import { randomNumbers } from "./synthetic-pages.ts";
 import { percentile, table } from "./table.ts";
 import { openTantivy, TANTIVY_VERSION, type Tantivy } from "./tantivy.ts";
 
@@ -19,18 +19,11 @@ const QUERIES = 100;
 const FTS5_HITS = 40;
 
 const megabytes = (bytes: number): number => bytes / 1e6;
-const sizeOf = async (file: string): Promise<number> => {
-  const sizes = await Promise.all(["", "-wal"].map((suffix) => stat(`${file}${suffix}`).catch(() => undefined)));
-  return sizes.reduce((sum, entry) => sum + (entry?.size ?? 0), 0);
-};
 
-async function folderSize(folder: string): Promise<number> {
-  const files = await readdir(folder);
-  const sizes = await Promise.all(files.map(async (name) => (await stat(join(folder, name))).size));
-  return sizes.reduce((sum, size) => sum + size, 0);
-}
-
-function fillFts5(file: string): { readonly database: DatabaseSync; readonly filled: FillTime | undefined } {
+function fillFts5(
+  file: string,
+  { texts }: SearchCorpus,
+): { readonly database: DatabaseSync; readonly filled: FillTime | undefined } {
   const database = new DatabaseSync(file);
   database.exec("PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA cache_size = -131072");
   database.exec("CREATE VIRTUAL TABLE IF NOT EXISTS pages USING fts5(title, body, tokenize='porter unicode61')");
@@ -39,10 +32,12 @@ function fillFts5(file: string): { readonly database: DatabaseSync; readonly fil
   const held = Number(database.prepare("SELECT count(*) AS n FROM pages").get()?.["n"]);
   const insert = database.prepare("INSERT INTO pages VALUES (?, ?)");
   database.exec("BEGIN");
-  for (let n = held; n < PAGES; n += 1) {
-    const { title, body } = makePage(n);
+  let n = 0;
+  for (const { title, body } of texts()) {
+    n += 1;
+    if (n <= held) continue;
     insert.run(title, body);
-    if (n % 500 === 499) database.exec("COMMIT; BEGIN");
+    if (n % 500 === 0) database.exec("COMMIT; BEGIN");
   }
   database.exec("COMMIT");
   const seconds = (performance.now() - startedMs) / 1_000;
@@ -50,8 +45,8 @@ function fillFts5(file: string): { readonly database: DatabaseSync; readonly fil
   return { database, filled: held > 0 ? undefined : { seconds, cpuSeconds: (user + system) / 1e6 } };
 }
 
-const rateCells = (filled: FillTime | undefined): (string | number)[] =>
-  filled === undefined ? ["kept", "", ""] : [filled.seconds, PAGES / filled.seconds, PAGES / filled.cpuSeconds];
+const rateCells = ({ pages }: SearchCorpus, filled: FillTime | undefined): (string | number)[] =>
+  filled === undefined ? ["kept", "", ""] : [filled.seconds, pages / filled.seconds, pages / filled.cpuSeconds];
 
 type Search = (query: string, kind: QueryKind) => Promise<number>;
 
@@ -64,10 +59,10 @@ interface Timing {
 }
 
 /** Queries of all kinds, because they share code. They differ from the timed ones. */
-async function warmUp(search: Search): Promise<void> {
+async function warmUp(kinds: readonly QueryKind[], search: Search): Promise<void> {
   const random = randomNumbers(7);
   for (let at = 0; at < WARM_UP; at += 1) {
-    for (const kind of QUERY_KINDS) await search(kind.make(random, PAGES), kind);
+    for (const kind of kinds) await search(kind.make(random), kind);
   }
 }
 
@@ -77,7 +72,7 @@ async function timeKind(kind: QueryKind, search: Search): Promise<Timing> {
   const cpuMs: number[] = [];
   let found = 0;
   for (let at = 0; at < QUERIES; at += 1) {
-    const query = kind.make(random, PAGES);
+    const query = kind.make(random);
     const cpu = process.cpuUsage();
     const startedMs = performance.now();
     const total = await search(query, kind);
@@ -100,7 +95,11 @@ interface Baselines {
 }
 
 /** All engines, kind by kind. */
-async function compare(file: string, { tantivy, fts5 }: Baselines): Promise<(string | number)[][]> {
+async function compare(
+  file: string,
+  kinds: readonly QueryKind[],
+  { tantivy, fts5 }: Baselines,
+): Promise<(string | number)[][]> {
   await using searcher = openSearcher(file, 1);
   const ours: Search = async (query) => (await searcher.search(query)).total;
   const select = fts5.prepare(`SELECT rowid FROM pages WHERE pages MATCH ? ORDER BY bm25(pages) LIMIT ${FTS5_HITS}`);
@@ -109,37 +108,47 @@ async function compare(file: string, { tantivy, fts5 }: Baselines): Promise<(str
     async (query) => tantivy.search(query),
     async (query, kind) => select.all(kind.toFts5(query)).length,
   ];
-  for (const search of engines) await warmUp(search);
+  for (const search of engines) await warmUp(kinds, search);
   const rows: (string | number)[][] = [];
-  for (const kind of QUERY_KINDS) {
+  for (const kind of kinds) {
     const timings: Timing[] = [];
     for (const search of engines) timings.push(await timeKind(kind, search));
-    const found = Math.round(timings[0]?.found ?? 0);
+    const found = timings.slice(0, 2).map((timing) => Math.round(timing.found));
     const times = [...timings.map(({ wallMs }) => wallMs), ...timings.slice(0, 2).map(({ cpuMs }) => cpuMs)];
-    rows.push([kind.name, found, ...times.map(quantiles)]);
+    rows.push([kind.name, ...found, ...times.map(quantiles)]);
   }
   return rows;
 }
 
 export async function run(): Promise<void> {
   await using folder = await openSearchFolder();
+  const { corpus } = folder;
   const memory = megabytes(process.memoryUsage().rss);
   const fts5File = join(folder.path, "plain.db");
   const tantivyFolder = join(folder.path, "tantivy");
-  const fts5 = fillFts5(fts5File);
-  const tantivy = await openTantivy(tantivyFolder, PAGES);
-  const rows = await compare(folder.index, { tantivy, fts5: fts5.database });
+  const fts5 = fillFts5(fts5File, corpus);
+  const tantivy = await openTantivy(tantivyFolder, corpus.texts());
+  const rows = await compare(folder.index, corpus.queryKinds, { tantivy, fts5: fts5.database });
   const version = String(fts5.database.prepare("SELECT sqlite_version() AS v").get()?.["v"]);
   fts5.database.close();
-  console.log(`${PAGES} pages, ${QUERIES} queries of each kind, milliseconds (p50 / p95)\n`);
-  const head = ["query", "pages found", "archive node", "Tantivy", "FTS5 bm25()", "archive node CPU", "Tantivy CPU"];
+  console.log(`${describeCorpus(corpus)}, ${QUERIES} queries of each kind, milliseconds (p50 / p95)\n`);
+  const head = [
+    "query",
+    "found",
+    "by Tantivy",
+    "archive node",
+    "Tantivy",
+    "FTS5 bm25()",
+    "archive node CPU",
+    "Tantivy CPU",
+  ];
   console.log(table(head, rows));
-  const sizes = await Promise.all([sizeOf(folder.index), folderSize(tantivyFolder), sizeOf(fts5File)]);
+  const sizes = [databaseBytes(folder.index), await folderBytes(tantivyFolder), databaseBytes(fts5File)];
   const [own = 0, tantivySize = 0, fts5Size = 0] = sizes.map(megabytes);
   const engines = [
-    ["archive node", ...rateCells(folder.filled), own, memory],
-    [`Tantivy ${TANTIVY_VERSION}`, ...rateCells(tantivy.filled), tantivySize, ""],
-    [`FTS5 of SQLite ${version}`, ...rateCells(fts5.filled), fts5Size, ""],
+    ["archive node", ...rateCells(corpus, folder.filled), own, memory],
+    [`Tantivy ${TANTIVY_VERSION}`, ...rateCells(corpus, tantivy.filled), tantivySize, ""],
+    [`FTS5 of SQLite ${version}`, ...rateCells(corpus, fts5.filled), fts5Size, ""],
   ];
   console.log(
     `\n${table(["engine", "indexed in s", "pages/s", "pages per CPU s", "disk MB", "process MB after indexing"], engines)}`,

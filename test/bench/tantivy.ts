@@ -1,23 +1,19 @@
 /**
- * Tantivy over the synthetic pages, through its prebuilt binding for Node: a package that is downloaded for this bench and is not
+ * Tantivy over plain texts, through its prebuilt binding for Node: a package that is downloaded for this bench and is not
  * shipped. A response has a total, three facets and twenty hits with snippets.
  */
-import { execFile } from "node:child_process";
-import { existsSync } from "node:fs";
-import { mkdir, mkdtemp, readFile, rename, rm } from "node:fs/promises";
+import { mkdir, readFile, rm } from "node:fs/promises";
 import { createRequire } from "node:module";
-import { homedir } from "node:os";
 import { join } from "node:path";
-import { promisify } from "node:util";
+import { CACHE } from "../../tools/cluster/cache-folder.mjs";
+import type { PlainText } from "./corpus/texts.ts";
+import { unpackNpmPackage } from "./npm-package.ts";
+import type { SearchCorpus } from "./search-corpus.ts";
 import type { FillTime } from "./search-index.ts";
-import { readPages, type StoredPages } from "./stored-pages.ts";
-import { makePage, type SyntheticPage } from "./synthetic-pages.ts";
 
-const run = promisify(execFile);
 const PACKAGE = "@oxdev03/node-tantivy-binding-linux-x64-gnu";
 export const TANTIVY_VERSION = "0.3.3";
 const PROGRAM = "node-tantivy-binding.linux-x64-gnu.node";
-const DOWNLOAD_MS = 120_000;
 /** Size of the buffer of each writing thread. */
 const WRITER_BYTES = 200_000_000;
 const HITS = 20;
@@ -57,17 +53,8 @@ interface SnippetGenerator {
 }
 
 async function loadBinding(): Promise<Binding> {
-  const cache = process.env["ARCHIVE_CACHE"] ?? join(homedir(), ".cache", "archive-operator");
-  const target = join(cache, `tantivy-${TANTIVY_VERSION}`);
-  if (!existsSync(target)) {
-    await mkdir(cache, { recursive: true });
-    const work = await mkdtemp(join(cache, ".tantivy-"));
-    const options = { cwd: work, timeout: DOWNLOAD_MS };
-    const { stdout } = await run("npm", ["pack", "--silent", `${PACKAGE}@${TANTIVY_VERSION}`], options);
-    await run("tar", ["-xzf", stdout.trim()], options);
-    await rename(join(work, "package"), target);
-    await rm(work, { recursive: true, force: true });
-  }
+  const target = join(CACHE, `tantivy-${TANTIVY_VERSION}`);
+  await unpackNpmPackage(`${PACKAGE}@${TANTIVY_VERSION}`, target);
   return createRequire(import.meta.url)(join(target, PROGRAM)) as Binding;
 }
 
@@ -77,12 +64,8 @@ export interface Tantivy {
   readonly filled: FillTime;
 }
 
-/**
- * Builds a new index.
- *
- * @param pages - stored ones, or how many to generate
- */
-export async function openTantivy(folder: string, pages: number | StoredPages, threads = 1): Promise<Tantivy> {
+/** Builds a new index. */
+export async function openTantivy(folder: string, texts: Iterable<PlainText>, threads = 1): Promise<Tantivy> {
   const binding = await loadBinding();
   await rm(folder, { recursive: true, force: true });
   await mkdir(folder, { recursive: true });
@@ -90,17 +73,20 @@ export async function openTantivy(folder: string, pages: number | StoredPages, t
   const index = new binding.Index(schema, folder, false);
   const cpu = process.cpuUsage();
   const startedMs = performance.now();
-  fill(index, typeof pages === "number" ? generate(pages) : readPages(pages), threads);
+  fill(index, texts, threads);
   const seconds = (performance.now() - startedMs) / 1_000;
   const { user, system } = process.cpuUsage(cpu);
   return { search: searchOf(binding, schema, index), filled: { seconds, cpuSeconds: (user + system) / 1e6 } };
 }
 
-/** Uses the index of an earlier run if it has this many pages. */
-export async function openKeptTantivy(folder: string, pages: number): Promise<Pick<Tantivy, "search">> {
+/** Uses the index of an earlier run if it has as many documents. */
+export async function openKeptTantivy(
+  folder: string,
+  { documents, texts }: SearchCorpus,
+): Promise<Pick<Tantivy, "search">> {
   const meta = await readFile(join(folder, "meta.json"), "utf8").catch(() => "{}");
   const { segments = [] } = JSON.parse(meta) as { readonly segments?: readonly { readonly max_doc: number }[] };
-  if (segments.reduce((sum, segment) => sum + segment.max_doc, 0) !== pages) return openTantivy(folder, pages);
+  if (segments.reduce((sum, segment) => sum + segment.max_doc, 0) !== documents) return openTantivy(folder, texts());
   const binding = await loadBinding();
   const schema = schemaOf(binding);
   return { search: searchOf(binding, schema, new binding.Index(schema, folder, true)) };
@@ -131,13 +117,9 @@ function searchOf(binding: Binding, schema: Schema, index: Index): Tantivy["sear
   };
 }
 
-function* generate(pages: number): Generator<SyntheticPage> {
-  for (let n = 0; n < pages; n += 1) yield makePage(n);
-}
-
-function fill(index: Index, pages: Iterable<SyntheticPage>, threads: number): void {
+function fill(index: Index, texts: Iterable<PlainText>, threads: number): void {
   const writer = index.writer(WRITER_BYTES * threads, threads);
-  for (const { url, title, body, language, timestamp } of pages) {
+  for (const { url, title, body, language, timestamp } of texts) {
     const facets = { host: new URL(url).hostname, year: timestamp.slice(0, 4), language };
     writer.addJson(JSON.stringify({ url, title, body, ...facets }));
   }

@@ -3,7 +3,7 @@
  * shows something that grows faster than the data. Pure.
  */
 import { table } from "../table.ts";
-import { CAPTURES_PER_PAGE } from "./files.ts";
+import { STYLES_PER_PAGE } from "./files.ts";
 import type { Checkpoint, Progress, Step, Usage } from "./progress.ts";
 
 /** Assumed prices in US dollars, about those of large cloud providers. */
@@ -36,13 +36,12 @@ function intervalsOf({ steps, checkpoints }: Progress): readonly Interval[] {
   });
 }
 
-function capturesRow({ pages, bytes, rate, peakBytes, restartCpuMs }: Interval): number[] {
-  const resources = CAPTURES_PER_PAGE - 1;
+function capturesRow({ captures, bytes, rate, peakBytes, restartCpuMs }: Interval): number[] {
   return [
-    pages * CAPTURES_PER_PAGE,
-    rate("resources", "cpuMs") / resources / 1_000,
-    rate("resources", "writtenBytes") / resources / GB,
-    (bytes.catalog * MILLION) / (pages * CAPTURES_PER_PAGE) / GB,
+    captures,
+    rate("resources", "cpuMs") / STYLES_PER_PAGE / 1_000,
+    rate("resources", "writtenBytes") / STYLES_PER_PAGE / GB,
+    (bytes.catalog * MILLION) / captures / GB,
     Math.max(peakBytes("pages"), peakBytes("resources")) / MB,
     restartCpuMs.embedded / 1_000,
   ];

@@ -1,18 +1,29 @@
 /**
- * The generated archive files. They are not compressed and resources have no real payload, so the bench measures the cost
- * of a capture and of a page. The benches `warc` and `ingest` measure the cost of a byte. Pure.
+ * The archive files. They are not compressed and resources have no real payload, so the bench measures the cost
+ * of a capture and of a page. The benches `warc` and `ingest` measure the cost of a byte.
  */
 import { httpResponse, warcinfo, warcRecord } from "../../testkit/samples/warc-builder.ts";
+import type { Originals } from "../corpus/originals.ts";
+import { isImage, payloadOf, realCaptures, recordsOf } from "../corpus/pages.ts";
 import { htmlOf, makePage } from "../synthetic-pages.ts";
 
 export const PAGES_PER_FILE = 1_000;
-/** The page itself and its resources. */
-export const CAPTURES_PER_PAGE = 10;
+export const STYLES_PER_PAGE = 9;
+/** No index reads the payload of an image. */
+const IMAGE_BYTES = 256;
 const HOSTS = 500;
 /** Knuth's multiplicative hash: the captures of a file are spread over the whole catalog, which is its worst case. */
 const scattered = (n: number): string => (Math.imul(n, 2_654_435_761) >>> 0).toString(36);
 
 /** @param first - the number of its first page */
+export function realPagesFile(originals: Originals, first: number): Buffer {
+  const records = realCaptures(originals, first, first + PAGES_PER_FILE).flatMap((capture) =>
+    recordsOf(capture, payloadOf(capture).subarray(0, isImage(capture) ? IMAGE_BYTES : undefined)),
+  );
+  return Buffer.concat([warcinfo(), ...records]);
+}
+
+/** Short generated pages, for benches that only need a load. */
 export function pagesFile(first: number): Buffer {
   const records = Array.from({ length: PAGES_PER_FILE }, (_none, at) => {
     const page = makePage(first + at);
@@ -22,7 +33,7 @@ export function pagesFile(first: number): Buffer {
   return Buffer.concat([warcinfo(), ...records]);
 }
 
-/** @param resource - from 1 to `CAPTURES_PER_PAGE - 1` */
+/** @param resource - from 1 to `STYLES_PER_PAGE` */
 export const resourceUrl = (page: number, resource: number): string =>
   `https://site${page % HOSTS}.example.org/static/${scattered(page)}/style-${resource}.css`;
 
@@ -30,7 +41,7 @@ export const resourceUrl = (page: number, resource: number): string =>
 export function resourcesFile(first: number): Buffer {
   const records: string[] = [];
   for (let page = first; page < first + PAGES_PER_FILE; page += 1) {
-    for (let resource = 1; resource < CAPTURES_PER_PAGE; resource += 1) records.push(resourceRecord(page, resource));
+    for (let resource = 1; resource <= STYLES_PER_PAGE; resource += 1) records.push(resourceRecord(page, resource));
   }
   return Buffer.concat([warcinfo(), Buffer.from(records.join(""))]);
 }

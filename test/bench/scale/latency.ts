@@ -1,14 +1,18 @@
 /** Measures restart, CDX and search latency over HTTPS, at each size that the kept folder has. It needs an idle machine. */
+
+import { join } from "node:path";
 import { processorMs, threadProcessorMs } from "../processes.ts";
-import { QUERY_KINDS } from "../search-queries.ts";
+import { realCorpus, type SearchCorpus } from "../search-corpus.ts";
+import type { QueryKind } from "../search-queries.ts";
 import { randomNumbers } from "../synthetic-pages.ts";
 import { percentile, table } from "../table.ts";
+import { openKeptTantivy } from "../tantivy.ts";
 import { type BenchArchive, type SearchResult, startBenchArchive } from "./bench-archive.ts";
-import { CAPTURES_PER_PAGE, resourceUrl } from "./files.ts";
+import { resourceUrl } from "./files.ts";
 import { COPIED_AT, copyFolder, currentFolder, EMBEDDED, EXPORTER, pidOf, setting, startServerIn } from "./folders.ts";
-import { loadedPages, readProgress } from "./progress.ts";
+import { loadedCaptures, loadedPages, readProgress } from "./progress.ts";
 
-const KINDS = QUERY_KINDS.filter(({ name }) => ["two words", "one common word", "phrase", "prefix"].includes(name));
+const KINDS = ["two words", "one common word", "phrase", "prefix"];
 const LOOKUPS = 2_000;
 /** Each kind ends at whichever comes first. */
 const PER_KIND = { queries: 100, ms: 1_000 * setting("KIND_SECONDS", 4) };
@@ -28,22 +32,29 @@ export async function latencyTables(root: string): Promise<string> {
   const searchRows: Row[] = [];
   let previous = 0;
   for (const folder of [...COPIED_AT.map((pages) => copyFolder(root, pages)), currentFolder(root)]) {
-    const pages = loadedPages(await readProgress(folder));
+    const progress = await readProgress(folder);
+    const pages = loadedPages(progress);
     if (pages <= previous) continue;
     previous = pages;
-    const embedded = await measureEmbedded(folder, pages);
-    const remote = await measureOpenSearch(folder, pages);
-    lookupRows.push(embedded.lookupRow);
-    for (const [kind, { name }] of KINDS.entries()) {
-      const own = embedded.kinds[kind];
-      const other = remote[kind];
-      if (own && other) searchRows.push([pages, name, ...cells(own), ...cells(other), sameShare(own, other)]);
+    const corpus = await realCorpus(pages);
+    const queries = corpus.queryKinds.filter(({ name }) => KINDS.includes(name));
+    const embedded = await measureEmbedded(folder, pages, queries);
+    const engines = [
+      embedded.kinds,
+      await measureOpenSearch(folder, queries),
+      await measureTantivy(folder, corpus, queries),
+    ];
+    lookupRows.push([loadedCaptures(progress), ...embedded.lookupRow]);
+    for (const [kind, { name }] of queries.entries()) {
+      const all = engines.flatMap((kinds) => kinds[kind] ?? []);
+      const [own, other] = all;
+      if (own && other) searchRows.push([pages, name, ...all.flatMap(cells), sameShare(own, other)]);
     }
   }
-  const engines = ["embedded", "OpenSearch"].flatMap((engine) => [`${engine} p50 ms`, "p95", "CPU ms"]);
+  const columns = ["embedded", "OpenSearch", "Tantivy"].flatMap((engine) => [`${engine} p50 ms`, "p95", "CPU ms"]);
   return [
     table(["captures", "restart s", "CDX p50 ms", "p99"], lookupRows),
-    table(["pages", "query", ...engines, "same top 10 %"], searchRows),
+    table(["pages", "query", ...columns, "same top 10 in OpenSearch %"], searchRows),
   ].join("\n\n");
 }
 
@@ -57,9 +68,9 @@ function sameShare(own: Measured, other: Measured): number {
   return (100 * compared.filter(({ urls }, at) => urls === other.results[at]?.urls).length) / compared.length;
 }
 
-async function measureEmbedded(folder: string, pages: number) {
+async function measureEmbedded(folder: string, pages: number, queries: readonly QueryKind[]) {
   await using archive = await startBenchArchive(folder, EMBEDDED);
-  const kinds = await searches(archive, pages, EMBEDDED_WARM_UP_MS, () => processorMs(archive.node.pid));
+  const kinds = await searches(archive, queries, EMBEDDED_WARM_UP_MS, () => processorMs(archive.node.pid));
   const random = randomNumbers(1);
   const times: number[] = [];
   // The first half warms up.
@@ -70,29 +81,45 @@ async function measureEmbedded(folder: string, pages: number) {
     times.push(performance.now() - startedMs);
   }
   const percentiles = [0.5, 0.99].map((share) => percentile(times.slice(LOOKUPS), share));
-  return { kinds, lookupRow: [pages * CAPTURES_PER_PAGE, archive.start.ms / 1_000, ...percentiles] };
+  return { kinds, lookupRow: [archive.start.ms / 1_000, ...percentiles] };
 }
 
-async function measureOpenSearch(folder: string, pages: number): Promise<readonly Measured[]> {
+async function measureOpenSearch(folder: string, queries: readonly QueryKind[]): Promise<readonly Measured[]> {
   await using server = await startServerIn(folder);
   await using archive = await startBenchArchive(folder, EXPORTER, server);
   // Without the threads of the JIT compiler, which are still busy after the warm-up.
   const cpuMs = async () =>
     (await processorMs(archive.node.pid)) + (await threadProcessorMs(pidOf(server), "opensearch"));
-  return await searches(archive, pages, WARM_UP_MS, cpuMs);
+  return await searches(archive, queries, WARM_UP_MS, cpuMs);
 }
 
-async function searches(archive: BenchArchive, pages: number, warmUpMs: number, cpuMs: () => Promise<number>) {
+/** In this process, without HTTPS. */
+async function measureTantivy(folder: string, corpus: SearchCorpus, queries: readonly QueryKind[]) {
+  const tantivy = await openKeptTantivy(join(folder, "tantivy"), corpus);
+  const search = async (query: string): Promise<SearchResult> => {
+    const startedMs = performance.now();
+    tantivy.search(query);
+    return { ms: performance.now() - startedMs, urls: "" };
+  };
+  return searches({ search, warmUp: async () => {} }, queries, 0, () => processorMs(process.pid));
+}
+
+async function searches(
+  archive: Pick<BenchArchive, "search" | "warmUp">,
+  queries: readonly QueryKind[],
+  warmUpMs: number,
+  cpuMs: () => Promise<number>,
+) {
   const forWarmUp = randomNumbers(0);
-  await archive.warmUp(() => KINDS[Math.floor(forWarmUp() * KINDS.length)]?.make(forWarmUp, pages) ?? "", warmUpMs);
+  await archive.warmUp(() => queries[Math.floor(forWarmUp() * queries.length)]?.make(forWarmUp) ?? "", warmUpMs);
   const kinds: Measured[] = [];
-  for (const [kind, { make }] of KINDS.entries()) {
+  for (const [kind, { make }] of queries.entries()) {
     const random = randomNumbers(kind + 1);
     const results: SearchResult[] = [];
     const beforeMs = await cpuMs();
     const endMs = performance.now() + PER_KIND.ms;
     while (results.length < PER_KIND.queries && performance.now() < endMs) {
-      results.push(await archive.search(make(random, pages)));
+      results.push(await archive.search(make(random)));
     }
     kinds.push({ results, cpuMsPerQuery: ((await cpuMs()) - beforeMs) / results.length });
   }

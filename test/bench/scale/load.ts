@@ -3,12 +3,14 @@
  * the machine. The archive with OpenSearch gets only the pages: both keep other captures in the same way.
  */
 import { cp, rename, rm } from "node:fs/promises";
-import { DatabaseSync } from "node:sqlite";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import type { OpenSearchServer } from "../../testkit/servers/opensearch-server.ts";
+import { type Originals, openOriginals } from "../corpus/originals.ts";
+import { realCaptures } from "../corpus/pages.ts";
+import { databaseBytes } from "../disk-space.ts";
 import { anonymousBytes, processorMs, writtenBytes } from "../processes.ts";
 import { type BenchArchive, startBenchArchive } from "./bench-archive.ts";
-import { pagesFile, resourcesFile } from "./files.ts";
+import { realPagesFile, resourcesFile, STYLES_PER_PAGE } from "./files.ts";
 import { COPIED_AT, copyFolder, currentFolder, EMBEDDED, EXPORTER, pidOf, startServerIn } from "./folders.ts";
 import {
   type Checkpoint,
@@ -20,8 +22,8 @@ import {
   writeProgress,
 } from "./progress.ts";
 
-const CHECKPOINTS = [10_000, 100_000, 200_000, 500_000, 1e6, 2e6, 5e6, 1e7];
-const STEP_PAGES = 20_000;
+const CHECKPOINTS = [2_000, 10_000, 100_000, 200_000, 500_000, 1e6, 2e6, 5e6, 1e7];
+const STEP_PAGES = 2_000;
 const SAMPLE_MS = 1_000;
 
 export interface LoadOptions {
@@ -34,13 +36,14 @@ export interface LoadOptions {
 export async function load(root: string, { pages, stop, onCheckpoint }: LoadOptions): Promise<void> {
   const folder = currentFolder(root);
   const progress = await readProgress(folder);
+  const originals = await openOriginals();
   const measuredPages = (): number => progress.checkpoints.at(-1)?.pages ?? 0;
   while (measuredPages() < pages && !stop.aborted) {
     const target = Math.min(pages, ...CHECKPOINTS.filter((size) => size > measuredPages()));
     {
       await using server = await startServerIn(folder);
-      await loadSteps(folder, server, progress, { pages: target, stop });
-      progress.checkpoints.push(await checkpoint(folder, server, loadedPages(progress)));
+      await loadSteps(folder, server, progress, { originals, pages: target, stop });
+      progress.checkpoints.push(await checkpoint(folder, server, originals, loadedPages(progress)));
     }
     await writeProgress(folder, progress);
     if (COPIED_AT.includes(measuredPages()) && measuredPages() < pages)
@@ -53,13 +56,13 @@ async function loadSteps(
   folder: string,
   server: OpenSearchServer,
   progress: Progress,
-  { pages, stop }: Pick<LoadOptions, "pages" | "stop">,
+  { originals, pages, stop }: Pick<LoadOptions, "pages" | "stop"> & { readonly originals: Originals },
 ): Promise<void> {
   await using embedded = await startBenchArchive(folder, EMBEDDED);
   await using exporter = await startBenchArchive(folder, EXPORTER, server);
   for (let from = loadedPages(progress); from < pages; from = loadedPages(progress)) {
     const to = Math.min(pages, from + STEP_PAGES);
-    progress.steps.push(await step({ embedded, exporter, server }, from, to));
+    progress.steps.push(await step({ embedded, exporter, server }, originals, from, to));
     await writeProgress(folder, progress);
     if (stop.aborted) return;
   }
@@ -71,7 +74,13 @@ interface Running {
   readonly server: OpenSearchServer;
 }
 
-async function step({ embedded, exporter, server }: Running, from: number, to: number): Promise<Step> {
+async function step(
+  { embedded, exporter, server }: Running,
+  originals: Originals,
+  from: number,
+  to: number,
+): Promise<Step> {
+  const pagesFile = (first: number): Buffer => realPagesFile(originals, first);
   let isResumed = false;
   const upload = async (archive: BenchArchive, makeFile: (first: number) => Buffer): Promise<Usage> => {
     using meter = await startMeter(archive.node.pid);
@@ -107,7 +116,12 @@ async function startMeter(pid: number): Promise<Disposable & { read(): Promise<U
   };
 }
 
-async function checkpoint(folder: string, server: OpenSearchServer, pages: number): Promise<Checkpoint> {
+async function checkpoint(
+  folder: string,
+  server: OpenSearchServer,
+  originals: Originals,
+  pages: number,
+): Promise<Checkpoint> {
   await using embedded = await startBenchArchive(folder, EMBEDDED);
   await using exporter = await startBenchArchive(folder, EXPORTER, server);
   await server.call("POST", `/${EXPORTER}.*/_flush`);
@@ -120,21 +134,15 @@ async function checkpoint(folder: string, server: OpenSearchServer, pages: numbe
   if (total("docs.count") < pages) throw new Error(`OpenSearch has ${total("docs.count")} of ${pages} pages`);
   return {
     pages,
+    captures: realCaptures(originals, 0, pages).length + pages * STYLES_PER_PAGE,
     bytes: {
-      catalog: usedBytes(dataFiles(embedded.node.dataDir).catalog),
-      embedded: usedBytes(dataFiles(embedded.node.dataDir).fullText),
-      ledger: usedBytes(dataFiles(exporter.node.dataDir).openSearch),
+      catalog: databaseBytes(dataFiles(embedded.node.dataDir).catalog),
+      embedded: databaseBytes(dataFiles(embedded.node.dataDir).fullText),
+      ledger: databaseBytes(dataFiles(exporter.node.dataDir).openSearch),
       server: total("size"),
     },
     restartCpuMs: { embedded: embedded.start.cpuMs, exporter: exporter.start.cpuMs },
   };
-}
-
-/** Of a database, without free pages and without its log, which does not grow with the archive. */
-function usedBytes(file: string): number {
-  using database = new DatabaseSync(file, { readOnly: true });
-  const pragma = (name: string): number => Number(database.prepare(`PRAGMA ${name}`).get()?.[name]);
-  return (pragma("page_count") - pragma("freelist_count")) * pragma("page_size");
 }
 
 async function copy(from: string, to: string): Promise<void> {

@@ -27,6 +27,7 @@ export interface Step {
 
 export interface Checkpoint {
   readonly pages: number;
+  readonly captures: number;
   readonly bytes: Readonly<Record<"catalog" | "embedded" | "ledger" | "server", number>>;
   readonly restartCpuMs: Readonly<Record<"embedded" | "exporter", number>>;
 }
@@ -39,6 +40,8 @@ export interface Progress {
 const fileIn = (folder: string): string => join(folder, "progress.json");
 
 export const loadedPages = ({ steps }: Progress): number => steps.at(-1)?.to ?? 0;
+
+export const loadedCaptures = ({ checkpoints }: Progress): number => checkpoints.at(-1)?.captures ?? 0;
 
 export async function readProgress(folder: string): Promise<Progress> {
   if (!existsSync(fileIn(folder))) return { steps: [], checkpoints: [] };
