@@ -1,6 +1,6 @@
 /** Names and contents of all generated files: manifests, and the reference pages in `docs/`. */
 
-import { readdir, readFile } from "node:fs/promises";
+import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Registry } from "prom-client";
 import { parse } from "yaml";
@@ -11,7 +11,6 @@ import { chartValuesPage } from "./chart-values-page.ts";
 import { commandLinePage } from "./command-line-page.ts";
 import { configurationPage } from "./configuration-page.ts";
 import { dataFolderPage } from "./data-folder-page.ts";
-import { type DecisionRecord, decisionsPage } from "./decisions-page.ts";
 import { errorsPage } from "./errors-page.ts";
 import { httpApiPage, type OpenApiDocument } from "./http-api-page.ts";
 import { type AlertRule, type KnownMetric, metricsPage } from "./metrics-page.ts";
@@ -27,12 +26,6 @@ export async function generatedPages(
   options: { readonly release: boolean },
 ): Promise<Readonly<Record<string, string>>> {
   const read = (path: string) => readFile(join(root, path), "utf8");
-  const records = async (folder: string): Promise<readonly DecisionRecord[]> => {
-    const names = (await readdir(join(root, folder))).filter((name) => /^\d{4}-.*\.md$/.test(name)).toSorted();
-    return Promise.all(
-      names.map(async (name) => ({ path: `${folder}/${name}`, text: await read(`${folder}/${name}`) })),
-    );
-  };
   const { groups } = parse(await read(`${CHART}/files/alerts.yaml`)) as { groups: { rules: AlertRule[] }[] };
   const alerts = groups.flatMap(({ rules }) => rules);
   return {
@@ -53,7 +46,6 @@ export async function generatedPages(
       parse(await read(`${CHART}/values.yaml`)) as object,
       JSON.parse(await read(`${CHART}/values.schema.json`)) as object,
     ),
-    "docs/internals/decisions.md": decisionsPage(await records("node/decisions"), await records("operator/decisions")),
   };
 }
 

@@ -1,6 +1,6 @@
 /**
  * Which member of an archive is the primary after a promotion. The federation document carries the assignment, so that a promotion
- * restarts no process. See operator decision 0011.
+ * restarts no process. See docs/internals/decisions/operator.md#promotion.
  */
 import Type, { type Static } from "typebox";
 

@@ -44,8 +44,8 @@ export interface PieceDigests {
 }
 
 /**
- * The root of a Merkle tree as in RFC 9162. Its leaves are the digests of the pieces, not the pieces: see decision
- * 0010.
+ * The root of a Merkle tree as in RFC 9162. Its leaves are the digests of the pieces, not the pieces, so that one
+ * digest serves both downloads and repairs.
  */
 export function rootOf(digests: Uint8Array): string {
   const subtree = (first: number, count: number): Uint8Array => {

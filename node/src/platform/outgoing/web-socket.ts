@@ -40,7 +40,8 @@ export function connectWebSocket(socket: Duplex, url: string): Promise<Duplex> {
     ...LIMITS,
     headers: withUserAgent(),
     createConnection: (() => socket) as unknown as NonNullable<ClientOptions["createConnection"]>,
-    // With a mask of zeros, neither end copies or changes the bytes. Why that is safe here: decision 0035.
+    // With a mask of zeros, neither end copies or changes the bytes. Why that is safe here:
+    // docs/internals/decisions/federation.md#routes.
     generateMask: (mask) => mask.fill(0),
   });
   webSocket.on("error", reject);

@@ -1,7 +1,7 @@
 /**
  * Finds fields of child objects that another program changes back each time the operator sets them. After a few rounds
  * the field is left to that program, and the status reports it, because two programs that undo each other's changes
- * only load the API server. Security settings are still reverted, but less often (decision 0009).
+ * only load the API server. Security settings are still reverted, but less often.
  */
 import { FIELD_MANAGERS } from "@archivestream/crds";
 import type { Clock } from "@archivestream/kube-runtime/client/clock.ts";

@@ -4,7 +4,7 @@
  * The cluster could delete them itself, but it would use the policy that the operator applied last, and a spec that was
  * changed just before the deletion may not have been applied yet. So the operator tells the cluster to keep them, and
  * enforces `retention: Delete` here, based on the spec in the deletion event. When no process saw that event, the data
- * is kept: see decision 0008.
+ * is kept.
  */
 import type { ArchiveNode } from "@archivestream/crds";
 import { KubeError } from "@archivestream/kube-runtime/client/api-errors.ts";

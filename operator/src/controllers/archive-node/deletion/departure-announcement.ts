@@ -1,7 +1,7 @@
 /**
  * Delays the deletion of an ArchiveNode with `spec.deletion.announce` until its peers are notified. Only such nodes get
  * the finalizer. It is removed when all peers are notified, when no pod can notify them, when the timeout expires, or
- * when the operator stops: see decision 0003.
+ * when the operator stops: see docs/internals/decisions/operator.md#deletion.
  */
 import { type ArchiveNode, FINALIZERS } from "@archivestream/crds";
 import { KubeError } from "@archivestream/kube-runtime/client/api-errors.ts";

@@ -1,5 +1,5 @@
 /**
- * Decides the next step of making another pod the primary (decision 0011). Pure.
+ * Decides the next step of making another pod the primary (docs/internals/decisions/operator.md#promotion). Pure.
  *
  * Active → Released → Starting → Active. A successor starts only when the former primary has reported that it gave up
  * the role, or when every pod that could still hold the role is gone. Each step is recorded before the pods learn of
