@@ -1,6 +1,6 @@
 /** `spec.appearance`: how the archive presents itself to readers and search engines. */
 import { displayName, url } from "../schema/formats.ts";
-import { enumOf, object, string } from "../schema/structure.ts";
+import { enumOf, integer, object, string } from "../schema/structure.ts";
 
 const absent = "Administrators of the archive decide.";
 const paragraphs = (description: string) => string({ description, absent }, { minLength: 1, maxLength: 2000 });
@@ -65,6 +65,14 @@ export const appearance = object(
           pattern: "^([0-9]{1,3}[smh]|[1-3]?[0-9]d|[0-5]w)$",
           expected: "a duration with one unit, such as 30s, 5m or 1d: at most 999 of s, m or h, 39d or 5w",
         },
+      ),
+      rateLimit: integer(
+        {
+          description:
+            "Searches, comparisons and other expensive requests that anonymous readers may send a minute from one IP address.",
+          absent: "Administrators of the archive decide. It is 3000 until then.",
+        },
+        { minimum: 1, maximum: 1_000_000 },
       ),
     },
   },

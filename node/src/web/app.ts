@@ -34,6 +34,12 @@ import { sendPage, wantsPage } from "./responses/send-page.ts";
 import { SCHEMA_COMPILERS } from "./schema-compilers.ts";
 import { problemPage } from "./ui/problem-page.ts";
 
+declare module "fastify" {
+  interface FastifyInstance {
+    readonly metrics: HttpMetrics;
+  }
+}
+
 /** Limits per listener. Times are in milliseconds, sizes in bytes. */
 export const HTTP_LIMITS = {
   /** Longest request line and header together: archived URLs of 8 KiB and a signature fit. */
@@ -154,6 +160,7 @@ export function createApp(options: AppOptions): FastifyInstance {
   app.server.on("checkContinue", (request, response) => app.server.emit("request", request, response));
   routeUpgrades(app.server);
   addLinks(app, publicUrl, pathPrefix);
+  app.decorate("metrics", options.metrics);
   app.decorate("proxies", { forwardedBy: options.forwardedBy });
   app.decorateRequest("hasReplayHost", options.hasReplayHost === true);
   addHooks(app, options);

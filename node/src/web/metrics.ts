@@ -1,5 +1,5 @@
-/** Metrics of HTTP requests: response time by route pattern, never by URL, and failures by code. */
-import { Histogram, type Registry } from "prom-client";
+/** Metrics of HTTP requests: response time by route pattern, never by URL, failures by code, and page views. */
+import { Counter, Histogram, type Registry } from "prom-client";
 import { addCounter } from "../platform/observability/metric-kinds.ts";
 import { FAILURE_CODES, type ProblemCode } from "./responses/problem.ts";
 
@@ -15,6 +15,35 @@ export interface CompletedRequest {
 export interface HttpMetrics {
   observe(request: CompletedRequest): void;
   failed(code: ProblemCode): void;
+  /** @param isPublic - asked again for each scrape: the metrics port needs no login, so it names only public collections */
+  pageViewed(collection: string, isPublic: () => boolean): void;
+}
+
+const MAX_NAMED = 1_000;
+/** No collection can have this name. */
+const OTHERS = "(others)";
+
+function createPageViews(registry: Registry): HttpMetrics["pageViewed"] {
+  const named = new Map<string, () => boolean>();
+  const views = new Counter({
+    name: "archivestream_page_views_total",
+    help: `Archived pages replayed from each of up to ${MAX_NAMED} public collections; ${OTHERS} has the rest, and views of several collections. Frames count only on a replay host`,
+    labelNames: ["collection"],
+    registers: [registry],
+    collect() {
+      for (const [collection, isPublic] of named) {
+        if (isPublic()) continue;
+        named.delete(collection);
+        this.remove({ collection });
+      }
+    },
+  });
+  views.inc({ collection: OTHERS }, 0);
+  return (collection, isPublic) => {
+    const isNamed = isPublic() && (named.has(collection) || named.size < MAX_NAMED);
+    if (isNamed) named.set(collection, isPublic);
+    views.inc({ collection: isNamed ? collection : OTHERS });
+  };
 }
 
 export function createHttpMetrics(registry: Registry): HttpMetrics {
@@ -32,6 +61,7 @@ export function createHttpMetrics(registry: Registry): HttpMetrics {
     labels: { code: FAILURE_CODES },
   });
   return {
+    pageViewed: createPageViews(registry),
     failed: (code) => failures.inc({ code }),
     observe: ({ listener, method, route, status, seconds }) => {
       duration.observe({ listener, method, route, status: `${Math.floor(status / 100)}xx` }, seconds);

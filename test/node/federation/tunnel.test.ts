@@ -94,6 +94,37 @@ describe.skipIf(!hasNginx())("behind nginx", { tags: "system" }, () => {
     await waitUntil("the next status and list", shows(2_000, 14 * 86_400), MEET);
   });
 
+  test("the bot filter of the production guide stops scrapers, but not peers", async () => {
+    const { node: a, address, front } = await nodeBehindNginx();
+    const guide = await readFile(new URL("../../../docs/operate/production.md", import.meta.url), "utf8");
+    const filter = `127.0.0.1:${await freePort()}`;
+    const directives = (/```nginx\n(.*?)```/s.exec(guide)?.[1] ?? "").replace("127.0.0.1:8923", filter);
+    const httpDirectives = `server { listen ${filter}; location / {
+      if ($cookie_passed = "") { return 403; }
+      proxy_pass ${front.upstream}; proxy_set_header Host $http_host; } }`;
+    await using proxy = await nginx({ ...front, directives, httpDirectives });
+    const file = sampleFile({ name: "filtered", pages: 1 });
+    await upload(a, file, "a.warc.gz");
+    await using client = nodeClient(address, { ca: proxy.ca });
+    const status = async (path: string, cookie = "") => (await client.call(path, { headers: { cookie } })).status;
+    const [page] = file.urls;
+    for (const path of [
+      "/search?q=filtered",
+      `/_compare/phrase?collection=default&url=${page}`,
+      `/default/*/${page}`,
+    ]) {
+      expect([await status(path), await status(path, "passed=1")], path).toEqual([403, 200]);
+    }
+    for (const path of ["/robots.txt", "/api/v1/collections", `/default/2030im_/${page}`]) {
+      expect(await status(path), path).toBe(200);
+    }
+    const b = await startSyncNode();
+    await a.addPeer(b);
+    await b.ask("peer-add", { endpoint: address, nodeId: a.node.nodeId });
+    await uses(b, a.node.nodeId, "tunnel");
+    await finds(b, "filtered");
+  });
+
   test("an archive is a full peer at its web address with a path prefix, also after restarts", async () => {
     const { node: a, address, front } = await nodeBehindNginx(["--mtls", `127.0.0.1:${await freePort()}`], "/wayback");
     const b = await startSyncNode();

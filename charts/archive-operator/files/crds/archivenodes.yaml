@@ -2559,6 +2559,12 @@ spec:
                         - rule: self.matches(r'^([0-9]{1,3}[smh]|[1-3]?[0-9]d|[0-5]w)$')
                           message: "must be a duration with one unit, such as 30s, 5m or 1d: at most 999 of s, m or h, 39d or 5w"
                           reason: FieldValueInvalid
+                    rateLimit:
+                      type: integer
+                      format: int32
+                      minimum: 1
+                      maximum: 1000000
+                      description: "Searches, comparisons and other expensive requests that anonymous readers may send a minute from one IP address. Absent: Administrators of the archive decide. It is 3000 until then."
                 watches:
                   type: array
                   maxItems: 64

@@ -35,8 +35,12 @@ export function createAppearance(settings: AppearanceSettings): AppearanceServic
 function appearanceRows(settings: Pick<Settings, "get">): readonly AppearanceRow[] {
   return APPEARANCE_FIELDS.map((field) => {
     const entry = settings.get("appearance", field);
-    return { field, value: entry?.value[field] ?? "", owner: entry?.owner ?? "user" };
+    return { field, value: String(entry?.value[field] ?? ""), owner: entry?.owner ?? "user" };
   });
+}
+
+function entryOf(field: AppearanceField, typed: string) {
+  return { [field]: field === "rateLimit" && /^\d+$/.test(typed) ? Number(typed) : typed };
 }
 
 async function changeAppearance(
@@ -50,12 +54,12 @@ async function changeAppearance(
   });
   for (const { field, value, owner } of changes) {
     if (owner !== "user") throw new SettingsError("OTHER_OWNER", { kind: "appearance", key: field, owner });
-    const found = value === "" ? undefined : entryProblem("appearance", { [field]: value });
+    const found = value === "" ? undefined : entryProblem("appearance", entryOf(field, value));
     if (found !== undefined) throw new SettingsError("INVALID", { kind: "appearance", ...found });
   }
   for (const { field, value } of changes) {
     if (value === "") await settings.remove("appearance", field, author);
-    else await settings.save("appearance", { [field]: value }, author);
+    else await settings.save("appearance", entryOf(field, value), author);
   }
   return changes.map(({ field }) => field);
 }

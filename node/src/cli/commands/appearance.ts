@@ -33,6 +33,7 @@ export const COMMANDS: Commands = {
       "--search-engines MODE": "What search engines may index: `None`, `Descriptions` or `All`.",
       "--render-thumbnails MODE": "Whether pages without a screenshot are rendered: `Automatic`, `Always` or `Never`.",
       "--cache-lifetime TIME": "How long caches may reuse public archived pages, such as `5m`. `0s`: not at all.",
+      "--rate-limit NUMBER": "Expensive requests that anonymous readers may send a minute from one IP address.",
     },
     run: async ({ logo, ...texts }, { call, say }) => {
       const fields = given({ ...texts, logo: logo && (await logoIn(logo)) });

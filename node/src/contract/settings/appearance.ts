@@ -12,10 +12,11 @@ export const APPEARANCE_DEFAULTS = {
   searchEngines: "Descriptions",
   renderThumbnails: "Automatic",
   cacheLifetime: "1m",
+  rateLimit: 3_000,
 } as const;
 /** As base64 it fits into a journal line, and into the annotation in which kubectl keeps an applied object. */
 export const LOGO_BYTES = 120_000;
-export const APPEARANCE_LIMITS = { name: 100, introduction: 2_000, url: 2_048 } as const;
+export const APPEARANCE_LIMITS = { name: 100, introduction: 2_000, url: 2_048, rateLimit: 1_000_000 } as const;
 export const SEARCH_ENGINE_MODES = ["None", "Descriptions", "All"] as const;
 export const THUMBNAIL_MODES = ["Automatic", "Always", "Never"] as const;
 export type SearchEngineMode = (typeof SEARCH_ENGINE_MODES)[number];
@@ -86,6 +87,15 @@ export const AppearanceSchema = Type.Object(
         "x-absent": `\`${APPEARANCE_DEFAULTS.cacheLifetime}\``,
       }),
     ),
+    rateLimit: Type.Optional(
+      Type.Integer({
+        minimum: 1,
+        maximum: APPEARANCE_LIMITS.rateLimit,
+        description:
+          "Searches, comparisons and other expensive requests that anonymous readers may send a minute from one IP address.",
+        "x-absent": String(APPEARANCE_DEFAULTS.rateLimit),
+      }),
+    ),
   },
   {
     description: "How the archive presents itself. A field that is set here is read-only in the browser.",
@@ -123,6 +133,7 @@ export function archiveNodeField(field: string): string {
 function problemOf(entry: AppearanceSetting): FieldProblem | undefined {
   const [[field, value] = ["", ""], ...others] = Object.entries(entry);
   if (others.length > 0) return { path: "", problem: "write one field in each entry" };
+  if (typeof value === "number") return undefined;
   const path = `/${field}`;
   if (field === "logo") return logoProblem(value);
   if (field === "contactUrl" && /^mailto:[^\s@]+@[^\s@]+$/.test(value)) return undefined;

@@ -23,6 +23,10 @@ import { en } from "./texts.en.ts";
 
 export const TEXTS: Catalog<typeof en> = { en, de };
 export const APPEARANCE_PATH = "/_appearance";
+export const TYPED_DEFAULTS: TypedAppearance = {
+  ...APPEARANCE_DEFAULTS,
+  rateLimit: String(APPEARANCE_DEFAULTS.rateLimit),
+};
 
 export interface AppearancePage {
   readonly rows: readonly AppearanceRow[];
@@ -66,6 +70,7 @@ ${section("links", t.sections.links, links)}
 ${section("robots", t.sections.searchEngines, modeField(control("searchEngines", t.hints.searchEngines(ROBOTS_PATH)), SEARCH_ENGINE_MODES, language))}
 ${section("thumbnails", t.sections.thumbnails, modeField(control("renderThumbnails", t.hints.renderThumbnails), THUMBNAIL_MODES, language))}
 ${section("caching", t.sections.caching, input(control("cacheLifetime", t.hints.cacheLifetime), html`maxlength="4" autocomplete="off"`))}
+${section("limits", t.sections.limits, input(control("rateLimit", t.hints.rateLimit), html`inputmode="numeric" maxlength="7" autocomplete="off"`))}
 ${page.rows.some(({ owner }) => owner === "user") ? html`<p class="save"><button>${t.save}</button></p>` : undefined}</form>`;
   return pageOf({ language, title: t.card.title, main, query: "" });
 }
@@ -89,12 +94,11 @@ function controlOf({ rows, refused }: AppearancePage, field: AppearanceField, hi
   const { value = "", owner = "user" } = rows.find((row) => row.field === field) ?? {};
   const places = { file: `appearance.${field}`, operator: `spec.appearance.${archiveNodeField(field)}` };
   const isOwn = owner === "user";
-  const defaults: TypedAppearance = APPEARANCE_DEFAULTS;
   const typed = isOwn ? refused?.typed[field] : undefined;
   return {
     name: field,
     label: labelOf(field, language),
-    value: (typed ?? value) || (defaults[field] ?? ""),
+    value: (typed ?? value) || (TYPED_DEFAULTS[field] ?? ""),
     hint: ownerNote(owner, places, language) ?? hint,
     isOwn,
     state: isOwn ? html`aria-invalid="${String(refused?.field === field)}"` : html`disabled`,

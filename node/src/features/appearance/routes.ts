@@ -5,7 +5,7 @@ import Type from "typebox";
 import { SettingsError } from "../../archive/errors.ts";
 import type { TypedAppearance } from "../../archive/settings/appearance-fields.ts";
 import { membersOf } from "../../contract/settings/accept-entries.ts";
-import { APPEARANCE_DEFAULTS, APPEARANCE_FIELDS } from "../../contract/settings/appearance.ts";
+import { APPEARANCE_FIELDS } from "../../contract/settings/appearance.ts";
 import { appearanceOf } from "../../web/requests/appearance.ts";
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { addMultipartForms } from "../../web/requests/multipart-forms.ts";
@@ -14,7 +14,7 @@ import { sendPage } from "../../web/responses/send-page.ts";
 import { shownOwner } from "../../web/ui/entries.ts";
 import { call } from "../calls.ts";
 import type { Routes } from "../feature.ts";
-import { APPEARANCE_PATH, type AppearancePage, appearancePage, TEXTS } from "./pages.ts";
+import { APPEARANCE_PATH, type AppearancePage, appearancePage, TEXTS, TYPED_DEFAULTS } from "./pages.ts";
 
 const Query = Type.Object({ saved: Type.Optional(Type.String()) });
 /** Well above the limit for logos, so that a photo from a camera is rejected with a message in the form. */
@@ -51,11 +51,10 @@ export const appearancePageRoutes: Routes = async (app, options) => {
 };
 
 async function typedIn(body: Readonly<Record<string, unknown>>): Promise<TypedAppearance> {
-  const defaults: TypedAppearance = APPEARANCE_DEFAULTS;
   const texts = APPEARANCE_FIELDS.flatMap((field) => {
     const value = body[field];
     // A colour picker and a list cannot be left empty.
-    return typeof value === "string" ? [[field, value === defaults[field] ? "" : value] as const] : [];
+    return typeof value === "string" ? [[field, value === TYPED_DEFAULTS[field] ? "" : value] as const] : [];
   });
   return { ...Object.fromEntries(texts), logo: await logoIn(body) };
 }

@@ -19,6 +19,10 @@ export const de: typeof en = {
       title: "Caching",
       text: "Browser und Proxys dürfen öffentliche archivierte Seiten eine Zeit lang wiederverwenden. Zurückgezogene Seiten verschwinden dort erst danach.",
     },
+    limits: {
+      title: "Anfragelimit",
+      text: "Es gilt für Suchen, Vergleiche und Listen ohne Anmeldung. Archivierte Seiten zählen nicht.",
+    },
   },
   labels: {
     name: "Name",
@@ -30,6 +34,7 @@ export const de: typeof en = {
     searchEngines: "Suchmaschinen dürfen indexieren",
     renderThumbnails: "Vorschaubilder erzeugen",
     cacheLifetime: "Speicherdauer im Cache",
+    rateLimit: "Anfragen pro Minute von einer IP-Adresse",
   },
   hints: {
     name: "Steht in der Kopfzeile, über archivierten Seiten und in Zitaten.",
@@ -42,6 +47,7 @@ export const de: typeof en = {
     searchEngines: (path) => html`Zur aktuellen <a href="${path}">robots.txt</a>.`,
     renderThumbnails: "Dafür ist Chromium auf dem Server oder in Browser-Pods nötig.",
     cacheLifetime: "Zum Beispiel 30s, 5m oder 1h. 0s schaltet das Caching aus.",
+    rateLimit: "Eine Schulklasse oder ein Lesesaal teilt sich oft eine Adresse.",
   },
   modes: {
     None: { title: "Nichts", text: "Für ein Archiv, das noch nicht eröffnet ist." },
@@ -65,6 +71,7 @@ export const de: typeof en = {
     germanName: "Geben Sie eine Zeile mit höchstens 100 Zeichen ein.",
     logo: "Wählen Sie ein PNG-, JPEG- oder WebP-Bild mit höchstens 120 kB und 4.096 Pixeln je Seite.",
     cacheLifetime: "Geben Sie bis zu drei Ziffern und s, m oder h ein, zum Beispiel 5m, oder höchstens 39d oder 5w.",
+    rateLimit: "Geben Sie eine ganze Zahl von 1 bis 1000000 ein.",
   },
   badLink: "Geben Sie eine Adresse ein, die mit https:// beginnt und kein Passwort enthält.",
   badValue: "Dieser Wert ist ungültig oder zu lang.",

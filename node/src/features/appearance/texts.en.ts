@@ -18,6 +18,10 @@ export const en = {
       title: "Caching",
       text: "Browsers and proxies may reuse public archived pages for a while. A withdrawal reaches them only after this time.",
     },
+    limits: {
+      title: "Rate limit",
+      text: "It applies to searches, comparisons and lists of visitors who are not logged in. Archived pages do not count.",
+    },
   },
   labels: {
     name: "Name",
@@ -29,6 +33,7 @@ export const en = {
     searchEngines: "Search engines may index",
     renderThumbnails: "Render thumbnails",
     cacheLifetime: "Cache lifetime",
+    rateLimit: "Requests a minute from one IP address",
   },
   hints: {
     name: "Shown in the header, above archived pages and in citations.",
@@ -40,6 +45,7 @@ export const en = {
     searchEngines: (path: string) => html`See the current <a href="${path}">robots.txt</a>.`,
     renderThumbnails: "This needs Chromium on the server, or browser pods.",
     cacheLifetime: "Such as 30s, 5m or 1h. 0s turns caching off.",
+    rateLimit: "A class or a reading room often shares one address.",
   },
   modes: {
     None: { title: "Nothing", text: "For an archive that is not open yet." },
@@ -60,6 +66,7 @@ export const en = {
     germanName: "Enter one line of at most 100 characters.",
     logo: "Choose a PNG, JPEG or WebP image of at most 120 kB and 4,096 pixels on each side.",
     cacheLifetime: "Enter up to three digits followed by s, m or h, such as 5m, or at most 39d or 5w.",
+    rateLimit: "Enter a whole number from 1 to 1000000.",
   },
   badLink: "Enter an address that begins with https://, without a password.",
   badValue: "This value is invalid or too long.",

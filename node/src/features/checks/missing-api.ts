@@ -11,14 +11,14 @@ import { REPLAY_MODES } from "../../contract/replay-mode.ts";
 import { COSTLY } from "../../web/limits/limit-untrusted.ts";
 import { withScheme } from "../../web/requests/archived-url.ts";
 import { PUBLIC } from "../../web/requests/declarations.ts";
+import { deadlineSignal } from "../../web/requests/request-signal.ts";
 import { requestedView, type ViewOptions } from "../../web/requests/requested-view.ts";
 import { periodIn, typedDate } from "../../web/requests/typed-date.ts";
-import { type LookUpOptions, lookUpMissing } from "../../web/responses/look-up-missing.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
 import { CollectionName, ProblemReplies } from "../../web/responses/schemas.ts";
 import type { Comparisons } from "./comparisons.ts";
 
-export interface MissingResourcesOptions extends LookUpOptions, ViewOptions {
+export interface MissingResourcesOptions extends ViewOptions {
   readonly comparisons: Comparisons;
 }
 
@@ -72,7 +72,7 @@ export const missingResourcesRoutes: FastifyPluginAsyncTypebox<MissingResourcesO
   ) => {
     const view = requestedView(request, collection, options);
     const page = { url: withScheme(query.url), timestamp: periodIn("timestamp", query.timestamp)?.from ?? NEWEST };
-    const found = await lookUpMissing(request, options, view, page, finder);
+    const found = await view.missing(page, deadlineSignal(request, options.deadlineMs), finder);
     if (found === undefined) throw new HttpProblem("not-found", "the page is not in this collection");
     return resourcesMessage(found);
   };

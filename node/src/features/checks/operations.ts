@@ -31,19 +31,9 @@ function authorize({ access }: FeatureOptions, role: Role, collection: string, {
   else if (!access.has(collection)) throw new OperationError("COLLECTION_UNKNOWN", { collection });
 }
 
-async function resourcesOf(
-  needs: FeatureOptions,
-  page: PageRef,
-  { caller, isLocal, signal }: Call,
-): Promise<PageResources> {
+async function resourcesOf(needs: FeatureOptions, page: PageRef, { signal }: Call): Promise<PageResources> {
   const { collection, url, timestamp } = page;
-  const address = caller.kind === "token" ? caller.address : undefined;
-  const end = isLocal ? () => {} : await needs.untrusted.lookUps.take(address ?? "", signal);
-  if (end === undefined)
-    throw new OperationError("REFUSED", { message: "too many checks are waiting: try again later" });
-  const found = await needs.comparisons.missingResources
-    .of(localView(collection), { url, timestamp }, signal)
-    .finally(end);
+  const found = await needs.comparisons.missingResources.of(localView(collection), { url, timestamp }, signal);
   if (found !== undefined) return found;
   throw new OperationError("REFUSED", { message: `the collection ${collection} has no capture of ${url}` });
 }

@@ -8,9 +8,8 @@ import { hasRole } from "../../archive/caller.ts";
 import { COSTLY } from "../../web/limits/limit-untrusted.ts";
 import { contributorIn } from "../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
-import { requestSignal } from "../../web/requests/request-signal.ts";
+import { deadlineSignal, requestSignal } from "../../web/requests/request-signal.ts";
 import { requestedView } from "../../web/requests/requested-view.ts";
-import { lookUpMissing } from "../../web/responses/look-up-missing.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
@@ -55,7 +54,7 @@ export const checkPageRoutes: Routes = async (app, options) => {
     async (request, reply) => {
       const { collection, ...page } = request.query;
       const view = requestedView(request, collection, options);
-      const found = await lookUpMissing(request, options, view, page, comparisons.missingResources);
+      const found = await view.missing(page, deadlineSignal(request, options.deadlineMs), comparisons.missingResources);
       if (found === undefined) throw new HttpProblem("not-found", "the page is not in this collection");
       const { url, timestamp } = found;
       const isWritable = access.isWritable(callerOf(request), collection);

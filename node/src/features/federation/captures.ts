@@ -25,6 +25,7 @@ import {
   READ,
   type Validity,
 } from "../../protocol/read-messages.ts";
+import { COSTLY } from "../../web/limits/limit-untrusted.ts";
 import { deadlineSignal } from "../../web/requests/request-signal.ts";
 import { strictBody } from "../../web/requests/strict-body.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
@@ -100,7 +101,7 @@ export const captureListRoutes: FastifyPluginAsyncTypebox<CaptureListRoutesOptio
   app.get(
     `${FEDERATION_PATH}${CAPTURE_LIST.path}`,
     {
-      config: CONFIG,
+      config: { ...CONFIG, ...COSTLY },
       schema: {
         summary: "This node's captures of a URL, for another node",
         querystring: CaptureListQuery,
@@ -118,7 +119,7 @@ export const captureListRoutes: FastifyPluginAsyncTypebox<CaptureListRoutesOptio
   app.get(
     `${FEDERATION_PATH}${READ.paths.captures}`,
     {
-      config: CONFIG,
+      config: { ...CONFIG, ...COSTLY },
       schema: {
         summary: "This node's captures of a URL, with the content of the nearest one, for another node",
         querystring: LookupQuery,
@@ -138,7 +139,7 @@ export const captureListRoutes: FastifyPluginAsyncTypebox<CaptureListRoutesOptio
   app.post(
     `${FEDERATION_PATH}${READ.paths.index}`,
     {
-      config: CONFIG,
+      config: { ...CONFIG, ...COSTLY },
       bodyLimit: 16 * READ.textChars,
       validatorCompiler: strictBody,
       schema: {

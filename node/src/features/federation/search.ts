@@ -22,6 +22,7 @@ import {
   type SearchResponseMessage,
   SearchResponseSchema,
 } from "../../protocol/search-messages.ts";
+import { COSTLY } from "../../web/limits/limit-untrusted.ts";
 import type { CallerOf } from "../../web/requests/authenticate.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { isSigned } from "../../web/requests/signed-requests.ts";
@@ -63,7 +64,7 @@ export const leafSearchRoutes: FastifyPluginAsyncTypebox<LeafSearchRoutesOptions
   app.post(
     `${FEDERATION_PATH}/search`,
     {
-      config: { role: "anyone", runsOn: "primary" },
+      config: { role: "anyone", runsOn: "primary", ...COSTLY },
       bodyLimit: SEARCH_LIMITS.requestBytes,
       validatorCompiler: strictBody,
       // The hits are already validated. The default serializer would validate each again to resolve its unions.

@@ -39,6 +39,7 @@ import { replayHeaders, replayPolicy, type ShownAs } from "../../web/responses/c
 import { fitsHeader } from "../../web/responses/header-budget.ts";
 import { reportHolders } from "../../web/responses/holder-coverage.ts";
 import { sendMissingPage } from "../../web/responses/missing-page.ts";
+import { countPageView } from "../../web/responses/page-views.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
 import { describeChoice, sendNotModified, validate } from "../../web/responses/replay-caching.ts";
 import { isConfined, needsPeerView, widerView } from "../../web/responses/restricted-page.ts";
@@ -251,6 +252,7 @@ async function sendCapture(
     const path = archivedPath(PEER_ARCHIVES, `${timestamp}${purpose}_`, url);
     return reply.header("cache-control", "no-store").redirect(path, SAME_REQUEST);
   }
+  countPageView(request, { collection, status: found.status, isPage: purpose === "mp" }, options);
   whileCaptureAllowed(request, found, open);
   const shownAs = { collection: view.name, purpose, pathPrefix, isConfined: isConfined(view) };
   const vary = purpose === "mp" ? ["Sec-Fetch-Dest"] : [];

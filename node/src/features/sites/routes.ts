@@ -24,8 +24,8 @@ import { PRIVATE } from "../../web/responses/cache-control.ts";
 import { bodyHeaders } from "../../web/responses/capture-headers.ts";
 import { fitsHeader } from "../../web/responses/header-budget.ts";
 import { reportHolders } from "../../web/responses/holder-coverage.ts";
-import { type LookUpOptions, lookUpMissing } from "../../web/responses/look-up-missing.ts";
 import { type MissingPage, missingPage } from "../../web/responses/missing-page.ts";
+import { countPageView } from "../../web/responses/page-views.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
 import { describeChoice, sendNotModified, validate } from "../../web/responses/replay-caching.ts";
 import { widerView } from "../../web/responses/restricted-page.ts";
@@ -84,9 +84,7 @@ const MEDIA_TYPE = /^(?:audio|video)\/[\w.-]{1,50}(?=;|$)/;
 /** The default cache key of nginx lacks the host, which names collection and time. For the others, see `refuseNavigation`. */
 const CAPTURE_VARY = ["Host", "Sec-Fetch-Mode", "Service-Worker"];
 
-export interface SiteRoutesOptions extends Omit<CaptureRoutesOptions, "sites">, SiteAccessOptions {
-  readonly untrusted: CaptureRoutesOptions["untrusted"] & LookUpOptions["untrusted"];
-}
+export interface SiteRoutesOptions extends Omit<CaptureRoutesOptions, "sites">, SiteAccessOptions {}
 
 export const siteRoutes: FastifyPluginAsyncTypebox<SiteRoutesOptions> = async (app, options) => {
   const siteOf = ({ headers, query }: FastifyRequest): ShownSite =>
@@ -161,13 +159,14 @@ export const siteRoutes: FastifyPluginAsyncTypebox<SiteRoutesOptions> = async (a
 
   app.get(
     `${SITE_PATH}missing-in-source`,
-    { config: { ...PUBLIC, ...COSTLY }, schema: { querystring: UrlQuery } },
+    // Archived scripts can call it from the browser of a reader who is logged in.
+    { config: { ...PUBLIC, ...COSTLY, queues: "everyone" }, schema: { querystring: UrlQuery } },
     async (request) => {
       const { site, space } = siteOf(request);
       const url = options.sites.recordedUrl(request.query.url, { site, space });
       if (url === undefined) throw new HttpProblem("bad-request", "url: not an address");
       const view = requestedView(request, site.collection, options);
-      const found = await lookUpMissing(request, options, view, { url, timestamp: site.timestamp });
+      const found = await view.missing({ url, timestamp: site.timestamp }, deadlineSignal(request, options.deadlineMs));
       const check = found && archiveUrl(space, checkPath(site.collection, found.timestamp, found.url));
       const substituted = found?.substituted.map((resource) => resource.url) ?? [];
       return { missing: found?.missing ?? [], substituted, complete: found?.isCut === false, check };
@@ -243,6 +242,11 @@ function purposeOf({ isPage, isScript, isMedia }: Pick<ResourceRequest, "isPage"
   return isMedia ? "oe" : "xhr";
 }
 
+/** On a replay host, every page is in a frame, so inner ones cannot be recognised. */
+function isInnerFrame({ query }: FastifyRequest, { isShared }: SiteSpace): boolean {
+  return isShared !== true && (query as { readonly parent?: string }).parent !== undefined;
+}
+
 async function sendPart(
   request: FastifyRequest,
   reply: FastifyReply,
@@ -266,7 +270,12 @@ async function sendPart(
     const missing = { isIncomplete: reportHolders(reply, view), wider: widerView(view) };
     return sendMissing(reply, { site, space, url, isPage }, missing);
   }
-  const isFramed = space.isShared === true || (request.query as { readonly parent?: string }).parent !== undefined;
+  const isFramed = space.isShared === true || isInnerFrame(request, space);
+  countPageView(
+    request,
+    { collection, status: found.status, isPage: isPage && !isInnerFrame(request, space) },
+    options,
+  );
   const toolbar = isPage ? await siteToolbar(request, { view, capture: found, isFramed }, deadline) : undefined;
   const purpose = purposeOf({ isPage, isScript, isMedia });
   const show = (one: RawCapture, signal: AbortSignal): Promise<RawCapture> =>

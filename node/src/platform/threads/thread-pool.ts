@@ -5,6 +5,7 @@
  */
 import { unlessAborted } from "../lifecycle/unless-aborted.ts";
 import { ThreadError } from "./errors.ts";
+import { perThread } from "./this-thread.ts";
 import type { WorkLimits } from "./work-limits.ts";
 import { type Signatures, WorkerCalls, type WorkerOptions } from "./worker-calls.ts";
 
@@ -17,6 +18,13 @@ export interface ThreadPoolOptions extends WorkerOptions {
 interface Waiter<S extends Signatures> {
   readonly begin: (thread: WorkerCalls<S>) => void;
   readonly refuse: (error: Error) => void;
+}
+
+const queued = perThread(() => ({ calls: 0 }));
+
+/** Whether a call is waiting for a thread of any pool. */
+export function hasQueuedCalls(): boolean {
+  return queued().calls > 0;
 }
 
 export class ThreadPool<S extends Signatures> {
@@ -86,6 +94,7 @@ export class ThreadPool<S extends Signatures> {
     const waiter: Waiter<S> = { begin: resolve, refuse: reject };
     this.#waiting.add(waiter);
     this.#dispatch();
+    queued().calls += 1;
     try {
       return await unlessAborted(promise, signal);
     } catch (error) {
@@ -97,6 +106,8 @@ export class ThreadPool<S extends Signatures> {
         );
       }
       throw error;
+    } finally {
+      queued().calls -= 1;
     }
   }
 

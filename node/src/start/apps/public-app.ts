@@ -280,7 +280,8 @@ async function lookupRoutes(app: FastifyInstance, options: PublicAppOptions): Pr
 async function peerRoutes(app: FastifyInstance, options: PublicAppOptions): Promise<void> {
   const { services, access, callerOf, untrusted } = options;
   app.addHook("onRoute", (route) => {
-    route.config = { ...route.config, ...COSTLY };
+    // Transfers and long polls have limits of their own. Only routes that declare themselves costly are queued.
+    route.config = { ...COSTLY, queues: "nobody", ...route.config };
   });
   await lookupRoutes(app, options);
   if (options.peers !== undefined) {

@@ -24,7 +24,7 @@ import { SITE_PATH } from "../../web/requests/site-request.ts";
 const START_PATH = `${SITE_PATH}start`;
 
 type SiteCaptures = SiteRoutesOptions & {
-  readonly untrusted: Pick<UntrustedLimits, "share" | "costly">;
+  readonly untrusted: Pick<UntrustedLimits, "queues" | "counts">;
   readonly settings: SettingsView;
 };
 

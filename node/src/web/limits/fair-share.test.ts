@@ -73,3 +73,13 @@ test("a network whose only request was aborted keeps no priority", async () => {
   await setImmediate();
   expect(begun).toEqual(["10.1.0.1", "10.3.0.1"]);
 });
+
+test("a full queue refuses the newest request of the network with the most", async () => {
+  const { ask, end } = shared({ total: 1, perGroup: 1, waiting: 2 });
+  const asked = ["10.1.0.1", "10.1.0.2", "10.1.0.3", "10.2.0.1", "10.3.0.1"].map((address) => ask(address));
+  for (const ended of [0, 1]) {
+    await setImmediate();
+    end(ended);
+  }
+  expect(await Promise.all(asked)).toEqual([true, true, false, true, false]);
+});

@@ -6,6 +6,7 @@ import { Semaphore } from "../../platform/limits/semaphore.ts";
 import { addressGroup } from "../../protocol/address-group.ts";
 import { FairShare, type ShareLimits } from "./fair-share.ts";
 import { RequestCounts, type SharedCounter } from "./request-counts.ts";
+import { onSpareCapacity } from "./spare-capacity.ts";
 
 export interface SlotLimits {
   readonly perGroup: number;
@@ -29,10 +30,16 @@ interface Slot {
 
 /** The limits for untrusted callers, across all listeners. */
 export interface UntrustedLimits {
-  /** Held until the response starts. */
-  readonly share: FairShare;
+  /** A request holds its slots until its response starts. */
+  readonly queues: {
+    readonly costly: FairShare;
+    /** Cheap requests without a body. */
+    readonly reads: FairShare;
+    /** Cheap requests with a body. They are separate, because the client decides how long the body takes. */
+    readonly bodies: FairShare;
+  };
   /** Expensive requests, by address. */
-  readonly costly: RequestCounts;
+  readonly counts: RequestCounts;
   readonly files: UntrustedSlots;
   /** Exports of whole collections: each takes about 2 KB of memory per file until it is sent. */
   readonly packages: UntrustedSlots;
@@ -40,20 +47,20 @@ export interface UntrustedLimits {
   readonly peerCaptures: UntrustedSlots;
   /** Captures that are in memory until they are sent. */
   readonly longPages: UntrustedSlots;
-  /** Look-ups of missing resources. The scripts of archived pages can trigger them from readers' browsers. */
-  readonly lookUps: FairShare;
 }
 
 /** Enough to use the disk while some wait for peers. A browser with an old HTTP version requests six files at once. */
-const SHARE: ShareLimits = { total: 64, perGroup: 48, waiting: 1_000 };
+const SHARE: ShareLimits = { total: 64, perGroup: 48, waiting: 4_000 };
+/** Less than half of the searches that the node accepts at once, because a page of results can need two. */
+const COSTLY: ShareLimits = { total: 30, perGroup: 24, waiting: 128, waitMs: 20_000 };
+/** Staff and peers wait for a thread behind about this many requests. */
+const COMPUTING = 4;
 const FILES: SlotLimits = { perGroup: 16, total: 64 };
 const PACKAGES: SlotLimits = { perGroup: 2, total: 8 };
 /** Fewer than `peer-capture.ts` relays at once, so that the next one can be opened and displace a slow reader. */
 const PEER_CAPTURES: SlotLimits = { perGroup: 32, total: 48 };
 /** Each slot covers 16 MB. A browser requests six files at once. */
 const LONG_PAGES: SlotLimits = { perGroup: 8, total: 24 };
-/** Each reads up to 4 MB of text on the main thread. */
-const LOOK_UPS: ShareLimits = { total: 2, perGroup: 1, waiting: 16 };
 
 /** The transfer rate is evaluated only after this long, because the first bytes just fill buffers. */
 const RATE_WINDOW_MS = 60_000;
@@ -118,12 +125,18 @@ export class UntrustedSlots {
 /** @param counter - shared by all pods of the archive */
 export function createUntrustedLimits(monotonicMs: () => number, counter?: SharedCounter): UntrustedLimits {
   return {
-    costly: new RequestCounts(() => Date.now(), counter),
-    share: new FairShare(SHARE),
+    counts: new RequestCounts(() => Date.now(), counter),
+    queues: {
+      costly: new FairShare({
+        ...COSTLY,
+        computing: { total: COMPUTING, onSpareCapacity: (callback) => onSpareCapacity(monotonicMs, callback) },
+      }),
+      reads: new FairShare(SHARE),
+      bodies: new FairShare(SHARE),
+    },
     files: new UntrustedSlots(FILES, monotonicMs),
     packages: new UntrustedSlots(PACKAGES, monotonicMs),
     peerCaptures: new UntrustedSlots(PEER_CAPTURES, monotonicMs),
     longPages: new UntrustedSlots(LONG_PAGES, monotonicMs),
-    lookUps: new FairShare(LOOK_UPS),
   };
 }

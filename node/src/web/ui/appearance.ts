@@ -49,6 +49,8 @@ export interface Appearance {
   readonly searchEngines: SearchEngineMode;
   /** How long caches may reuse public captures. */
   readonly cacheSeconds: number;
+  /** Expensive requests a minute from one address. */
+  readonly rateLimit: number;
 }
 
 export function shownAppearance(setting: AppearanceSetting): Appearance {
@@ -74,6 +76,7 @@ export function shownAppearance(setting: AppearanceSetting): Appearance {
     }),
     searchEngines,
     cacheSeconds: (parseDurationMs(cacheLifetime) ?? 0) / 1000,
+    rateLimit: setting.rateLimit ?? APPEARANCE_DEFAULTS.rateLimit,
   };
 }
 
