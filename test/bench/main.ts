@@ -46,6 +46,7 @@ const BENCHES: Readonly<Record<string, () => Promise<{ readonly run: () => Promi
   group: () => import("./group.ts"),
   coverage: () => import("./federation/coverage.ts"),
   sites: () => import("./sites.ts"),
+  scrapers: () => import("./scrapers.ts"),
   node: () => import("./node.ts"),
   start: async () => ({ run: (await import("./node.ts")).runStarts }),
   soak: () => import("./soak.ts"),

@@ -105,7 +105,7 @@ describe.skipIf(!hasNginx())("behind nginx", { tags: "system" }, () => {
     await using proxy = await nginx({ ...front, directives, httpDirectives });
     const file = sampleFile({ name: "filtered", pages: 1 });
     await upload(a, file, "a.warc.gz");
-    await using client = nodeClient(address, { ca: proxy.ca });
+    await using client = nodeClient(`https://localhost:${proxy.port}`, { ca: proxy.ca });
     const status = async (path: string, cookie = "") => (await client.call(path, { headers: { cookie } })).status;
     const [page] = file.urls;
     for (const path of [
