@@ -31,6 +31,8 @@ export const ListResponseSchema = Type.Object({
   tag: Type.Optional(TagSchema.properties.tag),
   signed: Type.Optional(SignedGroupListSchema),
   notice: Type.Optional(GroupNoticeSchema),
+  /** For a request by name: the caller has taken part in the group before. */
+  returning: Type.Optional(Type.Boolean()),
 });
 export type ListResponse = Static<typeof ListResponseSchema>;
 

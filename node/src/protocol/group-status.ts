@@ -74,3 +74,6 @@ export const MemberStatusSchema = Type.Object({
   adopted: Type.Optional(Type.Array(AdoptedCollectionSchema, { maxItems: GROUP_LIMITS.collections })),
 });
 export type MemberStatus = Static<typeof MemberStatusSchema>;
+
+/** Whether an archive that asks to join was a member already. @param last - the last status that it has given */
+export const isReturning = (last: MemberStatus | undefined): boolean => last !== undefined && last.departure !== "left";

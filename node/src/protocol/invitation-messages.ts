@@ -47,10 +47,13 @@ export const InvitationResponseSchema = Type.Object({
   trusted: Type.Boolean(),
   /** With `group` and `accepted`: the signed list of its members. */
   list: Type.Optional(Type.Unknown()),
+  /** With `list`: the caller has taken part in the group before. */
+  returning: Type.Optional(Type.Boolean()),
 });
 
 export interface InvitationResponse {
   readonly status: InvitationStatus;
   readonly trusted: boolean;
   readonly list?: unknown;
+  readonly returning?: boolean;
 }

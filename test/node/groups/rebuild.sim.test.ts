@@ -3,12 +3,14 @@
  *
  * @module-tag system
  */
-import { rm } from "node:fs/promises";
+import { rm, writeFile } from "node:fs/promises";
+import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { exportIdentity, importIdentity } from "../../../node/src/federation/identity/identity-exports.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { formGroup, GROUP, joinGroup, untilGroup, untilMember } from "../../testkit/federation/group-archives.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { tempDir } from "../../testkit/temp-dir.ts";
 import { collection, pageText, sample, untilStored } from "../mirrors/recovery-steps.ts";
 
 const passphrase = "a long passphrase";
@@ -156,8 +158,36 @@ test("a declared member does not approve again whom its records do not show", as
   await museum.declare({ name: "diaries", access: "Private", group: GROUP, copies: { minCopies: 3 } });
   const file = await expectCopied(museum, "diaries", library, "fern");
   await loseDisk(museum);
+  for (const one of [library, city]) await untilMember(museum, one, { awaitsApproval: true });
+  await expect
+    .poll(async () => JSON.stringify(await collection(museum, "restores")), { timeout: 60_000, interval: 1_000 })
+    .toContain("approve a holder");
+  await museum.place.ask("group-approve", { name: GROUP, member: library.id });
   await untilStored(museum, file);
   await untilMember(museum, city, { awaitsApproval: true });
   await expectCopied(museum, "diaries", library, "moss");
   expect(await city.place.ask("mirror-list", {})).toEqual([]);
+});
+
+test("a member with an invitation file asks for its approvals again, and signs nothing over a public copy", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { library, museum } = await MirrorArchive.startApart(cleanUp, ["library", "museum"]);
+  await library.configure({ groups: [{ name: GROUP, space }] });
+  await untilGroup(library, { state: "Member" });
+  const invitationFile = join(cleanUp.use(await tempDir("invitation")).path, "invitation");
+  await writeFile(invitationFile, (await library.place.ask("group-invite", { name: GROUP })).text);
+  await museum.configure({ groups: [{ name: GROUP, space, invitationFile }] });
+  await untilMember(museum, library, { isApproved: true });
+  await untilMember(library, museum, { health: "connected" });
+  await loseDisk(museum);
+  await untilMember(museum, library, { awaitsApproval: true });
+  await museum.declare({ name: "posters", access: "Public", group: GROUP, copies: { minCopies: 2 } });
+  const file = await expectCopied(museum, "posters", library, "fern");
+  await loseDisk(museum);
+  await untilMember(museum, library, { awaitsApproval: true, health: "connected" });
+  await expect
+    .poll(async () => JSON.stringify(await collection(museum, "restores")), { timeout: 60_000, interval: 1_000 })
+    .toContain("approve a holder");
+  await museum.place.ask("group-approve", { name: GROUP, member: library.id });
+  await untilStored(museum, file);
 });

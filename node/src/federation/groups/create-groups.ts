@@ -45,7 +45,7 @@ export function createGroups(parts: GroupsParts) {
   const hasOrphans = (group: string, member: string): boolean =>
     !keeping.isReady(group) || adoptions.list(group).some(({ owner }) => owner === member);
   const membership = createMembership({ ...parts, lists, fetchList, fetchMemberships, statuses, hasOrphans });
-  const { memberships, editor, rejoin } = membership;
+  const { memberships, editor, rejoining } = membership;
   const keeping = new GroupKeeping({
     ...{ ...parts, memberships, statuses },
     // An owner that is away still names this archive by the id that it had before a change of its key.
@@ -136,7 +136,7 @@ export function createGroups(parts: GroupsParts) {
   return {
     memberships,
     editor,
-    rejoin,
+    rejoining,
     statuses,
     placements,
     keeping,

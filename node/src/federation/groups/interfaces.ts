@@ -117,7 +117,7 @@ export interface GroupLists extends Changing {
 }
 
 /** The signatures are verified, but not who may sign: see `standingOf`. */
-export type ReceivedList = { readonly signed: SignedGroupList } | { readonly notice: GroupNotice };
+export type ReceivedList = GivenList | { readonly notice: GroupNotice };
 
 /**
  * Asks a peer for a list, by the group's id or, if the peer is its coordinator, by the founder's name for it.
@@ -130,6 +130,12 @@ export type FetchList = (
   group: { readonly id: string } | { readonly name: string },
   signal: AbortSignal,
 ) => Promise<ReceivedList | undefined>;
+
+export interface GivenList {
+  readonly signed: SignedGroupList;
+  /** The giver says that this archive has taken part in the group before. Earlier releases never do. */
+  readonly returning?: boolean | undefined;
+}
 
 /**
  * Decides about what a member has, if that is not the held list: a newer or older one, or a successor's offer. It is called

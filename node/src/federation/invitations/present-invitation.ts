@@ -73,6 +73,7 @@ async function exchange(
       status: INVITATION_STATUSES.find((one) => one === response.status) ?? "refused",
       trusted: response.trusted,
       list: response.list,
+      ...(response.returning === true && { returning: true }),
     };
   } finally {
     await channel.destroy();

@@ -12,10 +12,13 @@ export function addGroups(node: WithCopies) {
   for (const kind of CACHED_KINDS) services.edits.cached(kind);
   const create = async () => (await import("../../federation/groups/create-groups.ts")).createGroups(node);
   const groups = new GroupsOnDemand({ create, settings: services.settings, logger });
-  node.publishing.recovery.useGroups(async (rebuilt, signal) => {
-    const loaded = rebuilt.choices === undefined ? groups.current : await groups.load();
-    return (await loaded?.rejoin(rebuilt, signal)) ?? [];
-  });
+  node.publishing.recovery.useGroups(
+    async (rebuilt, signal) => {
+      const loaded = rebuilt.choices === undefined ? groups.current : await groups.load();
+      return (await loaded?.rejoining.rejoin(rebuilt, signal)) ?? [];
+    },
+    () => groups.current?.rejoining.undecided() ?? [],
+  );
   const { service } = node.mirrors;
   const adopt: typeof service.adopt = async (...request) => {
     if ((await groups.current?.adoptions.adoptMirror(...request)) !== true) await service.adopt(...request);

@@ -62,7 +62,7 @@ export function createExchange(parts: ExchangeParts): Exchange {
   });
   const announce = (): void => server.tags.changed();
   const own = new OwnStatuses({ nodeId, announce, failed: warn("cannot compose the status for a group") });
-  const server: GroupServer = new GroupServer({ lists, own, nodeId, presentId });
+  const server: GroupServer = new GroupServer({ lists, own, heard, nodeId, presentId });
   lists.onChange(announce);
   documents.serve(server.tags);
 

@@ -83,6 +83,6 @@ function flawOf({ signed, notice }: ListResponse, { id, name }: ListQuery): stri
   return signed ? listFlaw(signed, Date.now()) : notice && groupNoticeFlaw(notice, Date.now());
 }
 
-export function receivedIn({ signed, notice }: ListResponse = {}): ReceivedList | undefined {
-  return signed ? { signed } : notice && { notice };
+export function receivedIn({ signed, notice, returning }: ListResponse = {}): ReceivedList | undefined {
+  return signed ? { signed, ...(returning && { returning }) } : notice && { notice };
 }

@@ -5,14 +5,16 @@ import type { PresentId, PresentNodeId } from "../../../contract/present-id.ts";
 import { GROUP_LIMITS } from "../../../contract/settings/groups.ts";
 import { coordinatorOf, type GroupNotice, isListed } from "../../../protocol/group-list.ts";
 import type { ListQuery, ListResponse, MembershipsResponse, StatusResponse } from "../../../protocol/group-messages.ts";
+import { isReturning } from "../../../protocol/group-status.ts";
 import { DocumentTags } from "../../documents/document-tags.ts";
-import type { HeldList } from "../interfaces.ts";
+import type { HeldList, MemberStatuses } from "../interfaces.ts";
 import type { ListStore } from "./list-store.ts";
 import type { OwnStatuses } from "./own-statuses.ts";
 
 interface ServerParts {
   readonly lists: Pick<ListStore, "all">;
   readonly own: Pick<OwnStatuses, "revisionOf" | "statusFor">;
+  readonly heard: Pick<MemberStatuses, "of">;
   readonly nodeId: () => PresentNodeId;
   readonly presentId: PresentId;
 }
@@ -38,7 +40,14 @@ export class GroupServer {
       shared.find(({ list }) => list.id === id) ??
       named.find(({ list }) => presentId(list.founder) === nodeId()) ??
       named.find(({ list }) => presentId(coordinatorOf(list)) === nodeId());
-    if (signed !== undefined) return { tag: this.tags.tagOf(signed.sig), ...(signed.sig !== have && { signed }) };
+    if (signed !== undefined) {
+      const returning = id === undefined && this.#isReturning(caller, signed.list.id);
+      return {
+        tag: this.tags.tagOf(signed.sig),
+        ...(signed.sig !== have && { signed }),
+        ...(returning && { returning }),
+      };
+    }
     const notice = this.notice(id);
     return notice && { notice };
   }
@@ -61,6 +70,12 @@ export class GroupServer {
     if (group === undefined) return undefined;
     const status = this.#parts.own.statusFor(group, caller.nodeId);
     return status && { tag: this.tags.tagOf(this.#statusVersion(group)), status };
+  }
+
+  #isReturning({ nodeId }: PeerCaller, id: string): boolean {
+    return this.#served().some(
+      ([group, { signed }]) => signed.list.id === id && isReturning(this.#parts.heard.of(group, nodeId)),
+    );
   }
 
   #statusVersion(group: string): string {

@@ -13,6 +13,7 @@ import {
   type ListSigner,
   signGroupList,
 } from "../../../protocol/group-list.ts";
+import { isReturning } from "../../../protocol/group-status.ts";
 import type { InvitationResponse, InvitationStatus } from "../../../protocol/invitation-messages.ts";
 import type { PeerRecord } from "../../../protocol/peer-record.ts";
 import { isAhead, needsNewVersion } from "../../../protocol/signed-versions.ts";
@@ -20,7 +21,7 @@ import type { Peering } from "../../create-peering.ts";
 import type { GroupInvitee } from "../../invitations/invitation-responder.ts";
 import { addressesOf, type Invitations } from "../../invitations/invitations.ts";
 import { GroupError } from "../errors.ts";
-import type { FetchList, ReceiveList } from "../interfaces.ts";
+import type { FetchList, MemberStatuses, ReceiveList } from "../interfaces.ts";
 import { confirmed, type MemberRecord, SELF } from "./member-records.ts";
 import type { Roster } from "./roster.ts";
 import type { Rosters } from "./rosters.ts";
@@ -32,6 +33,7 @@ interface CoordinatorParts {
   readonly invitations: Pick<Invitations, "inviter" | "issued">;
   readonly keys: () => Omit<ListSigner, "nowMs">;
   readonly nodeId: () => PresentNodeId;
+  readonly statuses: Pick<MemberStatuses, "of">;
   readonly fetchList: FetchList;
   readonly receive: ReceiveList;
 }
@@ -160,7 +162,7 @@ export class Coordinator {
 
   /** An invitation is the coordinator's approval of the invitee. */
   readonly answer = async (invitee: GroupInvitee): Promise<Omit<InvitationResponse, "trusted">> => {
-    const { rosters, invitations } = this.#parts;
+    const { rosters, invitations, statuses } = this.#parts;
     const nodeId = invitee.signed.record.node_id;
     const find = () => rosters.all().find(({ list, isListed }) => isListed && list?.id === invitee.group);
     let status = await invitations.issued.useForGroup({ ...invitee, nodeId });
@@ -171,7 +173,9 @@ export class Coordinator {
     const roster = find();
     // A member may repeat its request at any time.
     const isMember = roster?.members.some((member) => member.nodeId === nodeId && !member.isRemoved) === true;
-    return status === "accepted" || isMember ? { status: "accepted", list: roster?.held?.signed } : { status };
+    if (status !== "accepted" && !isMember) return { status };
+    const returning = isReturning(roster && statuses.of(roster.setting.name, nodeId));
+    return { status: "accepted", list: roster?.held?.signed, ...(returning && { returning }) };
   };
 
   /** Invitations end with the role of the coordinator. */

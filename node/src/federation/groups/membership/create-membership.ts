@@ -101,7 +101,7 @@ export function createMembership(given: MembershipParts) {
   return {
     memberships: groups,
     editor,
-    rejoin: new Rejoining(parts).rejoin,
+    rejoining: new Rejoining(parts),
     presentId,
     isBlocked,
     receiveList: received.receive,

@@ -80,7 +80,7 @@ export class Editor implements GroupEditor {
     const invitation = readGroupInvitation(text);
     const suggestedName = this.#nameFor(invitation);
     this.#checkAllowed(suggestedName);
-    const { list } = await joining.present(invitation, true, signal);
+    const { list } = (await joining.present(invitation, true, signal)).signed;
     const members = list.members.map(({ node_id, name }) => ({
       nodeId: rosters.presentId(node_id),
       name: cleanName(name) ?? "",
@@ -118,7 +118,7 @@ export class Editor implements GroupEditor {
     const isRepeated = held?.recordOf(SELF).invitation === invitationId(invitation.secret);
     if (isRepeated && held.isListed) return name;
     if (approve !== undefined) await this.#checkDeselected(invitation, approve, signal);
-    const signed = await joining.present(invitation, false, signal);
+    const { signed } = await joining.present(invitation, false, signal);
     using _permit = await rosters.lock();
     this.#nameFor(invitation, name);
     const entry = declared();
@@ -224,7 +224,7 @@ export class Editor implements GroupEditor {
     const isChosen = isAmong(approve, rosters.presentId);
     const others = [...rosters.partners()].filter((nodeId) => !isChosen(nodeId) && this.#isPartner(nodeId));
     if (others.length === 0) return;
-    const { list } = await joining.present(invitation, true, signal);
+    const { list } = (await joining.present(invitation, true, signal)).signed;
     const member = others.find((nodeId) => isListed(list, nodeId, rosters.presentId));
     if (member !== undefined) throw new GroupError("OTHER_ENTRY", { member });
   }

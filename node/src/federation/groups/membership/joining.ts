@@ -14,7 +14,7 @@ import { readInvitationFile } from "../../invitations/invitation-files.ts";
 import { addressesOf, type Invitations } from "../../invitations/invitations.ts";
 import type { CollectionRecords } from "../../mirrors/records/interfaces.ts";
 import { GroupError } from "../errors.ts";
-import type { FetchList, ReceiveList } from "../interfaces.ts";
+import type { FetchList, GivenList, ReceiveList } from "../interfaces.ts";
 import type { HeldGroups, Setback } from "./held-groups.ts";
 import { type MemberRecord, SELF } from "./member-records.ts";
 import { joinsMark, type Roster } from "./roster.ts";
@@ -35,7 +35,7 @@ interface JoiningParts {
 
 export type GroupInvitationText = Invitation & Required<Pick<Invitation, "group">>;
 
-interface Entering extends Pick<RosterChange, "author" | "edits"> {
+interface Entering extends Pick<RosterChange, "author" | "edits">, Pick<GivenList, "returning"> {
   readonly invitation?: Invitation;
   /** Absent: all that are listed, unless this archive has revoked their approval before. */
   readonly approve?: readonly string[] | undefined;
@@ -73,12 +73,14 @@ export class Joining {
   }
 
   /** @returns the list, which has this archive unless it only inspects. @throws {InvitationError} @throws {GroupError} */
-  async present(invitation: GroupInvitationText, inspect: boolean, signal: AbortSignal): Promise<SignedGroupList> {
+  async present(invitation: GroupInvitationText, inspect: boolean, signal: AbortSignal): Promise<GivenList> {
     const { rosters, peers, invitations, nodeId } = this.#parts;
     const inviter = rosters.presentId(invitation.node_id);
     if (inviter === nodeId()) throw new InvitationError("OWN", {});
     if (rosters.isBlocked(inviter)) throw new InvitationError("BLOCKED", { nodeId: inviter });
-    const { list: signed } = await invitations.present({ ...invitation, node_id: inviter }, signal, { inspect });
+    const { list: signed, returning } = await invitations.present({ ...invitation, node_id: inviter }, signal, {
+      inspect,
+    });
     if (!Value.Check(SignedGroupListSchema, signed)) throw new GroupError("BAD_LIST", { reason: "it is malformed" });
     const { list } = signed;
     const isExpected = list.id === invitation.group.id && isListed(list, inviter, rosters.presentId);
@@ -86,14 +88,14 @@ export class Joining {
     const reason = isExpected && !lacksSelf ? listFlaw(signed, Date.now()) : "it is not that of the invitation";
     if (reason !== undefined) throw new GroupError("BAD_LIST", { reason });
     peers.links.resetBackoff(inviter);
-    return signed;
+    return { signed, returning };
   }
 
   /** Needs the lock. Stores the list, and approves its members. @throws {GroupError} `JOINED` */
   async enter(
     roster: Roster,
     signed: SignedGroupList,
-    { invitation, approve, undecided = () => ({ approved: true }), ...change }: Entering,
+    { invitation, approve, returning, undecided = () => ({ approved: true }), ...change }: Entering,
   ): Promise<void> {
     const { rosters, nodeId: self } = this.#parts;
     const { presentId } = rosters;
@@ -115,6 +117,7 @@ export class Joining {
         {
           ...recordOf(SELF),
           graceSeconds: signed.list.grace_seconds,
+          ...(returning && { returning }),
           ...(joins && { joins: joinsMark(joins) }),
           ...(invitation && { invitation: invitationId(invitation.secret) }),
         },
@@ -165,10 +168,10 @@ export class Joining {
     const invitation = readGroupInvitation(text);
     const isUsed = roster.recordOf(SELF).invitation === invitationId(invitation.secret);
     if (isUsed && roster.isListed) return undefined;
-    const signed = await this.present(invitation, false, signal);
+    const given = await this.present(invitation, false, signal);
     // Joining again with the same invitation approves nobody, because the inviter could make that happen at any time.
-    if (isUsed) await receive(name, invitation.node_id, { signed });
-    else await this.#enterNow(name, signed, { invitation });
+    if (isUsed) await receive(name, invitation.node_id, given);
+    else await this.#enterNow(name, given, { invitation });
     return rosters.get(name)?.isListed === false ? NOT_LISTED : undefined;
   }
 
@@ -179,9 +182,10 @@ export class Joining {
     const isSameEntry = list !== undefined && recordOf(SELF).joins === joinsMark(joins);
     peers.links.resetBackoff(awaited.nodeId);
     const received = await fetchList(awaited.nodeId, isSameEntry ? { id: list.id } : { name: joins.group }, signal);
-    const signed = received && "signed" in received ? received.signed : undefined;
-    if (signed === undefined || !isListed(signed.list, nodeId(), rosters.presentId)) return NOT_LISTED;
-    if (signed.list.id !== list?.id) return this.#enterNow(name, signed, {}).then(() => undefined);
+    if (received === undefined || "notice" in received) return NOT_LISTED;
+    const { signed } = received;
+    if (!isListed(signed.list, nodeId(), rosters.presentId)) return NOT_LISTED;
+    if (signed.list.id !== list?.id) return this.#enterNow(name, received, {}).then(() => undefined);
     // Only a changed entry leads into another group and approves members, so a stolen key cannot bring that about.
     await receive(name, awaited.nodeId, { signed });
     using _permit = await rosters.lock();
@@ -190,14 +194,17 @@ export class Joining {
     return roster.isListed ? undefined : NOT_LISTED;
   }
 
-  /** An entry approves the listed members only the first time. On an empty volume that is a guess, which `Rejoining` corrects. */
-  #unattended({ list }: SignedGroupList): (nodeId: string) => MemberRecord {
+  /**
+   * An entry approves the listed members only the first time. A coordinator may fail to say that this archive returns, so
+   * `Rejoining` also checks that against the restored records.
+   */
+  #unattended({ signed: { list }, returning }: GivenList): (nodeId: string) => MemberRecord {
     const { services, records, rosters } = this.#parts;
     // It was invited again, and has lost none of its decisions.
     if (rosters.all().some((one) => one.list?.id === list.id)) return () => ({ approved: true });
     const placements = services.collectionList.own().flatMap(({ name }) => records.own(name)?.placement ?? []);
     const earlier = placements.filter(({ group }) => group === list.id);
-    if (earlier.length === 0) return () => ({ approved: true, presumedAtMs: Date.now() });
+    if (earlier.length === 0 && !returning) return () => ({ approved: true, presumedAtMs: Date.now() });
     const wasApproved = isAmong(
       earlier.flatMap(({ custodians = [] }) => custodians),
       rosters.presentId,
@@ -205,10 +212,11 @@ export class Joining {
     return (nodeId) => (wasApproved(nodeId) ? { approved: true } : {});
   }
 
-  async #enterNow(group: string, signed: SignedGroupList, entering: Entering): Promise<void> {
+  async #enterNow(group: string, given: GivenList, entering: Entering): Promise<void> {
     const { rosters, changes } = this.#parts;
     using _permit = await rosters.lock();
-    await this.enter(rosters.named(group), signed, { ...entering, undecided: this.#unattended(signed) });
+    const { signed, returning } = given;
+    await this.enter(rosters.named(group), signed, { ...entering, returning, undecided: this.#unattended(given) });
     await changes.record("", { action: "join-group", subject: group });
   }
 }

@@ -26,6 +26,8 @@ const MemberRecordSchema = Type.Object({
   /** Of this archive: the `joins` of the entry, and the id of the invitation, by which it has joined. */
   joins: Type.Optional(Type.String()),
   invitation: Type.Optional(Type.String()),
+  /** Of this archive: its entry has joined again after the loss of its decisions. Restored records add their approvals. */
+  returning: Type.Optional(Type.Boolean()),
   /** Of this archive: the grace period of the list with which it joined. */
   graceSeconds: Type.Optional(Type.Integer()),
   /** Of this archive: the epoch in which it last signed the list. A restore or a failover begins another. */

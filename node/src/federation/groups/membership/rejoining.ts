@@ -15,7 +15,7 @@ import {
   standingOf,
 } from "../../../protocol/group-list.ts";
 import type { Peering } from "../../create-peering.ts";
-import type { Rebuilt, RejoinGroups } from "../../mirrors/recovery/rebuilt.ts";
+import type { Rebuilt, RejoinGroups, UndecidedMembers } from "../../mirrors/recovery/rebuilt.ts";
 import type { FederationSettings } from "../../settings/federation-settings.ts";
 import type { FetchList, FetchMemberships, MemberStatuses } from "../interfaces.ts";
 import { type MemberRecord, SELF } from "./member-records.ts";
@@ -83,6 +83,14 @@ export class Rejoining {
       .flatMap(({ nodeId, isRemoved }) => (isRemoved ? [] : nodeId));
   };
 
+  readonly undecided: UndecidedMembers = () =>
+    this.#parts.rosters
+      .all()
+      .filter(({ recordOf }) => recordOf(SELF).returning)
+      .flatMap(({ members, recordOf }) =>
+        members.flatMap(({ nodeId, isChosen }) => (isChosen || recordOf(nodeId).approved === false ? [] : nodeId)),
+      );
+
   #rosterOf(id: string): Roster | undefined {
     return this.#parts.rosters.all().find(({ list }) => list?.id === id);
   }
@@ -128,13 +136,14 @@ export class Rejoining {
     const signed = roster.isListed ? roster.held?.signed : undefined;
     if (signed === undefined) return;
     const reset = withoutPresumed(roster, placedIn(signed.list.id, rebuilt));
-    if (reset.size > 0) this.#rejoined.add(signed.list.id);
+    const isBack = reset.size > 0 || roster.recordOf(SELF).returning === true;
+    if (isBack) this.#rejoined.add(signed.list.id);
     if (rebuilt.choices === undefined && !this.#rejoined.has(signed.list.id)) return;
     const recordOf = (nodeId: string) => reset.get(nodeId) ?? roster.recordOf(nodeId);
     const { changed: approved, edits } = this.#approvals({ ...roster, recordOf }, signed.list, rebuilt);
     const changed = [...reset, ...approved];
     const { author = "" } = rebuilt.choices ?? {};
-    if (reset.size > 0) await this.#takeName(signed.list, author);
+    if (isBack) await this.#takeName(signed.list, author);
     if (changed.length > 0) await this.#parts.rosters.store(roster, signed, { author, records: () => changed, edits });
   }
 

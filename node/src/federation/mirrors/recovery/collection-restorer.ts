@@ -183,6 +183,12 @@ export class CollectionRestorer {
     if (notice?.owner === owner && notice.version <= beforeMs) await this.#awaitRecord(collection, notice.version);
   }
 
+  /** Closes the collection if the peer knows of a lost version, and takes nothing else from it. See `checkNotice`. */
+  async checkVersion(request: RestoreRequest, beforeMs: number, signal: AbortSignal): Promise<void> {
+    const found = await this.fetch(request.peer, request, signal);
+    if (found !== undefined && found.noticed <= beforeMs) await this.#awaitRecord(request.collection, found.noticed);
+  }
+
   /** Closes the collection if the holder has a record, a notice or a handover that is unknown here. @returns the record's version */
   async checkHolder({ collection, peer }: RestoreRequest, signal: AbortSignal): Promise<number | undefined> {
     const { calls, ownIds, lostHandovers } = this.#parts;

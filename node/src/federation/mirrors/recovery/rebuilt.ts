@@ -22,3 +22,6 @@ export interface Rebuilt {
 
 /** It can be repeated. @returns the other members of the groups that the peer or the records name */
 export type RejoinGroups = (rebuilt: Rebuilt, signal: AbortSignal) => Promise<readonly string[]>;
+
+/** The members that wait for approval since this archive has returned to their group. They may keep its collections. */
+export type UndecidedMembers = () => readonly string[];

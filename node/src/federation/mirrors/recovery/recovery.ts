@@ -21,7 +21,7 @@ import { RecordError } from "../records/errors.ts";
 import { ownRef } from "../records/record-store.ts";
 import { CollectionRestorer, type RestoreRequest, refused } from "./collection-restorer.ts";
 import { DeletedContent } from "./deleted-content.ts";
-import type { GroupChoices, RejoinGroups } from "./rebuilt.ts";
+import type { GroupChoices, RejoinGroups, UndecidedMembers } from "./rebuilt.ts";
 import { listRecoverable } from "./recoverable.ts";
 import type { DeletedContentParts } from "./recovery-sources.ts";
 import { awaitsFiles } from "./returning-files.ts";
@@ -74,6 +74,7 @@ export class Recovery implements Component {
   readonly #suspicious = new Set<string>();
   readonly #started = Promise.withResolvers<void>();
   #rejoin: RejoinGroups = async () => [];
+  #undecided: UndecidedMembers = () => [];
   #running: Promise<unknown> = Promise.resolve();
 
   constructor(parts: RecoveryParts) {
@@ -88,7 +89,8 @@ export class Recovery implements Component {
     });
   }
 
-  useGroups(rejoin: RejoinGroups): void {
+  useGroups(rejoin: RejoinGroups, undecided: UndecidedMembers): void {
+    this.#undecided = undecided;
     this.#rejoin = rejoin;
   }
 
@@ -153,9 +155,9 @@ export class Recovery implements Component {
 
   /** Signs what has changed without the request of a mirror. @returns `false` while nothing may be signed */
   readonly refresh = async (collection: string, options?: PublishOptions): Promise<boolean> => {
-    const { store, publisher, connected } = this.#parts;
+    const { store, publisher } = this.#parts;
     await this.#started.promise;
-    if (store.own(collection) === undefined) await this.#survey(connected());
+    if (store.own(collection) === undefined) await this.#beforeFirstRecord(collection);
     if (this.#restorer.hasFound(collection) || this.#isClosed(collection)) return false;
     await publisher.publish(collection, options);
     return true;
@@ -349,10 +351,11 @@ export class Recovery implements Component {
     // A record of a former key is restored only on request, because that key may have been stolen.
     const onRequest =
       ownIds().length > 1 ? " (after a change of keys, with archive-node collection restore ADDRESS)" : "";
+    const verb = this.#undecided().length > 0 ? "approve" : "connect";
     const cause =
       services.collectionList.overrides.awaitedVersion(collection) === undefined
         ? `its holders may have later rules after a restore or failover; wait for ${awaited.join(", ") || "them"}${step}`
-        : `this archive has lost a later version of its rules; connect a holder that has them${onRequest}`;
+        : `this archive has lost a later version of its rules; ${verb} a holder that has them${onRequest}`;
     return `it is closed, because ${cause}, or check its settings and run archive-node collection reopen ${collection}`;
   }
 
@@ -395,7 +398,7 @@ export class Recovery implements Component {
   }
 
   async #catchUp(caller: PeerCaller, query: RecordQuery, mayHave: () => boolean): Promise<void> {
-    const { store, connected, rollback } = this.#parts;
+    const { store, rollback } = this.#parts;
     const { collection, after, follows, closed } = query;
     await this.#started.promise;
     this.#absent.delete(caller.nodeId);
@@ -409,8 +412,9 @@ export class Recovery implements Component {
         ? caller.isTrusted && this.#restorer.repeatsDeletion(collection)
         : mayHaveNotice && after <= lostUpTo;
     if (mayHaveLost) await this.#checkNotice(collection, caller.nodeId);
+    await this.#checkUndecided(caller, query);
     if (after !== undefined && caller.isTrusted) await this.#compare(collection, caller.nodeId, after);
-    else if (store.own(collection) === undefined && mayHave()) await this.#survey(connected());
+    else if (store.own(collection) === undefined && mayHave()) await this.#beforeFirstRecord(collection);
     if (this.#isReading(collection))
       await this.#queue.run(collection, AbortSignal.timeout(WAIT_MS)).catch(() => undefined);
   }
@@ -480,6 +484,32 @@ export class Recovery implements Component {
   async #ownOffers(peer: string, signal: AbortSignal): Promise<readonly CollectionOffer[]> {
     const [nodeId] = this.#parts.ownIds();
     return ((await this.#parts.calls.offers(peer, signal)) ?? []).filter(({ owner }) => owner === nodeId);
+  }
+
+  async #beforeFirstRecord(collection: string): Promise<void> {
+    const members = this.#isClosed(collection) ? [] : this.#undecided();
+    await Promise.all([
+      this.#survey(this.#parts.connected()),
+      ...members.map((peer) => this.#closeIfKept(collection, peer)),
+    ]);
+  }
+
+  /** The member may have been away when the first record was signed. */
+  async #checkUndecided({ nodeId }: PeerCaller, { collection, after }: RecordQuery): Promise<void> {
+    if (after === undefined || this.#isClosed(collection) || !this.#undecided().includes(nodeId)) return;
+    if (!(await isKnownVersion(this.#parts.services.edits, collection, after)))
+      await this.#closeIfKept(collection, nodeId);
+  }
+
+  /** Nothing is restored from a member that is not approved, but a declared collection must not replace its record. */
+  async #closeIfKept(collection: string, peer: string): Promise<void> {
+    const { services, resetBackoff } = this.#parts;
+    if (services.settings.get("collections", collection) === undefined) return;
+    resetBackoff(peer);
+    const signal = anySignal([this.#queue.lifetime, AbortSignal.timeout(SURVEY_MS)]);
+    await this.#restorer
+      .checkVersion({ collection, peer }, this.#lostUpTo(collection, peer), signal)
+      .catch(() => undefined);
   }
 
   async #survey(peers: readonly string[]): Promise<void> {
