@@ -3,7 +3,7 @@
  *
  * @module-tag system
  */
-import { rm, writeFile } from "node:fs/promises";
+import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { exportIdentity, importIdentity } from "../../../node/src/federation/identity/identity-exports.ts";
@@ -18,12 +18,13 @@ const space = 2 ** 30;
 const named = ({ id, node }: MirrorArchive) => ({ nodeID: id, endpoints: [`${node.url}/api/v1/federation`] });
 
 /** @returns the exported key */
-async function loseDisk(archive: MirrorArchive, importsKey = true): Promise<string> {
-  const { keys } = dataFiles(archive.place.dataDir);
+async function loseDisk(archive: MirrorArchive, importsKey = true, survivingLines?: string): Promise<string> {
+  const { keys, journal } = dataFiles(archive.place.dataDir);
   const { text } = await exportIdentity(keys, passphrase);
   await archive.restart(async () => {
     await rm(archive.place.dataDir, { recursive: true });
     if (importsKey) await importIdentity(keys, text, passphrase, new Date());
+    if (survivingLines !== undefined) await writeFile(journal, survivingLines);
   });
   return text;
 }
@@ -111,6 +112,16 @@ describe("in a group that users have formed", () => {
     const ticked = { ...fields, [`approve.${GROUP}.${library.id}`]: "on" };
     expect(await user.send("/restore", "/restore/approve", ticked)).toBe(303);
     await expectCopied(museum, "art", library, "most");
+    await untilMember(museum, city, { isApproved: false });
+  });
+
+  test("a restart during the rebuild does not leave the named holder trusted", async () => {
+    const restore = () => collection(museum, "restore", city.node.url, "--space", "1Gi", "--approve", library.id);
+    // The journal of the last rebuild, as a crash after the first step would have left it.
+    const lines = await readFile(dataFiles(museum.place.dataDir).journal, "utf8");
+    expect(lines).toContain('"kind":"peer"');
+    await loseDisk(museum, true, lines.slice(0, lines.indexOf("\n", lines.indexOf('"kind":"peer"')) + 1));
+    expect(await restore()).toMatchObject({ exitCode: 0 });
     await untilMember(museum, city, { isApproved: false });
   });
 

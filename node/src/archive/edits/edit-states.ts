@@ -212,6 +212,12 @@ export const EDIT_STATES: readonly EditState[] = [
   }),
   defineState({ kind: "peer-name", merge: latestWins, liveRestore: "settings", contents: "local names of peers" }),
   defineState({
+    kind: "rebuild-peer",
+    merge: latestWins,
+    liveRestore: "skipped",
+    contents: "peers that are trusted only for an unfinished rebuild",
+  }),
+  defineState({
     kind: "invitation",
     merge: closedInvitation,
     liveRestore: "restrictions",

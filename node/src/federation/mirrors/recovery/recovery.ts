@@ -21,6 +21,7 @@ import { RecordError } from "../records/errors.ts";
 import { ownRef } from "../records/record-store.ts";
 import { CollectionRestorer, type RestoreRequest, refused } from "./collection-restorer.ts";
 import { DeletedContent } from "./deleted-content.ts";
+import { namedPeerEdit, removeNamedPeers } from "./named-peers.ts";
 import type { GroupChoices, RejoinGroups, UndecidedMembers } from "./rebuilt.ts";
 import { listRecoverable } from "./recoverable.ts";
 import type { DeletedContentParts } from "./recovery-sources.ts";
@@ -96,6 +97,9 @@ export class Recovery implements Component {
 
   async start(): Promise<void> {
     const { store, services, returning, rollback, isTrusted, current } = this.#parts;
+    await removeNamedPeers(this.#parts).catch((err: unknown) =>
+      this.#parts.logger.error({ err }, "cannot remove the peer of an unfinished rebuild"),
+    );
     const holders = store.allOwn().flatMap(({ record }) => knownHolders(record).map(current));
     this.#absent = new Set(holders.filter((id) => !isTrusted(id)));
     const mirrors = store.allOwn().flatMap(({ ref }) => this.#mirrorsOf(ref.collection));
@@ -139,6 +143,7 @@ export class Recovery implements Component {
   readonly prepare = async (caller: PeerCaller, query: RecordQuery, mayHave: () => boolean): Promise<void> => {
     const { publisher, services } = this.#parts;
     const { collection, after = 0 } = query;
+    await this.#checkUndecided(caller, query);
     if (!caller.isTrusted && !mayHave()) return;
     await this.#catchUp(caller, query, mayHave);
     const isAhead = await this.#isAhead(caller, query);
@@ -199,19 +204,32 @@ export class Recovery implements Component {
     const peer = await identify(endpoint, signal);
     if (nodeId !== undefined && nodeId !== peer) throw refused(`the archive at this address has the node id ${peer}`);
     const rejoin = () => this.#restorer.rejoinGroups(peer, { ...choices, author }, signal);
-    await this.#trustIf(peer, endpoint, author, async () => {
-      // A member need not own a collection, or have one at this peer.
-      if ((await this.#ownOffers(peer, signal)).length === 0 && !(await rejoin()).includes(peer))
-        throw refused("it keeps no collection of this node id; import the identity key first");
-    });
-    return this.#restoreAll(peer, author, rejoin, signal);
+    try {
+      await this.#trustIf(peer, endpoint, author, async () => {
+        // A member need not own a collection, or have one at this peer.
+        if ((await this.#ownOffers(peer, signal)).length === 0 && !(await rejoin()).includes(peer))
+          throw refused("it keeps no collection of this node id; import the identity key first");
+      });
+      return await this.#restoreAll(peer, author, rejoin, signal);
+    } finally {
+      await this.#finishWith(peer, signal);
+    }
   };
+
+  /** The named peer stays marked while a group may still have to replace its entry. */
+  async #finishWith(peer: string, signal: AbortSignal): Promise<void> {
+    const { services, store } = this.#parts;
+    if (this.#queue.lifetime.aborted) return;
+    const mayBeMember = signal.aborted || store.allOwn().some(({ record }) => record.placement !== undefined);
+    if (!(mayBeMember && this.#restorer.addedPeers.has(peer))) await services.edits.write(namedPeerEdit(peer, false));
+  }
 
   /** @param check - needs the trust, and ends it by throwing */
   async #trustIf(peer: string, endpoint: string, author: string, check: () => Promise<void>): Promise<void> {
-    const { isTrusted, peerEditor, changes } = this.#parts;
+    const { services, isTrusted, peerEditor, changes } = this.#parts;
     if (isTrusted(peer)) return check();
     const isNew = (peerEditor.entryOf(peer)?.owner ?? "group") === "group";
+    if (isNew) await services.edits.write(namedPeerEdit(peer, true));
     await peerEditor.add(peer, endpoint, author);
     if (isNew) this.#restorer.addedPeers.add(peer);
     try {
@@ -412,7 +430,6 @@ export class Recovery implements Component {
         ? caller.isTrusted && this.#restorer.repeatsDeletion(collection)
         : mayHaveNotice && after <= lostUpTo;
     if (mayHaveLost) await this.#checkNotice(collection, caller.nodeId);
-    await this.#checkUndecided(caller, query);
     if (after !== undefined && caller.isTrusted) await this.#compare(collection, caller.nodeId, after);
     else if (store.own(collection) === undefined && mayHave()) await this.#beforeFirstRecord(collection);
     if (this.#isReading(collection))
