@@ -13,7 +13,9 @@ import { refuseDryRun } from "./unknown-fields.ts";
 
 export interface InvokeServices {
   /** Absent for a stopped archive, whose collections are not all known. */
-  readonly access?: Pick<AccessPolicy, "requireRoleIn" | "has">;
+  readonly access?: Pick<AccessPolicy, "requireRoleIn" | "has" | "byPublicName">;
+  /** Only for a stopped archive. */
+  readonly collectionOfPublicName?: (name: string) => string | undefined;
   readonly changes: Pick<AuditLogService, "record">;
 }
 
@@ -77,7 +79,7 @@ function turnOf(
 
 function admittedInput(
   operation: AnyOperation,
-  { access }: InvokeServices,
+  services: InvokeServices,
   given: unknown,
   { caller, isLocal }: Invocation,
 ): unknown {
@@ -91,9 +93,25 @@ function admittedInput(
   if (!Value.Check(schema, input)) throw invalidInput(schema, input);
   const local = isLocal || localOnly === true ? undefined : localOnly.find((name) => input[name] !== undefined);
   if (local !== undefined) throw new OperationError("LOCAL_ONLY", { field: local });
-  if (field !== undefined && field !== "any-collection")
-    checkCollection(operation, access, input[field], { caller, isLocal });
-  return input;
+  if (field === undefined) return input;
+  const named = withOwnName(operation, services, input, caller);
+  if (field !== "any-collection") checkCollection(operation, services.access, named[field], { caller, isLocal });
+  return named;
+}
+
+/** Replaces a public name. To a caller without the role in its collection, it stays a name that no collection has. */
+function withOwnName(
+  { role, in: where = "", allowsUnknown }: AnyOperation,
+  { access, collectionOfPublicName }: InvokeServices,
+  input: Readonly<Record<string, unknown>>,
+  caller: Caller,
+): Readonly<Record<string, unknown>> {
+  const field = where === "any-collection" ? "collection" : where;
+  const name = input[field];
+  // An attempt to create a collection must not change another one.
+  if (typeof name !== "string" || allowsUnknown === "new") return input;
+  const own = access?.byPublicName.get(name) ?? collectionOfPublicName?.(name);
+  return own !== undefined && hasRole(caller, role, own) ? { ...input, [field]: own } : input;
 }
 
 function checkCollection(

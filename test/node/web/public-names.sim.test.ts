@@ -48,6 +48,18 @@ describe("a public name", { shuffle: false }, () => {
       .toContain(PAGE);
   });
 
+  test("names the collection in commands", async () => {
+    const address = "https://example.org/libel";
+    const options = ["--collection", "town", "--reason", "asked", "--data", node.dataDir];
+    expect(await runCommandInProcess("withdraw-page", address, ...options)).toMatchObject({ exitCode: 0 });
+    for (const collection of ["news", "town"])
+      expect(await sendNodeCommand(node.dataDir, "withdrawn-page-list", { collection })).toMatchObject([{ address }]);
+    expect(await show("town")).toMatchObject({ name: "news" });
+    await expect(sendNodeCommand(node.dataDir, "collection-save", { name: "board", access: "Public" })).rejects.toThrow(
+      "name",
+    );
+  });
+
   test("is in the links of pages and stays in redirects, except for rewritten pages", async () => {
     expect((await get("/", HTML)).body).toContain('href="/town/"');
     expect((await get("/", HTML)).body).not.toContain('href="/news/');

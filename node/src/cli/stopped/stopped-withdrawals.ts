@@ -4,6 +4,7 @@ import { collectionOf } from "../../archive/history/listed-names.ts";
 import type { FileWithdrawalNeeds } from "../../features/files/operations.ts";
 import type { PageWithdrawalNeeds } from "../../features/withdrawn-pages/operations.ts";
 import { WantedStore } from "../../federation/sync/wanted/store.ts";
+import type { InvokeServices } from "../../operations/invoke.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { NEVER, openStoppedArchive } from "./stopped-archive.ts";
 
@@ -11,7 +12,9 @@ import { NEVER, openStoppedArchive } from "./stopped-archive.ts";
 export async function openStoppedWithdrawals(
   dataDir: string,
   opened: AsyncDisposableStack,
-): Promise<Omit<FileWithdrawalNeeds & PageWithdrawalNeeds, "changes">> {
+): Promise<
+  Omit<FileWithdrawalNeeds & PageWithdrawalNeeds & Pick<InvokeServices, "collectionOfPublicName">, "changes">
+> {
   const archive = opened.use(await openStoppedArchive(dataDir));
   const { blobs, collections, collectionList, withdrawals, withdrawnPages } = archive.services;
   const known = new Map(collectionList.all().map((collection) => [collection.name, collection]));
@@ -21,6 +24,7 @@ export async function openStoppedWithdrawals(
   );
   return {
     blobs,
+    collectionOfPublicName: (name) => collectionList.publicNames.collectionOf(name),
     trash: archive.services.trash,
     withdrawnPages,
     // `withFiles` has the collections in the trash, too.
