@@ -13,6 +13,7 @@ import type { HeldGroup, Keeping, KeptCopy, Memberships } from "../interfaces.ts
 import { authorOf, giveConsents, giveUpCopy, possibleExit, type UpkeepParts } from "./copy-upkeep.ts";
 import { type HoldingParts, holdingsOf, mirrorName } from "./holdings.ts";
 import { awaitsConsent, type EvidenceParts, OtherCopies } from "./other-copies.ts";
+import { OutdatedRequests } from "./outdated-requests.ts";
 import { type Decision, type GroupPlan, hasFiles, planKeeping } from "./plan.ts";
 import { holdersWithoutOwner } from "./roles.ts";
 import { coarse } from "./space-plan.ts";
@@ -50,6 +51,7 @@ export class GroupKeeping implements Keeping, Component {
   readonly name = "copies for groups";
   readonly #parts: KeepingParts;
   readonly #stored: StoredCopies;
+  readonly #outdated = new OutdatedRequests();
   readonly #queue: ReconcileQueue;
   readonly #listeners = new Set<() => void>();
   #plans: ReadonlyMap<string, Planned> = new Map();
@@ -270,7 +272,8 @@ export class GroupKeeping implements Keeping, Component {
   async #plan(group: HeldGroup, signal: AbortSignal): Promise<Planned> {
     const { placed, mirrors } = this.#parts;
     const holdings = await holdingsOf(this.#parts, this.#stored, group, signal);
-    const plan = planKeeping(group, holdings, Date.now());
+    const plan = planKeeping(group, this.#outdated.without(group.setting.name, holdings), Date.now());
+    this.#outdated.note(group.setting.name, plan.decisions);
     const chosen = new Set(placed.all.keys());
     const decisions = plan.decisions.map(({ holding, ...rest }): Decision => {
       const local = holding.local ?? (rest.copy && mirrorName(this.#parts, holding, chosen));

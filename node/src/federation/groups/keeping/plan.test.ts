@@ -4,6 +4,7 @@ import type { PlacedCopy } from "../../mirrors/follow/placed-mirrors.ts";
 import type { HeldGroup } from "../interfaces.ts";
 import { type Exit, exitsOf, giveConsents, type UpkeepParts } from "./copy-upkeep.ts";
 import { type EvidenceParts, OtherCopies } from "./other-copies.ts";
+import { OutdatedRequests } from "./outdated-requests.ts";
 import { type Holding, planKeeping } from "./plan.ts";
 
 const GROUP: HeldGroup = {
@@ -46,6 +47,20 @@ test.for([
   const holding = { ...HOLDING, stored, placement: { ...placement, holders: ["other"], substitutes: ["self"] } };
   const { copy } = planKeeping(GROUP, [holding], 0).decisions[0] ?? {};
   expect([copy?.role, copy?.wasHolder]).toEqual(["standby", wasHolder]);
+});
+
+test("an empty mirror that a later record has ended is created again only when its owner responds", () => {
+  const outdated = new OutdatedRequests();
+  const pass = (changes: Partial<Holding> = {}) => {
+    const holdings = outdated.without("heritage", [{ ...HOLDING, stored: 0, isReported: false, ...changes }]);
+    const { decisions } = planKeeping(GROUP, holdings, 0);
+    outdated.note("heritage", decisions);
+    return decisions[0]?.copy;
+  };
+  const before = pass();
+  expect(before?.role).toBe("holder");
+  expect(pass({ before, placement: { ...placement, holders: ["other"] } })).toBeUndefined();
+  expect([pass(), pass(), pass({ isReported: true })?.role]).toEqual([undefined, undefined, "holder"]);
 });
 
 const KEEPING: MemberStatus = {

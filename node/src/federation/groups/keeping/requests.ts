@@ -136,10 +136,7 @@ class Reports {
       : undefined;
   }
 
-  /**
-   * The last status of an absent owner may be older than the record at its holders. A substitute that this record no
-   * longer names would create and remove its mirror again and again.
-   */
+  /** The last status of an absent owner may be outdated. Only a holder acts on it; see `OutdatedRequests`. */
   asksSelf(owner: string, { holders, substitutes }: Pick<OwnCollection, "holders" | "substitutes">): boolean {
     return this.#isAmong(holders) || (this.#isAmong(substitutes) && this.#healthOf(owner) === "connected");
   }
