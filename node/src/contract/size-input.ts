@@ -25,3 +25,8 @@ export function sizeText(bytes: number): string {
   const { unit = "", size = 1 } = units.findLast((one) => bytes >= one.size && bytes % one.size === 0) ?? {};
   return `${bytes / size}${unit}`;
 }
+
+/** For a form: `1Mi` becomes `1 MiB`, which is the same size. Any other text stays as it is. */
+export function spelledSize(text: string): string {
+  return text.replace(/^(\d+)([KMGTP]i?)B?$/, "$1 $2B");
+}

@@ -109,13 +109,11 @@ async function wrongMembers(group: LossGroup, at: number): Differences {
 async function wrongProblems(group: LossGroup, at: number): Differences {
   const { model } = group;
   const { problems } = await sendNodeCommand(group.member(at).dataDir, "status", {});
-  // Holders are told what is in the owner's trash.
+  // Holders are told which files are in the owner's trash.
   const isExpected = ({ code, subject }: (typeof problems)[number]) =>
     model.collections.some(
       ({ name, trashed }) =>
-        trashed !== undefined &&
-        subject.includes(name) &&
-        code === (trashed === "collection" ? "mirror-not-following" : "consent-needed"),
+        trashed !== undefined && trashed !== "collection" && subject.includes(name) && code === "consent-needed",
     );
   if (model.isSound)
     return problems

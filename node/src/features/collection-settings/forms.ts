@@ -4,7 +4,7 @@ import { hash } from "node:crypto";
 import { type CollectionCosts, costsOf } from "../../contract/collection-costs.ts";
 import type { CollectionRules } from "../../contract/collection-rules.ts";
 import type { CollectionDescription } from "../../contract/collection-settings.ts";
-import { parseQuota, sizeText } from "../../contract/size-input.ts";
+import { parseQuota, sizeText, spelledSize } from "../../contract/size-input.ts";
 import { DAY_SECONDS } from "../../contract/time-units.ts";
 
 const NAMES = [
@@ -46,7 +46,7 @@ export function fieldsOf({ description, rules }: CollectionSettings): Readonly<R
     featured: description.isFeatured === true ? "on" : "",
     access: rules.access,
     fullText: rules.fullText === false ? "off" : "on",
-    quota: rules.quota === undefined ? "" : sizeText(rules.quota),
+    quota: rules.quota === undefined ? "" : spelledSize(sizeText(rules.quota)),
     embargo: String(Math.ceil(rules.embargoSeconds / DAY_SECONDS)),
     exclude: rules.exclude.join("\n"),
     networks: (rules.networks ?? []).join("\n"),

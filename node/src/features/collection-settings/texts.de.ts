@@ -72,7 +72,7 @@ export const de: typeof en = {
     fullTextHint: "„Aus“ spart Platz und Rechenzeit. Beim späteren Einschalten wird der fehlende Text indexiert.",
     quota: "Kontingent",
     quotaHint:
-      "So viel Platz dürfen die Dateien belegen, etwa 500Gi. Leer: unbegrenzt. Erhöhen kann es nur, wer das ganze Archiv verwaltet.",
+      "So viel Platz dürfen die Dateien belegen, etwa 500 GB. Leer: unbegrenzt. Erhöhen kann es nur, wer das ganze Archiv verwaltet.",
     further: "Beschränkungen und Volltextsuche",
     networks: "Lesesäle, ein Netz pro Zeile",
     networksHint: "Aus diesen Netzen ist die Sammlung ohne Anmeldung lesbar, zum Beispiel 192.0.2.0/24",

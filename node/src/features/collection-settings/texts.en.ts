@@ -69,7 +69,7 @@ export const en = {
     fullTextHint: "Off saves space and processor time. If you switch it on later, the missing text is indexed then.",
     quota: "Quota",
     quotaHint:
-      "Its files may take this much, such as 500Gi. Empty: no limit. Only an administrator of the whole archive can raise it.",
+      "Its files may take this much, such as 500 GB. Empty: no limit. Only an administrator of the whole archive can raise it.",
     further: "Restrictions and full-text search",
     networks: "Reading rooms, one network per line",
     networksHint: "Anyone in these networks may read the collection without logging in, for example 192.0.2.0/24",

@@ -1,6 +1,7 @@
 /** The form of a mirror, and why it was refused. Pure. */
 import { MIRROR_FIELDS, type MirrorField, type MirrorFields } from "../../contract/settings/mirror-fields.ts";
 import { CONSENT_KINDS } from "../../contract/settings/mirrors.ts";
+import { spelledSize } from "../../contract/size-input.ts";
 import type { MirrorError } from "../../federation/mirrors/follow/errors.ts";
 import { errorNotice } from "../../web/ui/elements.ts";
 import { advancedFields } from "../../web/ui/entries.ts";
@@ -35,7 +36,8 @@ export function mirrorInputs(fields: MirrorFields, language: Language, isIndexOn
   const { form: t, labels, hints } = MIRROR_TEXTS[language];
   const input = (name: MirrorField): Html => {
     const hint = (hints as Partial<Record<MirrorField, string>>)[name];
-    return textField({ name, label: labels[name], hint, value: fields[name], isMultiline: MULTILINE.includes(name) });
+    const value = name === "quota" || name === "bandwidth" ? spelledSize(fields[name] ?? "") : fields[name];
+    return textField({ name, label: labels[name], hint, value, isMultiline: MULTILINE.includes(name) });
   };
   const group = (title: string, isOpen: unknown, inputs: readonly Html[]): Html =>
     html`<details class="how"${isOpen ? html` open` : undefined}><summary>${title}</summary><div class="fields">${inputs}</div></details>`;

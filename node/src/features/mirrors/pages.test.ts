@@ -3,7 +3,9 @@ import { expect, test } from "vitest";
 import { CLOSED_RULES } from "../../contract/collection-rules.ts";
 import type { MirrorStatus, PendingConsent } from "../../contract/mirror-status.ts";
 import type { MirrorFiles } from "../../federation/sync/mirrors/mirror-source.ts";
+import { mirrorInputs } from "./forms.ts";
 import { mirrorPage } from "./pages.ts";
+import { mirrorItems } from "./status-items.ts";
 
 const MIRROR = { name: "diaries-abababab", peer: "ab".repeat(32), collection: "diaries" };
 const STATUS: MirrorStatus = {
@@ -75,4 +77,16 @@ test("the rules that close a deleted collection are not shown as an embargo", ()
   expect(words).toContain("Town Museum offers “Diaries” again");
   expect(wordsOf({ declined: [{ ...change, fromTrash: true }] })).toContain("restored “Diaries” from its trash");
   expect(words).not.toContain("365");
+});
+
+test.each([
+  ["trashed", "waiting"],
+  ["deleted", "mirror-not-following"],
+] as const)("the mirror of a %s collection has the level %s", (reason, level) => {
+  const status: MirrorStatus = { ...STATUS, state: "Closed", reason, message: "it is closed" };
+  expect(mirrorItems([{ status, files: undefined }], () => "Town Museum", "en")).toMatchObject([{ level }]);
+});
+
+test("the form spells out the units of sizes", () => {
+  expect(JSON.stringify(mirrorInputs({ quota: "1Mi", bandwidth: "7MB" }, "en"))).toMatch(/1 MiB.*7 MB/);
 });

@@ -76,7 +76,8 @@ function stateOf(status: MirrorStatus, files: MirrorFiles | undefined, language:
   const { state, message, suspended } = status;
   if (state !== "Following") {
     // An unreachable owner is reported among the peers.
-    const isExpected = message === undefined || state === "Removed" || state === "OwnerUnreachable";
+    const isExpected =
+      message === undefined || state === "Removed" || state === "OwnerUnreachable" || status.reason === "trashed";
     return {
       state: t.states[state],
       level: isExpected ? "waiting" : "mirror-not-following",

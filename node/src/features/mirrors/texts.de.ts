@@ -203,8 +203,8 @@ export const de: typeof en = {
     from: "Ein Jahr, Monat oder Tag, etwa 2014-05.",
     embargo: "Etwa 30d oder 2y.",
     exclude: "Eine URL, ein Präfix oder ein Host je Zeile.",
-    quota: "Bei dieser Größe, etwa 500Gi, endet das Kopieren, und der Eigentümer erfährt es. Vorgabe: unbegrenzt.",
-    bandwidth: "Bytes pro Sekunde, etwa 10Mi. Vorgabe: unbegrenzt.",
+    quota: "Bei dieser Größe, etwa 500 GB, endet das Kopieren, und der Eigentümer erfährt es. Vorgabe: unbegrenzt.",
+    bandwidth: "Bytes pro Sekunde, etwa 10 MB. Vorgabe: unbegrenzt.",
   },
   adopt: {
     heading: "Sammlung übernehmen",

@@ -196,8 +196,8 @@ export const en = {
     from: "A year, month or day, such as 2014-05.",
     embargo: "Such as 30d or 2 years.",
     exclude: "One URL, prefix or host on each line.",
-    quota: "Copying stops at this size, such as 500Gi, and the owner is told. Default: no limit.",
-    bandwidth: "Bytes per second, such as 10Mi. Default: no limit.",
+    quota: "Copying stops at this size, such as 500 GB, and the owner is told. Default: no limit.",
+    bandwidth: "Bytes per second, such as 10 MB. Default: no limit.",
   },
   adopt: {
     heading: "Adopt the collection",

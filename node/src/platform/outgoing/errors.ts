@@ -141,7 +141,28 @@ export function peerFailure(error: PeerError): PeerFailure | undefined {
   const reason = REASONS[error.code];
   if (reason === undefined) return undefined;
   const isNewer = error.code === "VERSION_UNSUPPORTED" && error.details.versions.some(isNewerThanOurs);
-  return { reason: isNewer ? "ProtocolTooNew" : reason, message: peerText(error.message) };
+  return { reason: isNewer ? "ProtocolTooNew" : reason, message: peerText(inWords(error.message)) };
+}
+
+const SYSTEM_ERRORS: Readonly<Record<string, string>> = {
+  ECONNREFUSED: "connection refused",
+  ECONNRESET: "connection reset",
+  EPIPE: "connection closed",
+  ETIMEDOUT: "connection timed out",
+  EHOSTUNREACH: "no route to the host",
+  ENETUNREACH: "no route to the network",
+};
+
+/** Rewrites Node's `connect ECONNREFUSED ADDRESS` and the like. */
+function inWords(message: string): string {
+  return message.replace(
+    /\b(?:connect|read|write) (E[A-Z_]+)(?: ([^\s,;)]+))?/g,
+    (raw, code: string, address?: string) => {
+      const words = SYSTEM_ERRORS[code];
+      if (words === undefined) return raw;
+      return address === undefined ? words : `${words} (${address})`;
+    },
+  );
 }
 
 const isNewerThanOurs = (version: string) => Number(version.split(".")[0]) > 1;
