@@ -14,7 +14,13 @@ import { readRecords } from "./records.ts";
 import { playScenario } from "./scenario.ts";
 
 /** Deliberate differences: by command, what replaces parts of its recorded output. Give the reason for each. */
-const CHANGED: Readonly<Record<string, Partial<Output>>> = {};
+const CHANGED: Readonly<Record<string, (recorded: Output) => Partial<Output>>> = {
+  // Both list every field, and `rateLimit` is a new one.
+  "appearance show": ({ text = [] }) => ({ text: [...text, "rateLimit  user  -"] }),
+  "appearance show --json": ({ json = [] }) => ({
+    json: [[...json.flat(), { field: "rateLimit", value: "", owner: "user" }]],
+  }),
+};
 
 test.each(readRecords("commands"))("accepts every command, operand and option of $commit", async ({ entries }) => {
   const parse = async (args: readonly string[]): Promise<unknown> => parseWith(await loadCommands(args[0]), args);
@@ -35,7 +41,7 @@ test.each(readRecords("output"))("prints the output of $commit, with its exit co
   const commands = entries.map(({ command }) => command);
   const outputs = await playScenario(commands, node, runCommandInProcess);
   for (const [at, recorded] of entries.entries()) {
-    const expected = { ...recorded, ...CHANGED[recorded.command] };
+    const expected = { ...recorded, ...CHANGED[recorded.command]?.(recorded) };
     expect.soft(withoutAdditions(outputs[at]!, expected), recorded.command).toEqual(expected);
   }
 });
