@@ -18,7 +18,7 @@ import { PackedEntries } from "../../node/src/features/campaigns/reports/packed-
 import { AdoptionInquiry } from "../../node/src/protocol/adoption-inquiry.ts";
 import { AUDIT_DOMAIN, auditDigest } from "../../node/src/protocol/audit.ts";
 import { keyed, signBatch } from "../../node/src/protocol/campaign-report-signatures.ts";
-import type { MembershipsResponse } from "../../node/src/protocol/group-messages.ts";
+import type { ListResponse, MembershipsResponse } from "../../node/src/protocol/group-messages.ts";
 import {
   type FirstRound,
   firstRoundHash,
@@ -96,6 +96,8 @@ export interface Vectors {
   readonly unconfirmed: ReturnType<typeof unconfirmedVector>;
   /** The response of A to B, which are both in the first list of their group. */
   readonly memberships: MembershipsResponse;
+  /** The response of A to B, which has lost its data and asks for the list by name. */
+  readonly returning: ListResponse;
   readonly date_order: DateOrderVector;
   readonly statuses: ReturnType<typeof memberStatusVectors>;
   readonly copy_names: ReturnType<typeof copyNameVectors>;
@@ -453,6 +455,7 @@ export async function makeVectors(): Promise<Vectors> {
     lookups: await lookupVectors(),
     unconfirmed: unconfirmedVector(),
     memberships: { ids: [groupOfA().first.list.id] },
+    returning: { tag: "1", signed: groupOfA().first, returning: true },
     date_order: dateOrderVector(),
     statuses: memberStatusVectors(),
     copy_names: copyNameVectors(),
