@@ -1,5 +1,5 @@
 /**
- * Indexes the captures of one blob. Documents are read concurrently in a separate thread, so that a large one does not
+ * Indexes the captures of one blob. Documents are read concurrently in separate threads, so that a large one does not
  * delay the pages after it.
  */
 
@@ -301,7 +301,7 @@ class PendingEntries {
 
   #fail(ordinal: number, error: unknown): void {
     if (isStall(error)) {
-      this.stall ??= { ordinal, error };
+      if (this.stall === undefined || ordinal < this.stall.ordinal) this.stall = { ordinal, error };
       this.#finish(ordinal, undefined);
     } else {
       this.#failure ??= { error };

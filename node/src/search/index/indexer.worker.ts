@@ -7,7 +7,7 @@ import { availableParallelism } from "node:os";
 import { releaseMemoryWhenIdle } from "../../platform/lifecycle/idle-memory.ts";
 import { spareMemoryBytes } from "../../platform/limits/machine.ts";
 import { threadMain } from "../../platform/threads/this-thread.ts";
-import { createDocumentReader } from "../documents/document-reader.ts";
+import { createDocumentPool } from "../documents/document-pool.ts";
 import { CommitSchedule, commit, removeWithdrawn, reportSetAside, reportSkipped } from "./commits.ts";
 import { FullTextError } from "./errors.ts";
 import { type FollowDeps, followBlobs, indexSkipped, retryFailed } from "./follow-blobs.ts";
@@ -104,11 +104,12 @@ export const main = await threadMain(async (options: IndexerThreadData, port) =>
 
   const module = (await import(options.sourceModule)) as { readonly openIndexSource: OpenIndexSource };
   const archive = await module.openIndexSource(options.sourceOptions);
-  const documents = createDocumentReader();
+  // This follows the processor limit of a container.
+  const maxExtraThreads = Math.min(availableParallelism() - 1, MAX_EXTRA_THREADS);
+  const documents = createDocumentPool({ maxThreads: maxExtraThreads + 1, spareMemoryBytes });
   const pages = new PagePool({
     store: storeOf(options),
-    // This follows the processor limit of a container.
-    maxExtraThreads: Math.min(availableParallelism() - 1, MAX_EXTRA_THREADS),
+    maxExtraThreads,
     bytesPerStart: BYTES_PER_START,
     spareMemoryBytes,
     onSlowed: (reason) => post({ kind: "slowed", reason }),

@@ -1,0 +1,53 @@
+/** Reads several documents at once, as far as there are cores, and memory for each to reach its limit. */
+import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
+import { createDocumentReader, DOCUMENT_LIMITS, type DocumentReader } from "./document-reader.ts";
+
+/** Starting a thread takes as long as reading a few documents. */
+const MIN_BACKLOG = 4;
+/** For the documents that wait, and for a commit. */
+const RESERVE_BYTES = 128 * 1_024 * 1_024;
+
+export interface DocumentPoolOptions {
+  readonly maxThreads: number;
+  readonly spareMemoryBytes: () => number;
+}
+
+export function createDocumentPool(
+  { maxThreads, spareMemoryBytes }: DocumentPoolOptions,
+  createReader: () => DocumentReader = createDocumentReader,
+): DocumentReader {
+  const idle: DocumentReader[] = [];
+  const busy = new Set<DocumentReader>();
+  const waiting: ((reader: DocumentReader) => void)[] = [];
+  const hasRoomFor = (threads: number): boolean =>
+    threads === 1 ||
+    (threads <= maxThreads && spareMemoryBytes() >= RESERVE_BYTES + threads * DOCUMENT_LIMITS.memoryBytes);
+  const dispatch = (): void => {
+    while (waiting.length >= (idle.length > 0 || busy.size === 0 ? 1 : MIN_BACKLOG) && hasRoomFor(busy.size + 1)) {
+      const reader = idle.pop() ?? createReader();
+      busy.add(reader);
+      waiting.shift()?.(reader);
+    }
+  };
+  const read: DocumentReader["read"] = async (document, signal) => {
+    const reader = await new Promise<DocumentReader>((resolve) => {
+      waiting.push(resolve);
+      dispatch();
+    });
+    try {
+      return await reader.read(document, signal);
+    } finally {
+      const isKept = hasRoomFor(busy.size + idle.length);
+      if (isKept) idle.push(reader);
+      else await reader.end();
+      busy.delete(reader);
+      dispatch();
+    }
+  };
+  return {
+    read: (document, signal) => unlessAborted(read(document, signal), signal),
+    end: async () => {
+      await Promise.all([...idle.splice(0), ...busy].map((reader) => reader.end()));
+    },
+  };
+}
