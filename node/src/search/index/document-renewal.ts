@@ -1,7 +1,8 @@
 /**
  * Keeps track of the documents whose text an earlier version extracted, and replaces them with what this version reads.
  * The new document replaces the old one in the writer's transaction, so it stays searchable throughout. Documents that
- * have no text, or only a part for a transient reason, can be replaced in the same way.
+ * have no text, or only a part for a transient reason, can be replaced in the same way. A document whose text
+ * turns out to be unchanged is kept.
  */
 import type { DatabaseSync } from "node:sqlite";
 import type { TextKey } from "./borrowed-texts.ts";
@@ -9,11 +10,16 @@ import type { DocumentWriter } from "./document-writer.ts";
 import { isTransient } from "./omissions.ts";
 import type { PackedDocument } from "./packed-document.ts";
 import { PASSAGE_IDS } from "./passages.ts";
+import { newestVersion, type ReaderVersions, requiredVersion } from "./reader-versions.ts";
 import { type RenewalState, renewalStateIn, storeRenewalState } from "./renewal-state.ts";
 
 /** Files that are set aside or skipped get their turn elsewhere. */
 const BLOBS = `FROM blob_stats WHERE blob > :done AND blob <= :last
   AND blob NOT IN (SELECT sequence FROM failures) AND blob NOT IN (SELECT blob FROM skipped)`;
+
+/** The last version that did not record itself in each document. */
+const UNRECORDED = 7;
+const NO_STATE: RenewalState = { version: 0, since: 0, done: 0, last: 0, lastDoc: 0, attempts: 0 };
 
 const statements = (database: DatabaseSync) => ({
   count: database.prepare(`SELECT count(*) AS files ${BLOBS}`),
@@ -22,13 +28,18 @@ const statements = (database: DatabaseSync) => ({
   lastBegun: database.prepare("SELECT coalesce(max(blob), 0) AS blob FROM blob_stats"),
   lastDoc: database.prepare("SELECT coalesce(max(id), 0) AS doc FROM docs"),
   former: database.prepare(
-    `SELECT length, title_words, first, last, blob, status, reason, coalesce(retries, 0) AS retries, coalesce(arrival, id) AS arrival
+    `SELECT length, title_words, first, last, blob, status, reason, coalesce(retries, 0) AS retries, coalesce(arrival, id) AS arrival,
+       mime, reader, text_hash
      FROM docs LEFT JOIN omissions o ON o.doc = id LEFT JOIN arrivals a ON a.doc = id WHERE id = ?`,
   ),
+  types: database.prepare(
+    "SELECT DISTINCT mime, reader FROM sightings s CROSS JOIN docs d ON d.id = s.doc WHERE s.blob = ? AND text > 0",
+  ),
+  confirm: database.prepare("UPDATE docs SET reader = :version WHERE id = :doc"),
   borrowed: database.prepare(
-    `SELECT d.id AS doc, page, p.collection, p.urlkey, digest, coalesce(arrival, d.id) AS arrival
+    `SELECT d.id AS doc, page, p.collection, p.urlkey, digest, mime, reader, coalesce(arrival, d.id) AS arrival
      FROM borrowed b JOIN docs d ON d.id = b.doc JOIN pages p ON p.id = page LEFT JOIN arrivals a ON a.doc = d.id
-     WHERE b.doc <= ? LIMIT ?`,
+     WHERE b.doc > ? ORDER BY b.doc`,
   ),
   docOf: database.prepare(
     `SELECT d.id FROM pages p JOIN docs d ON d.page = p.id
@@ -62,9 +73,13 @@ export class DocumentRenewal {
   readonly #nextRev: () => number;
   /** Of the outdated borrowers that have no new document yet. */
   readonly #arrivals = new Map<string, number>();
+  readonly #versions: ReaderVersions;
   #lastDoc = 0;
+  /** Borrowers up to this id are up to date. */
+  #lastBorrower = 0;
 
-  constructor(database: DatabaseSync, documents: DocumentWriter, nextRev: () => number) {
+  constructor(database: DatabaseSync, documents: DocumentWriter, nextRev: () => number, versions: ReaderVersions) {
+    this.#versions = versions;
     this.#database = database;
     this.#sql = statements(database);
     this.#documents = documents;
@@ -73,10 +88,13 @@ export class DocumentRenewal {
 
   /** Starts a renewal, unless this version already did. Files that were set aside get another attempt too. */
   begin(): void {
-    if (renewalStateIn(this.#database) === undefined) {
+    const former = this.#state;
+    const version = newestVersion(this.#versions);
+    if (former.version !== version) {
       this.#sql.retryFailures.run();
       const last = Number(this.#sql.lastBegun.get()?.["blob"]);
-      this.#note({ last, lastDoc: Number(this.#sql.lastDoc.get()?.["doc"]) });
+      const lastDoc = former.version < UNRECORDED ? Number(this.#sql.lastDoc.get()?.["doc"]) : former.lastDoc;
+      this.#note({ ...NO_STATE, version, last, lastDoc, since: former.last === 0 ? former.version : former.since });
     }
     this.#lastDoc = this.#state.lastDoc;
   }
@@ -108,16 +126,29 @@ export class DocumentRenewal {
     return Number(this.#sql.count.get({ done, last })?.["files"]);
   }
 
-  /** The sequence number of the next file to read again. */
+  /** The sequence number of the next file to check. */
   next(): number | undefined {
     const { done, last } = this.#state;
     const row = this.#sql.next.get({ done, last });
     return row && Number(row["blob"]);
   }
 
+  /** Whether a file has to be read again. */
+  isFileOutdated(blob: number): boolean {
+    const { since } = this.#state;
+    if (since < this.#versions.all) return true;
+    return this.#sql.types
+      .all(blob)
+      .some(({ mime, reader }) => Math.max(since, Number(reader)) < requiredVersion(this.#versions, String(mime)));
+  }
+
   /** Documents of an earlier version that have the text of another URL. The caller removes them. */
   outdatedBorrowers(limit: number): readonly { readonly doc: number; readonly page: number }[] {
-    const rows = this.#sql.borrowed.all(this.#lastDoc, limit);
+    const rows = [];
+    for (const row of this.#sql.borrowed.iterate(this.#lastBorrower)) {
+      if (this.#isOutdated(Number(row["doc"]), row) && rows.push(row) >= limit) break;
+      if (rows.length === 0) this.#lastBorrower = Number(row["doc"]);
+    }
     // The columns include those of the type.
     for (const row of rows) this.#arrivals.set(keyOf(row as unknown as TextKey), Number(row["arrival"]));
     return rows.map((row) => ({ doc: Number(row["doc"]), page: Number(row["page"]) }));
@@ -136,7 +167,8 @@ export class DocumentRenewal {
   /** Whether reading a document again may give a better text. */
   isRenewable(doc: number): boolean {
     const former = this.#sql.former.get(doc);
-    return doc <= this.#lastDoc || former?.["length"] === former?.["title_words"] || isTransient(former?.["reason"]);
+    if (former === undefined || this.#isOutdated(doc, former)) return true;
+    return former["length"] === former["title_words"] || isTransient(former["reason"]);
   }
 
   /** Replaces a document, if the new one is better. */
@@ -148,8 +180,11 @@ export class DocumentRenewal {
     const isBetter =
       bodyWords === 0
         ? formerWords === 0 && (former["reason"] ?? undefined) !== omission
-        : doc <= this.#lastDoc || bodyWords > formerWords || !isTransient(omission);
-    if (!isBetter) return;
+        : bodyWords > formerWords || !isTransient(omission);
+    if (!isBetter || former["text_hash"] === document.textHash) {
+      if (!isTransient(omission)) this.#sql.confirm.run({ doc, version: newestVersion(this.#versions) });
+      return;
+    }
     const first = Number(former["first"]);
     const last = Number(former["last"]);
     const blob = Number(former["blob"]);
@@ -165,8 +200,12 @@ export class DocumentRenewal {
     this.#sql.lengthen.run({ added: added.length - Number(former["length"]), blob });
   }
 
+  #isOutdated(doc: number, { mime, reader }: Readonly<Record<string, unknown>>): boolean {
+    return Number(reader ?? (doc <= this.#lastDoc ? 0 : UNRECORDED)) < requiredVersion(this.#versions, String(mime));
+  }
+
   get #state(): RenewalState {
-    return renewalStateIn(this.#database) ?? { done: 0, last: 0, lastDoc: 0, attempts: 0 };
+    return renewalStateIn(this.#database) ?? NO_STATE;
   }
 
   #note(change: Partial<RenewalState>): void {

@@ -28,8 +28,8 @@ export interface DocumentLocation {
 const statements = (database: DatabaseSync) => ({
   addDoc: database.prepare(
     `INSERT OR FAIL INTO docs(page, digest, url, host, mime, language, title, title_words, length, depth, first, last, simhash_a,
-       simhash_b, tie, blob, rev, main_words, status, class, shown_title)
-     VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
+       simhash_b, tie, blob, rev, main_words, status, class, shown_title, reader, text_hash)
+     VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
   ),
 });
 
@@ -37,8 +37,10 @@ export class DocumentWriter {
   readonly omissions: Omissions;
   readonly #sql: ReturnType<typeof statements>;
   readonly #texts: TextStore;
+  readonly #readerVersion: number;
 
-  constructor(database: DatabaseSync, texts: TextStore) {
+  constructor(database: DatabaseSync, texts: TextStore, readerVersion: number) {
+    this.#readerVersion = readerVersion;
     this.#sql = statements(database);
     this.#texts = texts;
     this.omissions = new Omissions(database);
@@ -79,6 +81,8 @@ export class DocumentWriter {
       status ?? null,
       textClassOf({ ...document, title: document.shownTitle ?? document.title }, status),
       document.shownTitle ?? null,
+      this.#readerVersion,
+      document.textHash,
     );
     const doc = Number(lastInsertRowid);
     this.#texts.add(doc, document);

@@ -14,6 +14,7 @@ import { DocumentWriter, embeddedTexts, type TextStore } from "./document-writer
 import { KnownTexts } from "./known-texts.ts";
 import type { Omissions } from "./omissions.ts";
 import { type PackedDocument, packDocument } from "./packed-document.ts";
+import { newestVersion, READER_VERSIONS } from "./reader-versions.ts";
 import { RENDERED_TEXT } from "./schema.ts";
 import { SegmentWriter } from "./segments.ts";
 import { SkippedBlobs } from "./skipped-blobs.ts";
@@ -164,13 +165,13 @@ export class IndexWriter {
   #onlySkips = false;
 
   /** @param store - for words and texts; by default they stay in the database */
-  constructor(database: DatabaseSync, store?: TextStore) {
+  constructor(database: DatabaseSync, store?: TextStore, readers = READER_VERSIONS) {
     this.skipped = new SkippedBlobs(database);
     this.#database = database;
     this.#sql = statements(database);
     this.#segments = new SegmentWriter(database);
     this.#store = store ?? embeddedTexts(database, this.#segments);
-    this.#documents = new DocumentWriter(database, this.#store);
+    this.#documents = new DocumentWriter(database, this.#store, newestVersion(readers));
     const nextRev = (): number => {
       this.#rev += 1;
       return this.#rev;
@@ -178,7 +179,7 @@ export class IndexWriter {
     this.#borrowed = new BorrowedTexts(database);
     this.#removal = new BlobRemoval(database, { segments: this.#segments, borrowed: this.#borrowed, nextRev });
     this.#classes = new DocumentClasses(database, this.#removal, nextRev);
-    this.#renewal = new DocumentRenewal(database, this.#documents, nextRev);
+    this.#renewal = new DocumentRenewal(database, this.#documents, nextRev, readers);
     this.#renewal.begin();
     const isRenewable = (doc: number): boolean => this.#renewal.isRenewable(doc);
     this.texts = new KnownTexts(database, { isRenewable, keepsBodies: store === undefined });
@@ -214,7 +215,10 @@ export class IndexWriter {
   }
 
   /** Documents whose text an earlier version extracted. */
-  get renewal(): Pick<DocumentRenewal, "isDone" | "filesLeft" | "next" | "countAttempt" | "noteDone" | "end"> {
+  get renewal(): Pick<
+    DocumentRenewal,
+    "isDone" | "filesLeft" | "next" | "isFileOutdated" | "countAttempt" | "noteDone" | "end"
+  > {
     return this.#renewal;
   }
 

@@ -1,4 +1,5 @@
 /** A document in the form that its store writes. It is cheap to pass between threads, and leaves the writer little to do. */
+import { crc32 } from "node:zlib";
 import { ByteWriter } from "./byte-writer.ts";
 import type { IndexDocument } from "./document.ts";
 import { packPostings } from "./pack-postings.ts";
@@ -13,6 +14,8 @@ export interface PackedDocument
   readonly bodyWords: number;
   /** Words and text, as encoded by the store's {@link ContentEncoder}. */
   readonly content: Uint8Array;
+  /** Checksum of all that was extracted. It is only compared with that of the same payload. */
+  readonly textHash: number;
 }
 
 export type ContentEncoder = (document: IndexDocument) => Uint8Array;
@@ -35,6 +38,7 @@ export function packDocument(document: IndexDocument, encode: ContentEncoder): P
     mainWords,
     omission,
     content,
+    textHash: crc32(content, crc32([mime, language, title, shownTitle, simhash, mainWords, omission].join("\n"))),
   };
 }
 

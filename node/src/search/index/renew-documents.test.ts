@@ -147,6 +147,7 @@ test("after an upgrade, pages and the revisits of other URLs get their new text"
   }
   using database = new DatabaseSync(join(dir.path, "fulltext.db"));
   database.exec(`UPDATE meta SET value = '4 0 0' WHERE key = 'documents';
+    ALTER TABLE docs DROP COLUMN reader; ALTER TABLE docs DROP COLUMN text_hash;
     DROP TRIGGER omissions_of_removed; DROP TABLE omissions; ALTER TABLE docs DROP COLUMN main_words;
     DROP TRIGGER arrivals_of_removed; DROP TABLE arrivals`);
   await writeFile(list, (await readFile(list, "utf8")).replace("harbour1", "harbour<sup>1</sup>"));

@@ -1,5 +1,5 @@
 /**
- * Re-reads the files whose text an earlier version extracted, and those with documents that got too little time or space.
+ * Re-reads the files with texts whose reader has changed, and those with documents that got too little time or space.
  * Classifies documents from the catalog. Call these when no new files are waiting: they take priority. The index stays
  * searchable throughout.
  */
@@ -30,7 +30,10 @@ export async function renewDocuments(deps: FollowDeps, signal: AbortSignal): Pro
   post({ kind: "renewing", files: Math.max(1, renewal.filesLeft) });
   const away = new Set<string | undefined>();
   for (let sequence = renewal.next(); sequence !== undefined; sequence = renewal.next()) {
-    const failure = await renewBlob(deps, sequence, renewal.countAttempt(1) - 1, signal);
+    const crashes = renewal.countAttempt(1) - 1;
+    const failure = await (renewal.isFileOutdated(sequence)
+      ? renewBlob(deps, sequence, crashes, signal)
+      : setImmediate());
     if (signal.aborted) return void renewal.countAttempt(-1);
     renewal.noteDone(sequence);
     await pauseAfter(failure, deps, away);

@@ -2,9 +2,6 @@
 import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../../archive/storage/database.ts";
 
-/** Changes when this version extracts other text than earlier ones, so that all files are read again. */
-const READER = 7;
-
 export interface UnreadFiles {
   /** Files up to this sequence number are done. */
   readonly done: number;
@@ -13,20 +10,25 @@ export interface UnreadFiles {
 }
 
 export interface RenewalState extends UnreadFiles {
-  /** Documents up to this id are those of an earlier version. */
+  /** The newest reader of the program that began the renewal (`reader-versions.ts`). */
+  readonly version: number;
+  /** That of the last renewal that had ended by then. */
+  readonly since: number;
+  /** Documents up to this id that record no version are older than version 7. */
   readonly lastDoc: number;
   /** Attempts at the next file that have not ended. */
   readonly attempts: number;
 }
 
-/** `undefined` if this version has not begun a renewal. */
+/** `undefined` if no renewal was ever begun. */
 export function renewalStateIn(database: DatabaseSync): RenewalState | undefined {
-  const stored = prepared(database, "SELECT value FROM meta WHERE key = 'documents'").get()?.["value"] ?? "";
-  const [reader, done = 0, last = 0, lastDoc = 0, attempts = 0] = String(stored).split(" ").map(Number);
-  return reader === READER ? { done, last, lastDoc, attempts } : undefined;
+  const stored = prepared(database, "SELECT value FROM meta WHERE key = 'documents'").get()?.["value"];
+  if (stored === undefined) return undefined;
+  const [version = 0, done = 0, last = 0, lastDoc = 0, attempts = 0, since = 0] = String(stored).split(" ").map(Number);
+  return { version, done, last, lastDoc, attempts, since };
 }
 
-export function storeRenewalState(database: DatabaseSync, { done, last, lastDoc, attempts }: RenewalState): void {
-  const value = [READER, done, last, lastDoc, attempts].join(" ");
+export function storeRenewalState(database: DatabaseSync, state: RenewalState): void {
+  const value = [state.version, state.done, state.last, state.lastDoc, state.attempts, state.since].join(" ");
   prepared(database, "INSERT OR REPLACE INTO meta(key, value) VALUES ('documents', ?)").run(value);
 }

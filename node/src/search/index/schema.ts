@@ -104,6 +104,16 @@ ALTER TABLE docs ADD COLUMN shown_title TEXT;
 CREATE INDEX docs_unclassified ON docs(id) WHERE status IS NULL;
 `;
 
+/** Earlier programs can use a database that has these, too. Their documents have NULL in both. */
+const READERS = `
+-- The version that extracted a text (reader-versions.ts), and the checksum of the result.
+ALTER TABLE docs ADD COLUMN reader INTEGER;
+ALTER TABLE docs ADD COLUMN text_hash INTEGER;
+-- Those programs read PDFs more slowly.
+UPDATE omissions SET retries = 0, due_ms = 0
+  WHERE reason = 'too-slow' AND (SELECT mime FROM docs WHERE id = doc) LIKE '%pdf';
+`;
+
 /** Has a ledger export its documents with revisits again, because OpenSearch must know which captures hold their texts. */
 const EXPORT_REVISITS = `
 UPDATE docs SET rev = changed.rev FROM (
@@ -128,6 +138,10 @@ export function hasArrivals(database: DatabaseSync): boolean {
 /** False for a snapshot that an earlier program wrote. */
 export function hasClasses(database: DatabaseSync): boolean {
   return hasTable(database, "docs_unclassified");
+}
+
+function hasReaders(database: DatabaseSync): boolean {
+  return database.prepare("SELECT 1 FROM pragma_table_info('docs') WHERE name = 'reader'").get() !== undefined;
 }
 
 function hasTable(database: DatabaseSync, name: string): boolean {
@@ -207,6 +221,7 @@ function migrate(database: DatabaseSync, version: string | undefined): void {
     hasOmissions(database) ? "" : OMISSIONS,
     hasArrivals(database) ? "" : ARRIVALS,
     hasClasses(database) ? "" : CLASSES,
+    hasReaders(database) ? "" : READERS,
     version !== VERSION && hasTable(database, "export") ? EXPORT_REVISITS : "",
   ];
   database.exec(`BEGIN; ${steps.join(";")}; INSERT OR REPLACE INTO meta VALUES ('version', '${VERSION}'); COMMIT`);
@@ -217,7 +232,8 @@ function openCurrent(file: string): Opened {
   try {
     configure(database, true);
     const version = versionOf(database);
-    if (version === VERSION && hasOmissions(database) && hasArrivals(database) && hasClasses(database)) return database;
+    if (version === VERSION && [hasOmissions, hasArrivals, hasClasses, hasReaders].every((has) => has(database)))
+      return database;
     if (version === VERSION || version === FORMER_VERSION || version === undefined) {
       migrate(database, version);
       return database;
