@@ -10,8 +10,8 @@ const LICENCE_FILE = /^(?:licen[cs]e|copying|notice)/i;
 const INLINED = /^%% (\S+)@(\S+) NOTICES AND INFORMATION BEGIN HERE\n=+\n(.*?)\n=+\nEND OF /gms;
 /** Code that these packages contain without its licence text. The texts are in `licence-texts`. */
 const VENDORED = {
+  "@embedpdf/pdfium": ["pdfium-libraries"],
   "@firecrawl/anydoc-wasm": ["rust-crates"],
-  "pdfjs-dist": ["core-js"],
   "playwright-core": ["extract-zip", "pixelmatch", "proper-lockfile"],
 };
 /** For packages that only name their licence. */
@@ -42,7 +42,7 @@ export function noticesOf(paths) {
 function noticeOf(folder, used) {
   const { name, version, license, author } = JSON.parse(read(folder, "package.json"));
   if (typeof license !== "string") throw new Error(`${name} declares no licence`);
-  // Parts of a package can have licences of their own, such as the character maps of PDF.js.
+  // Parts of a package can have licences of their own.
   const folders = new Set([folder, ...used.map((path) => (statSync(path).isDirectory() ? path : dirname(path)))]);
   const texts = [...folders].flatMap((one) =>
     readdirSync(one)

@@ -49,6 +49,7 @@ const PROGRAMS = {
       "@fastify/fast-json-stringify-compiler",
     ],
     packageFiles: {
+      "@embedpdf/pdfium": ["package.json", "dist/pdfium.wasm"],
       "@firecrawl/anydoc-wasm": ["anydoc_wasm_bg.wasm"],
       "@ruffle-rs/ruffle": RUFFLE_FILES,
       eld: [
@@ -75,7 +76,6 @@ const PROGRAMS = {
         "lib/utilsBundle.js",
         "lib/utilsBundle.js.LICENSE",
       ],
-      "pdfjs-dist": ["package.json", "cmaps", "legacy/build/pdf.worker.min.mjs"],
     },
   },
   browser: {

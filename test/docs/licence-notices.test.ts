@@ -17,8 +17,8 @@ test("every package that is inlined into Playwright has a notice", async () => {
 
 test.each([
   ["playwright-core/lib/coreBundle.js", "Max Ogden"],
-  ["pdfjs-dist/cmaps", "Adobe Systems"],
-  ["pdfjs-dist/legacy/build/pdf.worker.min.mjs", "Denis Pushkarev"],
+  ["@embedpdf/pdfium/dist/pdfium.wasm", "PDFium Authors"],
+  ["@embedpdf/pdfium/dist/pdfium.wasm", "The FreeType Project"],
   ["@firecrawl/anydoc-wasm/anydoc_wasm_bg.wasm", "wasm-bindgen"],
   ["abstract-logging/index.js", "Permission is hereby granted"],
 ])("the notice for %s contains %j", (path, text) => {

@@ -57,7 +57,7 @@ export async function openOriginals(): Promise<Originals> {
   };
 }
 
-async function debianFolder(packageName: string): Promise<string> {
+export async function debianFolder(packageName: string): Promise<string> {
   const folder = join(CORPORA, packageName);
   if (!existsSync(folder)) await unpackPackage({ packageName }, folder);
   return folder;

@@ -24,7 +24,7 @@ const SEEDS = [
 ];
 
 export const pdf: FuzzTarget = {
-  watched: /\/documents\/(?:pdf-text|read-document|document-text|document-types)\.ts$|\/node_modules\/pdfjs-dist\//,
+  watched: /\/documents\/(?:pdf[\w-]+|read-document|document-text|document-types)\.ts$/,
   seeds: () => plainSeeds(SEEDS),
   words: [
     "endobj",

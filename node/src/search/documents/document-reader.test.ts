@@ -53,41 +53,45 @@ test.each([
   ["dictionaries", "3 0 obj\n<< /Type /Page "],
   ["arrays", "3 0 obj\n[ 1 2 3 4 5 6 7 8 "],
   ["strings", "3 0 obj\n(text "],
-])(
-  "a PDF with many unclosed %s, whose repair takes quadratic time, is ended at the limit",
-  { tags: "system" },
-  async (_name, part) => {
-    const strict = createDocumentReader({ ...DOCUMENT_LIMITS, cpuMs: 0, graceMs: 1_000 });
-    await using _end = { [Symbol.asyncDispose]: strict.end };
-    const read = strict.read(Buffer.from(`%PDF-1.7\n${part.repeat(20_000)}`), signal);
-    await expect(read).rejects.toMatchObject({
-      code: "TOO_MUCH",
-      message: expect.stringContaining("processor time") as string,
-    });
-  },
-);
+])("a PDF with many unclosed %s is refused within the limits", async (_name, part) => {
+  const read = reader.read(Buffer.from(`%PDF-1.7\n${part.repeat(20_000)}`), signal);
+  await expect(read).rejects.toMatchObject({ code: "UNREADABLE" });
+});
 
-/** Its second page has no text, and draws a shape a hundred million times. */
-function pdfWithEndlessDrawing(): Buffer {
+/** Takes time, but no memory. */
+const NO_SHAPES = "n ".repeat(50_000);
+
+/** Its last page has no text, and runs the operators a hundred million times. */
+function endlessPdf(operators: string, ...pagesBefore: string[][]): Buffer {
   const naming = (form: number) => `/Resources << /XObject << /X ${100 + form} 0 R >>`;
-  const forms = [...Array<string>(8).fill("/X Do ".repeat(10)), "0 0 9 9 re f"].map(
+  const forms = [...Array<string>(8).fill("/X Do ".repeat(10)), operators].map(
     (content, at) =>
       `${100 + at} 0 obj << /Subtype /Form /BBox [0 0 9 9] ${naming(at + 1)} >> >> stream\n${content}\nendstream endobj\n`,
   );
-  const source = pdfFile({ pages: [["outer"], [{ operators: "/X Do" }]] }).toString("latin1");
+  const source = pdfFile({ pages: [...pagesBefore, [{ operators: "/X Do" }]] }).toString("latin1");
   return Buffer.from(source.replaceAll("/Resources <<", naming(0)).replace("xref", `${forms.join("")}xref`), "latin1");
 }
 
+test("an endless page is ended at the time limit", { tags: "system" }, async () => {
+  const strict = createDocumentReader({ ...DOCUMENT_LIMITS, cpuMs: 0, graceMs: 1_000 });
+  await using _end = { [Symbol.asyncDispose]: strict.end };
+  await expect(strict.read(endlessPdf(NO_SHAPES), signal)).rejects.toMatchObject({
+    code: "TOO_MUCH",
+    message: expect.stringContaining("processor time") as string,
+  });
+});
+
 test.for([
-  ["an embedded file", () => rtfWithObject(packaged(`%PDF-1.7\n${"3 0 obj\n(text ".repeat(80_000)}`))],
-  ["the check for scans", pdfWithEndlessDrawing],
+  ["an embedded file", "too-slow", 2_000, () => rtfWithObject(packaged(endlessPdf(NO_SHAPES)))],
+  ["a later page", "too-slow", 2_000, () => endlessPdf(NO_SHAPES, ["outer"])],
+  ["a later page", "too-large", 60_000, () => endlessPdf("0 0 9 9 re f", ["outer"])],
 ] as const)(
-  "a document keeps its own text if %s ends the thread",
+  "a document keeps its own text if %s is %s",
   { tags: "full", timeout: DEADLINE_MS },
-  async ([, file]) => {
-    const strict = createDocumentReader({ ...DOCUMENT_LIMITS, cpuMs: 2_000, graceMs: 0 });
+  async ([, omission, cpuMs, file]) => {
+    const strict = createDocumentReader({ ...DOCUMENT_LIMITS, cpuMs, graceMs: 2_000 });
     await using _end = { [Symbol.asyncDispose]: strict.end };
-    expect(await strict.read(file(), signal)).toMatchObject({ body: "outer", omission: "too-slow" });
+    expect(await strict.read(file(), signal)).toMatchObject({ body: "outer", omission });
   },
 );
 

@@ -36,7 +36,7 @@ export interface DocumentLimits {
 }
 
 const MIB = 1_024 * 1_024;
-/** A page of a report takes about 10 ms, so this is enough for a thousand. */
+/** A page of a report takes about 4 ms, so the limit of characters usually comes first. */
 export const DOCUMENT_LIMITS: DocumentLimits = {
   cpuMs: 10_000,
   graceMs: 5_000,

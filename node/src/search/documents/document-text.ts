@@ -30,7 +30,7 @@ export interface ReadingLimits {
   readonly titleChars: number;
   /** Whether the deadline has passed. */
   readonly isLate: () => boolean;
-  /** Asked before each step that the main text does not need: embedded files, hidden cells and the check for scans. */
+  /** Asked before each step that the main text does not need: embedded files and hidden cells. */
   readonly admitExtra?: () => boolean;
 }
 

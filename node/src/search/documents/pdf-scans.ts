@@ -1,9 +1,5 @@
 /** Tells the scanned pages of a PDF from blank ones, without decoding any picture. */
-import type { DocumentDraft } from "./document-draft.ts";
-
-type Pdfjs = typeof import("pdfjs-dist/legacy/build/pdf.min.mjs");
-type PdfDocument = Awaited<ReturnType<Pdfjs["getDocument"]>["promise"]>;
-type Page = Awaited<ReturnType<PdfDocument["getPage"]>>;
+import type { Pdfium } from "./pdfium.ts";
 
 /** Scanners and libraries put a line such as "Digitised by …" on each page. */
 const MAX_STAMP_CHARS = 300;
@@ -11,51 +7,32 @@ const MAX_STAMP_CHARS = 300;
 const MIN_COVERED_SHARE = 0.25;
 /** More shapes than a frame has. Letters that were converted to outlines are shapes. */
 const MIN_SHAPES = 50;
-/** In square points. A smaller scale is a change of units, not a picture. */
-const MIN_PICTURE_AREA = 500;
+const OBJECT = { path: 2, image: 3, form: 5 } as const;
 
-/** @param texts - of the pages that were read */
-export async function hasScannedPage(
-  document: PdfDocument,
-  texts: readonly string[],
-  pdfjs: Pdfjs,
-  draft: DocumentDraft,
-): Promise<boolean> {
-  if (texts.every((text) => text.trim() === "")) return true;
-  const stamps = texts.map((text) => (text.length > MAX_STAMP_CHARS ? undefined : text.replace(/\P{L}/gu, "")));
-  for (const [at, stamp] of stamps.entries()) {
-    const hasOwnText = stamp === undefined || (stamp !== "" && stamp !== stamps[at - 1]);
-    if (hasOwnText) continue;
-    if (draft.isDone() || !draft.admitExtra()) break;
-    const isScanned = document.getPage(at + 1).then((page) => isPicture(page, pdfjs));
-    if (await isScanned.catch(() => true)) return true;
-  }
-  return false;
+const stampOf = (text: string) => (text.length > MAX_STAMP_CHARS ? undefined : text.replace(/\P{L}/gu, ""));
+
+/** Whether a page has words other than the stamp of the page before. */
+export function hasOwnText(text: string, textBefore: string): boolean {
+  const stamp = stampOf(text);
+  return stamp === undefined || (stamp !== "" && stamp !== stampOf(textBefore));
 }
 
-/** The library drops pictures from the list. But a picture fills the unit square, so the scale before it is its area. */
-async function isPicture(page: Page, { OPS, AnnotationMode }: Pdfjs): Promise<boolean> {
-  const { fnArray, argsArray } = await page.getOperatorList({ annotationMode: AnnotationMode.DISABLE });
-  page.cleanup();
-  const saved: number[] = [];
-  const areas: number[] = [];
-  let area = 1;
-  for (const [at, operator] of fnArray.entries()) {
-    if ([OPS.save, OPS.paintFormXObjectBegin].includes(operator)) saved.push(area);
-    if ([OPS.restore, OPS.paintFormXObjectEnd].includes(operator)) area = saved.pop() ?? 1;
-    if (operator === OPS.paintFormXObjectBegin) area *= scaleOf(argsArray[at]?.[0]);
-    if (operator !== OPS.transform) continue;
-    area *= scaleOf(argsArray[at]);
-    areas.push(area);
-  }
-  const covered = areas.filter((one) => one >= MIN_PICTURE_AREA).reduce((sum, one) => sum + one, 0);
-  const shapes = fnArray.filter((operator) => operator === OPS.constructPath).length;
-  const [left, bottom, right, top] = page.view;
-  return shapes >= MIN_SHAPES || covered >= (right - left) * (top - bottom) * MIN_COVERED_SHARE;
-}
-
-/** The factor by which a matrix changes areas. */
-function scaleOf(matrix: unknown): number {
-  const [a = 1, b = 0, c = 0, d = 1] = (matrix ?? []) as Iterable<number>;
-  return Math.abs(a * d - b * c);
+export function isPicture(pdfium: Pdfium, page: number): boolean {
+  const { api } = pdfium;
+  let shapes = 0;
+  let covered = 0;
+  const visit = (object: number, outerScale: number): void => {
+    const type = api.FPDFPageObj_GetType(object);
+    if (type === OBJECT.path) shapes += 1;
+    if (type !== OBJECT.image && type !== OBJECT.form) return;
+    api.FPDFPageObj_GetMatrix(object, pdfium.out);
+    const scale = outerScale * Math.abs(pdfium.float(0) * pdfium.float(3) - pdfium.float(1) * pdfium.float(2));
+    // A picture fills the unit square.
+    if (type === OBJECT.image) covered += scale;
+    for (let at = 0; at < api.FPDFFormObj_CountObjects(object); at += 1)
+      visit(api.FPDFFormObj_GetObject(object, at), scale);
+  };
+  for (let at = 0; at < api.FPDFPage_CountObjects(page); at += 1) visit(api.FPDFPage_GetObject(page, at), 1);
+  const area = api.FPDF_GetPageWidthF(page) * api.FPDF_GetPageHeightF(page);
+  return shapes >= MIN_SHAPES || covered >= area * MIN_COVERED_SHARE;
 }
