@@ -30,6 +30,7 @@ const BENCHES: Readonly<Record<string, () => Promise<{ readonly run: () => Promi
   "crawl-tabs": () => import("./crawl-tabs.ts"),
   fidelity: () => import("./fidelity.ts"),
   captures: () => import("./captures.ts"),
+  catalog: () => import("./catalog.ts"),
   cdx: () => import("./cdx.ts"),
   replay: () => import("./replay.ts"),
   federation: () => import("./federation.ts"),

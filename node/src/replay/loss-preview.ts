@@ -1,6 +1,7 @@
 /** Counts the captures that a change would hide, and the revisits that would lose their content with them. */
 import { type AccessScope, hiddenRangesOf, isVisible } from "../archive/catalog/access.ts";
 import type { CaptureIndex } from "../archive/catalog/capture-index.ts";
+import type { RevisitCursor } from "../archive/catalog/revisits.ts";
 import type { StoredCapture } from "../archive/catalog/stored-capture.ts";
 import type { FileSource } from "../archive/warc/byte-source.ts";
 import { digestKey } from "../archive/warc/digest.ts";
@@ -51,7 +52,10 @@ export async function previewLoss(deps: LossDeps, change: Change, signal: AbortS
     isVisible(before, capture) &&
     !isLost(capture);
   let revisits = 0;
-  for await (const revisit of later.matching(revisitsIn(deps, before.name, keys, later.signal), mayDepend)) {
+  for await (const revisit of later.matching(
+    revisitsIn(deps, before.name, { keys, digests }, later.signal),
+    mayDepend,
+  )) {
     const loses = await losesOriginal(deps, before, { revisit, isLost }, later.signal).catch(later.cut);
     if (loses === true) revisits += 1;
   }
@@ -113,17 +117,19 @@ async function* candidatesFor({ captures }: LossDeps, { before, after }: Change,
 async function* revisitsIn(
   { captures }: LossDeps,
   collection: string,
-  keys: ReadonlySet<string>,
+  { keys, digests }: Readonly<Record<"keys" | "digests", ReadonlySet<string>>>,
   signal: AbortSignal,
 ): Batches {
   if (keys.size === 0) return;
   const anyTime = { keyTo: undefined, timeFrom: undefined, timeTo: undefined, descending: false };
   for (const keyFrom of [...keys].slice(0, FIRST_KEYS))
     yield* captures.scan(collection, { keyFrom, ...anyTime }, signal);
-  for (let after: number | undefined = 0; after !== undefined; ) {
-    const page: { readonly captures: readonly StoredCapture[]; readonly next: number | undefined } =
-      await captures.read("revisits", { collection, after, limit: BATCH }, signal);
+  // Once all keys are looked up, a revisit can only depend on them by its digest.
+  const query = { collection, digests: Math.max(keys.size, digests.size) <= FIRST_KEYS ? [...digests] : undefined };
+  let after: RevisitCursor | undefined;
+  do {
+    const page = await captures.read("revisits", { ...query, after, limit: BATCH }, signal);
     yield page.captures;
     after = page.next;
-  }
+  } while (after !== undefined);
 }

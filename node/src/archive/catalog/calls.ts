@@ -5,6 +5,7 @@ import type { Shelf } from "../history/file-state.ts";
 import type { HistoryReads } from "../history/history-table.ts";
 import type { CaptureRow, Compression, DamagedRange } from "../warc/record.ts";
 import type { CatalogBlob, DigestCounts } from "./blob-row.ts";
+import type { CandidateReads } from "./candidate-collections.ts";
 import type { AllTimesInput, CaptureTimesInput } from "./capture-times.ts";
 import type { FilesByTime, FilesInput } from "./files-by-time.ts";
 import type { FilesOnVolume, FilesOnVolumeInput } from "./files-on-volume.ts";
@@ -13,6 +14,7 @@ import type { CatalogInventory, InventoryInput } from "./inventory.ts";
 import type { Edit, JournalEntry, JournalLine, Withdrawal } from "./journal.ts";
 import type { JournalPage, JournalPosition } from "./journal-page.ts";
 import type { OriginalFilesInput } from "./original-files.ts";
+import type { RevisitCursor, RevisitsInput } from "./revisits.ts";
 import type { SameCaptureReads } from "./same-captures.ts";
 import type { CaptureRange, StoredCapture } from "./stored-capture.ts";
 
@@ -233,7 +235,8 @@ export type JournalReads = {
 };
 
 export type CatalogReads = JournalReads &
-  HistoryReads & {
+  HistoryReads &
+  CandidateReads & {
     readonly edit: (input: Pick<Edit, "kind" | "key">) => Edit | undefined;
     readonly edits: (input: EditsInput) => readonly Edit[];
     readonly scan: (input: ScanInput) => ScanBatch;
@@ -312,9 +315,9 @@ export type CatalogReads = JournalReads &
     readonly formerCaptures: SameCaptureReads["formerCaptures"];
     readonly sameCaptures: SameCaptureReads["sameCaptures"];
     /** The revisits of a collection in the order of their ids. A page may be empty although more follow. */
-    readonly revisits: (input: { readonly collection: string; readonly after: number; readonly limit: number }) => {
+    readonly revisits: (input: RevisitsInput) => {
       readonly captures: readonly StoredCapture[];
-      readonly next: number | undefined;
+      readonly next: RevisitCursor | undefined;
     };
     readonly originalFiles: (input: OriginalFilesInput) => readonly (string | undefined)[];
     /** The first file of a collection whose hash is at least `from`. */
@@ -341,23 +344,11 @@ export type CatalogReads = JournalReads &
     /** The highest sequence of a file that is held; 0 when there is none. */
     readonly lastSequence: () => number;
     readonly count: () => { readonly blobs: number; readonly captures: number };
-    /** One entry per non-empty collection. Reads only an index, so it is fast enough for every start. */
-    readonly fileCounts: () => readonly FileCount[];
-    /** The names of the same collections. Its time does not grow with the number of files. */
     readonly namesWithFiles: () => readonly string[];
-    /** One entry per non-empty collection. Reads the rows of all files. */
+    /** One entry per non-empty collection. */
     readonly totals: () => readonly CatalogTotals[];
-    /** The size of the files of these collections. With an earlier result, it usually reads only the newer files. */
-    readonly bytes: (input: {
-      readonly collections: readonly string[];
-      readonly before: CountedBytes | undefined;
-    }) => CountedBytes;
+    /** The size of its files. */
+    readonly bytes: (collection: string) => number;
     /** Whether the collection has a file of this size. */
     readonly hasSize: (input: { readonly collection: string; readonly sizeBytes: number }) => boolean;
   };
-
-export interface CountedBytes {
-  readonly bytes: number;
-  /** The last commit or withdrawal that it reflects. */
-  readonly sequence: number;
-}

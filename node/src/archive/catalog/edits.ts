@@ -48,12 +48,13 @@ export function editsOf(
   database: DatabaseSync,
   { kind, prefix = "", after, limit, descending = false }: EditsInput,
 ): readonly Edit[] {
-  const beyond = descending ? "<" : ">";
   const order = descending ? "DESC" : "ASC";
   const start = after ?? (descending ? `${prefix}${LAST}` : "");
+  // One bound on each side: given two, SQLite may use the wider one, and each page would read all pages before it.
+  const [from, to] = descending ? [":prefix", "min(:prefixEnd, :start)"] : ["max(:prefix, :start)", ":prefixEnd"];
   return prepared(
     database,
-    `SELECT ${COLUMNS} FROM edits WHERE kind = :kind AND key >= :prefix AND key < :prefixEnd AND key ${beyond} :start
+    `SELECT ${COLUMNS} FROM edits WHERE kind = :kind AND key >= ${from} AND key < ${to} AND key <> :start
      ORDER BY key ${order} LIMIT :limit + 0`,
   )
     .all({ kind, prefix, prefixEnd: `${prefix}${LAST}`, start, limit })

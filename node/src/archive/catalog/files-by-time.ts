@@ -56,7 +56,9 @@ export function filesByTime(database: DatabaseSync, input: FilesInput): FilesByT
     before: before ?? Number.MAX_SAFE_INTEGER,
   };
   const count = prepared(database, `SELECT count(*) AS count ${WANTED}`).get(wanted);
-  const page = `SELECT ${LISTED_COLUMNS} ${WANTED} ORDER BY b.sequence LIMIT :limit OFFSET :skip`;
+  // Only the sequences are sorted, because the listed columns cost much more.
+  const page = `SELECT ${LISTED_COLUMNS} FROM blobs b CROSS JOIN collections c ON c.id = b.collection
+    WHERE b.sequence IN (SELECT b.sequence ${WANTED} ORDER BY b.sequence LIMIT :limit OFFSET :skip) ORDER BY b.sequence`;
   const files = prepared(database, page).all({ ...wanted, limit, skip });
   return { count: Number(count?.["count"]), files: files.map(toBlob) };
 }

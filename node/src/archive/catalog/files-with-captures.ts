@@ -43,9 +43,13 @@ export function filesWithCaptures(
   });
 }
 
-const FORMER = `SELECT w.hash, f.urlkey, f.timestamp FROM withdrawn_captures f CROSS JOIN withdrawn w ON w.sequence = f.withdrawal
-  WHERE f.withdrawal IN (SELECT sequence FROM withdrawn INDEXED BY withdrawn_by_hash
-    WHERE hash IN (SELECT value FROM json_each(:hashes)) AND collection = (SELECT id FROM collections WHERE name = :collection))`;
+/** One pass for all files, because their ranges of keys may overlap. */
+const FORMER = `WITH asked AS MATERIALIZED (
+    SELECT k.* FROM withdrawn INDEXED BY withdrawn_by_hash CROSS JOIN withdrawn_keys k ON k.withdrawal = sequence
+    WHERE hash IN (SELECT value FROM json_each(:hashes)) AND collection = (SELECT id FROM collections WHERE name = :collection))
+  SELECT w.hash, f.urlkey, f.timestamp FROM withdrawn_captures f CROSS JOIN withdrawn w ON w.sequence = f.withdrawal
+  WHERE f.urlkey BETWEEN (SELECT min(first_key) FROM asked) AND (SELECT max(last_key) FROM asked)
+    AND f.withdrawal IN (SELECT withdrawal FROM asked)`;
 
 /** The same, also for files that have left the collection. A file whose captures are not known counts as having some. */
 export function filesThatMayHave(database: DatabaseSync, input: FilesWithCapturesInput): readonly string[] {

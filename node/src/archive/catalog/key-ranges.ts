@@ -12,6 +12,8 @@ const LAST = "\x7f";
 /** Keys have no spaces, so a key with this appended is the next possible one. */
 const NEXT = " ";
 
+export const onlyKey = (key: string): KeyRange => ({ keyFrom: key, keyTo: `${key}${NEXT}` });
+
 export const keysBeginning = (prefix: string): KeyRange => ({ keyFrom: prefix, keyTo: `${prefix}${LAST}` });
 
 /**

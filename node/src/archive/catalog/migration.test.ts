@@ -65,7 +65,7 @@ test("files of an earlier catalog get the times of their captures, without those
   expect(await index.read("totals", undefined as never, signal)).toMatchObject([
     { collection: "web", files: 2, ...times },
   ]);
-  expect(await index.read("fileCounts", undefined as never, signal)).toEqual([{ collection: "web", files: 2 }]);
+  expect(await index.read("bytes", "web", signal)).toBe(4000);
   await index.close();
 });
 

@@ -16,6 +16,7 @@ import type {
   ScanPosition,
   WithdrawnFile,
 } from "./calls.ts";
+import { candidateReads } from "./candidate-collections.ts";
 import { allTimes, captureTimes } from "./capture-times.ts";
 import { editOf, editsOf } from "./edits.ts";
 import { defineCrawlOf, filesByTime } from "./files-by-time.ts";
@@ -23,9 +24,10 @@ import { filesOnVolume } from "./files-on-volume.ts";
 import { filesThatMayHave, filesWithCaptures } from "./files-with-captures.ts";
 import { inventoryOf } from "./inventory.ts";
 import { originalFiles } from "./original-files.ts";
+import { revisitIds } from "./revisits.ts";
 import { sameCaptureReads } from "./same-captures.ts";
 import type { StoredCapture } from "./stored-capture.ts";
-import { fileCountsOf, namesWithFiles, sizeQueries, totalsOf } from "./totals.ts";
+import { totalQueries } from "./totals.ts";
 
 const CAPTURE_COLUMNS = `t.id, t.urlkey, t.timestamp, t.url, t.mime, t.status, t.digest, t.offset, t.length, t.skip,
   t.type, t.method, t.request_body, t.redirect, b.hash, b.filename, b.format, b.compression,
@@ -155,18 +157,15 @@ function scanForTimes(
   return { captures, next: passed < passedPerCall ? undefined : at };
 }
 
-/** No index has the type, so the table is read in pieces. */
-const REVISITS = `SELECT ${CAPTURE_COLUMNS} FROM captures t NOT INDEXED CROSS JOIN blobs b ON b.sequence = t.blob
-  WHERE t.id > :after AND t.id <= :end AND t.type = 'revisit'
-    AND t.collection = (SELECT id FROM collections WHERE name = :collection) ORDER BY t.id LIMIT :limit + 0`;
+/** The ids of a withdrawn file are used again, perhaps by another collection. */
+const OF_IDS = `SELECT ${CAPTURE_COLUMNS} FROM json_each(:ids) asked CROSS JOIN captures t ON t.id = asked.value
+  CROSS JOIN blobs b ON b.sequence = t.blob WHERE ${IN_COLLECTION}`;
 
 function revisits(database: DatabaseSync, passedPerCall: number): CatalogReads["revisits"] {
   return (input) => {
-    const end = input.after + passedPerCall;
-    const rows = prepared(database, REVISITS).all({ ...input, end });
-    const next = rows.length < input.limit ? end : Number(rows.at(-1)?.["id"]);
-    const isLast = prepared(database, "SELECT 1 FROM captures WHERE id > ? LIMIT 1").get(next) === undefined;
-    return { captures: rows.map(toCapture), next: isLast ? undefined : next };
+    const { ids, next } = revisitIds(database, input, passedPerCall);
+    const rows = prepared(database, OF_IDS).all({ ids: JSON.stringify(ids), collection: input.collection });
+    return { captures: rows.map(toCapture), next };
   };
 }
 
@@ -238,6 +237,10 @@ function localCaptures(database: DatabaseSync, sql: string): CatalogReads["heldA
       }));
 }
 
+/** Given the hash and the collection as plain conditions, SQLite reads all withdrawals of the collection. */
+const WITH_HASH = `w.sequence = (SELECT max(sequence) FROM withdrawn INDEXED BY withdrawn_by_hash
+  WHERE hash = :hash AND collection = (SELECT id FROM collections WHERE name = :collection))`;
+
 const WITH_KEY = `w.sequence IN (SELECT withdrawal FROM withdrawn_captures WHERE urlkey = :urlkey)
   AND c.name IN (SELECT value FROM json_each(:collections)) ORDER BY w.sequence DESC LIMIT 1`;
 
@@ -247,7 +250,7 @@ const IN_RANGE = `c.name = :collection AND w.sequence IN (SELECT withdrawal FROM
 /** A rebuilt or restored catalog has the withdrawal of a file, but not its captures. A successor has those of a replaced one. */
 const NEVER_INDEXED = `c.name = :collection AND w.blob = 0 AND NOT EXISTS (SELECT 1 FROM withdrawn other INDEXED BY withdrawn_by_hash
     WHERE other.hash = w.hash AND other.collection = w.collection AND other.blob > 0)
-  AND w.hash NOT IN (SELECT hash FROM former_files WHERE collection = :collection AND successor IS NOT NULL) LIMIT 1`;
+  AND NOT EXISTS (SELECT 1 FROM former_files WHERE hash = w.hash AND collection = :collection AND successor IS NOT NULL) LIMIT 1`;
 
 function among(database: DatabaseSync, which: keyof typeof AMONG): CatalogReads["heldOf"] {
   return ({ collection, hashes }) =>
@@ -287,8 +290,7 @@ function withdrawals(database: DatabaseSync): Pick<
   const found = (where: string, parameters: SqlParameters) =>
     prepared(database, `${WITHDRAWN} AND ${where}`).all(parameters).map(toWithdrawn);
   return {
-    withdrawn: ({ collection, hash }) =>
-      found("c.name = :collection AND w.hash = :hash ORDER BY w.sequence DESC LIMIT 1", { collection, hash })[0],
+    withdrawn: ({ collection, hash }) => found(WITH_HASH, { collection, hash })[0],
     withdrawnOf: among(database, "withdrawn"),
     withdrawnAmong: localCaptures(database, WITHDRAWN_CAPTURES),
     heldAmong: localCaptures(database, HELD_CAPTURES),
@@ -316,7 +318,8 @@ function withdrawals(database: DatabaseSync): Pick<
 /** A withdrawal recorded without its file, which can happen on a read replica, has `blob` 0. */
 const SEQUENCE_OF = `SELECT coalesce(
     (SELECT sequence FROM blobs WHERE collection = c.id AND hash = :hash),
-    (SELECT max(blob) FROM withdrawn WHERE collection = c.id AND hash = :hash AND blob > 0)) AS sequence
+    (SELECT max(blob) FROM withdrawn INDEXED BY withdrawn_by_hash
+      WHERE collection = c.id AND hash = :hash AND blob > 0)) AS sequence
   FROM collections c WHERE c.name = :collection`;
 
 const NAMED = "c.name = :collection AND b.filename = :filename ORDER BY b.sequence DESC LIMIT 100";
@@ -431,14 +434,8 @@ export function catalogQueries(
         .all({ names: JSON.stringify(collections), sequence, last })
         .map(({ name }) => String(name)),
     lastSequence: () => lastSequence(database),
-    count: () => {
-      const row = database.prepare("SELECT count(*) AS blobs, coalesce(sum(captures), 0) AS captures FROM blobs").get();
-      return { blobs: Number(row?.["blobs"]), captures: Number(row?.["captures"]) };
-    },
-    ...sizeQueries(database),
-    namesWithFiles: () => namesWithFiles(database),
-    fileCounts: () => fileCountsOf(database),
-    totals: () => totalsOf(database),
+    ...totalQueries(database),
+    ...candidateReads(database),
     edit: (input) => editOf(database, input),
     edits: (input) => editsOf(database, input),
   };

@@ -32,25 +32,32 @@ export interface SameCaptureReads {
 
 const PAGE = 2_000;
 const MAX_ROWS = 50_000;
-/** No index leads from a withdrawal to its captures. */
-const FORMER = `SELECT urlkey, timestamp, withdrawal FROM withdrawn_captures
-  WHERE (urlkey, timestamp, withdrawal) > (?, ?, ?) ORDER BY 1, 2, 3 LIMIT ${PAGE}`;
+const OWN = "SELECT sequence FROM withdrawn WHERE hash = :hash";
+const KEYS = `SELECT min(first_key) AS first, max(last_key) AS last FROM withdrawn_keys WHERE withdrawal IN (${OWN})`;
+/** No index leads from a withdrawal to its captures, so those of all withdrawals in its range of keys are passed. */
+const PASSED = `SELECT urlkey, timestamp, withdrawal FROM withdrawn_captures
+  WHERE (urlkey, timestamp, withdrawal) > (:urlkey, :timestamp, :withdrawal) AND urlkey <= :last ORDER BY 1, 2, 3`;
+/** The end of the page comes from the same statement, because a withdrawal can add rows at any time. */
+const FORMER = `SELECT *, false AS is_end FROM (${PASSED} LIMIT ${PAGE}) WHERE withdrawal IN (${OWN})
+  UNION ALL SELECT *, true FROM (${PASSED} LIMIT 1 OFFSET ${PAGE - 1})`;
 const AT_TIME = `SELECT b.hash, c.digest, c.url, c.method FROM captures c INDEXED BY captures_by_key
   CROSS JOIN blobs b ON b.sequence = c.blob
   WHERE c.collection = (SELECT id FROM collections WHERE name = ?) AND c.urlkey = ? AND c.timestamp = ? AND b.hash <> ?`;
 
 export function sameCaptureReads(database: DatabaseSync): SameCaptureReads {
   return {
-    formerCaptures: ({ hash, after = ["", 0, 0] }) => {
-      const withdrawals = prepared(database, "SELECT sequence FROM withdrawn WHERE hash = ? AND blob > 0").all(hash);
-      const own = new Set(withdrawals.map(({ sequence }) => Number(sequence)));
-      const rows = (own.size === 0 ? [] : prepared(database, FORMER).all(...after)).map(
-        ({ urlkey, timestamp, withdrawal }): FormerCursor => [String(urlkey), Number(timestamp), Number(withdrawal)],
-      );
-      const captures = rows.flatMap(([urlkey, time, withdrawal]) =>
-        own.has(withdrawal) ? { urlkey, timestamp: timestampText(time) } : [],
-      );
-      return { captures, next: rows[PAGE - 1] };
+    formerCaptures: ({ hash, after }) => {
+      const { first = null, last = null } = prepared(database, KEYS).get({ hash }) ?? {};
+      if (first === null) return { captures: [], next: undefined };
+      const [urlkey, timestamp, withdrawal] = after ?? [first, -1, 0];
+      const rows = prepared(database, FORMER).all({ hash, urlkey, timestamp, withdrawal, last });
+      const end = rows.find((row) => row["is_end"] === 1);
+      return {
+        captures: rows
+          .filter((row) => row !== end)
+          .map((row) => ({ urlkey: String(row["urlkey"]), timestamp: timestampText(Number(row["timestamp"])) })),
+        next: end && [String(end["urlkey"]), Number(end["timestamp"]), Number(end["withdrawal"])],
+      };
     },
     sameCaptures: (input) => sameCaptures(database, input),
   };

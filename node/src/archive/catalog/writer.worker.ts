@@ -12,6 +12,7 @@ import { checkDatabase, inTransaction, openForWriting, prepared } from "../stora
 import { StorageError, storageErrorOf } from "../storage/errors.ts";
 import { limitPageCache } from "../storage/page-caches.ts";
 import type { CaptureRow } from "../warc/record.ts";
+import { addLookups } from "./additions.ts";
 import { BLOB_COLUMNS, damagedColumn, toBlob } from "./blob-row.ts";
 import type { CatalogFiles, CatalogWrites, Commit, Committed, NewReading, UnappliedLine, Withdraw } from "./calls.ts";
 import { readSpool } from "./capture-spool.ts";
@@ -147,6 +148,7 @@ export const main = await threadMain((files: CatalogFiles) => {
       indexNotes(database);
       applySkippedEdits(database, journal);
       followJournal(database, journal, journalBytes(database));
+      addLookups(database);
     });
     opening.move();
     opened = { database, journal };

@@ -1,5 +1,6 @@
 /** The bytes of each collection, and the share of its quota that they use, for pollers. */
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
+import type { CatalogTotals } from "../catalog/calls.ts";
 import type { Room } from "../ingest/room.ts";
 import type { SettingsView } from "../settings/settings.ts";
 
@@ -13,7 +14,8 @@ export interface CollectionSize {
 
 interface SizeParts {
   readonly settings: Pick<SettingsView, "get" | "list">;
-  readonly room: Pick<Room, "bytesOf" | "quotaOf" | "quotaLeft">;
+  readonly room: Pick<Room, "quotaOf" | "quotaLeft">;
+  readonly totals: () => Promise<readonly CatalogTotals[]>;
   /** Resolves when a file is next added or removed. */
   readonly nextChange: () => Promise<void>;
   readonly isOpen: () => boolean;
@@ -26,15 +28,16 @@ const WAIT_MS = 2_000;
  *
  * @returns a function that never rejects. Its list is empty while the sizes are not known.
  */
-export function polledSizes({ settings, room, nextChange, isOpen }: SizeParts) {
+export function polledSizes({ settings, room, totals, nextChange, isOpen }: SizeParts) {
   let counted: { readonly of: readonly unknown[]; readonly bytes: Promise<Map<string, Counted>> } | undefined;
   const count = async () => {
+    const sizes = new Map((await totals()).map(({ collection, bytes }) => [collection, bytes]));
     const found = new Map<string, Counted>();
     for (const { name } of settings.list("collections")) {
       const quota = settings.get("mirrors", name)?.value.placed === undefined ? room.quotaOf(name) : undefined;
       const hasQuota = quota !== undefined && Number.isFinite(quota);
       const quotaUsed = hasQuota ? shareOf(quota - (await room.quotaLeft(name)), quota) : undefined;
-      found.set(name, { bytes: await room.bytesOf(name), quotaUsed });
+      found.set(name, { bytes: sizes.get(name) ?? 0, quotaUsed });
     }
     return found;
   };

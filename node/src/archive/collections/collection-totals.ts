@@ -1,4 +1,4 @@
-/** How much each collection holds. Adding it up reads the list of all files, so the result is cached for up to a minute. */
+/** How much each collection holds. Counting the lost files looks up each of them, so the result is cached for up to a minute. */
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { CatalogTotals } from "../catalog/calls.ts";
 

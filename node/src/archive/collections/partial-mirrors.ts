@@ -3,14 +3,12 @@
  * settings: a mirror may be limited, divided, suspended, not a custodian, or still copying.
  */
 import type { CaptureIndex } from "../catalog/capture-index.ts";
-import type { FileEvents } from "../storage/file-events.ts";
 import { sumWith } from "./file-sum.ts";
 import { isMirror, type MirrorStates } from "./mirror-states.ts";
 
 interface Parts {
   readonly index: Pick<CaptureIndex, "read">;
   readonly mirrorStates: Pick<MirrorStates, "all">;
-  readonly fileEvents: FileEvents;
 }
 
 /** False for a collection of this archive. An index file stands for its original. @throws {StorageError} */
@@ -18,15 +16,16 @@ export type LacksFiles = (collection: string) => Promise<boolean>;
 
 const PAGE = 1_000;
 
-export function createLacksFiles({ index, mirrorStates, fileEvents }: Parts): LacksFiles {
-  let known = { until: fileEvents.next, sums: new Map<string, number>() };
+export function createLacksFiles({ index, mirrorStates }: Parts): LacksFiles {
+  const known = new Map<string, { readonly version: string; readonly sum: number }>();
   return async (collection) => {
     const state = mirrorStates.all.get(collection);
     if (!isMirror(state)) return false;
-    if (known.until !== fileEvents.next) known = { until: fileEvents.next, sums: new Map() };
-    const { sums } = known;
-    const sum = sums.get(collection) ?? (await sumOfFiles(index, collection));
-    sums.set(collection, sum);
+    const [newest] = await index.read("blobs", { collection, before: undefined, limit: 1 });
+    const version = `${newest?.sequence} ${(await index.read("lastWithdrawn", collection))?.sequence}`;
+    const before = known.get(collection);
+    const sum = before?.version === version ? before.sum : await sumOfFiles(index, collection);
+    known.set(collection, { version, sum });
     return sum !== state.fileSum;
   };
 }

@@ -3,7 +3,7 @@ import type { Readable } from "node:stream";
 import type { Edit } from "../catalog/journal.ts";
 import { editKey } from "../catalog/journal-state.ts";
 import { mirrorsAmong } from "../collections/mirror-states.ts";
-import { LONGER_VERSION } from "../withdrawals/known-versions.ts";
+import { LONGER_VERSION } from "../withdrawals/replacements.ts";
 import { WITHDRAWN_PAGE } from "../withdrawals/withdrawn-pages.ts";
 import { decodedLines } from "./decode.ts";
 import { type Added, type FileEvent, type FileName, type FileState, fileState, type Kept } from "./file-state.ts";

@@ -2,7 +2,6 @@
 import { statfs } from "node:fs/promises";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
-import type { CountedBytes } from "../catalog/calls.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
 import type { Shelf } from "../history/file-state.ts";
 import { storedName } from "../history/stored-names.ts";
@@ -22,7 +21,6 @@ const OWN_SPACE = { share: 0.05, maxBytes: 10 * 1024 ** 3 };
 export class Room {
   readonly #parts: RoomParts;
   readonly #turns = new Semaphore();
-  readonly #counted = new Map<string, CountedBytes>();
 
   constructor(parts: RoomParts) {
     this.#parts = parts;
@@ -42,13 +40,9 @@ export class Room {
     return quota - (await this.bytesOf(collection)) - (await this.bytesOf(collection, "quarantine"));
   }
 
-  /** Unlike the totals of collections, this is never out of date. Only the first call reads the list of its files. */
-  async bytesOf(name: string, onShelf?: Shelf): Promise<number> {
-    const collection = storedName(name, onShelf);
-    const before = this.#counted.get(collection);
-    const counted = await this.#parts.index.read("bytes", { collections: [collection], before });
-    this.#counted.set(collection, counted);
-    return counted.bytes;
+  /** Unlike the totals of collections, this is never out of date. */
+  bytesOf(name: string, onShelf?: Shelf): Promise<number> {
+    return this.#parts.index.read("bytes", storedName(name, onShelf));
   }
 
   /** Bytes that copies may still take. Infinite if files move on to a bucket. */

@@ -5,7 +5,7 @@
 import type { JournalEntry } from "../catalog/journal.ts";
 import type { EditService, NewEdit } from "../edits/edits.ts";
 import type { WithdrawnFiles } from "../ingest/withdrawn-files.ts";
-import type { Replacements } from "./replacements.ts";
+import { LONGER_VERSION, type Replacements } from "./replacements.ts";
 
 export type FileName = Pick<JournalEntry, "collection" | "hash">;
 
@@ -14,7 +14,6 @@ interface KnownVersionParts {
   readonly ingest: { readonly withdrawnFiles: Pick<WithdrawnFiles, "everReplacedIn"> };
 }
 
-export const LONGER_VERSION = "longer-version";
 const PAGE = 1_000;
 
 /** Writes those that are new. @throws {StorageError} */

@@ -1,8 +1,8 @@
 /** A withdrawal applies to one collection. Finds the others that still have the page or the file. */
 import type { AddressInTime } from "../../contract/address-in-time.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
+import type { CaptureIndex } from "../catalog/capture-index.ts";
 import { ruleSetOf } from "../catalog/rule-set.ts";
-import type { CaptureReader } from "../catalog/stored-capture.ts";
 import { type Hiding, hiddenCaptures } from "./hidden-captures.ts";
 import { showsAny } from "./hidden-preview.ts";
 
@@ -26,29 +26,40 @@ export interface OtherCollections {
 }
 
 export interface OtherCollectionsDeps {
-  readonly captures: CaptureReader;
+  readonly captures: Pick<CaptureIndex, "scan" | "read">;
   readonly withdrawnIn: (collection: string) => readonly Hiding[];
   readonly holds: (collection: string, hash: string, signal: AbortSignal) => Promise<boolean>;
 }
 
 export function otherCollections({ captures, withdrawnIn, holds }: OtherCollectionsDeps): OtherCollections {
   return {
-    showing: (collection, page, among, signal) =>
-      namesOf(among, collection, ({ name, ...rules }) => {
+    showing: async (collection, page, among, signal) => {
+      const ranges = hiddenCaptures(page);
+      const possible = await captures.read(
+        "mayHaveKeys",
+        { collections: among.map(({ name }) => name), ranges },
+        signal,
+      );
+      return namesOf(among, possible, collection, ({ name, ...rules }) => {
         const before = [...withdrawnIn(name), ruleSetOf({ ...rules, access: "Public", embargoSeconds: 0 }, new Date())];
-        return showsAny(captures, { collection: name, ranges: hiddenCaptures(page), before }, signal);
-      }),
-    holding: (collection, hash, among, signal) => namesOf(among, collection, ({ name }) => holds(name, hash, signal)),
+        return showsAny(captures, { collection: name, ranges, before }, signal);
+      });
+    },
+    holding: async (collection, hash, among, signal) =>
+      namesOf(among, await captures.read("mayHaveFile", hash, signal), collection, ({ name }) =>
+        holds(name, hash, signal),
+      ),
   };
 }
 
 async function namesOf(
   among: readonly Candidate[],
+  possible: readonly string[],
   except: string,
   matches: (candidate: Candidate) => Promise<boolean>,
 ): Promise<string[]> {
   const names: string[] = [];
-  for (const candidate of among) {
+  for (const candidate of among.filter(({ name }) => possible.includes(name))) {
     if (candidate.name !== except && (await matches(candidate))) names.push(candidate.name);
   }
   return names;

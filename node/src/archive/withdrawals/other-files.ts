@@ -4,6 +4,7 @@ import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { type AccessScope, isVisible } from "../catalog/access.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
+import { onlyKey } from "../catalog/key-ranges.ts";
 import type { CaptureName, FormerCursor, SameCaptureReads } from "../catalog/same-captures.ts";
 import { changeEdit } from "../edits/audit-log.ts";
 import type { EditService } from "../edits/edits.ts";
@@ -58,13 +59,26 @@ async function collect(
 ): Promise<boolean> {
   for await (const captures of capturesOf(index, search, signal)) {
     if (captures === "unknown") return true;
-    for (const scope of search.scopes) {
+    for (const scope of await scopesWith(index, search, captures, signal)) {
       const { shown, isCut } = await shownIn(index, scope, { except: search.hash, captures }, signal);
       for (const one of shown) files.set(`${scope.name}/${one}`, { collection: scope.name, hash: one });
       if (isCut || files.size > MAX_FILES || signal.aborted) return true;
     }
   }
   return false;
+}
+
+/** Leaves out collections that have none of the keys. */
+async function scopesWith(
+  index: Index,
+  { scopes }: Search,
+  captures: readonly CaptureName[],
+  signal: AbortSignal,
+): Promise<readonly AccessScope[]> {
+  if (captures.length === 0) return [];
+  const asked = { collections: scopes.map(({ name }) => name), ranges: captures.map(({ urlkey }) => onlyKey(urlkey)) };
+  const names = new Set(await index.read("mayHaveKeys", asked, signal));
+  return scopes.filter(({ name }) => names.has(name));
 }
 
 interface ReportParts {
@@ -98,7 +112,6 @@ async function shownIn(
   query: { readonly except: string; readonly captures: readonly CaptureName[] },
   signal: AbortSignal,
 ): Promise<{ readonly shown: readonly string[]; readonly isCut: boolean }> {
-  if (query.captures.length === 0) return { shown: [], isCut: false };
   const { found, isCut } = await index.read("sameCaptures", { ...query, collection: scope.name }, signal);
   return { shown: found.flatMap((capture) => (isVisible(scope, capture) ? capture.hash : [])), isCut };
 }
@@ -116,6 +129,7 @@ async function* capturesOf(
   }
   if (isKnown) return;
   if (read !== undefined) return yield* read(signal);
+  if (!(await index.read("wasWithdrawn", hash, signal))) return;
   for (const { name: collection } of scopes)
     if ((await index.read("withdrawn", { collection, hash }, signal)) !== undefined) yield "unknown";
 }

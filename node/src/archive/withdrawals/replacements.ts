@@ -1,6 +1,9 @@
 /** The hash of the longer file, by that of the file that it replaced. */
 export type Replacements = ReadonlyMap<string, string>;
 
+/** The kind of the edits of `known-versions.ts`. */
+export const LONGER_VERSION = "longer-version";
+
 /** For each of the files that was replaced: the end of its chain of replacements. A cycle, which a peer can send, has none. */
 export function latestVersions(replacements: Replacements, files: Iterable<string>): Replacements {
   const ends = new Map<string, string | undefined>();

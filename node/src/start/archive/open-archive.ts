@@ -184,6 +184,7 @@ export function openArchive(parts: ArchiveParts): Archive {
     scopes,
     (...requested) => tags.keysOf(...requested),
   );
+  const totals = (signal?: AbortSignal) => index.read("totals", undefined as never, signal);
   const withdrawalCounts = new WithdrawalCounts();
   const room = new Room({ config, index, settings: { get: (kind, key) => settings.get(kind, key) } });
   const ingest = createIngest(
@@ -221,7 +222,7 @@ export function openArchive(parts: ArchiveParts): Archive {
     settings,
     edits,
     markFile: dataFiles(dataDir).undeclaredChecked,
-    undeclared: async () => undeclaredOf(await fileCounts(), knownCollections()).map(({ collection }) => collection),
+    undeclared: async () => undeclaredOf(await totals(), knownCollections()).map(({ collection }) => collection),
     hasFiles: async (collection) => (await index.read("blobs", { collection, before: undefined, limit: 1 })).length > 0,
     state,
     logger,
@@ -231,7 +232,10 @@ export function openArchive(parts: ArchiveParts): Archive {
   state.check("description-overridden", collectionList.descriptionNotes);
   const mirrorStates = new MirrorStates(settings, edits);
   const isOpen = () => state.phase === "Serving" || state.phase === "Degraded";
-  createCollectionMetrics(parts.registry, polledSizes({ settings, room, nextChange: () => fileEvents.next, isOpen }));
+  createCollectionMetrics(
+    parts.registry,
+    polledSizes({ settings, room, totals, nextChange: () => fileEvents.next, isOpen }),
+  );
   const siteList = new SiteList({
     files: { sites: dataFiles(dataDir).sites, catalog: dataFiles(dataDir).catalog, locations: locationSettings },
     settings,
@@ -251,9 +255,8 @@ export function openArchive(parts: ArchiveParts): Archive {
     const hidden = collectionList.deleted();
     return [...collectionList.all(), ...hidden.map((name) => ({ name }))];
   };
-  const fileCounts = (signal?: AbortSignal) => index.read("fileCounts", undefined as never, signal);
   const reportUndeclared = async (signal?: AbortSignal): Promise<void> => {
-    const undeclared = undeclaredMessage(await fileCounts(signal), knownCollections());
+    const undeclared = undeclaredMessage(await totals(signal), knownCollections());
     noteUndeclared(undeclared);
     if (undeclared !== undefined) logger.warn({ undeclared }, "files in undeclared collections are not served");
   };

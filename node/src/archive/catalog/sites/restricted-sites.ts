@@ -21,8 +21,8 @@ export interface RestrictedSitesInput {
 const IS_WITHDRAWN = "SELECT 1 FROM withdrawn_captures WHERE urlkey >= ? AND urlkey < ? LIMIT 1";
 const IS_HELD = `SELECT 1 FROM captures INDEXED BY captures_by_key
   WHERE collection = (SELECT id FROM collections WHERE name = ?) AND urlkey >= ? AND urlkey < ? LIMIT 1`;
-const WITHDRAWALS = "SELECT count(*) AS count, max(sequence) AS last FROM withdrawn";
-const OF_UNKNOWN_CONTENT = `SELECT 1 FROM withdrawn WHERE sequence NOT IN (SELECT DISTINCT withdrawal FROM withdrawn_captures)
+const WITHDRAWALS = "SELECT max(sequence) AS last FROM withdrawn";
+const OF_UNKNOWN_CONTENT = `SELECT 1 FROM withdrawn WHERE sequence NOT IN (SELECT withdrawal FROM withdrawn_keys)
   AND collection <> ${NO_COLLECTION} AND collection NOT IN (SELECT id FROM collections WHERE name GLOB '${TRASH_GLOB}') LIMIT 1`;
 
 export function restrictedSites(database: DatabaseSync): (input: RestrictedSitesInput) => readonly boolean[] {
