@@ -21,6 +21,9 @@ export function base64Chars(bytes: number): number {
   return 4 * Math.ceil(bytes / 3);
 }
 
+/** The number of names above which there is no filter of this size. */
+export const mostNames = (maxBytes: number): number => (8 * maxBytes) / MIN_BITS_PER_NAME;
+
 const Hashes = Type.Integer({ minimum: 1, maximum: MAX_HASHES });
 
 /** `hashes` bits are set for each name; the bits are in base64. */

@@ -4,12 +4,13 @@
  * is a word, so there are no syntax errors. Only queries that are too expensive or empty are refused. What a user types
  * is rewritten to it first, with its operators and brackets (`syntax/plain-form.ts`).
  */
+
 import { surt } from "../archive/captures/surt.ts";
 import type { TimeSpan } from "../archive/services/search-services.ts";
 import { earliestTimestamp, latestTimestamp } from "../contract/timestamp.ts";
 import { dateOrderOf, SEARCH_LIMITS, type SearchFilters, type SortOrder } from "../protocol/search-messages.ts";
 import { badQuery } from "./errors.ts";
-import { YEAR_UNIT } from "./query/capture-years.ts";
+import { YEAR_UNIT } from "./index/year-unit.ts";
 import type { Clause, CollectionScope, FacetFilter, IndexQuery } from "./query/index-query.ts";
 import { joined } from "./syntax/expression.ts";
 import { plainFormOf } from "./syntax/plain-form.ts";

@@ -5,6 +5,7 @@
  */
 
 import type { DatabaseSync } from "node:sqlite";
+import { missingBlocks, storeBlocks } from "./attribute-blocks.ts";
 import { BlobRemoval } from "./blob-removal.ts";
 import { BorrowedTexts, type DueRevisit, type ResolvedRevisit } from "./borrowed-texts.ts";
 import type { IndexDocument } from "./document.ts";
@@ -15,7 +16,7 @@ import { KnownTexts } from "./known-texts.ts";
 import type { Omissions } from "./omissions.ts";
 import { type PackedDocument, packDocument } from "./packed-document.ts";
 import { newestVersion, READER_VERSIONS } from "./reader-versions.ts";
-import { RENDERED_TEXT } from "./schema.ts";
+import { BLOCK_DOCS, lastRevOf, RENDERED_TEXT } from "./schema.ts";
 import { SegmentWriter } from "./segments.ts";
 import { SkippedBlobs } from "./skipped-blobs.ts";
 import type { RecordLookup, SourceBlob, WithdrawnBlob } from "./source.ts";
@@ -116,9 +117,6 @@ const statements = (database: DatabaseSync) => ({
      WHERE sequence < :blob AND EXISTS (SELECT 1 FROM blob_stats WHERE blob = :blob)`,
   ),
   moveWithdrawn: database.prepare("UPDATE cursor SET withdrawn = ?"),
-  lastRev: database.prepare(
-    "SELECT max((SELECT coalesce(max(rev), 0) FROM docs), (SELECT coalesce(max(rev), 0) FROM removed_docs)) AS rev",
-  ),
   fail: database.prepare(
     "INSERT OR REPLACE INTO failures(sequence, hash, reason, program) VALUES (:sequence, :hash, :reason, :program)",
   ),
@@ -145,6 +143,13 @@ export interface SetAside {
   readonly reason: string;
 }
 
+/** Blocks of attributes in one transaction, about half a second. */
+const BLOCKS_PER_STEP = 32;
+/** A busy writer packs blocks after this many changes. */
+const REVS_PER_PACKING = 8 * BLOCK_DOCS;
+/** A renewal purges after this many changes, because a withdrawal has to wait for all that is not purged. */
+const REVS_PER_PURGE = 500_000;
+
 export class IndexWriter {
   readonly texts: KnownTexts;
   readonly skipped: SkippedBlobs;
@@ -157,7 +162,12 @@ export class IndexWriter {
   readonly #renewal: DocumentRenewal;
   readonly #borrowed: BorrowedTexts;
   readonly #classes: DocumentClasses;
+  /** False for a ledger. */
+  readonly #isSearched: boolean;
   #rev: number;
+  /** The last revisions at which nothing was left to pack, and to purge. */
+  #packedRev = 0;
+  #purgedRev = 0;
   /** False until a revisit waits for its text. Most archives have none, and need not look for them. */
   #mayWait: boolean;
   /** Blobs that were finished since the last commit. */
@@ -184,7 +194,8 @@ export class IndexWriter {
     const isRenewable = (doc: number): boolean => this.#renewal.isRenewable(doc);
     this.texts = new KnownTexts(database, { isRenewable, keepsBodies: store === undefined });
     this.#mayWait = this.#sql.anyWaiting.get() !== undefined;
-    this.#rev = Number(this.#sql.lastRev.get()?.["rev"] ?? 0);
+    this.#rev = lastRevOf(database);
+    this.#isSearched = store === undefined;
   }
 
   get cursor(): IndexCursor {
@@ -259,7 +270,25 @@ export class IndexWriter {
     this.#transaction(() => {
       isDone = this.#segments.purge();
     });
+    if (isDone) this.#purgedRev = this.#rev;
     return isDone;
+  }
+
+  get isPurgeDue(): boolean {
+    return this.#rev - this.#purgedRev >= REVS_PER_PURGE;
+  }
+
+  /**
+   * Stores some missing blocks of attributes. No batch may be open.
+   *
+   * @returns whether none is left
+   */
+  packAttributes(): boolean {
+    if (!this.#isSearched || this.#packedRev === this.#rev) return true;
+    const blocks = missingBlocks(this.#database, BLOCKS_PER_STEP);
+    if (blocks.length > 0) this.#transaction(() => storeBlocks(this.#database, blocks));
+    if (blocks.length < BLOCKS_PER_STEP) this.#packedRev = this.#rev;
+    return blocks.length < BLOCKS_PER_STEP;
   }
 
   /**
@@ -346,6 +375,7 @@ export class IndexWriter {
     this.#finished = [];
     // Committed pages can already be found. After a crash here, the next commit does the merging.
     while (this.#segments.isMergeDue) this.#transaction(() => this.#segments.merge());
+    if (this.#rev - this.#packedRev >= REVS_PER_PACKING) this.packAttributes();
     return finished;
   }
 

@@ -22,7 +22,7 @@ import {
 } from "./indexer.ts";
 import { PagePool } from "./page-pool.ts";
 import type { StoreKind } from "./prepare-page.ts";
-import { classifyDocuments, renewDocuments, retryOmissions } from "./renew-documents.ts";
+import { classifyDocuments, packAttributes, renewDocuments, retryOmissions } from "./renew-documents.ts";
 import { inodeOf, isDamage, setAside } from "./schema.ts";
 import type { OpenIndexSource } from "./source.ts";
 import { threadCpuMs } from "./thread-time.ts";
@@ -45,9 +45,12 @@ async function catchUp(deps: FollowDeps, signal: AbortSignal): Promise<void> {
   commit(deps);
   await indexSkipped(deps, signal);
   await retryFailed(deps, signal);
+  // Also before a renewal, which can take days.
+  await packAttributes(deps, signal);
   await classifyDocuments(deps, signal);
   if (!signal.aborted) await renewDocuments(deps, signal);
   await retryOmissions(deps, signal);
+  await packAttributes(deps, signal);
 }
 
 export const main = await threadMain(async (options: IndexerThreadData, port) => {

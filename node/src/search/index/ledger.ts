@@ -10,7 +10,7 @@ import { prepared } from "../../archive/storage/database.ts";
 import type { TextStore } from "./document-writer.ts";
 import { IndexWriter } from "./index-writer.ts";
 import type { ContentEncoder } from "./packed-document.ts";
-import { openReader, openWriter, RENDERED_TEXT, removeDatabase } from "./schema.ts";
+import { lastRevOf, openReader, openWriter, RENDERED_TEXT, removeDatabase } from "./schema.ts";
 import type { TextClass } from "./text-class.ts";
 
 /** Revisions are reduced by this for the checksum, so that their sum stays exact in a double. */
@@ -32,8 +32,6 @@ const DOCUMENT = `SELECT page, collection, urlkey, digest, url, tie, class, json
 const SIGHTINGS = `SELECT timestamp, hash, text FROM sightings JOIN blob_stats USING (blob)
   WHERE page = ? AND doc = ? ORDER BY timestamp, blob`;
 const ORIGINAL = "SELECT urlkey, timestamp, hash FROM borrowed JOIN blob_stats USING (blob) WHERE doc = ?";
-const LAST_REV =
-  "SELECT max((SELECT coalesce(max(rev), 0) FROM docs), (SELECT coalesce(max(rev), 0) FROM removed_docs)) AS rev";
 
 export interface Sighting {
   /** 14 digits as a number. */
@@ -111,7 +109,7 @@ export class Ledger implements Disposable {
   }
 
   get committedRev(): number {
-    return Number(prepared(this.#committed, LAST_REV).get()?.["rev"]);
+    return lastRevOf(this.#committed);
   }
 
   /** Size of the committed texts that wait to be exported. */

@@ -3,6 +3,7 @@
  * impact in one byte. `positions` has the term's positions for the same documents in the same order. The lowest bit of a
  * position marks the document's last one; the other bits are the delta to the previous position.
  */
+import { ByteReader } from "./byte-reader.ts";
 import { ByteWriter } from "./byte-writer.ts";
 
 /**
@@ -75,14 +76,14 @@ export function readDocs(
   return next;
 }
 
-/** Number of documents in a list. */
-function countDocs(packed: Uint8Array): number {
-  let count = 0;
-  for (let index = 0; index < packed.length; index += 2) {
-    while ((packed[index] ?? 0) >= CONTINUES) index += 1;
-    count += 1;
+/** Whether a list has a document whose flag is not 0. It is read only up to the first one. */
+export function hasAnyDoc(packed: Uint8Array, flags: ArrayLike<number>): boolean {
+  const reader = new ByteReader(packed);
+  for (let doc = 0; !reader.isAtEnd; reader.at += 1) {
+    doc += reader.integer();
+    if ((flags[doc] ?? 0) !== 0) return true;
   }
-  return count;
+  return false;
 }
 
 /**
@@ -205,6 +206,12 @@ export function appendDocs(bytes: Uint8Array, from: number, to: number, before: 
   return last;
 }
 
+export interface RemovedDocs {
+  readonly first: number;
+  /** By id, counted from `first`: 1 for a removed document. */
+  readonly flags: Uint8Array;
+}
+
 /** Writes the lists of one term, by ascending document id. */
 export class PostingsWriter {
   readonly #docs = new ByteWriter(1024);
@@ -234,21 +241,20 @@ export class PostingsWriter {
    *
    * @returns how many documents are left
    */
-  appendWithout({ docs, positions }: Pick<PostingLists, "docs" | "positions">, removed: ReadonlySet<number>): number {
-    const count = countDocs(docs);
-    const read = { docs: new Uint32Array(count), impacts: new Uint8Array(count) };
-    readDocs(docs, read, 0);
+  appendWithout({ docs, positions }: Pick<PostingLists, "docs" | "positions">, { first, flags }: RemovedDocs): number {
+    const reader = new ByteReader(docs);
     let kept = 0;
     let start = 0;
-    read.docs.forEach((doc, index) => {
+    for (let doc = 0; !reader.isAtEnd; reader.at += 1) {
+      doc += reader.integer();
       const end = skipPositions(positions, start);
-      if (!removed.has(doc)) {
-        this.add(doc, read.impacts[index] ?? 0);
-        this.#positions.append(positions.subarray(start, end));
+      if (flags[doc - first] !== 1) {
+        this.add(doc, docs[reader.at] ?? 0);
+        this.#positions.copy(positions, start, end);
         kept += 1;
       }
       start = end;
-    });
+    }
     return kept;
   }
 

@@ -237,6 +237,31 @@ async function beforeRenewal(database: DatabaseSync) {
   return { hooks, deps: { ...deps, writer: new IndexWriter(database) } };
 }
 
+test.each([
+  ["at its end", 100, 3],
+  ["early after many changes", 1_000_000, 1],
+])("a renewal purges %s, and looks for withdrawals after each segment", async (_when, rev, files) => {
+  using database = openWriter(":memory:");
+  const { deps, hooks } = await beforeRenewal(database);
+  const blob = { sequence: 1, hash: "1".repeat(64), collection: "web" };
+  for (const body of ["a", "a b", "a b c"]) deps.writer.commit(blob, [entryOf("a", body)], deps.writer.cursor);
+  database.exec(`UPDATE docs SET rev = ${rev}`);
+  let read = 0;
+  hooks.read = (sequence) => {
+    read = sequence;
+  };
+  const looks: unknown[] = [];
+  const withdrawnAfter = async () => {
+    looks.push({ read, ...database.prepare("SELECT sum(in_postings) AS unpurged FROM removed_docs").get() });
+    return [];
+  };
+  await renewDocuments(
+    { ...deps, writer: new IndexWriter(database), source: { ...deps.source, withdrawnAfter } },
+    NEVER,
+  );
+  expect(looks).toContainEqual({ read: files, unpurged: 1 });
+});
+
 test("a full volume sets no file aside during a renewal", async () => {
   using database = openWriter(":memory:");
   const { deps, hooks } = await beforeRenewal(database);

@@ -38,6 +38,7 @@ export async function renewDocuments(deps: FollowDeps, signal: AbortSignal): Pro
     renewal.noteDone(sequence);
     await pauseAfter(failure, deps, away);
     away.add(unavailableSource(failure));
+    if (writer.isPurgeDue) await purge(deps, signal);
     if (!(await yieldToNewFiles(deps, signal))) return;
   }
   while (writer.dropOutdatedBorrowers(BORROWERS_PER_STEP)) {
@@ -84,10 +85,21 @@ async function yieldToNewFiles(deps: FollowDeps, signal: AbortSignal): Promise<b
 }
 
 /** Removes the words of the replaced documents. @returns whether none is left */
-async function purge({ writer }: FollowDeps, signal: AbortSignal): Promise<boolean> {
+function purge(deps: FollowDeps, signal: AbortSignal): Promise<boolean> {
+  return inSteps(() => deps.writer.purge(), deps, signal);
+}
+
+/** See `attribute-blocks.ts`. */
+export async function packAttributes(deps: FollowDeps, signal: AbortSignal): Promise<void> {
+  await inSteps(() => deps.writer.packAttributes(), deps, signal);
+}
+
+/** Repeats a step until it reports that it is done. @returns false if it was interrupted */
+async function inSteps(step: () => boolean, deps: FollowDeps, signal: AbortSignal): Promise<boolean> {
   while (!signal.aborted) {
-    if (writer.purge()) return true;
-    await setImmediate();
+    commit(deps);
+    if (step()) return true;
+    await yieldToNewFiles(deps, signal);
   }
   return false;
 }

@@ -4,6 +4,7 @@
  */
 import { existsSync, renameSync, rmSync, statSync } from "node:fs";
 import { DatabaseSync } from "node:sqlite";
+import { prepared } from "../../archive/storage/database.ts";
 import { limitPageCache } from "../../archive/storage/page-caches.ts";
 import { ANALYZER } from "../text/analyzer.ts";
 import { FullTextError } from "./errors.ts";
@@ -114,6 +115,31 @@ UPDATE omissions SET retries = 0, due_ms = 0
   WHERE reason = 'too-slow' AND (SELECT mime FROM docs WHERE id = doc) LIKE '%pdf';
 `;
 
+/** Ids in one block of attributes. It is part of the stored format. */
+export const BLOCK_DOCS = 4_096;
+/** A block with more changed documents is packed again. */
+const MAX_CHANGED_DOCS = BLOCK_DOCS / 16;
+const docsOfBlock = (block: string): string =>
+  `doc >= ${block} * ${BLOCK_DOCS} AND doc < (${block} + 1) * ${BLOCK_DOCS}`;
+
+/** Earlier programs can use a database that has these, too: the triggers also follow their changes. */
+const ATTRIBUTE_BLOCKS = `
+-- See attribute-blocks.ts. 'rev': the last revision of the index when it was packed.
+CREATE TABLE attribute_blocks(block INTEGER PRIMARY KEY, rev INTEGER NOT NULL, checksum INTEGER NOT NULL,
+  names TEXT NOT NULL, numbers BLOB NOT NULL, spans BLOB NOT NULL);
+-- Documents that have changed since their block was packed.
+CREATE TABLE changed_docs(doc INTEGER PRIMARY KEY);
+CREATE TRIGGER block_of_changed AFTER UPDATE OF rev ON docs
+WHEN old.id / ${BLOCK_DOCS} IN (SELECT block FROM attribute_blocks) AND old.id NOT IN (SELECT doc FROM changed_docs) BEGIN
+  INSERT INTO changed_docs VALUES (old.id);
+  DELETE FROM attribute_blocks WHERE block = old.id / ${BLOCK_DOCS}
+    AND (SELECT count(*) FROM changed_docs WHERE ${docsOfBlock("block")}) > ${MAX_CHANGED_DOCS};
+END;
+-- Nothing of a withdrawn document may stay.
+CREATE TRIGGER block_of_removed AFTER DELETE ON docs BEGIN DELETE FROM attribute_blocks WHERE block = old.id / ${BLOCK_DOCS}; END;
+CREATE TRIGGER changes_of_block AFTER DELETE ON attribute_blocks BEGIN DELETE FROM changed_docs WHERE ${docsOfBlock("old.block")}; END;
+`;
+
 /** Has a ledger export its documents with revisits again, because OpenSearch must know which captures hold their texts. */
 const EXPORT_REVISITS = `
 UPDATE docs SET rev = changed.rev FROM (
@@ -142,6 +168,18 @@ export function hasClasses(database: DatabaseSync): boolean {
 
 function hasReaders(database: DatabaseSync): boolean {
   return database.prepare("SELECT 1 FROM pragma_table_info('docs') WHERE name = 'reader'").get() !== undefined;
+}
+
+/** False for a snapshot that an earlier program wrote. */
+export function hasAttributeBlocks(database: DatabaseSync): boolean {
+  return hasTable(database, "attribute_blocks");
+}
+
+/** The number of the last change of any document. */
+export function lastRevOf(database: DatabaseSync): number {
+  const sql =
+    "SELECT max((SELECT coalesce(max(rev), 0) FROM docs), (SELECT coalesce(max(rev), 0) FROM removed_docs)) AS rev";
+  return Number(prepared(database, sql).get()?.["rev"]);
 }
 
 function hasTable(database: DatabaseSync, name: string): boolean {
@@ -222,6 +260,7 @@ function migrate(database: DatabaseSync, version: string | undefined): void {
     hasArrivals(database) ? "" : ARRIVALS,
     hasClasses(database) ? "" : CLASSES,
     hasReaders(database) ? "" : READERS,
+    hasAttributeBlocks(database) ? "" : ATTRIBUTE_BLOCKS,
     version !== VERSION && hasTable(database, "export") ? EXPORT_REVISITS : "",
   ];
   database.exec(`BEGIN; ${steps.join(";")}; INSERT OR REPLACE INTO meta VALUES ('version', '${VERSION}'); COMMIT`);
@@ -232,8 +271,8 @@ function openCurrent(file: string): Opened {
   try {
     configure(database, true);
     const version = versionOf(database);
-    if (version === VERSION && [hasOmissions, hasArrivals, hasClasses, hasReaders].every((has) => has(database)))
-      return database;
+    const additions = [hasOmissions, hasArrivals, hasClasses, hasReaders, hasAttributeBlocks];
+    if (version === VERSION && additions.every((has) => has(database))) return database;
     if (version === VERSION || version === FORMER_VERSION || version === undefined) {
       migrate(database, version);
       return database;

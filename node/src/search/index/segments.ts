@@ -8,7 +8,7 @@ import type { BatchPostings } from "./batch-postings.ts";
 import { ByteWriter } from "./byte-writer.ts";
 import { mergeEntries } from "./merge-entries.ts";
 import { chunksOf, MAX_INLINE_POSITION_BYTES, readChunks, writeChunk } from "./position-chunks.ts";
-import { PostingsWriter } from "./postings.ts";
+import { PostingsWriter, type RemovedDocs } from "./postings.ts";
 import {
   type BlockEntry,
   packBlocks,
@@ -60,7 +60,11 @@ const statements = (database: DatabaseSync) => ({
   addChunk: database.prepare("INSERT INTO places(chunk) VALUES (?)"),
   takeChunk: database.prepare("DELETE FROM places WHERE id = ? RETURNING chunk"),
   renumber: database.prepare("UPDATE term_blocks SET segment = :to WHERE segment = :from"),
-  gone: database.prepare("SELECT doc FROM removed_docs WHERE in_postings = 1"),
+  unpurged: database.prepare(
+    `SELECT id, bytes, first, last FROM segments
+     WHERE EXISTS (SELECT 1 FROM removed_docs WHERE in_postings = 1 AND doc BETWEEN first AND last) ORDER BY id DESC LIMIT 1`,
+  ),
+  gone: database.prepare("SELECT doc FROM removed_docs WHERE in_postings = 1 AND doc BETWEEN :first AND :last"),
   purged: database.prepare("UPDATE removed_docs SET in_postings = 0 WHERE in_postings = 1 AND doc BETWEEN ? AND ?"),
 });
 
@@ -123,16 +127,17 @@ export class SegmentWriter {
    * @returns true when no segment had any
    */
   purge(): boolean {
-    const removed = new Set(this.#sql.gone.all().map((row) => Number(row["doc"])));
-    const ids = [...removed];
-    const segment = this.#newestFirst().find(({ first, last }) => ids.some((doc) => doc >= first && doc <= last));
+    const segment = this.#sql.unpurged.get() as Segment | undefined;
     if (segment === undefined) return true;
+    const { first, last } = segment;
+    const removed = { first, flags: new Uint8Array(last - first + 1) };
+    for (const row of this.#sql.gone.iterate({ first, last })) removed.flags[Number(row["doc"]) - first] = 1;
     // The new blocks get a temporary segment number, because the old ones are still being read.
     const bytes = this.#write(-segment.id, without(this.#withPositions(segment.id), removed));
     this.#sql.drop.run(segment.id);
     this.#sql.renumber.run({ from: -segment.id, to: segment.id });
-    if (bytes > 0) this.#sql.add.run({ id: segment.id, bytes, first: segment.first, last: segment.last });
-    this.#sql.purged.run(segment.first, segment.last);
+    if (bytes > 0) this.#sql.add.run({ id: segment.id, bytes, first, last });
+    this.#sql.purged.run(first, last);
     return false;
   }
 
@@ -209,7 +214,7 @@ export class SegmentWriter {
 }
 
 /** Entries without some documents; terms that only these had are left out. */
-function* without(entries: Iterable<TermPostings>, removed: ReadonlySet<number>): Generator<BlockEntry> {
+function* without(entries: Iterable<TermPostings>, removed: RemovedDocs): Generator<BlockEntry> {
   const writer = new PostingsWriter();
   for (const entry of entries) {
     writer.clear();

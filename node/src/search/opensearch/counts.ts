@@ -1,6 +1,6 @@
 /** Counts the matching pages and their facets, with aggregations. Pure. */
 import type { Facet } from "../../archive/services/search-services.ts";
-import { YEAR_UNIT, yearOf } from "../query/capture-years.ts";
+import { YEAR_UNIT, yearOf } from "../index/year-unit.ts";
 import { commonest, SHOWN_YEARS } from "../query/facets.ts";
 import type { MatchCounts } from "../query/index-query.ts";
 import { gapAt } from "../syntax/year-gaps.ts";

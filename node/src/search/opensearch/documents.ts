@@ -7,7 +7,7 @@ import { timestampText } from "../../contract/timestamp.ts";
 import type { IndexDocument } from "../index/document.ts";
 import { CHECKSUM_MODULUS, type Change, type LedgerDocument } from "../index/ledger.ts";
 import { POSITIONS } from "../index/postings.ts";
-import { yearOf } from "../query/capture-years.ts";
+import { yearOf } from "../index/year-unit.ts";
 import { typeNames } from "../query/doc-filter.ts";
 import { ANALYZER } from "../text/analyzer.ts";
 

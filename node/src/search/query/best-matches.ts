@@ -85,7 +85,7 @@ class TextsOfPages {
   /** Whether a better text of the page is known. If not, and the text dominates the known one, it replaces it. */
   isDominated(doc: number): boolean {
     const page = this.#columns.page[doc] ?? 0;
-    if (this.#columns.textsOf(page) === 1) return false;
+    if (this.#columns.hasOneText(page)) return false;
     const known = this.#best[page] ?? 0;
     if (known === doc) return false;
     if (known !== 0 && this.#dominates(known, doc) && !this.#winsTie(doc, known)) return true;
@@ -161,7 +161,7 @@ class ImpactFloor {
     let count = 0;
     for (let at = 0; at < docs.length; at += 1) {
       const doc = docs[at] ?? 0;
-      if ((best[doc] ?? 0) < floor && (pages === undefined || pages.textsOf(pages.page[doc] ?? 0) === 1)) continue;
+      if ((best[doc] ?? 0) < floor && (pages === undefined || pages.hasOneText(pages.page[doc] ?? 0))) continue;
       kept[count] = doc;
       count += 1;
     }

@@ -3,10 +3,7 @@
  * counts by year need no look-ups in the database. A year of a document takes 16 bytes.
  */
 
-/** A year is the leading four of fourteen digits. */
-export const YEAR_UNIT = 10_000_000_000;
-
-export const yearOf = (time: number): number => Math.floor(time / YEAR_UNIT);
+import { yearOf } from "../index/year-unit.ts";
 
 const FIRST_CAPACITY = 4096;
 
@@ -15,34 +12,29 @@ export class CaptureYears {
   #times = new Float64Array(FIRST_CAPACITY);
   #used = 1;
   /** By document: where its entry starts; 0 = it has none. */
-  #starts = new Uint32Array(FIRST_CAPACITY);
+  #starts = new Uint32Array();
 
   has(doc: number): boolean {
     return (this.#starts[doc] ?? 0) !== 0;
   }
 
-  /**
-   * @param captures - all times of the document, separated by commas; `null` if they are in one year
-   * @returns its years; `undefined` if they are in one
-   */
-  set(doc: number, captures: string | null): readonly number[] | undefined {
-    if (captures === null) {
+  /** @param years - the number of its spans, which begin at the index `from`; 0 if its captures are in one year */
+  set(doc: number, spans: Float64Array, from: number, years: number): void {
+    if (years === 0) {
       if (this.has(doc)) this.#starts[doc] = 0;
-      return undefined;
+      return;
     }
-    const spans: number[] = [];
-    for (const time of Float64Array.from(captures.split(","), Number).sort()) {
-      if (yearOf(spans.at(-1) ?? -1) === yearOf(time)) spans[spans.length - 1] = time;
-      else spans.push(time, time);
-    }
+    const length = 2 * years;
     // An entry moves only when it gains a year.
     const start =
-      this.#endOf(doc) - this.#firstOf(doc) >= spans.length
-        ? this.#firstOf(doc) - 1
-        : this.#allocate(doc, spans.length);
-    this.#times[start] = spans.length / 2;
-    this.#times.set(spans, start + 1);
-    return spans.filter((_time, at) => at % 2 === 0).map(yearOf);
+      this.#endOf(doc) - this.#firstOf(doc) >= length ? this.#firstOf(doc) - 1 : this.#allocate(doc, length);
+    this.#times[start] = years;
+    for (let at = 0; at < length; at += 1) this.#times[start + 1 + at] = spans[from + at] ?? 0;
+  }
+
+  /** @param docs - the number of ids that it must be able to hold */
+  grow(docs: number): void {
+    this.#starts = grown(this.#starts, new Uint32Array(docs));
   }
 
   /** The last capture up to a time; 0 = none. `undefined` if only the list of all captures can tell. */
@@ -86,7 +78,6 @@ export class CaptureYears {
     const start = this.#used;
     this.#used += 1 + length;
     if (this.#used > this.#times.length) this.#times = grown(this.#times, new Float64Array(2 * this.#used));
-    if (doc >= this.#starts.length) this.#starts = grown(this.#starts, new Uint32Array(2 * doc));
     this.#starts[doc] = start;
     return start;
   }

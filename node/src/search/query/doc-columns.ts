@@ -1,14 +1,24 @@
 /**
  * The document attributes that filters and facets need, in typed arrays in memory. Counting a facet over 50,000 matches
- * takes a millisecond this way, instead of 50,000 database look-ups. A document takes about 55 bytes. The arrays are
+ * takes a millisecond this way, instead of 50,000 database look-ups. A document takes about 32 bytes. The arrays are
  * kept current by following `rev`.
  */
 
 import type { DatabaseSync } from "node:sqlite";
-import { hasClasses } from "../index/schema.ts";
+import { prepared } from "../../archive/storage/database.ts";
+import {
+  type AttributeBlock,
+  AttributeReader,
+  FIELD,
+  FIELDS,
+  type KindValues,
+  openBlockOf,
+} from "../index/attribute-blocks.ts";
+import { BLOCK_DOCS, lastRevOf } from "../index/schema.ts";
 import type { TextClass } from "../index/text-class.ts";
+import { yearOf } from "../index/year-unit.ts";
 import { Arrivals } from "./arrivals.ts";
-import { CaptureYears, grown, YEAR_UNIT, YearSets, yearOf } from "./capture-years.ts";
+import { CaptureYears, grown, YearSets } from "./capture-years.ts";
 import { addDoc, grownSet, removeDoc } from "./doc-sets.ts";
 import { LowHashes } from "./low-hashes.ts";
 import { classFactor } from "./ranking.ts";
@@ -45,95 +55,80 @@ export class Dictionary {
   }
 }
 
-/** The numbers of a document's attributes that have few values. */
-interface Kind {
+/** A combination of the attributes that have few values. Documents share few of them, so four facets are counted as one. */
+export interface Kind {
   readonly mime: number;
   readonly language: number;
   readonly collection: number;
   readonly yearSet: number;
+  readonly class: TextClass;
+  /** Its `classFactor`. */
+  readonly factor: number;
+  /** What the times of the first captures of its documents have in common, and those of the last. */
+  readonly firstBase: number;
+  readonly lastBase: number;
+  /** The number of its documents. */
+  count: number;
 }
-
-/** Numbers the combinations of attributes. Documents share few of them, so four facets are counted as one. */
-class Kinds {
-  readonly #ids = new Map<string, number>();
-  readonly all: Kind[] = [];
-
-  id(kind: Kind): number {
-    const key = `${kind.mime} ${kind.language} ${kind.collection} ${kind.yearSet}`;
-    const known = this.#ids.get(key);
-    if (known !== undefined) return known;
-    this.#ids.set(key, this.all.length);
-    return this.all.push(kind) - 1;
-  }
-}
-
-type Row = [
-  id: number,
-  page: number,
-  host: string,
-  mime: string,
-  language: string | null,
-  first: number,
-  last: number,
-  depth: number,
-  simhashA: number,
-  simhashB: number,
-  rev: number,
-  collection: string,
-  titleWords: number,
-  tie: number,
-  classNumber: number,
-  captures: string | null,
-];
 
 const CLASSES: readonly TextClass[] = ["page", "resource", "error"];
-const FACTORS = Float64Array.from(CLASSES, classFactor);
-const CLASS_NUMBER = `CASE class ${CLASSES.map((name, at) => `WHEN '${name}' THEN ${at}`).join(" ")} ELSE 0 END`;
+/** Of ids without a document. */
+const NO_KIND: Kind = {
+  mime: 0,
+  language: 0,
+  collection: 0,
+  yearSet: 0,
+  class: "page",
+  factor: 1,
+  firstBase: 0,
+  lastBase: 0,
+  count: 0,
+};
+/** More changes are loaded by blocks. Reading this many rows takes about 0.2 s. */
+const MAX_FOLLOWED_REVS = 16 * BLOCK_DOCS;
+/** A page that has reached this many texts is no longer counted. */
+const MANY_TEXTS = 255;
 
-const changedDocuments = (
-  classNumber: string,
-): string => `SELECT docs.id, page, host, mime, language, first, last, depth, simhash_a, simhash_b, rev, collection,
-  title_words, tie, ${classNumber}, CASE WHEN first / ${YEAR_UNIT} < last / ${YEAR_UNIT} THEN (SELECT group_concat(timestamp) FROM sightings s
-    WHERE s.page = docs.page AND s.timestamp BETWEEN first AND last AND s.doc = docs.id) END
-  FROM docs JOIN pages ON pages.id = docs.page WHERE rev > ? ORDER BY rev`;
-const REMOVED = "SELECT rev, doc FROM removed_docs WHERE rev > ? ORDER BY rev";
-const FIRST_CAPACITY = 4096;
+/** Reads one state of the database, also outside a transaction. */
+function consistently<T>(database: DatabaseSync, read: () => T): T {
+  if (database.isTransaction) return read();
+  database.exec("BEGIN");
+  try {
+    return read();
+  } finally {
+    if (database.isTransaction) database.exec("COMMIT");
+  }
+}
 
 export class DocColumns {
   readonly hosts = new Dictionary();
   readonly mimes = new Dictionary();
   readonly languages = new Dictionary();
   readonly collections = new Dictionary();
+  readonly yearSets = new YearSets();
+  readonly kinds: Kind[] = [NO_KIND];
   /** Highest document id known; arrays are indexed by document id. */
   maxDoc = 0;
   count = 0;
-  page = new Uint32Array(FIRST_CAPACITY);
-  collection = new Uint32Array(FIRST_CAPACITY);
-  host = new Uint32Array(FIRST_CAPACITY);
-  mime = new Uint32Array(FIRST_CAPACITY);
-  language = new Uint32Array(FIRST_CAPACITY);
-  /** First and last capture, 14 digits as a number. */
-  first = new Float64Array(FIRST_CAPACITY);
-  last = new Float64Array(FIRST_CAPACITY);
-  readonly yearSets = new YearSets();
-  readonly kinds = new Kinds();
-  kind = new Uint32Array(FIRST_CAPACITY);
+  page = new Uint32Array();
+  host = new Uint32Array();
+  kind = new Uint32Array();
   readonly years = new CaptureYears();
   readonly arrivals = new Arrivals();
-  depth = new Uint8Array(FIRST_CAPACITY);
-  simhashA = new Uint32Array(FIRST_CAPACITY);
-  simhashB = new Uint32Array(FIRST_CAPACITY);
-  titleWords = new Uint8Array(FIRST_CAPACITY);
+  depth = new Uint8Array();
+  titleWords = new Uint8Array();
   /** Tie-breaker for equal scores: the lower value comes first. */
-  tie = new Uint32Array(FIRST_CAPACITY);
-  readonly lowTies = new LowHashes(FIRST_CAPACITY);
+  tie = new Uint32Array();
+  readonly lowTies = new LowHashes(0);
   /** The documents that have not been removed. */
-  present = grownSet(new Int32Array(), FIRST_CAPACITY);
-  readonly #languageDocs = new Map<number, number>();
+  present = grownSet(new Int32Array(), 0);
+  readonly #kindIds = new Dictionary();
+  /** Counted from the bases of the document's kind. */
+  #first = new Uint32Array();
+  #last = new Uint32Array();
   /** Number of documents per page. */
-  #texts = new Uint32Array(FIRST_CAPACITY);
-  #class = new Uint8Array(FIRST_CAPACITY);
-  #hasClasses = false;
+  #texts = new Uint8Array();
+  #commonLanguages: readonly string[] = [];
   #repeated = 0;
   #rev = 0;
   #maxPage = 0;
@@ -147,23 +142,27 @@ export class DocColumns {
     return this.#maxPage;
   }
 
-  /** Number of documents of a page: one, unless its text has changed. */
-  textsOf(page: number): number {
-    return this.#texts[page] ?? 0;
+  /** Whether a page is known to have only one document: its text has never changed. */
+  hasOneText(page: number): boolean {
+    return this.#texts[page] === 1;
   }
 
-  classOf(doc: number): TextClass {
-    return CLASSES[this.#class[doc] ?? 0] ?? "page";
+  kindOf(doc: number): Readonly<Kind> {
+    return this.kinds[this.kind[doc] ?? 0] ?? NO_KIND;
+  }
+
+  /** Its first capture, 14 digits as a number. */
+  firstOf(doc: number): number {
+    return this.kindOf(doc).firstBase + (this.#first[doc] ?? 0);
+  }
+
+  lastOf(doc: number): number {
+    return this.kindOf(doc).lastBase + (this.#last[doc] ?? 0);
   }
 
   /** The `classFactor` of a document. */
   factorOf(doc: number): number {
-    return FACTORS[this.#class[doc] ?? 0] ?? 1;
-  }
-
-  /** The number of the set of years in which a document was captured. */
-  yearSetOf(doc: number): number {
-    return this.kinds.all[this.kind[doc] ?? 0]?.yearSet ?? 0;
+    return this.kindOf(doc).factor;
   }
 
   /** Whether every page has only one document. */
@@ -171,118 +170,144 @@ export class DocColumns {
     return this.#repeated === 0;
   }
 
-  /** Loads what the writer committed since the last call. */
-  refresh(database: DatabaseSync): void {
-    const since = this.#rev;
-    const removed = database.prepare(REMOVED).all(since);
-    this.#hasClasses ||= hasClasses(database);
-    const changed = database.prepare(changedDocuments(this.#hasClasses ? CLASS_NUMBER : "0"));
-    changed.setReturnArrays(true);
-    // node:sqlite types rows as objects; setReturnArrays makes them arrays in column order.
-    for (const row of changed.iterate(since) as unknown as Iterable<Row>) this.#take(row);
-    for (const row of removed) this.#drop(Number(row["doc"]), Number(row["rev"]));
-    this.arrivals.refresh(database);
-  }
-
   /** Languages of the index by number of documents, most first. */
   commonLanguages(limit: number): string[] {
-    const byCount = [...this.#languageDocs].filter(([id]) => id !== 0).toSorted((a, b) => b[1] - a[1]);
-    return byCount.slice(0, limit).map(([id]) => this.languages.value(id));
+    return this.#commonLanguages.slice(0, limit);
   }
 
-  #take(row: Row): void {
-    const [
-      id,
-      page,
-      host,
-      mime,
-      language,
-      first,
-      last,
-      depth,
-      simhashA,
-      simhashB,
-      rev,
-      collection,
-      titleWords,
-      tie,
-      classNumber,
-      captures,
-    ] = row;
-    if (id >= this.page.length) this.#grow(id);
-    const isNew = this.page[id] === 0;
-    this.page[id] = page;
-    const kind = {
+  /** Loads what the writer committed since the last call. */
+  refresh(database: DatabaseSync): void {
+    const reader = new AttributeReader(database);
+    if (this.#rev === 0) this.#loadBlocks(database, reader);
+    consistently(database, () => {
+      if (lastRevOf(database) - this.#rev > MAX_FOLLOWED_REVS) this.#loadBlocks(database, reader);
+      else this.#follow(database, reader);
+    });
+    const docs = new Map<number, number>();
+    for (const { language, count } of this.kinds)
+      if (language !== 0) docs.set(language, (docs.get(language) ?? 0) + count);
+    this.#commonLanguages = [...docs].sort((a, b) => b[1] - a[1]).map(([id]) => this.languages.value(id));
+  }
+
+  #follow(database: DatabaseSync, reader: AttributeReader): void {
+    const removed = prepared(database, "SELECT doc FROM removed_docs WHERE rev > ?").all(this.#rev);
+    for (const row of removed) this.#drop(Number(row["doc"]));
+    this.#take(reader.changedAfter(this.#rev));
+    this.#rev = lastRevOf(database);
+  }
+
+  /**
+   * Outside a transaction, each block has its own, so that the writer's log does not grow. What changes meanwhile has a
+   * later revision, and is loaded again.
+   */
+  #loadBlocks(database: DatabaseSync, reader: AttributeReader): void {
+    const rev = lastRevOf(database);
+    const known = this.maxDoc;
+    const last = Math.max(openBlockOf(database), Math.floor(known / BLOCK_DOCS));
+    this.#reserve(last * BLOCK_DOCS);
+    for (let block = 0; block <= last; block += 1) {
+      consistently(database, () => {
+        const { whole, changed } = reader.update(block, this.#rev);
+        if (whole !== undefined)
+          this.#replace(block * BLOCK_DOCS, Math.min(known + 1, (block + 1) * BLOCK_DOCS), whole);
+        if (changed !== undefined) this.#take(changed);
+      });
+    }
+    this.#rev = rev;
+  }
+
+  #replace(from: number, end: number, block: AttributeBlock): void {
+    for (let id = from; id < end; id += 1) this.#drop(id);
+    this.#take(block);
+  }
+
+  #take({ hosts, kinds, numbers, spans }: AttributeBlock): void {
+    const hostIds = Uint32Array.from(hosts, (name) => this.hosts.id(name));
+    const kindIds = Uint32Array.from(kinds, (key) => this.#kindId(key));
+    const number = (at: number): number => numbers[at] ?? 0;
+    for (let at = 0, span = 0; at < numbers.length; at += FIELDS) {
+      const id = number(at + FIELD.id);
+      const small = number(at + FIELD.small);
+      this.#add(id, number(at + FIELD.page), kindIds[number(at + FIELD.kind)] ?? 0);
+      this.host[id] = hostIds[number(at + FIELD.host)] ?? 0;
+      this.#first[id] = number(at + FIELD.first);
+      this.#last[id] = number(at + FIELD.last);
+      this.tie[id] = numbers[at + FIELD.tie] ?? 0;
+      this.lowTies.add(id, (this.tie[id] ?? 0) | 0);
+      this.depth[id] = small;
+      this.titleWords[id] = small >>> 8;
+      this.years.set(id, spans, span, small >>> 16);
+      span += 2 * (small >>> 16);
+      if (number(at + FIELD.arrival) !== 0) this.arrivals.set(id, number(at + FIELD.arrival));
+    }
+  }
+
+  #kindId(key: string): number {
+    const id = this.#kindIds.id(key);
+    if (id < this.kinds.length) return id;
+    const [mime, language, collection, className, firstBase, lastBase, ...years] = JSON.parse(key) as KindValues;
+    const textClass = CLASSES.find((name) => name === className) ?? "page";
+    this.kinds.push({
       mime: this.mimes.id(mime),
       language: this.languages.id(language ?? ""),
       collection: this.collections.id(collection),
-      yearSet: this.yearSets.id(this.years.set(id, captures) ?? [yearOf(last)]),
-    };
-    this.kind[id] = this.kinds.id(kind);
-    this.collection[id] = kind.collection;
-    this.host[id] = this.hosts.id(host);
-    this.mime[id] = kind.mime;
-    this.language[id] = kind.language;
-    this.first[id] = first;
-    this.last[id] = last;
-    this.depth[id] = Math.min(255, depth);
-    this.simhashA[id] = simhashA;
-    this.simhashB[id] = simhashB;
-    this.titleWords[id] = Math.min(255, titleWords);
-    this.#class[id] = classNumber;
-    this.tie[id] = tie;
-    this.lowTies.add(id, tie);
-    this.#rev = Math.max(this.#rev, rev);
-    this.maxDoc = Math.max(this.maxDoc, id);
+      yearSet: this.yearSets.id(years.length > 0 ? years : [yearOf(lastBase)]),
+      class: textClass,
+      factor: classFactor(textClass),
+      firstBase,
+      lastBase,
+      count: 0,
+    });
+    return id;
+  }
+
+  #add(id: number, page: number, kind: number): void {
+    if (id <= this.maxDoc) this.#drop(id);
+    else this.maxDoc = id;
+    if (id >= this.page.length) this.#reserve(id);
+    if (page >= this.#texts.length) this.#texts = grown(this.#texts, new Uint8Array(2 * page));
     this.#maxPage = Math.max(this.#maxPage, page);
-    if (!isNew) return;
+    this.page[id] = page;
+    this.kind[id] = kind;
     addDoc(this.present, id);
-    this.count += 1;
-    this.#countText(page, 1);
-    this.#languageDocs.set(kind.language, (this.#languageDocs.get(kind.language) ?? 0) + 1);
+    this.#count(page, kind, 1);
   }
 
   /**
    * Clears the page of a removed document. Documents without a page are never returned, even while the lists of terms
    * still contain them.
    */
-  #drop(id: number, rev: number): void {
-    this.#rev = Math.max(this.#rev, rev);
+  #drop(id: number): void {
     const page = this.page[id] ?? 0;
     if (page === 0) return;
+    this.#count(page, this.kind[id] ?? 0, -1);
     this.page[id] = 0;
+    this.kind[id] = 0;
     removeDoc(this.present, id);
-    this.count -= 1;
-    this.#countText(page, -1);
-    const languageId = this.language[id] ?? 0;
-    this.#languageDocs.set(languageId, (this.#languageDocs.get(languageId) ?? 0) - 1);
   }
 
-  #countText(page: number, change: 1 | -1): void {
-    if (page >= this.#texts.length) {
-      this.#texts = grown(this.#texts, new Uint32Array(Math.max(page + 1, this.#texts.length * 2)));
-    }
-    const texts = (this.#texts[page] ?? 0) + change;
-    this.#texts[page] = texts;
-    if (texts === (change === 1 ? 2 : 1)) this.#repeated += change;
+  #count(page: number, kind: number, change: 1 | -1): void {
+    this.count += change;
+    (this.kinds[kind] as Kind).count += change;
+    const before = this.#texts[page] ?? 0;
+    if (before === MANY_TEXTS) return;
+    this.#texts[page] = before + change;
+    if (before === (change === 1 ? 1 : 2)) this.#repeated += change;
   }
 
-  #grow(id: number): void {
-    const size = Math.max(id + 1, this.page.length * 2);
+  /** Leaves room for as many ids again. The system provides memory only for the parts that are written. */
+  #reserve(id: number): void {
+    if (id < this.page.length) return;
+    const size = 2 * id + BLOCK_DOCS;
     this.page = grown(this.page, new Uint32Array(size));
-    this.collection = grown(this.collection, new Uint32Array(size));
     this.host = grown(this.host, new Uint32Array(size));
-    this.mime = grown(this.mime, new Uint32Array(size));
-    this.language = grown(this.language, new Uint32Array(size));
-    this.first = grown(this.first, new Float64Array(size));
-    this.last = grown(this.last, new Float64Array(size));
+    this.#first = grown(this.#first, new Uint32Array(size));
+    this.#last = grown(this.#last, new Uint32Array(size));
     this.kind = grown(this.kind, new Uint32Array(size));
     this.depth = grown(this.depth, new Uint8Array(size));
-    this.simhashA = grown(this.simhashA, new Uint32Array(size));
-    this.simhashB = grown(this.simhashB, new Uint32Array(size));
     this.titleWords = grown(this.titleWords, new Uint8Array(size));
     this.tie = grown(this.tie, new Uint32Array(size));
-    this.#class = grown(this.#class, new Uint8Array(size));
+    this.years.grow(size);
     this.lowTies.grow(size);
     this.present = grownSet(this.present, size);
   }

@@ -2,7 +2,7 @@
  * Filters documents by host, type, language and collection. For each query, a value such as a host is compared once,
  * not once for each document that has it.
  */
-import type { Dictionary, DocColumns } from "./doc-columns.ts";
+import type { DocColumns } from "./doc-columns.ts";
 import type { FacetFilter, IndexQuery } from "./index-query.ts";
 
 /** Whether a document passes. */
@@ -37,11 +37,11 @@ const MATCHERS: Readonly<Record<Attribute, (value: string, wanted: string) => bo
 };
 
 /** Filters documents by one attribute; each value is evaluated when it is first seen. */
-function byAttribute(ids: Uint32Array, dictionary: Dictionary, isWanted: (value: string) => boolean): DocFilter {
-  const results = new Int8Array(dictionary.size);
+function byAttribute(ids: Uint32Array, values: number, isWanted: (id: number) => boolean): DocFilter {
+  const results = new Int8Array(values);
   return (doc) => {
     const id = ids[doc] ?? 0;
-    results[id] ||= isWanted(dictionary.value(id).toLowerCase()) ? 1 : -1;
+    results[id] ||= isWanted(id) ? 1 : -1;
     return results[id] === 1;
   };
 }
@@ -56,17 +56,17 @@ export function anyFilter(requested: readonly FacetFilter[], columns: DocColumns
     const pages = new Set(requested.flatMap(({ value }) => pagesOf(value)));
     return (doc) => pages.has(columns.page[doc] ?? 0);
   }
-  const { host, mime, language, hosts, mimes, languages } = columns;
-  const attributes = { host: [host, hosts], type: [mime, mimes], language: [language, languages] } as const;
-  const [ids, dictionary] = attributes[field];
-  return byAttribute(ids, dictionary, (value) =>
-    requested.some((filter) => MATCHERS[field](value, filter.value.toLowerCase())),
-  );
+  const { host, kind, kinds, hosts, mimes, languages } = columns;
+  const isWanted = (value: string): boolean =>
+    requested.some((filter) => MATCHERS[field](value.toLowerCase(), filter.value.toLowerCase()));
+  if (field === "host") return byAttribute(host, hosts.size, (id) => isWanted(hosts.value(id)));
+  const [names, attribute] = field === "type" ? ([mimes, "mime"] as const) : ([languages, "language"] as const);
+  return byAttribute(kind, kinds.length, (id) => isWanted(names.value(kinds[id]?.[attribute] ?? 0)));
 }
 
 /** The filters of a query; those that every document passes are omitted. */
 export function docFilters(query: IndexQuery, columns: DocColumns, pagesOf: PagesOf): readonly DocFilter[] {
-  const { collection, collections } = columns;
+  const { kind, kinds, collections } = columns;
   const byField = (all: readonly FacetFilter[]): DocFilter[] =>
     Array.from(Map.groupBy(all, ({ field }) => field).values(), (same) => anyFilter(same, columns, pagesOf));
   const filters = byField(query.filters);
@@ -74,10 +74,7 @@ export function docFilters(query: IndexQuery, columns: DocColumns, pagesOf: Page
   const scopes = new Set(query.scopes.map(({ name }) => name));
   if (!collections.values.every((name) => scopes.has(name))) {
     // Names of collections are compared as they are.
-    const isRequested = Uint8Array.from({ length: collections.size }, (_, id) =>
-      scopes.has(collections.value(id)) ? 1 : 0,
-    );
-    filters.push((doc) => isRequested[collection[doc] ?? 0] === 1);
+    filters.push(byAttribute(kind, kinds.length, (id) => scopes.has(collections.value(kinds[id]?.collection ?? 0))));
   }
   return filters;
 }

@@ -69,7 +69,7 @@ export function ones(value: number): number {
   return Math.imul((fours + (fours >>> 4)) & 0x0f0f_0f0f, 0x0101_0101) >>> 24;
 }
 
-function sizeOf(set: DocSet): number {
+export function sizeOf(set: DocSet): number {
   let size = 0;
   for (let at = 0; at < set.length; at += 1) size += ones(set[at] ?? 0);
   return size;

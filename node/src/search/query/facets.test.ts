@@ -42,7 +42,7 @@ test("counts a page once, by host and type of its newest text, and in the year o
   const visibility = new Visibility(database, columns, { scopes: [], from: undefined, to: undefined });
   database.close();
   const docs = Uint32Array.of(4, 3, 2, 1);
-  const newest = Float64Array.from(docs, (doc) => columns.last[doc] ?? 0);
+  const newest = Float64Array.from(docs, (doc) => columns.lastOf(doc));
   const { total, facets } = countFacets({ docs, newest }, columns, visibility);
   expect(total).toBe(3);
   expect(facets.host).toEqual([

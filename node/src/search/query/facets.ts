@@ -1,6 +1,6 @@
 /** Counts the distinct pages and the facets of a list of matches. Pure over the columns. */
 import type { Facet, FacetName, SearchResult } from "../../archive/services/search-services.ts";
-import { YEAR_UNIT } from "./capture-years.ts";
+import { YEAR_UNIT } from "../index/year-unit.ts";
 import type { Dictionary, DocColumns } from "./doc-columns.ts";
 import type { MatchResult } from "./index-query.ts";
 import { asNumbers, withScratchBytes } from "./scratch-bytes.ts";
@@ -79,10 +79,10 @@ function countAttributes(docs: Uint32Array, columns: DocColumns) {
     collection: new Uint32Array(collections.size),
     yearSet: new Uint32Array(yearSets.years.length),
   };
-  const byKind = new Uint32Array(kinds.all.length);
+  const byKind = new Uint32Array(kinds.length);
   countHostsAndKinds(docs, columns, counts.host, byKind);
   byKind.forEach((count, id) => {
-    const kind = kinds.all[id];
+    const kind = kinds[id];
     if (count === 0 || kind === undefined) return;
     for (const name of ["mime", "language", "collection", "yearSet"] as const) {
       counts[name][kind[name]] = (counts[name][kind[name]] ?? 0) + count;
@@ -137,7 +137,7 @@ class YearCounts {
   isWhole(at: number): boolean {
     const { docs, newest } = this.#found;
     const doc = docs[at] ?? 0;
-    return newest === undefined || (newest[at] === this.#columns.last[doc] && this.#visibility.seesAllEarlier(doc));
+    return newest === undefined || (newest[at] === this.#columns.lastOf(doc) && this.#visibility.seesAllEarlier(doc));
   }
 
   /** Counts the match at an index. Those of one page must follow each other. */
@@ -151,7 +151,7 @@ class YearCounts {
       this.#visibility.visitYears(doc, time, this.#count);
       return;
     }
-    for (const year of yearSets.years[this.#columns.yearSetOf(doc)] ?? [])
+    for (const year of yearSets.years[this.#columns.kindOf(doc).yearSet] ?? [])
       if (year * YEAR_UNIT <= time) this.#count(year);
   }
 
@@ -223,7 +223,7 @@ function countSingly(
     const start = starts?.[index] ?? index;
     const second = next?.[start] ?? 0;
     if (second === 0 && years.isWhole(start)) continue;
-    const set = columns.yearSetOf(docs[index] ?? 0);
+    const set = columns.kindOf(docs[index] ?? 0).yearSet;
     bySet[set] = (bySet[set] ?? 0) - 1;
     years.addText(start);
     for (let at = second; at !== 0; at = next?.[at] ?? 0) years.addText(at);
@@ -231,12 +231,13 @@ function countSingly(
 }
 
 /** The years in which each page is counted, by its id. */
-export function yearsOfPages({ docs, newest }: FoundDocs, { page, last }: DocColumns, visibility: YearSource) {
+export function yearsOfPages({ docs, newest }: FoundDocs, columns: DocColumns, visibility: YearSource) {
+  const { page } = columns;
   const pages = new Map<number, Set<number>>();
   for (const [at, doc] of docs.entries()) {
     const years = pages.get(page[doc] ?? 0) ?? new Set();
     pages.set(page[doc] ?? 0, years);
-    visibility.visitYears(doc, newest?.[at] ?? last[doc] ?? 0, (year) => void years.add(year));
+    visibility.visitYears(doc, newest?.[at] ?? columns.lastOf(doc), (year) => void years.add(year));
   }
   return pages;
 }

@@ -6,6 +6,7 @@ import type { DatabaseSync } from "node:sqlite";
 import { type CollectionInventory, fileKeyOf, INVENTORY, partOf, wholePartOf } from "../../protocol/inventory.ts";
 import { ANALYZER } from "../text/analyzer.ts";
 import type { DocColumns } from "./doc-columns.ts";
+import { addDoc, grownSet, sizeOf } from "./doc-sets.ts";
 import type { CollectionScope } from "./index-query.ts";
 import type { ExcludedPages } from "./visibility.ts";
 import { wholeDay } from "./visible-statistics.ts";
@@ -32,6 +33,8 @@ type Checksum = [low: number, high: number];
 const SIGHTINGS =
   "SELECT s.doc, s.timestamp, s.blob FROM pages p CROSS JOIN sightings s ON s.page = p.id WHERE p.collection = ?";
 const HASH = "SELECT hash FROM blob_stats WHERE blob = ?";
+/** The time would run out for a larger collection, so it is not begun. */
+const MAX_DOCUMENTS = 1_000_000;
 /** Rows between two looks at the clock. */
 const ROWS_PER_CHECK = 4_096;
 /** Splits a 14-digit timestamp into two 32-bit numbers. */
@@ -39,10 +42,13 @@ const DAY_UNIT = 1_000_000;
 
 export function inventoryOf(source: InventorySource, scope: CollectionScope): CollectionInventory {
   const { database, columns, isLate } = source;
+  const id = columns.collections.find(scope.name);
+  const size = columns.kinds.reduce((sum, { collection, count }) => sum + (collection === id ? count : 0), 0);
+  if (size > MAX_DOCUMENTS) return { name: scope.name, documents: 0 };
   const isVisible = visibleIn(source, scope);
   // As in the statistics of a search.
   const countedUntil = wholeDay(scope.cutoff) ?? Number.POSITIVE_INFINITY;
-  const isCounted = new Uint8Array(columns.maxDoc + 1);
+  const counted = grownSet(new Int32Array(), columns.maxDoc);
   const checksums = new Map<number, Checksum>();
   const statement = database.prepare(SIGHTINGS);
   statement.setReturnArrays(true);
@@ -52,10 +58,10 @@ export function inventoryOf(source: InventorySource, scope: CollectionScope): Co
     rows += 1;
     if (rows % ROWS_PER_CHECK === 0 && isLate()) return { name: scope.name, documents: 0 };
     if (!isVisible(doc, timestamp)) continue;
-    if (timestamp <= countedUntil) isCounted[doc] = 1;
+    if (timestamp <= countedUntil) addDoc(counted, doc);
     checksums.set(blob, added(checksums.get(blob), columns.tie[doc] ?? 0, timestamp));
   }
-  const documents = isCounted.reduce((sum, one) => sum + one, 0);
+  const documents = sizeOf(counted);
   const { name, indexOf } = scope;
   return { name, documents, parts: partsOf(database, checksums), ...(indexOf && { index_of: indexOf }) };
 }

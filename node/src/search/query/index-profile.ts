@@ -2,12 +2,15 @@
  * Summarises an index's words, pages, hosts, languages and years, for peer selection. Documents that the caller may not
  * see leave no trace in it.
  */
+import type { DatabaseSync } from "node:sqlite";
+import { prepared } from "../../archive/storage/database.ts";
 import { packSample } from "../../protocol/document-samples.ts";
-import { hostFilterOf } from "../../protocol/host-filter.ts";
-import { type NameFilterMessage, NameFilterWriter } from "../../protocol/name-filter.ts";
+import { HOST_FILTER_BYTES, hostFilterOf } from "../../protocol/host-filter.ts";
+import { mostNames, type NameFilterMessage, NameFilterWriter } from "../../protocol/name-filter.ts";
 import { PROFILE, type ProfileMessage } from "../../protocol/profile.ts";
-import { readDocs } from "../index/postings.ts";
-import { readBlock, type TermPostings } from "../index/term-blocks.ts";
+import { hasAnyDoc } from "../index/postings.ts";
+import { readBlock } from "../index/term-blocks.ts";
+import { yearOf } from "../index/year-unit.ts";
 import { ANALYZER } from "../text/analyzer.ts";
 import type { DocColumns } from "./doc-columns.ts";
 import type { Visibility } from "./visibility.ts";
@@ -20,27 +23,27 @@ export interface ProfileResult {
   readonly profile: ProfileMessage | undefined;
 }
 
-type Row = Readonly<Record<string, unknown>>;
+/** So many documents have too many words for a filter, or for the time that a profile may take. */
+const MAX_DOCUMENTS_WITH_TERMS = 500_000;
+const PAGE_KEYS = "SELECT urlkey FROM json_each(?) wanted CROSS JOIN pages ON pages.id = wanted.value";
+const SEGMENT_BLOCKS = "SELECT block FROM term_blocks CROSS JOIN postings USING (id) WHERE segment = ?";
 
 export interface ProfileSource {
   readonly columns: DocColumns;
   readonly seen: VisibleSet;
   /** The visibility for a query without time bounds. */
   readonly visibility: Pick<Visibility, "newest" | "undecided">;
-  /** A row for every page, with `id` and `urlkey`. */
-  readonly pages: Iterable<Row>;
-  /** A row for every `block` of terms, in any order. */
-  readonly blocks: Iterable<Row>;
+  readonly database: DatabaseSync;
   /** Whether the deadline has passed. The profile then omits words. */
   readonly isLate: () => boolean;
 }
 
-export function profileOf({ columns, seen, visibility, pages, blocks, isLate }: ProfileSource): ProfileMessage {
+export function profileOf({ columns, seen, visibility, database, isLate }: ProfileSource): ProfileMessage {
   const { count, isSeen, samples } = seen;
-  const terms = termFilter(blocks, isSeen, isLate);
-  const hosts = hostFilterOf(hostsOf(columns, isSeen));
-  const keys = pageFilter(pages, columns, isSeen);
+  const hosts = hostFilter(columns, isSeen);
+  const keys = pageFilter(database, columns, isSeen);
   const years = yearsOf(columns, isSeen, visibility);
+  const terms = count > MAX_DOCUMENTS_WITH_TERMS ? undefined : termFilter(database, isSeen, isLate);
   return {
     documents: count,
     sample: packSample(samples.documents),
@@ -52,67 +55,82 @@ export function profileOf({ columns, seen, visibility, pages, blocks, isLate }: 
   };
 }
 
-function hostsOf({ host, hosts, maxDoc }: DocColumns, isSeen: ArrayLike<number>): readonly string[] {
-  const ids = new Set(host.subarray(0, maxDoc + 1).filter((_host, doc) => isSeen[doc] !== 0));
-  return Array.from(ids, (id) => hosts.value(id)).filter((name) => name !== "");
+/** The distinct values that visible documents have in a column; `undefined` if they are more than `most`. */
+function valuesOf(column: Uint32Array, isSeen: ArrayLike<number>, highest: number, most: number): number[] | undefined {
+  const isFound = new Uint8Array(highest + 1);
+  const values: number[] = [];
+  for (let doc = 1; doc < column.length; doc += 1) {
+    const value = column[doc] ?? 0;
+    if (isSeen[doc] === 0 || isFound[value] === 1) continue;
+    isFound[value] = 1;
+    if (values.push(value) > most) return undefined;
+  }
+  return values;
+}
+
+function hostFilter({ host, hosts, maxDoc }: DocColumns, isSeen: ArrayLike<number>): NameFilterMessage | undefined {
+  const ids = valuesOf(host.subarray(0, maxDoc + 1), isSeen, hosts.size, mostNames(HOST_FILTER_BYTES));
+  return ids && hostFilterOf(ids.map((id) => hosts.value(id)).filter((name) => name !== ""));
 }
 
 function pageFilter(
-  pages: ProfileSource["pages"],
+  database: DatabaseSync,
   { page, maxDoc, maxPage }: DocColumns,
   isSeen: ArrayLike<number>,
 ): NameFilterMessage | undefined {
-  const isShown = new Uint8Array(maxPage + 1);
-  for (let doc = 1; doc <= maxDoc; doc += 1) if (isSeen[doc] !== 0) isShown[page[doc] ?? 0] = 1;
+  const ids = valuesOf(page.subarray(0, maxDoc + 1), isSeen, maxPage, mostNames(PROFILE.pageBytes));
+  if (ids === undefined) return undefined;
   const keys = new NameFilterWriter();
-  for (const row of pages) if (isShown[Number(row["id"])] === 1) keys.add(String(row["urlkey"]));
+  for (const row of prepared(database, PAGE_KEYS).iterate(JSON.stringify(ids))) keys.add(String(row["urlkey"]));
   return keys.pack(PROFILE.pageBytes);
 }
-
-/** Divisor that extracts the year from a 14-digit timestamp. */
-const YEAR = 10_000_000_000;
 
 /**
  * All years between the first and last capture of any visible document; `undefined` if too many documents also have
  * hidden captures.
  */
 function yearsOf(
-  { first, maxDoc }: DocColumns,
+  columns: DocColumns,
   isSeen: ArrayLike<number>,
   visibility: ProfileSource["visibility"],
 ): number[] | undefined {
+  const { kind, kinds, maxDoc } = columns;
   const years = new Set<number>();
+  // The documents of a kind have the same years. Once one has shown them all, the others add nothing.
+  const isComplete = new Uint8Array(kinds.length);
   for (let doc = 1; doc <= maxDoc; doc += 1) {
-    if ((isSeen[doc] ?? 0) === 0) continue;
-    const until = Math.floor(visibility.newest(doc) / YEAR);
-    for (let year = Math.floor((first[doc] ?? 0) / YEAR); year <= until; year += 1) years.add(year);
+    const id = kind[doc] ?? 0;
+    if (isSeen[doc] === 0 || isComplete[id] === 1) continue;
+    const until = yearOf(visibility.newest(doc));
+    for (let year = yearOf(columns.firstOf(doc)); year <= until; year += 1) years.add(year);
+    if (until === yearOf(columns.lastOf(doc))) isComplete[id] = 1;
   }
   return visibility.undecided > 0 ? undefined : [...years].sort((a, b) => a - b).slice(0, PROFILE.years);
 }
 
 /** The terms of visible documents. Terms that occur only in hidden documents are left out. */
 function termFilter(
-  blocks: ProfileSource["blocks"],
+  database: DatabaseSync,
   isSeen: ArrayLike<number>,
   isLate: () => boolean,
 ): NameFilterMessage | undefined {
   const terms = new NameFilterWriter();
-  const hasSeen = seenIn(isSeen);
-  for (const row of blocks) {
+  for (const block of blocksWith(database, isSeen)) {
     if (isLate()) return undefined;
-    for (const entry of readBlock(row["block"] as Uint8Array)) if (hasSeen(entry)) terms.add(entry.term);
+    for (const { term, docs } of readBlock(block)) if (hasAnyDoc(docs, isSeen)) terms.add(term);
   }
   return terms.pack(PROFILE.termBytes);
 }
 
-/** Tests whether a term is in a visible document. All lists are read into the same arrays. */
-function seenIn(isSeen: ArrayLike<number>): (postings: Pick<TermPostings, "count" | "docs">) => boolean {
-  let read = { docs: new Uint32Array(), impacts: new Uint8Array() };
-  return ({ count, docs }) => {
-    if (count > read.docs.length) read = { docs: new Uint32Array(2 * count), impacts: new Uint8Array(2 * count) };
-    const length = readDocs(docs, read, 0);
-    let at = 0;
-    while (at < length && (isSeen[read.docs[at] ?? 0] ?? 0) === 0) at += 1;
-    return at < length;
-  };
+/** The blocks of terms of the segments that have a visible document. */
+function* blocksWith(database: DatabaseSync, isSeen: ArrayLike<number>): Generator<Uint8Array> {
+  for (const { id, first, last } of prepared(database, "SELECT id, first, last FROM segments").all()) {
+    if (!isAnySeen(isSeen, Number(first), Number(last))) continue;
+    for (const row of prepared(database, SEGMENT_BLOCKS).iterate(Number(id))) yield row["block"] as Uint8Array;
+  }
+}
+
+function isAnySeen(isSeen: ArrayLike<number>, first: number, last: number): boolean {
+  for (let doc = Math.min(last, isSeen.length - 1); doc >= first; doc -= 1) if (isSeen[doc] !== 0) return true;
+  return false;
 }

@@ -9,6 +9,8 @@ import { ENTRIES_PER_SEARCH, lowerBound } from "./list-search.ts";
 /** The last set has one document in 2 to the power of this. */
 const SETS = 8;
 
+const zerosBelow = (bound: number): number => Math.min(SETS, Math.clz32(Math.ceil(bound) - 1));
+
 export class LowHashes {
   /** By `n`: the documents whose hashes begin with more than `n` zeros. */
   #sets: readonly DocSet[];
@@ -23,12 +25,17 @@ export class LowHashes {
   }
 
   add(doc: number, hash: number): void {
-    for (const set of this.#sets.slice(0, Math.clz32(hash))) addDoc(set, doc);
+    for (let at = Math.min(SETS, Math.clz32(hash)) - 1; at >= 0; at -= 1) addDoc(this.#sets[at] as DocSet, doc);
+  }
+
+  /** A set with all documents whose hashes are below a bound; `undefined` if that may be any. */
+  below(bound: number): DocSet | undefined {
+    return this.#sets[zerosBelow(bound) - 1];
   }
 
   /** Those of some documents whose hashes may be below a bound. */
   among(docs: Uint32Array, bound: number): Uint32Array {
-    const zeros = Math.min(SETS, Math.clz32(Math.ceil(bound) - 1));
+    const zeros = zerosBelow(bound);
     const set = this.#sets[zeros - 1];
     if (set === undefined) return docs;
     const members = (docs.at(-1) ?? 0) / 2 ** zeros;

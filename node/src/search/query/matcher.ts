@@ -7,8 +7,8 @@ import { countOf } from "../../protocol/document-samples.ts";
 import { PAGE_HASHES, packPageHashes } from "../../protocol/page-hashes.ts";
 import type { DateOrder } from "../../protocol/search-messages.ts";
 import { POSITIONS } from "../index/postings.ts";
+import { yearOf } from "../index/year-unit.ts";
 import { bestMatches, type ScoredDocument } from "./best-matches.ts";
-import { yearOf } from "./capture-years.ts";
 import { conditionFilter } from "./condition-filter.ts";
 import { firstByDate } from "./date-order.ts";
 import { DocColumns } from "./doc-columns.ts";
@@ -100,8 +100,6 @@ const statements = (database: DatabaseSync) => ({
   page: database.prepare("SELECT id FROM pages WHERE collection = ? AND urlkey = ?"),
   urlkeys: database.prepare("SELECT urlkey FROM json_each(?) wanted CROSS JOIN pages ON pages.id = wanted.value"),
   dataVersion: database.prepare("PRAGMA data_version"),
-  allBlocks: database.prepare("SELECT block FROM postings"),
-  allPages: database.prepare("SELECT id, urlkey FROM pages"),
 });
 
 export class Matcher {
@@ -245,11 +243,13 @@ export class Matcher {
       const seen = this.#statistics.seen(scopes);
       const bounds = { scopes, from: undefined, to: undefined };
       const visibility = new Visibility(this.#database, columns, bounds, this.#excluded.of(scopes));
-      const isLate = (): boolean => this.#nowMs() > deadlineMs;
-      const pages = this.#sql.allPages.iterate();
-      const blocks = this.#sql.allBlocks.iterate();
-      const profile = profileOf({ columns, seen, visibility, pages, blocks, isLate });
-      return { epoch: profile.terms === undefined && isLate() ? INCOMPLETE_EPOCH : epoch, profile };
+      let isCut = false;
+      const isLate = (): boolean => {
+        isCut ||= this.#nowMs() > deadlineMs;
+        return isCut;
+      };
+      const profile = profileOf({ database: this.#database, columns, seen, visibility, isLate });
+      return { epoch: isCut ? INCOMPLETE_EPOCH : epoch, profile };
     });
   }
 
@@ -462,7 +462,7 @@ function inDateOrder(
   const timeAt =
     order === "oldest"
       ? (at: number) => visibility.oldest(docs[at] ?? 0)
-      : (at: number) => newest?.[at] ?? columns.last[docs[at] ?? 0] ?? 0;
+      : (at: number) => newest?.[at] ?? columns.lastOf(docs[at] ?? 0);
   const always = firstByDate(docs, { order, limit, columns, timeAt });
   const weights = weightsOf(ranking);
   const { best } = bestMatches(NO_MATCHES.docs, units, { ...options, weights, always });
@@ -500,11 +500,36 @@ function onePerPage(ranked: readonly RankedHit<ScoredDocument>[], columns: DocCo
   });
 }
 
+type KeyRow = [urlkey: string, digest: string, simhashA: number, simhashB: number];
+
 const keyStatement = (database: DatabaseSync) => {
-  const key = database.prepare("SELECT urlkey, digest FROM docs JOIN pages ON pages.id = docs.page WHERE docs.id = ?");
+  const key = database.prepare(
+    "SELECT urlkey, digest, simhash_a, simhash_b FROM docs JOIN pages ON pages.id = docs.page WHERE docs.id = ?",
+  );
   key.setReturnArrays(true);
   return key;
 };
+
+/** Reads its simhash on demand: only the first hits are compared. */
+class StoredHit implements RankedDocument {
+  readonly doc: number;
+  readonly score: number;
+  readonly host: string;
+  readonly #read: () => KeyRow;
+  #simhash: RankedDocument["simhash"] | undefined;
+
+  constructor({ doc, score, host }: Omit<RankedDocument, "simhash">, read: () => KeyRow) {
+    this.doc = doc;
+    this.score = score;
+    this.host = host;
+    this.#read = read;
+  }
+
+  get simhash(): RankedDocument["simhash"] {
+    this.#simhash ??= this.#read().slice(2) as [number, number];
+    return this.#simhash;
+  }
+}
 
 /** Reads the document attributes that ranking needs, lazily and at most once each. */
 class CandidateReader implements RankingSource<ScoredDocument> {
@@ -543,9 +568,13 @@ class CandidateReader implements RankingSource<ScoredDocument> {
   }
 
   key({ doc }: ScoredDocument): HitKey {
-    // node:sqlite types rows as objects; setReturnArrays makes them arrays.
-    const [urlkey, digest] = this.#key.get(doc) as unknown as [string, string];
+    const [urlkey, digest] = this.#row(doc);
     return { urlkey, digest };
+  }
+
+  #row(doc: number): KeyRow {
+    // node:sqlite types rows as objects; setReturnArrays makes them arrays.
+    return this.#key.get(doc) as unknown as KeyRow;
   }
 
   positionFeatures({ doc }: ScoredDocument): PositionFeatures | undefined {
@@ -556,35 +585,34 @@ class CandidateReader implements RankingSource<ScoredDocument> {
   }
 
   document({ hit: { doc }, score }: RankedHit<ScoredDocument>): RankedDocument {
-    const columns = this.#columns;
-    return {
-      doc,
-      score,
-      host: columns.hosts.value(columns.host[doc] ?? 0),
-      simhash: [columns.simhashA[doc] ?? 0, columns.simhashB[doc] ?? 0],
-    };
+    const { host, hosts } = this.#columns;
+    return new StoredHit({ doc, score, host: hosts.value(host[doc] ?? 0) }, () => this.#row(doc));
   }
 
-  candidate(ranked: RankedHit<ScoredDocument>, level: Level, visibility: Pick<Visibility, "newest">): Candidate {
-    const { hit } = ranked;
-    const { mime, mimes, language, languages } = this.#columns;
-    const { doc, score, host, simhash } = this.document(ranked);
-    const { urlkey, digest } = this.key(hit);
+  candidate(
+    { hit, score }: RankedHit<ScoredDocument>,
+    level: Level,
+    visibility: Pick<Visibility, "newest">,
+  ): Candidate {
+    const { doc } = hit;
+    const { host, hosts, mimes, languages } = this.#columns;
+    const kind = this.#columns.kindOf(doc);
+    const [urlkey, digest, ...simhash] = this.#row(doc);
     return {
       doc,
       score,
-      host,
+      host: hosts.value(host[doc] ?? 0),
       simhash,
       urlkey,
       digest,
       page: this.#columns.page[hit.doc] ?? 0,
       level,
       impacts: hit.impacts,
-      class: this.#columns.classOf(doc),
+      class: kind.class,
       depth: this.depth(hit),
       facets: {
-        type: mimes.value(mime[hit.doc] ?? 0),
-        language: languages.value(language[hit.doc] ?? 0),
+        type: mimes.value(kind.mime),
+        language: languages.value(kind.language),
         year: String(yearOf(visibility.newest(hit.doc))),
       },
       positionFeatures: this.#cache.get(hit.doc),

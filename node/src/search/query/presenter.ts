@@ -132,16 +132,17 @@ export class Presenter {
     doc: number,
     [url, title, , omission, shownTitle]: DocumentRow,
   ): Omit<PresentedDocument, "snippet" | "file" | "timestamp" | "captures"> {
-    const { host, hosts, mime, mimes, language, languages, collection, collections } = this.#columns;
-    const known = languages.value(language[doc] ?? 0);
+    const { host, hosts, mimes, languages, collections } = this.#columns;
+    const kind = this.#columns.kindOf(doc);
+    const known = languages.value(kind.language);
     return {
       doc,
       url,
       title: shownTitle || title,
       ...(shownTitle && { indexedTitle: title }),
       host: hosts.value(host[doc] ?? 0),
-      mime: mimes.value(mime[doc] ?? 0),
-      collection: collections.value(collection[doc] ?? 0),
+      mime: mimes.value(kind.mime),
+      collection: collections.value(kind.collection),
       language: known === "" ? undefined : known,
       omission: parseOmission(omission),
     };
@@ -153,11 +154,11 @@ export class Presenter {
     hiddenPages: HiddenPages | undefined,
   ): Times | undefined {
     const columns = this.#columns;
-    const cutoff = cutoffOf(scopes, columns.collections.value(columns.collection[doc] ?? 0));
+    const cutoff = cutoffOf(scopes, columns.collections.value(columns.kindOf(doc).collection));
     const page = columns.page[doc] ?? 0;
-    const time = columns.first[doc] ?? 0;
+    const time = columns.firstOf(doc);
     // Most pages were captured once, which needs no lookup in the list of captures.
-    if (time === columns.last[doc] && columns.textsOf(page) === 1) {
+    if (time === columns.lastOf(doc) && columns.hasOneText(page)) {
       const isSeen = time >= from && time <= Math.min(to, cutoff);
       return isSeen ? { timestamp: time, captures: { count: 1, first: time, last: time, times: [time] } } : undefined;
     }

@@ -102,7 +102,7 @@ export interface FullTextIndex {
 
 /** Long, because a new thread searches slowly until V8 has optimized its code. */
 const IDLE_MS = 10 * 60_000;
-/** About 25,000 pages. A new thread reads a row for each, and a search would time out while it loads a large index. */
+/** A larger index is loaded before the first search, and stays loaded. */
 const MAX_RELOADED_BYTES = 64 * 1024 ** 2;
 
 function isSlowToLoad(file: string): boolean {
@@ -114,8 +114,13 @@ function isSlowToLoad(file: string): boolean {
   }
 }
 
+interface EmbeddedIndex extends FullTextIndex {
+  /** Starts a thread if the index is large. Resolves when it can search or has failed, or when the signal aborts. */
+  readonly load: (signal: AbortSignal) => Promise<void>;
+}
+
 /** Opens the embedded full-text index for reading. The database must exist: start the indexer first. */
-export function openFullTextIndex(options: ReaderPoolOptions): FullTextIndex {
+export function openFullTextIndex(options: ReaderPoolOptions): EmbeddedIndex {
   const { file, readers, queue } = options;
   const pool = new ThreadPool<ReaderCalls>({
     url: new URL("./reader.worker.ts", import.meta.url),
@@ -126,7 +131,14 @@ export function openFullTextIndex(options: ReaderPoolOptions): FullTextIndex {
     isKept: () => isSlowToLoad(file),
     queue,
   });
-  return pooledIndex(pool, options);
+  const index = pooledIndex(pool, options);
+  return {
+    ...index,
+    load: async (signal) => {
+      // The first search reports a failure.
+      if (isSlowToLoad(file)) await index.titles("", [], signal).catch(() => {});
+    },
+  };
 }
 
 /** An index whose calls run in threads. */

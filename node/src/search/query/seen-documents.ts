@@ -46,7 +46,8 @@ function counter(...[scopes, columns, excluded]: Parameters<typeof seenDocuments
   const collections = new Set(scopes.map(({ name }) => columns.collections.find(name)));
   // 0: not tested yet.
   const results = new Int8Array(columns.maxDoc + 1);
-  const test = (doc: number) => (collections.has(columns.collection[doc]) && visibility.newest(doc) !== 0 ? 1 : -1);
+  const test = (doc: number) =>
+    collections.has(columns.kindOf(doc).collection) && visibility.newest(doc) !== 0 ? 1 : -1;
   return (docs, places) => {
     let count = 0;
     for (let at = 0; at < docs.length; at += 1) {

@@ -43,7 +43,10 @@ class RemainingHits {
   readonly #scores: Float64Array;
   /** Numbers of the hosts. */
   readonly #hosts: Int32Array;
-  readonly #simhashes: Int32Array;
+  readonly #hits: readonly Diverse[];
+  readonly #shownSimhashes: Diverse["simhash"][] = [];
+  /** With how many of these each hit has been compared. */
+  readonly #compared: Int32Array;
   /** By the number of a host: its hits that are shown, and the factor for its next one. */
   readonly #shown: Int32Array;
   readonly #hostFactors: Float64Array;
@@ -55,17 +58,16 @@ class RemainingHits {
     const { length } = hits;
     this.#scores = new Float64Array(length);
     this.#hosts = new Int32Array(length);
-    this.#simhashes = new Int32Array(2 * length);
+    this.#hits = hits;
+    this.#compared = new Int32Array(length);
     this.#shown = new Int32Array(length);
     this.#hostFactors = new Float64Array(length).fill(1);
     this.#copyFactors = new Float64Array(length).fill(1);
     const numbers = new Map<string, number>();
-    hits.forEach(({ host, score, simhash }, place) => {
+    hits.forEach(({ host, score }, place) => {
       if (!numbers.has(host)) numbers.set(host, place);
       this.#hosts[place] = numbers.get(host) ?? place;
       this.#scores[place] = score;
-      this.#simhashes[2 * place] = simhash[0];
-      this.#simhashes[2 * place + 1] = simhash[1];
       this.places.push(place);
     });
   }
@@ -77,7 +79,7 @@ class RemainingHits {
     const shown = (this.#shown[host] ?? 0) + 1;
     this.#shown[host] = shown;
     this.#hostFactors[host] = hostFactor(shown);
-    this.#lowerCopiesOf(place);
+    this.#shownSimhashes.push((this.#hits[place] as Diverse).simhash);
     return place;
   }
 
@@ -89,8 +91,9 @@ class RemainingHits {
     for (let at = 0; at < places.length; at += 1) {
       const place = places[at] ?? 0;
       const score = this.#scores[place] ?? 0;
-      if (score <= bestValue) continue;
-      const value = score * (this.#hostFactors[this.#hosts[place] ?? 0] ?? 1) * (this.#copyFactors[place] ?? 1);
+      const atMost = score * (this.#hostFactors[this.#hosts[place] ?? 0] ?? 1);
+      if (atMost <= bestValue) continue;
+      const value = atMost * this.#copyFactor(place);
       if (value <= bestValue) continue;
       best = at;
       bestValue = value;
@@ -98,16 +101,15 @@ class RemainingHits {
     return best;
   }
 
-  #lowerCopiesOf(shown: number): void {
-    const simhashes = this.#simhashes;
-    const high = simhashes[2 * shown] ?? 0;
-    const low = simhashes[2 * shown + 1] ?? 0;
-    for (const place of this.places) {
-      const bits = ones(high ^ (simhashes[2 * place] ?? 0));
-      if (bits <= COPY_BITS && bits + ones(low ^ (simhashes[2 * place + 1] ?? 0)) <= COPY_BITS) {
-        this.#copyFactors[place] = COPY_FACTOR;
-      }
+  /** Only for hits that may be the next one, because a simhash may have to be read from the index. */
+  #copyFactor(place: number): number {
+    const { simhash } = this.#hits[place] as Diverse;
+    const shown = this.#shownSimhashes;
+    for (let at = this.#compared[place] ?? 0; at < shown.length; at += 1) {
+      if (simhashDistance(simhash, shown[at] ?? simhash) <= COPY_BITS) this.#copyFactors[place] = COPY_FACTOR;
     }
+    this.#compared[place] = shown.length;
+    return this.#copyFactors[place] ?? 1;
   }
 }
 

@@ -12,13 +12,15 @@ export function siteOfHost(host: string): string {
 const MAX_HOSTS = 2_000;
 
 /** Whether it is certain that no site has documents in two collections. */
-export function hasSeparateSites(docs: Uint32Array, { host, hosts, collection }: DocColumns): boolean {
+export function hasSeparateSites(docs: Uint32Array, columns: DocColumns): boolean {
+  const { host, hosts } = columns;
   const byHost = new Map<number, number | undefined>();
   for (const doc of docs) {
     const id = host[doc] ?? 0;
+    const { collection } = columns.kindOf(doc);
     const known = byHost.get(id);
-    if (known === undefined) byHost.set(id, collection[doc]);
-    else if (known !== collection[doc]) return false;
+    if (known === undefined) byHost.set(id, collection);
+    else if (known !== collection) return false;
     if (byHost.size > MAX_HOSTS) return false;
   }
   const bySite = new Map<string, number | undefined>();

@@ -24,12 +24,11 @@ test("beyond 10,000 look-ups a document counts as hidden and undecided, never as
   // Each was captured before and after the requested period, so only a look-up finds the newest capture in it.
   for (let doc = 1; doc <= docs; doc += 1) for (const time of [OLD, NEW]) add.run(doc, time, doc);
   database.exec("COMMIT");
-  const filled = (value: number | undefined) => Float64Array.from({ length: docs + 1 }, (_none, doc) => value ?? doc);
   const columns = {
     maxPage: docs,
-    page: filled(undefined),
-    first: filled(OLD),
-    last: filled(NEW),
+    page: Uint32Array.from({ length: docs + 1 }, (_none, doc) => doc),
+    firstOf: () => OLD,
+    lastOf: () => NEW,
     years: new CaptureYears(),
   };
   const query: IndexQuery = {

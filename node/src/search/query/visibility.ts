@@ -7,8 +7,8 @@ import { surt } from "../../archive/captures/surt.ts";
 import { prepared } from "../../archive/storage/database.ts";
 import type { HiddenCaptures } from "../../archive/withdrawals/hidden-captures.ts";
 import { hasBorrowedTexts } from "../index/schema.ts";
+import { YEAR_UNIT, yearOf } from "../index/year-unit.ts";
 import { gapAt } from "../syntax/year-gaps.ts";
-import { YEAR_UNIT, yearOf } from "./capture-years.ts";
 import type { DocColumns } from "./doc-columns.ts";
 import type { CollectionScope, IndexQuery } from "./index-query.ts";
 
@@ -165,7 +165,7 @@ function bounds({ scopes, to = Number.POSITIVE_INFINITY }: Bounds, columns: DocC
     const collection = columns.collections.find(name);
     if (collection !== undefined && cutoff !== undefined) until[collection] = Math.min(to, cutoff);
   }
-  return (doc) => until[columns.collection[doc] ?? 0] ?? 0;
+  return (doc) => until[columns.kindOf(doc).collection] ?? 0;
 }
 
 /** The visibility test for one query; caches its lookups. */
@@ -216,9 +216,9 @@ export class Visibility {
     const page = this.#columns.page[doc] ?? 0;
     const hidden = this.#hidden?.pages[page] ?? 0;
     if (page === 0 || hidden === 1 || (doc > this.#upTo && this.#columns.arrivals.of(doc) > this.#upTo)) return 0;
-    const last = this.#columns.last[doc] ?? 0;
+    const last = this.#columns.lastOf(doc);
     const to = this.#lastSeen(doc);
-    if (last < this.#from || (this.#columns.first[doc] ?? 0) > to) return 0;
+    if (last < this.#from || this.#columns.firstOf(doc) > to) return 0;
     if (hidden !== 0 && this.#meetsHiddenTime(page, doc)) return this.#newestBeside(page, doc, to);
     // Most documents have one capture, or none after the bound.
     const newest = last <= to ? last : this.#newestBefore(page, doc, to);
@@ -229,7 +229,7 @@ export class Visibility {
   oldest(doc: number): number {
     const shown = this.#hidden && this.#shownTimes.get(doc);
     if (shown !== undefined) return shown.at(-1) ?? 0;
-    const first = this.#columns.first[doc] ?? 0;
+    const first = this.#columns.firstOf(doc);
     if (first >= this.#from) return this.#afterGaps(doc, first);
     // The negative key keeps it apart from the look-up of the newest capture.
     const oldest =
@@ -240,7 +240,7 @@ export class Visibility {
   /** Whether the query may see all captures of a document up to the one that {@link newest} found. */
   seesAllEarlier(doc: number): boolean {
     const hasGaps = this.#gaps !== undefined || (this.#shownTimes.size > 0 && this.#shownTimes.has(doc));
-    return (this.#columns.first[doc] ?? 0) >= this.#from && !hasGaps;
+    return this.#columns.firstOf(doc) >= this.#from && !hasGaps;
   }
 
   /** Visits each year in which the query may see a capture, at least once. @param newest - from {@link newest} */
@@ -279,13 +279,13 @@ export class Visibility {
 
   /** Whether any time from a document's first to its last capture is hidden. */
   #meetsHiddenTime(page: number, doc: number): boolean {
-    const [first = 0, last = 0] = [this.#columns.first[doc], this.#columns.last[doc]];
+    const [first, last] = [this.#columns.firstOf(doc), this.#columns.lastOf(doc)];
     return this.#hidden?.times.get(page)?.some(([from, until]) => from <= last && until >= first) === true;
   }
 
   /** Needs no look-up if one hidden period covers all captures of the document. */
   #newestBeside(page: number, doc: number, to: number): number {
-    const [first = 0, last = 0] = [this.#columns.first[doc], this.#columns.last[doc]];
+    const [first, last] = [this.#columns.firstOf(doc), this.#columns.lastOf(doc)];
     const isCovered = this.#hidden?.times.get(page)?.some(([from, until]) => from <= first && until >= last);
     return isCovered === true ? 0 : this.#lookUp(doc, () => this.#newestShown(page, doc, to));
   }

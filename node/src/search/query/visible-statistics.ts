@@ -4,16 +4,19 @@
  */
 import { DOCUMENT_SAMPLE, HASH_SPACE, likelyBound, sampleOf } from "../../protocol/document-samples.ts";
 import { SEARCH_LIMITS } from "../../protocol/search-messages.ts";
-import type { DocColumns } from "./doc-columns.ts";
+import type { DocColumns, Kind } from "./doc-columns.ts";
+import { docsOf } from "./doc-sets.ts";
 import type { CollectionScope, UnitFrequencies } from "./index-query.ts";
 import type { Unit } from "./resolve.ts";
 import type { TermList } from "./term-lists.ts";
-import { type ExcludedPages, hidesPages } from "./visibility.ts";
+import { type ExcludedPages, hidesPages, type Visibility } from "./visibility.ts";
 
 /** Maximum number of rule sets with cached counts. Usually there are two: for anonymous callers and token holders. */
 const CACHED_RULE_SETS = 8;
 /** Divides a timestamp into its day and its time of day, which is the last six digits. */
 const DAY_UNIT = 1_000_000;
+/** The latest visible time of a collection that is not requested. */
+const NEVER = -1;
 
 /** Samples of visible documents. */
 interface Samples {
@@ -83,8 +86,7 @@ export class VisibleStatistics {
    */
   of(scopes: readonly CollectionScope[], units: readonly Unit[], isLate: () => boolean): UnitFrequencies {
     const visible = this.isAll(scopes) ? undefined : this.#visible(scopes);
-    this.#all ??= this.#samplesOf(this.#columns.page);
-    const known = visible?.samples ?? this.#all;
+    const known = visible?.samples ?? this.#samplesOfAll();
     const documents = visible?.count ?? this.#columns.count;
     const counts = units.map((unit, at): UnitCount => {
       const everywhere = unit.unread ?? (at > 0 && isLate() ? unit.terms[0]?.term : undefined);
@@ -102,7 +104,7 @@ export class VisibleStatistics {
   }
 
   #count({ terms }: Unit, known: Samples, visible: VisibleDocuments | undefined): UnitCount {
-    const { count, page } = this.#columns;
+    const { count, page, lowTies } = this.#columns;
     const counts = terms.map((list) => {
       // Terms of removed documents stay in the lists slightly longer than the documents.
       const df =
@@ -118,7 +120,7 @@ export class VisibleStatistics {
       // A term that occurs only in hidden documents is not revealed at all.
       terms: counts.filter(({ df }) => df > 0),
       sample: this.#sample(
-        terms.map(({ docs }) => docs),
+        (bound) => terms.map(({ docs }) => lowTies.among(docs, bound)),
         visible?.isVisible ?? page,
         atMost,
       ),
@@ -133,32 +135,42 @@ export class VisibleStatistics {
       const { isVisible, ...visible } = this.#findVisible(scopes);
       return { ...visible, isSeen: isVisible };
     }
-    this.#all ??= this.#samplesOf(page);
-    return { count, isSeen: page, samples: this.#all };
+    return { count, isSeen: page, samples: this.#samplesOfAll() };
   }
 
-  #samplesOf(isSeen: ArrayLike<number>): Samples {
-    const { language, languages, maxDoc } = this.#columns;
-    const docs = new Uint32Array(maxDoc);
-    const isPresent = new Uint8Array(languages.size);
-    for (let doc = 1; doc <= maxDoc; doc += 1) {
-      docs[doc - 1] = doc;
-      if (isSeen[doc] !== 0) isPresent[language[doc] ?? 0] = 1;
-    }
-    const names = languages.values.filter((_name, at) => isPresent[at + 1] === 1);
+  #samplesOfAll(): Samples {
+    const { page, count, kinds } = this.#columns;
+    this.#all ??= this.#samplesOf(
+      page,
+      count,
+      kinds.filter((kind) => kind.count > 0),
+    );
+    return this.#all;
+  }
+
+  /** @param kinds - those of the visible documents */
+  #samplesOf(isSeen: ArrayLike<number>, count: number, kinds: readonly Kind[]): Samples {
+    const { languages, lowTies, present } = this.#columns;
+    const names = new Set(kinds.map(({ language }) => languages.value(language)));
+    names.delete("");
     return {
-      documents: this.#sample([docs], isSeen, maxDoc),
+      documents: this.#sample((bound) => [docsOf(lowTies.below(bound) ?? present)], isSeen, count),
       terms: new WeakMap(),
-      languages: names.sort().slice(0, SEARCH_LIMITS.languages),
+      languages: [...names].sort().slice(0, SEARCH_LIMITS.languages),
     };
   }
 
-  /** @param atMost - number of visible documents in the lists; the lower it is, the fewer attempts are needed */
-  #sample(lists: readonly Uint32Array[], isSeen: ArrayLike<number>, atMost: number): Uint32Array {
-    const { tie, lowTies } = this.#columns;
+  /**
+   * @param listsBelow - has at least the documents whose hashes are below a bound
+   * @param atMost - number of visible documents in the lists; the lower it is, the fewer attempts are needed
+   */
+  #sample(
+    listsBelow: (bound: number) => readonly Uint32Array[],
+    isSeen: ArrayLike<number>,
+    atMost: number,
+  ): Uint32Array {
     for (let bound = likelyBound(atMost); ; bound = Math.min(HASH_SPACE, 4 * bound)) {
-      const low = lists.map((docs) => lowTies.among(docs, bound));
-      const sample = sampleOf(hashesBelow(bound, low, tie, isSeen));
+      const sample = sampleOf(hashesBelow(bound, listsBelow(bound), this.#columns.tie, isSeen));
       if (sample.length >= DOCUMENT_SAMPLE || bound >= HASH_SPACE) return sample;
     }
   }
@@ -178,28 +190,53 @@ export class VisibleStatistics {
     const columns = this.#columns;
     const visibility = this.#excluded.visibility(rules, columns);
     const hidden = this.#excluded.of(rules)?.pages;
-    const until = this.#untilByCollection(rules);
+    const byCollection = this.#untilByCollection(rules);
+    const until = Float64Array.from(columns.kinds, ({ collection }) => byCollection[collection] ?? NEVER);
     const isVisible = new Uint8Array(columns.maxDoc + 1);
-    columns.first.subarray(0, columns.maxDoc + 1).forEach((first, doc) => {
-      const page = columns.page[doc] ?? 0;
-      const collection = columns.collection[doc] ?? 0;
-      if (page === 0 || first > (until[collection] ?? 0)) return;
-      if ((hidden?.[page] ?? 0) === 0 || visibility.newest(doc) !== 0) isVisible[doc] = 1;
-    });
-    const count = isVisible.reduce((sum, visible) => sum + visible, 0);
-    return { count, isVisible, samples: this.#samplesOf(isVisible) };
+    const hasKind = new Uint8Array(until.length);
+    const count = markVisible(columns, { until, hidden, visibility }, isVisible, hasKind);
+    const kinds = columns.kinds.filter((_kind, id) => hasKind[id] === 1);
+    return { count, isVisible, samples: this.#samplesOf(isVisible, count, kinds) };
   }
 
-  /** The latest visible capture time of each collection; 0 for those not requested. */
+  /** The latest visible capture time of each collection. */
   #untilByCollection(rules: readonly CollectionScope[]): Float64Array {
     const { collections } = this.#columns;
-    const until = new Float64Array(collections.size);
+    const until = new Float64Array(collections.size).fill(NEVER);
     for (const { name, cutoff } of rules) {
       const collection = collections.find(name);
       if (collection !== undefined) until[collection] = cutoff ?? Number.POSITIVE_INFINITY;
     }
     return until;
   }
+}
+
+interface Rules {
+  /** The latest visible capture time, by kind. */
+  readonly until: Float64Array;
+  readonly hidden: Uint8Array | undefined;
+  readonly visibility: Visibility;
+}
+
+/** A plain loop, because it runs for every id. @returns the number of visible documents */
+function markVisible(
+  columns: DocColumns,
+  { until, hidden, visibility }: Rules,
+  isVisible: Uint8Array,
+  hasKind: Uint8Array,
+): number {
+  const { kind, page, maxDoc } = columns;
+  let count = 0;
+  for (let doc = 1; doc <= maxDoc; doc += 1) {
+    const id = kind[doc] as number;
+    const latest = until[id] as number;
+    if (latest === NEVER || (latest !== Number.POSITIVE_INFINITY && columns.firstOf(doc) > latest)) continue;
+    if (hidden?.[page[doc] as number] && visibility.newest(doc) === 0) continue;
+    isVisible[doc] = 1;
+    hasKind[id] = 1;
+    count += 1;
+  }
+  return count;
 }
 
 /** Of the visible documents in some lists. */

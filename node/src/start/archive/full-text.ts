@@ -8,7 +8,7 @@ import type { OmissionService } from "../../archive/services/omission-service.ts
 import type { AdminStatus } from "../../contract/admin-api.ts";
 import type { OpenSearchConfig } from "../../contract/opensearch.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
-import { SYSTEM_CLOCK } from "../../platform/lifecycle/deadline.ts";
+import { Deadline, SYSTEM_CLOCK } from "../../platform/lifecycle/deadline.ts";
 import { THREAD_IDLE_MS } from "../../platform/threads/worker-calls.ts";
 import type { PackageSigner } from "../../protocol/package-signature.ts";
 import { SEARCH_LIMITS } from "../../protocol/search-messages.ts";
@@ -51,6 +51,8 @@ export interface FullText extends Omit<FullTextEngine, "index"> {
  * thread is terminated.
  */
 const READERS = { readers: 2, softMs: SCORING_SHARE * SEARCH_LIMITS.defaultTimeoutMs, hardMs: 5_000, queue: 64 };
+/** The start waits this long for a search thread. Only an index without stored blocks of attributes takes many seconds. */
+const LOAD_MS = 120_000;
 /** These threads mostly wait for responses. */
 const OPENSEARCH_READERS = { ...READERS, readers: 4 };
 
@@ -121,17 +123,22 @@ function embeddedEngine(parts: FullTextParts, metrics: FullTextMetrics): FullTex
     isReported: () => true,
   });
   const index = openFullTextIndex({ file, ...READERS, onDamage: rebuild });
+  const servesSearches = parts.signer !== undefined && parts.config.openSearch === undefined;
   const engine: FullTextEngine = {
     ...indexing,
     index,
     embeddedUpTo: indexing.searchableUpTo,
+    start: async (signal) => {
+      await indexing.start(signal);
+      using deadline = new Deadline(SYSTEM_CLOCK, LOAD_MS, signal);
+      if (servesSearches) await index.load(deadline.signal);
+    },
     stop: async () => {
       await index.close();
       await indexing.stop();
     },
   };
-  const mayStartEarly = parts.signer !== undefined && parts.config.openSearch === undefined;
-  return withRestoredText(engine, { ...parts, mayStartEarly });
+  return withRestoredText(engine, { ...parts, mayStartEarly: servesSearches });
 }
 
 /** Only a running primary writes to OpenSearch. It catches up with what commands changed while it was stopped. */

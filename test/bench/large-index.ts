@@ -1,0 +1,122 @@
+/**
+ * Bench `large-index`: a node whose full-text index has `BENCH_INDEX_DOCUMENTS` documents, 10 million by default. That takes
+ * 9 GB of disk. `BENCH_INDEX_DIR` keeps the index for other runs, and `BENCH_INDEX_STEPS` selects steps.
+ */
+import { existsSync } from "node:fs";
+import { mkdir } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import type { DatabaseSync } from "node:sqlite";
+import { setTimeout as delay } from "node:timers/promises";
+import { dataFiles } from "../../node/src/platform/config/data-files.ts";
+import { missingBlocks } from "../../node/src/search/index/attribute-blocks.ts";
+import { renewalStateIn } from "../../node/src/search/index/renewal-state.ts";
+import { openReader, openWriter } from "../../node/src/search/index/schema.ts";
+import { sampleFile } from "../testkit/clients/uploads.ts";
+import { tempDir } from "../testkit/temp-dir.ts";
+import { addReplacedDocuments, writeMultipliedIndex } from "./large-index/multiplied-index.ts";
+import { anonymousBytes, processorMs } from "./processes.ts";
+import { type BenchArchive, startBenchArchive } from "./scale/bench-archive.ts";
+import { selected } from "./selected.ts";
+import { table } from "./table.ts";
+
+const DOCUMENTS = Number(process.env["BENCH_INDEX_DOCUMENTS"] ?? 10_000_000);
+const REPLACED_SHARE = 0.8;
+const NAME = "archive";
+const QUERIES = ["create index", "transaction isolation", "the", '"data type"', "vacuum type:html", "python module"];
+const PAUSE_MS = 2_000;
+const STEP_MS = 3_600_000;
+
+type Figures = ReadonlyMap<string, number>;
+
+interface Step {
+  readonly prepare?: (file: string) => Promise<void>;
+  /** Whether the indexer has finished. */
+  readonly isDone: (database: DatabaseSync) => boolean;
+}
+
+const isPacked = (database: DatabaseSync): boolean => missingBlocks(database, 1).length === 0;
+
+const STEPS = {
+  migration: {
+    prepare: async (file) => {
+      using database = openWriter(file);
+      database.exec("DELETE FROM attribute_blocks");
+    },
+    isDone: isPacked,
+  },
+  start: { isDone: isPacked },
+  cleanup: {
+    prepare: (file) => addReplacedDocuments(file, REPLACED_SHARE * DOCUMENTS),
+    isDone: (database) => renewalStateIn(database)?.last === 0,
+  },
+} satisfies Record<string, Step>;
+
+export async function run(): Promise<void> {
+  await using scratch = await tempDir("bench-index");
+  const folder = process.env["BENCH_INDEX_DIR"] ?? scratch.path;
+  const file = dataFiles(join(folder, NAME)).fullText;
+  await mkdir(dirname(file), { recursive: true });
+  if (!existsSync(file)) await writeMultipliedIndex(file, DOCUMENTS);
+  const names = selected("BENCH_INDEX_STEPS", Object.keys(STEPS) as (keyof typeof STEPS)[]);
+  const columns: Figures[] = [];
+  for (const name of names) {
+    const { prepare, isDone }: Step = STEPS[name];
+    await prepare?.(file);
+    await using archive = await startBenchArchive(folder, NAME);
+    using database = openReader(file);
+    columns.push(await measure(archive, () => isDone(database)));
+  }
+  const rows = [...(columns[0]?.keys() ?? [])].map((name) => [name, ...columns.map((one) => one.get(name) ?? 0)]);
+  console.log(table(["", ...names], rows));
+}
+
+async function measure(archive: BenchArchive, isDone: () => boolean): Promise<Figures> {
+  const { node, api, start } = archive;
+  const figures = new Map([
+    ["ready, s", start.ms / 1_000],
+    ["ready, CPU s", start.cpuMs / 1_000],
+  ]);
+  let peakBytes = 0;
+  using _sampling = setInterval(() => {
+    anonymousBytes(node.pid).then(
+      (bytes) => {
+        peakBytes = Math.max(peakBytes, bytes);
+      },
+      () => {},
+    );
+  }, 100);
+  const timed = async (name: string, work: () => Promise<unknown>): Promise<void> => {
+    const [cpuMs, startedMs] = [await processorMs(node.pid), performance.now()];
+    await work();
+    figures.set(`${name}, s`, (performance.now() - startedMs) / 1_000);
+    figures.set(`${name}, CPU s`, ((await processorMs(node.pid)) - cpuMs) / 1_000);
+  };
+  await timed("first search", () => search(archive, 0));
+  await timed("summary", async () => {
+    const { json, text } = await api.get("/api/v1/federation/profile");
+    if (!((json as { documents: number }).documents > DOCUMENTS / 2)) throw new Error(`wrong summary: ${text}`);
+  });
+  const uploadedMs = performance.now();
+  await archive.load(() => sampleFile({ name: `n${Date.now()}`, pages: 1 }).bytes, 0, 1);
+  figures.set("upload searchable, s", (performance.now() - uploadedMs) / 1_000);
+  const times: number[] = [];
+  const signal = AbortSignal.timeout(STEP_MS);
+  while (times.length < 2 * QUERIES.length || !isDone()) {
+    // Two at once, so that both threads hold the index.
+    times.push(...(await Promise.all([search(archive, times.length), search(archive, times.length + 1)])));
+    await delay(PAUSE_MS, undefined, { signal });
+  }
+  return figures
+    .set("searches until the indexer is done", times.length)
+    .set("slowest of them, s", Math.max(...times) / 1_000)
+    .set("all, CPU s", (await processorMs(node.pid)) / 1_000)
+    .set("peak memory, MB", peakBytes / 1e6);
+}
+
+/** A search that fails or finds nothing ends the bench. @returns its milliseconds */
+async function search(archive: BenchArchive, nth: number): Promise<number> {
+  const query = QUERIES[nth % QUERIES.length] ?? "";
+  const { ms, urls } = await archive.search(query);
+  if (urls === "") throw new Error(`no hits for ${query}`);
+  return ms;
+}

@@ -1,0 +1,168 @@
+/**
+ * A large full-text index, made by multiplying the rows and postings of a small one. That one has real pages with three
+ * images each. Their texts are shortened, so that 10 million documents fit in 10 GB.
+ */
+import { hash } from "node:crypto";
+import { readFile, rename } from "node:fs/promises";
+import type { DatabaseSync } from "node:sqlite";
+import { surt } from "../../../node/src/archive/captures/surt.ts";
+import { ByteWriter } from "../../../node/src/search/index/byte-writer.ts";
+import { makeDocument } from "../../../node/src/search/index/document.ts";
+import { type BatchEntry, IndexWriter } from "../../../node/src/search/index/index-writer.ts";
+import { PASSAGE_IDS } from "../../../node/src/search/index/passages.ts";
+import { readChunks } from "../../../node/src/search/index/position-chunks.ts";
+import { appendDocs } from "../../../node/src/search/index/postings.ts";
+import { renewalStateIn, storeRenewalState } from "../../../node/src/search/index/renewal-state.ts";
+import { lastRevOf, openWriter, removeDatabase } from "../../../node/src/search/index/schema.ts";
+import { SegmentWriter } from "../../../node/src/search/index/segments.ts";
+import {
+  compareTerms,
+  readBlock,
+  type TermPostings,
+  toBlockEntry,
+} from "../../../node/src/search/index/term-blocks.ts";
+import { DEFAULT_CAPS } from "../../../node/src/search/text/extraction-caps.ts";
+import { extractText } from "../../../node/src/search/text/text-extractor.ts";
+import { ALL_BOOKS, openCorpus } from "../../testkit/search/documentation-corpus.ts";
+
+const PAGES = 2_500;
+const IMAGES = [1, 2, 3];
+const DOCS_PER_COPY = PAGES * (1 + IMAGES.length);
+const TEXT_CHARS = 800;
+const COPIES_PER_SEGMENT = 10;
+/** Above the sequence numbers of the files that a bench uploads. */
+const FIRST_BLOB = 1_000_000;
+
+/** Each copy has its own hosts. Every tenth is in the collection `closed`. */
+const COPY_ROWS = [
+  `INSERT INTO pages SELECT id + :base, iif(:copy % 10 = 9, 'closed', 'default'),
+     replace(urlkey, 'org,example,', printf('org,site%05d,', :copy)) FROM seed.pages`,
+  `INSERT INTO docs(id, page, digest, url, host, mime, language, title, title_words, length, depth, first, last, simhash_a,
+     simhash_b, tie, blob, rev, main_words, status, class)
+   SELECT id + :base, page + :base, digest, replace(url, '.example.', printf('.site%05d.', :copy)),
+     replace(host, '.example.', printf('.site%05d.', :copy)), mime, language, title, title_words, length, depth, first, last,
+     random() & 0xffffffff, random() & 0xffffffff, random() & 0xffffffff, ${FIRST_BLOB} + :copy, id + :base, main_words,
+     status, class FROM seed.docs`,
+  `INSERT INTO sightings SELECT page + :base, timestamp, doc + :base, ${FIRST_BLOB} + :copy, text FROM seed.sightings`,
+  `INSERT INTO passages SELECT id + :base * ${PASSAGE_IDS}, word, bytes, text FROM seed.passages`,
+  `INSERT INTO blob_stats(blob, hash, docs, total_len)
+   SELECT ${FIRST_BLOB} + :copy, lower(hex(randomblob(32))), docs, total_len FROM seed.blob_stats`,
+];
+
+export async function writeMultipliedIndex(file: string, documents: number): Promise<void> {
+  const [seed, partial] = [`${file}.seed`, `${file}.partial`];
+  for (const one of [seed, partial]) removeDatabase(one);
+  const terms = await writeSeed(seed);
+  {
+    using database = openWriter(partial);
+    // Marks the empty index as one of this version.
+    new IndexWriter(database).flush();
+    database.exec("PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF");
+    database.prepare("ATTACH ? AS seed").run(seed);
+    for (let copy = 0; copy * DOCS_PER_COPY < documents; copy += COPIES_PER_SEGMENT) {
+      database.exec("BEGIN");
+      addRows(database, copy);
+      addSegment(database, terms, copy);
+      database.exec("COMMIT");
+    }
+    database.exec("PRAGMA main.journal_mode = WAL");
+  }
+  removeDatabase(seed);
+  await rename(partial, file);
+}
+
+/** Adds what is left when an upgrade has replaced this many documents: their ids and their postings. */
+export async function addReplacedDocuments(file: string, documents: number): Promise<void> {
+  const seed = `${file}.seed`;
+  const terms = await writeSeed(seed);
+  removeDatabase(seed);
+  using database = openWriter(file);
+  const lastId = Number(database.prepare("SELECT seq FROM sqlite_sequence WHERE name = 'docs'").get()?.["seq"]);
+  const firstCopy = Math.ceil(lastId / DOCS_PER_COPY);
+  const size = COPIES_PER_SEGMENT * DOCS_PER_COPY;
+  for (let copy = firstCopy; (copy - firstCopy) * DOCS_PER_COPY < documents; copy += COPIES_PER_SEGMENT) {
+    const base = copy * DOCS_PER_COPY;
+    database.exec(`BEGIN; WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT ${size})
+      INSERT INTO removed_docs(rev, doc) SELECT ${lastRevOf(database)} + i, ${base} + i FROM n;
+      UPDATE sqlite_sequence SET seq = ${base + size} WHERE name = 'docs'`);
+    addSegment(database, terms, copy);
+    database.exec("COMMIT");
+  }
+  const state = renewalStateIn(database);
+  if (state === undefined) throw new Error(`${file} is from another version: delete it`);
+  storeRenewalState(database, { ...state, done: 1, last: 1 });
+}
+
+/** Every tenth page has a revisit in a later year, and every twentieth is a further text of another page. */
+async function writeSeed(file: string): Promise<readonly TermPostings[]> {
+  const pages = (await openCorpus(ALL_BOOKS)).pages.slice(0, PAGES);
+  const entries: BatchEntry[] = [];
+  for (const [at, page] of pages.entries()) {
+    const { url } = (at % 20 === 19 && pages[at - 1]) || page;
+    const input = { url, mime: "text/html", contentType: "text/html", body: await readFile(page.file) };
+    const { title, body } = extractText(input, DEFAULT_CAPS, () => 0);
+    const entryOf = (url: string, mime: string, text: { title: string; body: string }): BatchEntry => ({
+      urlkey: surt(url),
+      digest: hash("sha1", `${at} ${url}`).slice(0, 32),
+      timestamp: `${2015 + (at % 9)}0601120000`,
+      bringsText: true,
+      document: makeDocument({ url, mime }, { ...text, headings: "", declaredLanguage: "en" }),
+    });
+    const images = IMAGES.map((n) => new URL(`/i/${hash("sha1", `${at} ${n}`).slice(0, 10)}.jpg`, url).href);
+    const added = [
+      entryOf(url, "text/html", { title, body: body.slice(0, TEXT_CHARS) }),
+      ...images.map((image) => entryOf(image, "image/jpeg", { title: "", body: "" })),
+    ];
+    const revisit = { timestamp: "20250601120000", bringsText: false, document: undefined };
+    entries.push(...added, ...(at % 10 === 0 ? added.map((entry) => ({ ...entry, ...revisit })) : []));
+  }
+  using database = openWriter(file);
+  new IndexWriter(database).commit({ sequence: 1, hash: "seed", collection: "default" }, entries, {
+    sequence: 1,
+    ordinal: 0,
+  });
+  const chunk = database.prepare("SELECT chunk FROM places WHERE id = ?");
+  const joined = (list: Uint8Array) =>
+    Buffer.concat(readChunks(list).map(({ id }) => chunk.get(id)?.["chunk"] as Uint8Array));
+  return database
+    .prepare("SELECT block FROM postings")
+    .all()
+    .flatMap((row) => [...readBlock(row["block"] as Uint8Array)])
+    .map((term) => (term.isApart ? { ...term, positions: joined(term.positions), isApart: false } : term));
+}
+
+const copiesFrom = (first: number) => Array.from({ length: COPIES_PER_SEGMENT }, (_none, at) => first + at);
+
+function addRows(database: DatabaseSync, firstCopy: number): void {
+  const copies = copiesFrom(firstCopy);
+  for (const sql of COPY_ROWS) {
+    const statement = database.prepare(sql);
+    statement.setAllowUnknownNamedParameters(true);
+    for (const copy of copies) statement.run({ copy: BigInt(copy), base: BigInt(copy * DOCS_PER_COPY) });
+  }
+}
+
+function addSegment(database: DatabaseSync, terms: readonly TermPostings[], firstCopy: number): void {
+  // Each segment has its own rare words, so that the vocabulary grows.
+  const renamed = terms
+    .map((one) => (one.count === 1 ? { ...one, term: `${one.term}x${firstCopy}` } : one))
+    .sort((a, b) => compareTerms(a.term, b.term));
+  const base = firstCopy * DOCS_PER_COPY;
+  const batch = { entries: () => multiplied(renamed, copiesFrom(firstCopy)) };
+  new SegmentWriter(database).add(batch, base + 1, base + COPIES_PER_SEGMENT * DOCS_PER_COPY);
+}
+
+function* multiplied(terms: readonly TermPostings[], copies: readonly number[]) {
+  const [docs, positions] = [new ByteWriter(), new ByteWriter()];
+  for (const one of terms) {
+    docs.clear();
+    positions.clear();
+    let last = 0;
+    for (const copy of copies) {
+      const base = copy * DOCS_PER_COPY;
+      last = base + appendDocs(one.docs, 0, one.docs.length, last - base, docs);
+      positions.append(one.positions);
+    }
+    yield toBlockEntry({ ...one, count: one.count * copies.length, docs: docs.view(), positions: positions.view() });
+  }
+}
