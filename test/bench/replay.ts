@@ -115,7 +115,7 @@ function warcOf(pages: readonly Page[]): Buffer {
 }
 
 /** The node indexes the full text after an upload. */
-async function untilIdle(pid: number): Promise<void> {
+export async function untilIdle(pid: number): Promise<void> {
   let beforeMs = 0;
   const isIdle = async (): Promise<boolean> => {
     const usedMs = (await processorMs(pid)) - beforeMs;

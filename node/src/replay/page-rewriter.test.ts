@@ -1,3 +1,4 @@
+import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { setImmediate } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
@@ -116,6 +117,39 @@ test("a script imports modules of the requested time", async () => {
     const request = { purpose: "js", requested: { url: "http://example.org/", timestamp } };
     expect(await show({ contentId: "a" }, request, 'import "/a.js";')).toContain(`/web/${timestamp}js_/`);
   }
+});
+
+const SPACE = { scheme: "https:", domain: "sites.example", pathPrefix: "", archive: "https://archive.example" };
+const onSiteAt = (timestamp: string) => ({ site: { space: SPACE, timestamp, origin: "http://example.org" } });
+const requestedAt = (timestamp: string) => ({ requested: { url: "http://example.org/", timestamp } });
+
+test.each([requestedAt, onSiteAt])("a script that does not contain the time is rewritten once: %#", async (at) => {
+  const { counts, show } = countingReader();
+  for (const time of ["2020", "2021"])
+    await show(
+      { contentId: "a" },
+      { purpose: "js", ...at(time) },
+      'import "./a.js"; import("/b.js"); location.hostname',
+    );
+  expect(counts).toEqual({ read: 1, open: 0 });
+});
+
+test("a page on a site host has the time of that host", async () => {
+  const { show } = countingReader();
+  for (const time of ["20210101000000", "20220101000000"])
+    expect(await show({ contentId: "a" }, onSiteAt(time))).toContain(time);
+});
+
+test("the result for a peer's capture is reused only for the same bytes, whatever id the peer names", async () => {
+  const pages = new PageRewriter();
+  onTestFinished(() => pages.close());
+  const show = async (script: string) => {
+    const capture = { ...captureOf(Readable.from([Buffer.from(script)]), "peer"), contentId: "a" };
+    const shown = await pages.browsable(capture, { ...ASKED, purpose: "js" }, new AbortController().signal);
+    return (await Array.fromAsync(shown.body))[0];
+  };
+  expect(await show("one")).toBe(await show("one"));
+  expect(String(await show("two"))).toBe("two");
 });
 
 test("a page that a thread has rewritten has the same script as a short one", async () => {

@@ -1,13 +1,13 @@
 /**
- * Prepares captures for replay in a browser: removes the content coding, and rewrites all URLs to point into the
- * archive. Large pages are rewritten in a worker thread. Anything beyond the size limit is sent without rewriting.
+ * Prepares captures for replay in a browser: rewrites all URLs to point into the archive, and compresses text.
+ * Large pages are rewritten in a worker thread. Anything beyond the size limit is sent without rewriting.
  */
 
 import { basename } from "node:path";
 import packageJson from "../../package.json" with { type: "json" };
 import { isPlaylist } from "../archive/captures/playlist.ts";
 import { appendRequest } from "../archive/captures/post-append.ts";
-import type { PageDescription, PageRequest, SiteToolbar } from "../archive/services/page-service.ts";
+import type { CodingChoice, PageDescription, PageRequest, SiteToolbar } from "../archive/services/page-service.ts";
 import type { RawCapture } from "../archive/services/raw-capture-service.ts";
 import { WarcError } from "../archive/warc/errors.ts";
 import { decodeContent } from "../archive/warc/payload.ts";
@@ -17,13 +17,15 @@ import type { Purpose } from "../contract/replay-path.ts";
 import type { SiteView } from "../contract/site-host.ts";
 import { isTruncated } from "../contract/truncation.ts";
 import { unlessAborted } from "../platform/lifecycle/unless-aborted.ts";
-import { BusyCache } from "../platform/limits/busy-cache.ts";
 import { Semaphore } from "../platform/limits/semaphore.ts";
 import { ThreadError } from "../platform/threads/errors.ts";
 import { ThreadPool } from "../platform/threads/thread-pool.ts";
 import { beginsAsHtml } from "../search/text/sniff-html.ts";
+import { withoutCoding } from "./accepted-coding.ts";
+import { gzipBytes, gzipStream, lengthOf } from "./compression.ts";
 import { withoutPadding } from "./padded-body.ts";
 import type { BodyKind, BodyToRewrite, RewrittenBody } from "./rewriting/rewrite.ts";
+import { contentOfBytes, contentOfRecord, ShownBodies, type ShownBody } from "./shown-bodies.ts";
 
 const WORKER = new URL("./rewrite.worker.ts", import.meta.url);
 /** Maximum decoded bytes of a body that are rewritten. Real pages are much smaller. */
@@ -32,9 +34,8 @@ const MAX_REWRITTEN_BYTES = 16 * 1024 ** 2;
 const SHORT_BYTES = 64 * 1024;
 /** A larger body waits for a slot before more of it is read, because a few compressed kilobytes can fill the memory. */
 const LONG_BYTES = 1024 ** 2;
-const CACHE_BYTES = 32 * 1024 ** 2;
-/** The objects of a cached body: its buffer, and the views of that. */
-const BODY_OVERHEAD_BYTES = 500;
+/** A shorter text fits into one packet. */
+const MIN_COMPRESSED_BYTES = 1024;
 const LIMIT_MS = 20_000;
 /** Enough for a page of the maximum size that consists only of links. */
 const HEAP_MB = 256;
@@ -53,7 +54,7 @@ const MAX_COOKIES = 180;
 const MAX_COOKIE = 4096;
 
 /** These headers describe the body before rewriting. */
-const OUTDATED: ReadonlySet<string> = new Set(["content-encoding", "content-range", "content-type"]);
+const OUTDATED: ReadonlySet<string> = new Set(["content-encoding", "content-range"]);
 const SCRIPT_TYPE = /(?:java|ecma)script/i;
 
 /** The calls that the worker thread handles. */
@@ -66,14 +67,16 @@ interface RewriteRequest {
   readonly site?: SiteView;
   readonly requested?: BodyToRewrite["requested"];
   readonly toolbar?: SiteToolbar | undefined;
+  readonly coding?: CodingChoice | undefined;
 }
 
+type Task = Omit<BodyToRewrite, "kind" | "bytes">;
+
 interface Job {
-  readonly task: Omit<BodyToRewrite, "kind" | "bytes">;
-  /** `undefined`: the content decides. */
-  readonly kind: BodyKind | undefined;
-  /** Under which the result is cached; `undefined` if it is not. */
-  readonly key: string | undefined;
+  /** Part of the cache key. */
+  readonly task: Partial<Task>;
+  /** @param isWhole - otherwise the rest of the body follows the result, which must not be compressed then */
+  readonly prepare: (bytes: Buffer, isWhole: boolean) => Promise<ShownBody>;
 }
 
 export class PageRewriter {
@@ -81,8 +84,7 @@ export class PageRewriter {
   readonly build = `${packageJson.version} ${basename(WORKER.pathname)}`;
   /** Separate queues, so that a slow peer delays only pages from peers, and a slow Memento or CDX archive none of those. */
   readonly #longBodies = { here: largeBodySlots(), atPeers: largeBodySlots(), atOthers: largeBodySlots() };
-  /** Asked only for a capture that was just chosen for a reader, so restrictions need no invalidation. */
-  readonly #rewritten = new BusyCache<RewrittenBody>(CACHE_BYTES);
+  readonly #shown = new ShownBodies(IDLE_MS);
   readonly #threads = new ThreadPool<RewriteCalls>({
     url: WORKER,
     name: "page rewriter",
@@ -109,20 +111,44 @@ export class PageRewriter {
     const mediaType = mediaTypeOf(capture);
     const kind = answerKind(capture, purpose, mediaType) ?? kindToRewrite(mediaType, purpose, site);
     const isUntyped = mediaType === "" && (purpose === "mp" || purpose === "if");
-    if (kind === undefined && !isUntyped) return withScriptType(withoutPadding(capture), purpose, mediaType);
-    const task = taskOf(capture, request, kind);
-    // Other archives choose the ids of their captures, and nothing has checked them.
-    const isIdentified = capture.contentId !== undefined && capture.heldBy === undefined;
-    const key = isIdentified ? JSON.stringify([capture.contentId, capture.fileVersion, task]) : undefined;
-    const known = key === undefined ? undefined : this.#rewritten.get(key);
-    if (known === undefined) return this.#readAndRewrite(capture, { task, kind, key }, signal);
+    if (kind === undefined && !isUntyped)
+      return this.#unchanged(withScriptType(withoutPadding(capture), purpose, mediaType), request, signal);
+    const task = taskOf(capture, request);
+    const prepare: Job["prepare"] = async (bytes, isWhole) => {
+      if (kind === undefined && !beginsAsHtml(bytes)) return { parts: [new Uint8Array(bytes)] };
+      const compression = isWhole ? task.compression : undefined;
+      return this.#rewrite({ ...task, kind: kind ?? "page", bytes, compression }, signal);
+    };
+    return this.#prepared(capture, { task, prepare }, signal);
+  }
+
+  /** Browser-based crawlers record text without the coding in which it was sent. Compressing it never waits in a queue. */
+  async #unchanged(recorded: RawCapture, { coding }: RewriteRequest, signal: AbortSignal): Promise<RawCapture> {
+    const capture = coding?.rejectsRecorded === true ? withoutCoding(recorded) : recorded;
+    if (coding?.compression === undefined || isCoded(capture) || !isWorthCompressing(recorded)) return capture;
+    const { length, headers, body } = capture;
+    if (length !== undefined && length < LONG_BYTES)
+      return this.#prepared(capture, { task: {}, prepare: gzipBytes }, signal);
+    const compressed = { originalLength: length };
+    return {
+      ...capture,
+      headers: [...headers, ["Content-Encoding", "gzip"]],
+      length: undefined,
+      body: gzipStream(body),
+      compressed,
+    };
+  }
+
+  async #prepared(capture: RawCapture, job: Job, signal: AbortSignal): Promise<RawCapture> {
+    const content = contentOfRecord(capture);
+    const known = content === undefined ? undefined : this.#shown.get(content, job.task);
+    if (known === undefined) return this.#readAndPrepare(capture, job, signal);
     await capture[Symbol.asyncDispose]();
     return shownWith(capture, known);
   }
 
-  async #readAndRewrite(capture: RawCapture, { task, kind, key }: Job, signal: AbortSignal): Promise<RawCapture> {
-    const isCoded = fieldOf(capture.headers, "content-encoding") !== undefined;
-    const chunks = (isCoded ? decoded(capture) : capture.body)[Symbol.asyncIterator]();
+  async #readAndPrepare(capture: RawCapture, job: Job, signal: AbortSignal): Promise<RawCapture> {
+    const chunks = (isCoded(capture) ? decoded(capture) : capture.body)[Symbol.asyncIterator]();
     const end = async (): Promise<void> => {
       await chunks.return?.();
       await capture[Symbol.asyncDispose]();
@@ -135,16 +161,23 @@ export class PageRewriter {
       using _slot = isWhole ? undefined : await slots.acquire("", signal);
       if (!isWhole) isWhole = await readUpTo(MAX_REWRITTEN_BYTES);
       const bytes = Buffer.concat(parts);
-      const foundKind = kind ?? (beginsAsHtml(bytes) ? "page" : undefined);
-      const rewritten = foundKind && (await this.#rewrite({ ...task, kind: foundKind, bytes }, signal));
-      if (rewritten !== undefined && isWhole && key !== undefined)
-        this.#rewritten.set(key, rewritten, ownBytes(rewritten));
-      const shown = shownWith(capture, rewritten ?? { parts: [bytes] }, isWhole ? undefined : chunks);
+      const shown = isWhole
+        ? shownWith(capture, await this.#preparedOnce(capture, bytes, job))
+        : shownWith(capture, await job.prepare(bytes, false), chunks);
       return { ...shown, [Symbol.asyncDispose]: end };
     } catch (error) {
       await end();
       throw error;
     }
+  }
+
+  async #preparedOnce(capture: RawCapture, bytes: Buffer, { task, prepare }: Job): Promise<ShownBody> {
+    const content = contentOfRecord(capture) ?? contentOfBytes(bytes);
+    const known = this.#shown.get(content, task);
+    if (known !== undefined) return known;
+    const body = await prepare(bytes, true);
+    this.#shown.set(content, task, body);
+    return body;
   }
 
   async describe(headers: RawCapture["headers"], start: Uint8Array): Promise<PageDescription> {
@@ -154,7 +187,7 @@ export class PageRewriter {
   }
 
   close(): Promise<void> {
-    this.#rewritten.clear();
+    this.#shown.clear();
     return this.#threads.close();
   }
 
@@ -167,17 +200,16 @@ export class PageRewriter {
 /** All that decides the result of rewriting, apart from the body. */
 function taskOf(
   { url, timestamp, headers, insteadOf, variant, echoes, missingStreams }: RawCapture,
-  { collection, purpose, site, requested, toolbar, pathPrefix = "" }: RewriteRequest,
-  kind: BodyKind | undefined,
-): Job["task"] {
+  { collection, purpose, site, requested, toolbar, coding, pathPrefix = "" }: RewriteRequest,
+): Task {
   return {
     contentType: fieldOf(headers, "content-type"),
     purpose,
     site,
     cookies: scriptCookies(headers),
     place: { collection, timestamp, url, pathPrefix },
-    // Only scripts depend on the requested time.
-    requested: kind === "script" ? requested : requested && { url: requested.url, timestamp },
+    requested,
+    compression: coding?.compression,
     toolbar,
     browser: browserSettingsOf(headers),
     isTruncated: isTruncated({ headers }),
@@ -190,14 +222,17 @@ function taskOf(
 /** @param rest - of a body that is too long to be rewritten as a whole */
 function shownWith(
   capture: RawCapture,
-  { parts, contentType }: Pick<RewrittenBody, "parts"> & Partial<RewrittenBody>,
+  { parts, contentType, compressed }: ShownBody,
   rest?: AsyncIterator<Uint8Array>,
 ): RawCapture {
-  const headers = capture.headers.filter(([name]) => !OUTDATED.has(name.toLowerCase()));
+  const isOnlyCompressed = compressed !== undefined && contentType === undefined;
+  const isOutdated = (name: string) => OUTDATED.has(name) || (name === "content-type" && !isOnlyCompressed);
+  const headers = capture.headers.filter(([name]) => !isOutdated(name.toLowerCase()));
+  if (compressed !== undefined) headers.push(["Content-Encoding", compressed.coding]);
   if (contentType !== undefined) headers.push(["Content-Type", contentType]);
-  const bytesInMemory = parts.reduce((sum, part) => sum + part.length, 0);
+  const bytesInMemory = lengthOf(parts);
   const length = rest === undefined ? bytesInMemory : undefined;
-  return { ...capture, headers, length, body: joined(parts, rest), bytesInMemory };
+  return { ...capture, headers, length, body: joined(parts, rest), bytesInMemory, ...(compressed && { compressed }) };
 }
 
 async function* joined(
@@ -212,10 +247,13 @@ async function* joined(
   }
 }
 
-/** Without the script that all pages share. */
-function ownBytes({ parts, contentType }: RewrittenBody): number {
-  const own = parts.filter(({ buffer }) => !(buffer instanceof SharedArrayBuffer));
-  return own.reduce((sum, part) => sum + part.length, BODY_OVERHEAD_BYTES + contentType.length);
+function isCoded({ headers }: RawCapture): boolean {
+  return fieldOf(headers, "content-encoding") !== undefined;
+}
+
+/** A very long text is a download, whose progress needs its length. */
+function isWorthCompressing({ length }: RawCapture): boolean {
+  return length === undefined || (length >= MIN_COMPRESSED_BYTES && length <= MAX_REWRITTEN_BYTES);
 }
 
 function placeOf({ heldBy, source }: RawCapture): "here" | "atPeers" | "atOthers" {
@@ -283,7 +321,7 @@ async function read(
   { into, maxBytes }: { readonly into: Uint8Array[]; readonly maxBytes: number },
   signal: AbortSignal,
 ): Promise<boolean> {
-  let length = into.reduce((sum, part) => sum + part.length, 0);
+  let length = lengthOf(into);
   while (length < maxBytes) {
     signal.throwIfAborted();
     const next = await chunks.next();

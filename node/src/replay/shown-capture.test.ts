@@ -127,7 +127,10 @@ describe("variants", () => {
     const [part, page] = await Promise.all([get("2024xhr_", "declared", HTMX), get("2024xhr_", "declared")]);
     expect(page.text).toBe("the page");
     for (const { headers } of [part, page])
-      expect(headers).toMatchObject({ vary: "Accept", "cache-control": expect.stringMatching(/^private/) as string });
+      expect(headers).toMatchObject({
+        vary: "Accept, Accept-Encoding",
+        "cache-control": expect.stringMatching(/^private/) as string,
+      });
     expect(part.headers["etag"]).not.toBe(page.headers["etag"]);
     expect((await get("2024mp_", "declared")).headers["cache-control"]).toMatch(/^public/);
   });

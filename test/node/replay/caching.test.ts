@@ -24,6 +24,7 @@ const TIME = "20260102030405";
 const ROOM = "127.0.0.9";
 const REPLAY_HOST = "replay.archive.localhost";
 const PUBLIC = "public, max-age=3600, must-revalidate, stale-if-error=0";
+const GZIP = { "accept-encoding": "gzip" };
 const SOON = { deadlineMs: 60_000 };
 const COLLECTIONS = [
   { name: "default", access: "Public" },
@@ -102,6 +103,20 @@ test.each(Object.entries(MODES))("%s: a capture has the archive's cache headers 
   }
 });
 
+test.each(Object.entries(MODES))("%s: only whole replayed text is compressed, with its own ETag", async (mode, at) => {
+  const plain = await get(direct, at("page"));
+  const packed = await get(direct, at("page"), GZIP);
+  const part = await get(direct, at("page"), { ...GZIP, range: "bytes=0-4" });
+  expect([part.status, part.text, part.headers["etag"]]).toEqual([206, plain.text.slice(0, 5), plain.headers["etag"]]);
+  const isReplayed = mode !== "unchanged";
+  expect(packed.headers["content-encoding"]).toBe(isReplayed ? "gzip" : undefined);
+  for (const { headers } of [plain, packed])
+    expect(String(headers["vary"]).includes("Accept-Encoding")).toBe(isReplayed);
+  const condition = { "if-none-match": String(packed.headers["etag"]) };
+  expect((await get(direct, at("page"), { ...GZIP, ...condition })).status).toBe(304);
+  expect((await get(direct, at("page"), condition)).status).toBe(isReplayed ? 200 : 304);
+});
+
 test("a nearer capture replaces the cached one", async () => {
   const target = MODES.rewritten("replaced");
   const condition = await conditionOf(target);
@@ -147,6 +162,12 @@ describe.skipIf(!hasNginx())("behind nginx", () => {
       const { status, text } = await get(cached, target);
       expect(await get(cached, target), target[0]).toMatchObject({ status, text, headers: { "x-cache": "HIT" } });
     }
+  });
+
+  test("a compressed page is served only to clients that accept it", async () => {
+    const target = MODES.rewritten("page");
+    expect((await get(cached, target, GZIP)).headers["content-encoding"]).toBe("gzip");
+    expect((await get(cached, target)).text).toContain("<p>page");
   });
 
   test.each<[Target, Fields, number]>([

@@ -23,6 +23,16 @@ export interface SiteToolbar {
   readonly isLast: boolean;
 }
 
+export type Compression = "br" | "gzip";
+
+/** What the request's `Accept-Encoding` means for one capture. */
+export interface CodingChoice {
+  /** The client cannot decode the recorded content coding. */
+  readonly rejectsRecorded: boolean;
+  /** The preferred one; the client also accepts gzip. Absent: the archive compresses nothing. */
+  readonly compression?: Compression;
+}
+
 export interface PageService {
   /** Identifies the code that rewrites pages, so that an upgrade changes their validators. */
   readonly build: string;
@@ -56,6 +66,7 @@ export interface PageService {
       /** Set for a page on its own host; absent: all URLs are rewritten to paths of the archive. */
       readonly site?: SiteView;
       readonly toolbar?: SiteToolbar | undefined;
+      readonly coding?: CodingChoice | undefined;
     },
     signal: AbortSignal,
   ): Promise<RawCapture>;

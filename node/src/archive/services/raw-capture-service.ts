@@ -30,6 +30,8 @@ export interface RawCapture extends Substitution, AsyncDisposable {
   readonly source?: string;
   /** Bytes of the body that stay in memory until it is sent; absent: the body is streamed. */
   readonly bytesInMemory?: number;
+  /** Set if the archive has compressed the body for this response. */
+  readonly compressed?: { readonly originalLength: number | undefined };
   /** Set if it was recorded for another counter or callback than the requested one. */
   readonly echoes?: readonly Echo[];
   /** Of an HLS playlist: the streams that the archive lacks, as it writes their URLs. */

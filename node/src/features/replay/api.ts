@@ -24,7 +24,7 @@ import {
 } from "../../contract/member-api.ts";
 import { archivedPath, PEER_ARCHIVES, type Purpose } from "../../contract/replay-path.ts";
 import { SUBSTITUTE_HEADER } from "../../contract/substitution.ts";
-import { inAcceptedCoding, optionalCoding } from "../../replay/accepted-coding.ts";
+import { chooseCoding } from "../../replay/accepted-coding.ts";
 import { findRequestedCapture, findResponse, outcomeOf, sentIn } from "../../replay/lookup/find-requested-capture.ts";
 import { takeSlot } from "../../web/limits/caller-slots.ts";
 import type { UntrustedLimits } from "../../web/limits/untrusted-slots.ts";
@@ -41,7 +41,7 @@ import { reportHolders } from "../../web/responses/holder-coverage.ts";
 import { sendMissingPage } from "../../web/responses/missing-page.ts";
 import { countPageView } from "../../web/responses/page-views.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
-import { describeChoice, sendNotModified, validate } from "../../web/responses/replay-caching.ts";
+import { describeChoice, sendNotModified, validate, varyByCoding } from "../../web/responses/replay-caching.ts";
 import { isConfined, needsPeerView, widerView } from "../../web/responses/restricted-page.ts";
 import { CollectionName, ProblemReplies, textReply } from "../../web/responses/schemas.ts";
 import { requireStillShown, sendCaptureBody, whileCaptureAllowed } from "../../web/responses/send-capture.ts";
@@ -232,8 +232,8 @@ async function sendCapture(
     // Only a read replica that asks on behalf of a browser gets a recorded capture with echoes.
     if (purpose === "id" && one.echoes === undefined) return one;
     const shown = { collection: view.name, pathPrefix, requested: { url, timestamp } };
-    const browsable = await pages.browsable(one, { ...shown, purpose: purpose === "id" ? "xhr" : purpose }, signal);
-    return inAcceptedCoding(browsable, request.headers["accept-encoding"]);
+    const coding = chooseCoding(one, purpose, request);
+    return pages.browsable(one, { ...shown, coding, purpose: purpose === "id" ? "xhr" : purpose }, signal);
   };
   const open = async (): Promise<RawCapture | undefined> => {
     const signal = deadlineSignal(request, deadlineMs);
@@ -256,10 +256,10 @@ async function sendCapture(
   whileCaptureAllowed(request, found, open);
   const shownAs = { collection: view.name, purpose, pathPrefix, isConfined: isConfined(view) };
   const vary = purpose === "mp" ? ["Sec-Fetch-Dest"] : [];
-  if (purpose !== "id" && optionalCoding(found) !== undefined) vary.push("Accept-Encoding");
   describeChoice(reply, found, { view, vary, isPage: use === "page", isExact: found.timestamp === timestamp }, options);
-  const accepted = vary.includes("Accept-Encoding") && request.headers["accept-encoding"];
-  if (validate(reply, found, [pages.build, shownAs, replayPolicy(shownAs), accepted]))
+  const coding = chooseCoding(found, purpose, request);
+  if (coding !== undefined) varyByCoding(reply);
+  if (validate(reply, found, [pages.build, shownAs, replayPolicy(shownAs), coding]))
     return sendNotModified(reply, found);
   return sendShown(reply, { capture: await show(found, deadline), shownAs, use, open }, options);
 }

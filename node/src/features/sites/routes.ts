@@ -13,6 +13,7 @@ import { fieldOf } from "../../contract/header-field.ts";
 import type { Purpose } from "../../contract/replay-path.ts";
 import { archiveUrl, OPEN_PATH, readSiteName, type SiteSpace } from "../../contract/site-host.ts";
 import { ThreadError } from "../../platform/threads/errors.ts";
+import { chooseCoding } from "../../replay/accepted-coding.ts";
 import { findRequestedCapture, findResponse, outcomeOf, sentIn } from "../../replay/lookup/find-requested-capture.ts";
 import { COSTLY } from "../../web/limits/limit-untrusted.ts";
 import { PUBLIC } from "../../web/requests/declarations.ts";
@@ -27,7 +28,7 @@ import { reportHolders } from "../../web/responses/holder-coverage.ts";
 import { type MissingPage, missingPage } from "../../web/responses/missing-page.ts";
 import { countPageView } from "../../web/responses/page-views.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
-import { describeChoice, sendNotModified, validate } from "../../web/responses/replay-caching.ts";
+import { describeChoice, sendNotModified, validate, varyByCoding } from "../../web/responses/replay-caching.ts";
 import { widerView } from "../../web/responses/restricted-page.ts";
 import { requireStillShown, sendCaptureBody, whileCaptureAllowed } from "../../web/responses/send-capture.ts";
 import { siteHeaders, sitePolicy, siteTarget } from "../../web/responses/site-headers.ts";
@@ -279,7 +280,7 @@ async function sendPart(
   const toolbar = isPage ? await siteToolbar(request, { view, capture: found, isFramed }, deadline) : undefined;
   const purpose = purposeOf({ isPage, isScript, isMedia });
   const show = (one: RawCapture, signal: AbortSignal): Promise<RawCapture> =>
-    pages.browsable(one, { ...shownAs, toolbar, purpose }, signal);
+    pages.browsable(one, { ...shownAs, toolbar, purpose, coding: chooseCoding(one, purpose, request) }, signal);
   const open = async (): Promise<RawCapture | undefined> => {
     const signal = deadlineSignal(request, deadlineMs);
     const again = await find(signal);
@@ -287,7 +288,9 @@ async function sendPart(
   };
   whileCaptureAllowed(request, found, open);
   describeChoice(reply, found, { view, vary: CAPTURE_VARY, isPage, isExact: found.timestamp === timestamp }, options);
-  if (validate(reply, found, [pages.build, shownAs, toolbar, isScript, sitePolicy(space)]))
+  const coding = chooseCoding(found, purpose, request);
+  if (coding !== undefined) varyByCoding(reply);
+  if (validate(reply, found, [pages.build, shownAs, toolbar, isScript, sitePolicy(space), coding]))
     return sendNotModified(reply, found);
   const capture = await show(found, deadline);
   await requireStillShown(request, capture);

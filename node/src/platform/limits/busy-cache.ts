@@ -16,13 +16,15 @@ const REMEMBERED_OFFERS = 4_096;
 
 export class BusyCache<V> {
   readonly #limitBytes: number;
+  readonly #idleMs: number;
   #values: RecentValues<V> | undefined;
   /** Checksums of the keys that were refused. */
   #offered: Uint32Array | undefined;
   #idleTimer: NodeJS.Timeout | undefined;
   #ageTimer: NodeJS.Timeout | undefined;
 
-  constructor(limitBytes: number) {
+  constructor(limitBytes: number, idleMs = IDLE_MS) {
+    this.#idleMs = idleMs;
     this.#limitBytes = limitBytes;
   }
 
@@ -38,7 +40,7 @@ export class BusyCache<V> {
     this.#values ??= new RecentValues(this.#limitBytes);
     if (this.#values.wouldEvict(key, sizeBytes) && this.#isFirstOffer(key)) return;
     this.#values.set(key, value, sizeBytes);
-    this.#idleTimer ??= setTimeout(() => this.clear(), IDLE_MS).unref();
+    this.#idleTimer ??= setTimeout(() => this.clear(), this.#idleMs).unref();
     this.#ageTimer ??= setTimeout(() => this.clear(), MAX_AGE_MS).unref();
   }
 

@@ -11,11 +11,17 @@ const BODY_HEADER = /^(?:accept-ranges|content-(?:disposition|encoding|language|
 /** @param {Iterable<[string, string]>} received - names in lower case */
 const recordedHeaders = (received) => {
   const headers = new Headers();
+  let uncompressedLength;
   for (const [name, value] of received) {
     const original = name.startsWith(RECORDED_HEADER) ? name.slice(RECORDED_HEADER.length) : undefined;
     if (BODY_HEADER.test(name)) headers.set(name, value);
+    else if (name === "archive-length") uncompressedLength = value;
     else if (original && !BODY_HEADER.test(original)) headers.set(original, value);
   }
+  if (uncompressedLength === undefined) return headers;
+  // Scripts size their buffers by the length, so they must not notice the archive's compression.
+  headers.set("content-length", uncompressedLength);
+  headers.delete("content-encoding");
   return headers;
 };
 

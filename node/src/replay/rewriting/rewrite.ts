@@ -5,13 +5,14 @@
 
 import iconv from "iconv-lite";
 import { rewritePlaylist, withoutStreams } from "../../archive/captures/playlist.ts";
-import type { SiteToolbar } from "../../archive/services/page-service.ts";
+import type { Compression, SiteToolbar } from "../../archive/services/page-service.ts";
 import type { Echo } from "../../archive/services/raw-capture-service.ts";
 import type { BrowserSettings } from "../../contract/browser-settings.ts";
 import type { Purpose } from "../../contract/replay-path.ts";
 import type { SiteView } from "../../contract/site-host.ts";
 import type { Substitution } from "../../contract/substitution.ts";
 import { declaredCharset, decodeAs, shownCharset } from "../../search/text/charset.ts";
+import { type CodedBody, compressParts } from "../compression.ts";
 import { type FlashSettings, flashSettings } from "../flash/flash-settings.ts";
 import { noticeOf, substituteNotes } from "../notice/notices.ts";
 import { SharedHostAddresses, SiteAddresses } from "../sites/site-addresses.ts";
@@ -49,12 +50,13 @@ export interface BodyToRewrite {
   readonly site?: SiteView | undefined;
   /** As recorded in `Set-Cookie`: they are set again for the page's scripts. */
   readonly cookies?: readonly string[];
+  readonly compression?: Compression | undefined;
 }
 
-export interface RewrittenBody {
-  /** The body in order. The code of the archive's script is a part of its own, which all pages share. */
-  readonly parts: readonly Uint8Array[];
+export interface RewrittenBody extends CodedBody {
   readonly contentType: string;
+  /** It contains the timestamp of `requested` or of `site`. Otherwise it is reused for other times. */
+  readonly hasRequestedTime?: boolean;
 }
 
 const MEDIA_TYPES = {
@@ -67,6 +69,11 @@ const HAS_SCRIPT = /<(?:script|object|embed)|[\s"'/]on[a-z]{3,30}\s{0,9}=|javasc
 const UTF_8 = /^(?:utf-?8|unicode-1-1-utf-8|x-unicode20utf8|us-ascii|ascii)$/;
 
 export function rewriteBody(body: BodyToRewrite): RewrittenBody {
+  const plain = uncompressed(body);
+  return body.compression === undefined ? plain : { ...plain, ...compressParts(plain.parts, body.compression) };
+}
+
+function uncompressed(body: BodyToRewrite): RewrittenBody {
   const { kind } = body;
   if (kind === "script") return scriptOf(body);
   if (kind === "playlist") return playlistOf(body);
@@ -90,7 +97,7 @@ function documentOf(body: BodyToRewrite & { readonly kind: keyof typeof MEDIA_TY
       : markupParts(text, site === undefined ? archivedRules(body, addresses, decode) : siteRules(body, site, decode));
   const mediaType = contentType?.split(";", 1)[0]?.trim();
   const type = kind === "page" && mediaType !== undefined && mediaType !== "" ? mediaType : MEDIA_TYPES[kind];
-  return { parts, contentType: `${type}; charset=${charset}` };
+  return { parts, contentType: `${type}; charset=${charset}`, hasRequestedTime: site !== undefined };
 }
 
 type Decode = MarkupRules["decode"];
@@ -187,13 +194,19 @@ function scriptOf({ bytes, contentType, place, site, requested = place, echoes =
   const charset = declaredCharset(contentType);
   // A module that is imported with two timestamps would run twice, so all use that of the page.
   const addresses = new ArchivedAddresses({ ...place, timestamp: requested.timestamp });
+  let hasRequestedTime = false;
+  const of = (address: string, purpose: Purpose) => {
+    hasRequestedTime = true;
+    return addresses.of(address, purpose);
+  };
   const script = withEchoes(latin1(bytes), echoes, true);
   const rewritten =
     site === undefined
-      ? rewriteScript(script, addresses, place.url)
+      ? rewriteScript(script, { of }, place.url)
       : rewriteSiteScript(script, site.space.isShared === true);
   return {
     parts: [bytesOf(rewritten)],
+    hasRequestedTime,
     contentType: charset === undefined ? "text/javascript" : `text/javascript; charset=${charset}`,
   };
 }

@@ -24,7 +24,7 @@ const unicodeEscape = (char: string): string => `\\u${char.charCodeAt(0).toStrin
 const URL_LIKE = /^(?:https?:|\.{0,2}\/)/i;
 
 /** @param base - URL of the script; empty for one in a page */
-export function rewriteScript(script: string, addresses: PageAddresses, base = ""): string {
+export function rewriteScript(script: string, addresses: Pick<PageAddresses, "of">, base = ""): string {
   const addressOf = (specifier: string) => (ABSOLUTE.test(specifier) ? addresses.of(specifier, "js") : undefined);
   return rewrittenScript(script, { members: PLACE_MEMBERS, modules: { base, addressOf } });
 }

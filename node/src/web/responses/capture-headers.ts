@@ -166,11 +166,13 @@ function pagePolicy({ collection, pathPrefix = "", isConfined }: ShownAs): strin
 
 function ownHeaders(capture: RawCapture, shown: ShownAs, date: string | undefined): Header[] {
   const { purpose } = shown;
+  const length = purpose === "xhr" ? capture.compressed?.originalLength : undefined;
   return [
     ...(date === undefined ? [] : [["Memento-Datetime", date] as const]),
     ["Content-Security-Policy", replayPolicy(shown)],
     // A script reads the recorded headers of its own request.
     ...(purpose === "xhr" ? [["Access-Control-Expose-Headers", "*"] as const] : []),
+    ...(length === undefined ? [] : [["Archive-Length", String(length)] as const]),
     ...(capture.heldBy === undefined ? [] : [["ASFP-Source", capture.heldBy] as const]),
     ["Referrer-Policy", "no-referrer"],
     // Browsers prefetch DNS names of links regardless of the policy.

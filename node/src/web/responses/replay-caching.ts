@@ -53,6 +53,11 @@ export function describeChoice(
   allowCaching(reply, { ...response, status, vary: [...response.vary, "Accept"], isForBrowserOnly: true }, options);
 }
 
+/** For a response that depends on `Accept-Encoding`. Call it after `describeChoice`. */
+export function varyByCoding(reply: FastifyReply): void {
+  reply.header("vary", [reply.getHeader("vary") ?? [], "Accept-Encoding"].flat().join(", "));
+}
+
 /** Lets caches reuse a response if everybody may see it. Call it after the look-up. */
 export function allowCaching(reply: FastifyReply, response: CachedResponse, options: ViewOptions): void {
   const { request } = reply;

@@ -54,7 +54,8 @@ export async function sendCaptureBody(
     await capture[Symbol.asyncDispose]();
     return request.method === "HEAD" ? sendHeadOnly(reply) : reply.send();
   }
-  if (capture.status === 200) reply.header("Accept-Ranges", "bytes");
+  // Ranges refer to the uncompressed bytes.
+  if (capture.status === 200 && capture.compressed === undefined) reply.header("Accept-Ranges", "bytes");
   const ranged =
     capture.status === 200 && request.headers["if-range"] === undefined ? request.headers.range : undefined;
   if (request.method === "HEAD") {

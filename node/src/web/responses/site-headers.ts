@@ -15,15 +15,15 @@ const OMITTED =
   /^(?:access-control-|connection$|content-encoding$|content-length$|content-range$|content-security-policy|cross-origin-|document-policy|keep-alive$|link$|nel$|origin-agent-cluster$|permissions-policy|refresh$|report|set-cookie|speculation-rules$|strict-transport-security$|transfer-encoding$|x-frame-options$)/i;
 
 export function siteHeaders(capture: RawCapture, space: SiteSpace): readonly Header[] {
-  const { length } = capture;
   const ofBody = bodyHeaders(capture);
   const coding = ofBody.find(([name]) => name.toLowerCase() === "content-encoding");
+  const length = coding === undefined ? capture.length : capture.compressed?.originalLength;
   return withinBudget([
     ...needed("required", prefixed(ofBody)),
     ...needed("optional", prefixed(otherFields(capture))),
     ...needed("required", [
       ...(coding === undefined ? [] : [coding]),
-      ...(coding === undefined && length !== undefined ? [[`${PREFIX}Content-Length`, String(length)] as const] : []),
+      ...(length !== undefined ? [[`${PREFIX}Content-Length`, String(length)] as const] : []),
       [`${PREFIX}Content-Security-Policy`, sitePolicy(space)],
       [`${PREFIX}Referrer-Policy`, "strict-origin-when-cross-origin"],
       [`${PREFIX}X-DNS-Prefetch-Control`, "off"],
