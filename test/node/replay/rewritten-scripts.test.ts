@@ -94,6 +94,11 @@ const CASES: Readonly<Record<string, readonly [string, unknown]>> = {
      return [r.url, r.headers.get("x-total"), await r.text()]`,
     [`${SITE}/docs/part.html`, "12", '<img src="a.png">'],
   ],
+  "the length of a text that the archive compresses": [
+    `const r = await fetch("long.html");
+     return [r.headers.get("content-length"), r.headers.get("content-encoding"), (await r.text()).length]`,
+    ["5000", null, 5000],
+  ],
   XMLHttpRequest: [
     `const r = new XMLHttpRequest(); r.open("GET", "part.html?_=1714979289000"); r.send(); await event(r, "load");
      return [r.responseURL, r.getResponseHeader("X-Total"), r.responseText]`,
@@ -213,6 +218,7 @@ const EDITORS_PAGE = `<!doctype html><button>bold</button><iframe id=design></if
 const BODIES: Readonly<Record<string, string>> = {
   "/docs/?a=1&b=2": CASES_PAGE,
   "/docs/part.html": '<img src="a.png">',
+  "/docs/long.html": "x".repeat(5_000),
   "/start": ROUTER_PAGE,
   "/editors": EDITORS_PAGE,
   "/app/third": "<h1>third</h1>",
