@@ -1,6 +1,7 @@
 /**
  * Bench `visit`: the bytes and the server's processor time for ten pages of one site with their scripts and styles, in
- * each replay mode and beside pywb with its defaults. `BENCH_VISIT_ROUNDS` sets the number of rounds.
+ * each replay mode and beside pywb with its defaults. `BENCH_VISIT_ROUNDS` sets the number of rounds, and
+ * `BENCH_VISIT_SITES` selects sites.
  */
 import { loadavg } from "node:os";
 import { brotliDecompressSync, gunzipSync } from "node:zlib";
@@ -23,6 +24,7 @@ import {
 } from "./visited-sites.ts";
 
 const ROUNDS = Number(process.env["BENCH_VISIT_ROUNDS"] ?? 3);
+const NAMES = (process.env["BENCH_VISIT_SITES"]?.split(",") ?? Object.keys(SITES)) as readonly SiteName[];
 const REPLAY_HOST = "replay.archive.localhost";
 const MODIFIERS: Readonly<Record<string, string>> = { "text/html": "mp_", "text/css": "cs_", "text/javascript": "js_" };
 const USES: Readonly<Record<string, string>> = { "text/html": "page", "text/css": "part", "text/javascript": "script" };
@@ -49,56 +51,61 @@ interface Visit {
   readonly ms: number;
 }
 
+interface Server {
+  readonly url: string;
+  readonly pid: number;
+  readonly mode: Mode;
+  /** Of how many pages the frame or toolbar is requested. */
+  readonly framedPages: number;
+}
+
 export async function run(): Promise<void> {
-  const sites = new Map<SiteName, readonly PageView[]>();
-  for (const name of Object.keys(SITES) as SiteName[]) sites.set(name, await pageViewsOf(name));
-  const copiesOf = (views: readonly PageView[], mode: number) =>
-    Array.from({ length: ROUNDS }, (_, round) => copyOfSite(views, `m${mode}r${round}`));
-  const first = sites.get("typical") ?? [];
+  for (const name of NAMES) {
+    const views = await pageViewsOf(name);
+    const liveKb =
+      views.flatMap(({ files }) => files).reduce((sum, { sent }) => sum + sent.length, 0) / views.length / 1000;
+    const visits = await visitsOf(name, views);
+    const pywbMs = visits.get("pywb")?.ms;
+    const rows = Array.from(visits, ([server, { bytesPerPage, ms }]) => [
+      server,
+      bytesPerPage / 1000,
+      ms,
+      pywbMs === undefined ? "" : pywbMs / ms,
+    ]);
+    const title = `${name}: live ${Math.round(liveKb)} kB, target ${Math.round(1.2 * liveKb + 30)} kB`;
+    console.log(`${table([title, "kB/page", "ms/visit", "pywb ÷ this"], rows)}\n`);
+  }
+  console.log(`Load: ${loadavg()[0]}`);
+}
+
+async function visitsOf(name: SiteName, views: readonly PageView[]): Promise<ReadonlyMap<string, Visit>> {
   const modes = Object.entries(MODES);
-  const warc = Buffer.concat([
-    warcOfSite("typical", first),
-    ...Array.from(sites, ([name, views]) =>
-      warcOfSite(
-        name,
-        modes.flatMap((_, mode) => copiesOf(views, mode).flat()),
-      ),
-    ),
-  ]);
+  const copies = Array.from({ length: modes.length * ROUNDS }, (_, index) => copyOfSite(views, `copy${index}`));
+  const warc = warcOfSite(name, [views, ...copies].flat());
   const args = ["--public-url", "http://www.archive.localhost", "--replay-host", `http://${REPLAY_HOST}`];
   await using started = await startArchiveNode({ web: true, args });
   await using archive = new NodeArchive(started);
   await archive.upload(warc);
-  await using pywb = await startPywb({ default: warc });
+  const visits = new Map<string, Visit>();
+  // pywb sends the files of this site without decoding or rewriting them.
+  if (SITES[name].coding !== "br") {
+    await using pywb = await startPywb({ default: warc });
+    const server = { url: pywb.url, pid: pywb.pid, mode: MODES.rewriting, framedPages: 0 };
+    await medianVisit(server, [views.slice(0, 1)]);
+    visits.set("pywb", await medianVisit(server, [views]));
+  }
   await untilIdle(started.pid);
-  const node = { url: started.webUrl ?? "", pid: started.pid };
-  const rows: (string | number)[][] = [];
-  const compare = async (name: string, copies: (mode: number) => readonly (readonly PageView[])[], ours = modes) => {
-    const [views = []] = copies(0);
-    const live = views.flatMap(({ files }) => files).reduce((sum, { sent }) => sum + sent.length, 0) / views.length;
-    // One visit takes pywb seconds. It sends the files of the Brotli site without decoding or rewriting them.
-    const reference = name === "brotli" ? undefined : await medianVisit(pywb, MODES.rewriting, [views]);
-    const report = (server: string, { bytesPerPage, ms }: Visit) =>
-      rows.push([
-        `${name}: ${server}`,
-        live / 1000,
-        (1.2 * live) / 1000 + 30,
-        bytesPerPage / 1000,
-        ms,
-        reference === undefined ? "" : reference.ms / ms,
-      ]);
-    if (reference !== undefined) report("pywb", reference);
-    for (const [index, [server, mode]] of ours.entries()) report(server, await medianVisit(node, mode, copies(index)));
-  };
-  await compare("typical, after the start", () => [first], modes.slice(0, 1));
-  for (const [name, views] of sites) await compare(name, (mode) => copiesOf(views, mode));
-  console.log(table(["site: server", "live kB/page", "target", "sent", "ms/visit", "pywb ÷ this"], rows));
-  console.log(`\nLoad: ${loadavg()[0]}`);
+  const node = { url: started.webUrl ?? "", pid: started.pid, mode: MODES.rewriting, framedPages: views.length };
+  visits.set("rewriting, after the start", await medianVisit(node, [views]));
+  for (const [label, mode] of modes) {
+    const framedPages = mode === MODES["site hosts"] ? 1 : views.length;
+    visits.set(label, await medianVisit({ ...node, mode, framedPages }, copies.splice(0, ROUNDS)));
+  }
+  return visits;
 }
 
 async function medianVisit(
-  { url, pid }: { readonly url: string; readonly pid: number },
-  mode: Mode,
+  { url, pid, mode, framedPages }: Server,
   copies: readonly (readonly PageView[])[],
 ): Promise<Visit> {
   const pool = new Pool(url, { connections: 6 });
@@ -106,14 +113,23 @@ async function medianVisit(
   let bytes = 0;
   for (const views of copies) {
     const beforeMs = await processorMs(pid);
-    for (const { timestamp, files } of views) {
-      const sizes = await Promise.all(files.map((file) => get(pool, file, mode(file, timestamp))));
+    for (const [index, view] of views.entries()) {
+      if (index < framedPages) bytes += await getFrame(pool, view, index === 0);
+      const sizes = await Promise.all(view.files.map((file) => get(pool, file, mode(file, view.timestamp))));
       bytes += sizes.reduce((sum, size) => sum + size);
     }
     times.push((await processorMs(pid)) - beforeMs);
   }
   await pool.close();
   return { bytesPerPage: bytes / copies.flat().length, ms: percentile(times, 0.5) };
+}
+
+async function getFrame(pool: Pool, { timestamp, files }: PageView, isFirst: boolean): Promise<number> {
+  const path = `/default/${timestamp}/${files[0]?.url}`;
+  const headers = { accept: "text/html", "archive-part": isFirst ? undefined : "toolbar" };
+  const { statusCode, body } = await pool.request({ method: "GET", path, headers });
+  if (statusCode !== 200) throw new Error(`${path}: status ${statusCode}`);
+  return (await body.arrayBuffer()).byteLength;
 }
 
 /** @returns the size of the body as it was sent */

@@ -117,6 +117,17 @@ test.each(Object.entries(MODES))("%s: only whole replayed text is compressed, wi
   expect((await get(direct, at("page"), condition)).status).toBe(isReplayed ? 200 : 304);
 });
 
+test("the frame of a page is small, and a followed link needs only its toolbar", async () => {
+  const target: Target = [`/default/${TIME}/${SITE}/page`, { accept: "text/html" }];
+  const frame = await get(direct, target);
+  const toolbar = await get(direct, target, { "archive-part": "toolbar" });
+  expect(frame.text.length).toBeLessThan(25_000);
+  expect(toolbar.text.length).toBeLessThan(4_000);
+  expect(toolbar.headers["vary"]).toContain("Archive-Part");
+  for (const part of [/<title>.*<\/title>/, /<header.*<\/header>/s])
+    expect(toolbar.text).toContain(part.exec(frame.text)?.[0]);
+});
+
 test("a nearer capture replaces the cached one", async () => {
   const target = MODES.rewritten("replaced");
   const condition = await conditionOf(target);

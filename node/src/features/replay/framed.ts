@@ -45,7 +45,10 @@ export async function sendFramed(
   const neighbours = await neighboursOf(view, capture, signal);
   const holder = heldBy === undefined ? undefined : options.peerName(heldBy);
   const isIncomplete = reportHolders(reply, view);
+  const isToolbarOnly = reply.request.headers["archive-part"] === "toolbar";
+  if (isToolbarOnly) reply.header("vary", "Archive-Part");
   const shown = {
+    isToolbarOnly,
     collection,
     url: capture.url,
     address,

@@ -7,7 +7,7 @@ import { pageScript } from "../../web/ui/assets.ts";
 import { clockOf, FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Catalog, Language } from "../../web/ui/language.ts";
-import { BRAND, documentOf } from "../../web/ui/layout.ts";
+import { ARCHIVE_NAME, BRAND, documentOf } from "../../web/ui/layout.ts";
 import { COMPARE_PATH, calendarPath, citePath, collectionPath, pagePath, stepPath } from "../../web/ui/paths.ts";
 import { watchPath } from "../watches/paths.ts";
 import { de } from "./texts.de.ts";
@@ -54,6 +54,8 @@ export interface ReplayPage {
   readonly site: SiteHost | undefined;
   /** Shows the page in the frame. Only for public pages. */
   readonly replayHost?: SiteSpace | undefined;
+  /** For `replay-bar.js`, after the reader has followed a link in the frame. */
+  readonly isToolbarOnly?: boolean;
   /** Absent: they are not known. */
   readonly neighbours: Neighbours | undefined;
 }
@@ -75,6 +77,9 @@ const HOST_SANDBOX = `${SANDBOX} allow-same-origin allow-pointer-lock allow-popu
 export function replayPage(page: ReplayPage, language: Language): string {
   const t = REPLAY_TEXTS[language];
   const { collection, place = collection, isRestricted = false, url, address, timestamp, site } = page;
+  const title = t.title(url, FORMATS[language].day(timestamp));
+  if (page.isToolbarOnly)
+    return html`<!doctype html><title>${title} – ${ARCHIVE_NAME}</title>${bar(page, language)}`.text;
   const rewritten = rewrittenFrame(
     { place, timestamp: page.askedAt ?? timestamp, address, isRestricted },
     "archived",
@@ -84,7 +89,6 @@ export function replayPage(page: ReplayPage, language: Language): string {
 ${bar(page, language)}
 ${hostFrame(page, rewritten, language) ?? rewritten}
 <script data-root="/">${BAR_SCRIPT}</script>`;
-  const title = t.title(url, FORMATS[language].day(timestamp));
   return documentOf(title, body, "framing", language);
 }
 

@@ -58,7 +58,8 @@
     asking = true;
     while (wanted !== shown) {
       shown = wanted;
-      const answer = await fetch(shown, { headers: { accept: "text/html" } }).catch(() => undefined);
+      const headers = { accept: "text/html", "archive-part": "toolbar" };
+      const answer = await fetch(shown, { headers, cache: "no-store" }).catch(() => undefined);
       document.getElementById("site-search")?.remove();
       if (answer === undefined || !isFramed(new URL(answer.url)) || wanted !== shown) continue;
       (answer.ok ? show : offerSearch)(new DOMParser().parseFromString(await answer.text(), "text/html"));

@@ -7,22 +7,23 @@ import { Html } from "./html.ts";
 const UI = new URL("./", import.meta.url);
 const FEATURES = new URL("../../features/", UI);
 
+const styleOf = (files: readonly URL[]): Html =>
+  new Html(
+    [new URL("base.css", UI), ...files, new URL("screens.css", UI)].map((file) => readFileSync(file, "utf8")).join(""),
+  );
+
 /** The shared styles, and the `styles.css` of every feature. */
-export const STYLE = new Html(
-  [
-    new URL("base.css", UI),
-    new URL("navigation.css", UI),
-    new URL("staff.css", UI),
-    ...readdirSync(FEATURES)
-      .sort()
-      .map((feature) => new URL(`${feature}/styles.css`, FEATURES))
-      .filter((file) => existsSync(file)),
-    new URL("screens.css", UI),
-  ]
-    .map((file) => readFileSync(file, "utf8"))
-    .join(""),
-);
-const STYLE_DIGEST = digestOf(STYLE.text);
+export const STYLE = styleOf([
+  new URL("navigation.css", UI),
+  new URL("staff.css", UI),
+  ...readdirSync(FEATURES)
+    .sort()
+    .map((feature) => new URL(`${feature}/styles.css`, FEATURES))
+    .filter((file) => existsSync(file)),
+]);
+/** For the frame around an archived page, which would otherwise be larger than most pages in it. */
+export const FRAMING_STYLE = styleOf([new URL("replay/styles.css", FEATURES)]);
+const STYLE_DIGESTS = `${digestOf(STYLE.text)} ${digestOf(FRAMING_STYLE.text)}`;
 const scriptDigests = new Set<string>();
 
 /** Reads a script, and allows it on pages. Call it when the module is loaded, and put the result in a `<script>` element. */
@@ -49,7 +50,7 @@ export function contentSecurityPolicy(
 ): string {
   return [
     "default-src 'none'",
-    `style-src ${STYLE_DIGEST} ${colorsDigest}`,
+    `style-src ${STYLE_DIGESTS} ${colorsDigest}`,
     `script-src ${[...scriptDigests].sort().join(" ")}`,
     ["img-src", ...imageSources, "'self' data:"].join(" "),
     // For the archived page, and for the toolbar's requests after the reader follows a link.

@@ -1,6 +1,6 @@
 /** The layout of all pages. */
 import type { Appearance } from "./appearance.ts";
-import { pageScript, STYLE } from "./assets.ts";
+import { FRAMING_STYLE, pageScript, STYLE } from "./assets.ts";
 import { type Html, html, type Part } from "./html.ts";
 import { type Catalog, LANGUAGE_NAMES, LANGUAGES, type Language } from "./language.ts";
 import { accountLink, staffNavigation, type Viewer } from "./navigation.ts";
@@ -112,7 +112,7 @@ export function documentOf(
 <meta name="viewport" content="width=device-width">
 <meta name="color-scheme" content="light dark">
 <title>${title === "" ? undefined : html`${title} – `}${ARCHIVE_NAME}</title>
-<style>${STYLE}</style>
+<style>${kind === "framing" ? FRAMING_STYLE : STYLE}</style>
 ${slot("head")}${head}
 </head>
 <body>
