@@ -220,7 +220,7 @@ export class CaptureIndex implements CaptureReader {
     for (let limit = FIRST_BATCH; ; limit = BATCH) {
       signal.throwIfAborted();
       const input: ScanInput = { collection, range, after, limit };
-      const batch = await this.#lookups.scan(input, () => this.read("scan", input, signal));
+      const batch = await this.#lookups.scan(input, (asked) => this.read("scan", asked, signal));
       if (batch.captures.length > 0) yield batch.captures;
       if (batch.next === undefined) return;
       after = batch.next;

@@ -1,4 +1,5 @@
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
+import { captureOf } from "../../../../test/testkit/components/memory-captures.ts";
 import type { ScanBatch, ScanInput } from "./calls.ts";
 import { RecentLookups } from "./recent-lookups.ts";
 
@@ -31,6 +32,33 @@ test("a look-up that a write has overtaken is not kept", async () => {
     return BATCH;
   });
   expect(await isRead(lookups)).toBe(true);
+});
+
+test.each([
+  { count: 5, reads: 1 },
+  { count: 40, reads: 4 },
+])("a URL with $count captures takes $reads reads for three times", async ({ count, reads }) => {
+  const rows = Array.from({ length: count }, (_, year) =>
+    captureOf({ urlkey: RANGE.keyFrom, timestamp: `${2000 + year}0101000000` }),
+  );
+  const query = async ({
+    range: { timeFrom = "0", timeTo = "9", descending },
+    limit,
+  }: ScanInput): Promise<ScanBatch> => {
+    const within = rows.filter(({ timestamp }) => timestamp >= timeFrom && timestamp <= timeTo);
+    const next = within.length < limit ? undefined : { urlkey: "", timestamp: 0, id: 0 };
+    return { captures: (descending ? within.reverse() : within).slice(0, limit), next };
+  };
+  const [lookups, read] = [new RecentLookups(), vi.fn(query)];
+  for (const times of [
+    { timeTo: "20020101000000" },
+    { timeTo: "19990101000000" },
+    { timeFrom: "20030101000000", descending: false },
+  ]) {
+    const input = { ...INPUT, range: { ...RANGE, ...times } };
+    expect(await lookups.scan(input, read)).toEqual(await query(input));
+  }
+  expect(read).toHaveBeenCalledTimes(reads);
 });
 
 test.each<Partial<ScanInput>>([
