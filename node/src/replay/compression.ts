@@ -4,7 +4,7 @@ import { promisify } from "node:util";
 import { brotliCompressSync, constants, crc32, createGzip, deflateRawSync, gzip } from "node:zlib";
 import type { Compression } from "../archive/services/page-service.ts";
 
-/** The lowest levels that keep real scripts within 1.2 times the size that their sites send. */
+/** Fast levels that still keep real scripts within 1.2 times the size that their sites send. */
 const GZIP = { level: 3 } as const;
 const BROTLI = { params: { [constants.BROTLI_PARAM_QUALITY]: 5 } };
 /** Without a name or a time (RFC 1952). */
