@@ -146,7 +146,7 @@ test("the result for a peer's capture is reused only for the same bytes, whateve
   const show = async (script: string) => {
     const capture = { ...captureOf(Readable.from([Buffer.from(script)]), "peer"), contentId: "a" };
     const shown = await pages.browsable(capture, { ...ASKED, purpose: "js" }, new AbortController().signal);
-    return (await Array.fromAsync(shown.body))[0];
+    return (await shown.body[Symbol.asyncIterator]().next()).value as Uint8Array;
   };
   expect(await show("one")).toBe(await show("one"));
   expect(String(await show("two"))).toBe("two");

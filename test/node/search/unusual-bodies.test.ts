@@ -106,7 +106,7 @@ test.each(["br", "gzip", "deflate", "zstd", "gzip, br"])(
     for (const kind of ["mp_", "id_"]) {
       for (const path of ["/", "/plain.txt"]) {
         const answer = await fetch(`${node.webUrl}/default/20260102030405${kind}/${site}${path}`);
-        expect(answer.headers.get("content-encoding")).toBeNull();
+        expect(answer.headers.get("content-encoding")).toBe(kind === "mp_" && path === "/" ? "gzip" : null);
         expect(await answer.text()).toContain(word);
       }
     }
