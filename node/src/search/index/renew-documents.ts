@@ -38,7 +38,7 @@ export async function renewDocuments(deps: FollowDeps, signal: AbortSignal): Pro
     renewal.noteDone(sequence);
     await pauseAfter(failure, deps, away);
     away.add(unavailableSource(failure));
-    if (writer.isPurgeDue) await purge(deps, signal);
+    await purgeIfDue(deps, signal);
     if (!(await yieldToNewFiles(deps, signal))) return;
   }
   while (writer.dropOutdatedBorrowers(BORROWERS_PER_STEP)) {
@@ -87,6 +87,10 @@ async function yieldToNewFiles(deps: FollowDeps, signal: AbortSignal): Promise<b
 /** Removes the words of the replaced documents. @returns whether none is left */
 function purge(deps: FollowDeps, signal: AbortSignal): Promise<boolean> {
   return inSteps(() => deps.writer.purge(), deps, signal);
+}
+
+async function purgeIfDue(deps: FollowDeps, signal: AbortSignal): Promise<void> {
+  if (deps.writer.isPurgeDue) await purge(deps, signal);
 }
 
 /** See `attribute-blocks.ts`. */
