@@ -84,7 +84,16 @@ export async function bundle({ entries, sources, out, packageFiles = {}, onDeman
     const isOld = CHUNK.test(name) && !files.has(name) && Date.now() - statSync(join(out, name)).mtimeMs > KEPT_MS;
     if (isOld) rmSync(join(out, name));
   }
+  removeFormerPackages(join(out, "packages"), packageFiles);
   return { inputs, files: [...files, NOTICES] };
+}
+
+/** Images and npm packages take this folder as a whole, and would have no notices for what an earlier build left in it. */
+function removeFormerPackages(folder, packageFiles) {
+  const names = (existsSync(folder) ? readdirSync(folder) : []).flatMap((name) =>
+    name.startsWith("@") ? readdirSync(join(folder, name)).map((inner) => `${name}/${inner}`) : [name],
+  );
+  for (const name of names) if (!(name in packageFiles)) rmSync(join(folder, name), { recursive: true, force: true });
 }
 
 /** @param {Part} part */
