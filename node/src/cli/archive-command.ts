@@ -5,7 +5,7 @@ import type { Client } from "../client/client.ts";
 import type { Call, OperationInput, OperationName, OperationResult, Operations } from "../features/operations.ts";
 import { commandVariables } from "../platform/config/env.ts";
 import { badUsage } from "../platform/config/errors.ts";
-import { callRunningNode } from "../start/control/control-client.ts";
+import { callStrictly } from "../start/control/strict-call.ts";
 import type { Io } from "./command-io.ts";
 import { commandOn } from "./data-folder.ts";
 import {
@@ -129,7 +129,7 @@ function callsTo(target: () => Target): Pick<ArchiveIo, "call" | "callIfRunning"
     call,
     callIfRunning: async (name, input) => {
       const named = target();
-      return "dataDir" in named ? callRunningNode(named.dataDir, name, input) : { result: await call(name, input) };
+      return "dataDir" in named ? callStrictly(named.dataDir, name, input) : { result: await call(name, input) };
     },
   };
 }

@@ -5,7 +5,7 @@ import { isLockedByOtherProcess } from "../archive/storage/data-lock.ts";
 import type { OperationInput, OperationName, OperationResult } from "../features/operations.ts";
 import { commandVariables } from "../platform/config/env.ts";
 import { badUsage } from "../platform/config/errors.ts";
-import { callRunningNode } from "../start/control/control-client.ts";
+import { callStrictly } from "../start/control/strict-call.ts";
 
 /** How long to wait for a node that is starting or stopping: it has the lock, but no socket. */
 const BUSY_MS = 20_000;
@@ -27,7 +27,7 @@ export function commandOn<C extends OperationName>(
   params: OperationInput<C>,
 ): Promise<OperationResult<C>> {
   return onNodeOrLocally(
-    () => callRunningNode(dataDir, name, params),
+    () => callStrictly(dataDir, name, params),
     async () => {
       // Loaded lazily, because loading it takes several times as long as a request to a running node.
       const { runOnStoppedNode } = await import("./stopped/stopped-parts.ts");

@@ -8,3 +8,9 @@ export const OPERATIONS_PATH = "/api/v1/operations";
  * whereas it might ignore an input field and make the change.
  */
 export const PREVIEW_SUFFIX = ".preview";
+
+/**
+ * On the control socket, a name with this suffix makes unknown input fields an error. Commands of 0.1 send the plain name,
+ * and nodes of 0.1 refuse this one.
+ */
+export const STRICT_SUFFIX = ".strict";

@@ -4,17 +4,19 @@ import type { FastifyRequest, FastifySchema } from "fastify";
 import type { AnyOperation } from "../operations/operation.ts";
 import { previewOf } from "../operations/preview.ts";
 import type { RouteDeclaration } from "../web/requests/declarations.ts";
+import { refuseIgnoredOptions } from "../web/requests/ignored-options.ts";
 import { type PerformServices, perform } from "../web/requests/perform.ts";
 import { ProblemReplies } from "../web/responses/schemas.ts";
 import { OPERATIONS, type OperationInput, type OperationName, type OperationResult } from "./operations.ts";
 import type { FeatureOptions } from "./options.ts";
 
-export function call<N extends OperationName>(
+export async function call<N extends OperationName>(
   services: NoInfer<Parameters<(typeof OPERATIONS)[N]["run"]>[0]> & PerformServices,
   request: FastifyRequest,
   name: N,
   input: OperationInput<N>,
 ): Promise<OperationResult<N>> {
+  refuseIgnoredOptions(request, OPERATIONS[name] as AnyOperation);
   return perform(services as never, request, OPERATIONS[name] as AnyOperation, input) as Promise<OperationResult<N>>;
 }
 

@@ -1,5 +1,6 @@
 /** The list of operations. Their names, inputs and results are the wire format of the control socket and of the client. */
 
+import { STRICT_SUFFIX } from "../contract/operation-calls.ts";
 import { type AnyOperation, type InputOf, type ResultOf, timeoutOf } from "../operations/operation.ts";
 import { operationIn } from "../operations/preview.ts";
 import { APPEARANCE_OPERATIONS } from "./appearance/operations.ts";
@@ -99,4 +100,4 @@ export function operationNamed(name: string): AnyOperation<FeatureOptions> | und
   return operationIn<FeatureOptions>(OPERATIONS, name);
 }
 
-export const timeoutOfNamed = (name: string): number => timeoutOf(operationNamed(name));
+export const timeoutOfNamed = (name: string): number => timeoutOf(operationNamed(name.replace(STRICT_SUFFIX, "")));

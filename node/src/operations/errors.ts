@@ -17,6 +17,8 @@ export const OperationError = errorKind("OperationError", {
   LOCAL_ONLY: ({ field }: { field: string | undefined }) =>
     `${field === undefined ? "this" : `"${field}"`} is possible only with --data, on a machine of the archive`,
   CHANGED_MEANWHILE: () => "it was created, changed or removed meanwhile; read it, and repeat your change",
+  OPTION_UNSUPPORTED: ({ field }: { field: string }) =>
+    `the running node is of an earlier release, which would ignore "${field}"; nothing was changed. Upgrade or restart it first`,
   NO_PREVIEW: () => "this operation has no preview; nothing was changed",
   /** `listedBy` is the command that lists the entries. */
   ENTRY_UNKNOWN: ({ noun, name, listedBy }: { noun: string; name: string; listedBy?: string | undefined }) =>

@@ -34,7 +34,7 @@ export interface HttpBinding<Result> {
     readonly name: string;
     keyOf(this: void, item: Result extends readonly (infer Item)[] ? Item : never): string;
   };
-  /** Released routes ignore unknown input fields, and return whole lists unless the client asks for a page. */
+  /** Released routes ignore unknown input fields unless they take something away, and return whole lists unless the client asks for a page. */
   readonly isReleased?: true;
   /** A read replica responds itself. Default: it forwards the request to the primary. */
   readonly runsOn?: "any";

@@ -23,6 +23,15 @@ export function refuseDryRun(given: unknown, schema?: Partial<TObject>): void {
   }
 }
 
+/** @throws {OperationError} `BAD_PARAMETERS` */
+export function refuseUnknown(given: unknown, schema: TSchema): void {
+  // `fetch` sends JSON as plain text unless it is given the type.
+  if ((typeof given === "string" && !/^\s*(\{\s*\}\s*)?$/.test(given)) || Array.isArray(given))
+    throw new OperationError("BAD_PARAMETERS", { field: "/", problem: "must be an object, sent as application/json" });
+  const field = unknownField(schema, given);
+  if (field !== undefined) throw new OperationError("BAD_PARAMETERS", { field, problem: "is unknown" });
+}
+
 /** @returns the JSON pointer of the first member that the schema does not declare, at any depth */
 export function unknownField(schema: TSchema, value: unknown): string | undefined {
   if (typeof value !== "object" || value === null) return undefined;

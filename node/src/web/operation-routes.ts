@@ -18,9 +18,10 @@ import { invalidInput } from "../operations/invoke.ts";
 import { type AnyOperation, bindingOf, type HttpBinding } from "../operations/operation.ts";
 import { operationIn } from "../operations/preview.ts";
 import { NoInput } from "../operations/setting-operations.ts";
-import { unknownField } from "../operations/unknown-fields.ts";
+import { refuseUnknown } from "../operations/unknown-fields.ts";
 import { HTTP_LIMITS } from "./app.ts";
 import type { RouteDeclaration } from "./requests/declarations.ts";
+import { refuseIgnoredOptions } from "./requests/ignored-options.ts";
 import { type PerformServices, perform } from "./requests/perform.ts";
 import { NEXT, PAGING, pageOf } from "./responses/paging.ts";
 import { HttpProblem } from "./responses/problem.ts";
@@ -178,15 +179,11 @@ function inputOf(operation: AnyOperation, binding: Binding, request: FastifyRequ
   const given = (hasBody ? (request.body ?? {}) : query) as Fields;
   if (typeof given !== "object" || Array.isArray(given))
     throw new OperationError("BAD_PARAMETERS", { field: "/", problem: "must be an object" });
-  if (binding.isReleased !== true) {
+  if (binding.isReleased) refuseIgnoredOptions(request, operation);
+  else {
     refuseUnknown(given, operation.input as TObject);
     refuseUnknown(hasBody ? query : request.body, NoInput);
   }
   const params = request.params as Fields;
   return { ...given, ...Object.fromEntries(pathFields(binding).map(([param, field]) => [field, params[param]])) };
-}
-
-function refuseUnknown(given: unknown, schema: TObject): void {
-  const field = unknownField(schema, given);
-  if (field !== undefined) throw new OperationError("BAD_PARAMETERS", { field, problem: "is unknown" });
 }

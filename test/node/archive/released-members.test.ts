@@ -3,6 +3,7 @@
  *
  * @module-tag system
  */
+
 import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { expect, test } from "vitest";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
@@ -17,6 +18,7 @@ import {
   usableLogins,
 } from "../../testkit/clients/entered-secrets.ts";
 import { logIn } from "../../testkit/clients/logged-in.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { peersOf } from "../../testkit/clients/running-node.ts";
 import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
 import { recordSigner } from "../../testkit/federation/signed-records.ts";
@@ -35,6 +37,24 @@ async function expectToFollow(primary: SyncNode, replica: SyncNode, name: string
   expect(primary.node.log() + replica.node.log()).not.toContain("could not exchange secrets");
 }
 
+/** Asks for the trash with the command on both members, and with the route of the replica. */
+async function expectNoErasure(primary: SyncNode, replica: SyncNode, hasTrash: boolean): Promise<void> {
+  await using atPrimary = new NodeArchive(primary.node);
+  const { bytes, sha256 } = sampleFile({ name: "trashed", pages: 1 });
+  await atPrimary.upload(bytes);
+  for (const { dataDir } of [primary, replica]) {
+    const { stdout, stderr } = await runCommandInProcess("withdraw", sha256, "--trash", "--data", dataDir);
+    expect(stdout + stderr).toContain(hasTrash ? "into the trash" : 'would ignore "trash"; nothing was changed');
+  }
+  const { ok } = await fetch(`${replica.node.webUrl}/api/v1/collections/default/warcs/${sha256}?trash=true`, {
+    method: "DELETE",
+    headers: { authorization: `Bearer ${primary.node.token}` },
+  });
+  expect(ok).toBe(hasTrash);
+  if (hasTrash) await primary.ask("trash-restore-file", { collection: "default", hash: sha256 });
+  expect((await atPrimary.upload(bytes)).status).toBe(200);
+}
+
 for (const commit of releasesSince("9619e632")) {
   test(`members of ${commit} and of this version work together, and the secrets, blocks and revocations of the earlier one outlive its volume and token`, {
     timeout: 600_000,
@@ -49,11 +69,12 @@ for (const commit of releasesSince("9619e632")) {
     await mkdir(primary.dataDir);
     await writeFile(files.revocations, JSON.stringify([signRevocation(revoked.identityKey, Date.now())]));
     primary.program = program;
-    await Promise.all([primary.start({ web: true }), replica.start()]);
+    await Promise.all([primary.start({ web: true }), replica.start({ web: true })]);
     await saveLogin(primary, "before");
     await primary.ask("peer-block", { nodeId: blocked.nodeId });
     await saveWebhook(await logIn(primary.node), site);
     await expectToFollow(primary, replica, "first");
+    await expectNoErasure(primary, replica, commit !== "9619e632");
 
     await Promise.all([primary.kill(), replica.kill()]);
     await rm(replica.dataDir, { recursive: true });

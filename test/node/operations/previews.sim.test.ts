@@ -344,7 +344,8 @@ test("a dry run fails on a stopped archive, and never names the change to an ear
   });
   await new Promise<void>((resolve) => earlier.listen(socketFile(folder.path), resolve));
   const { exitCode, stderr } = await run(...command);
-  expect([exitCode, asked]).toEqual([1, ["/withdraw.preview"]]);
+  const lookups = ["/trash-list", "/peer-self", "/token-list"];
+  expect([exitCode, asked]).toEqual([1, ["/withdraw.preview.strict", ...lookups, "/withdraw.preview"]]);
   expect(stderr).toContain("nothing was changed");
 });
 

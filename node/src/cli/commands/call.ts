@@ -21,7 +21,7 @@ export const COMMANDS: Commands = {
       ]);
       const operation = operationNamed(name);
       if (operation === undefined) throw badUsage(`there is no operation "${name}"`);
-      // The socket ignores unknown fields, because the commands of other releases may send some.
+      // A stopped archive would ignore it.
       const unknown = unknownField(operation.input as TObject, input);
       if (unknown !== undefined) throw badUsage(`${unknown}: is unknown`);
       const result: unknown = await call(name as never, input as never);

@@ -179,7 +179,8 @@ const Withdrawn = Type.Object({
 });
 
 const withdrawRoute: Routes = async (app, options) => {
-  const route = tokenRoute(adminIn("params.name"), {
+  const config = { ...adminIn("params.name"), laterOption: { name: "trash", cameWith: "/api/v1/trash" } };
+  const route = tokenRoute(config, {
     ...describedAs("withdraw"),
     description:
       "With status 204, its captures, its text and, unless another collection holds it, its bytes are " +

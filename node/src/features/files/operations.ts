@@ -97,6 +97,7 @@ export const FILE_OPERATIONS = {
           description: "Set if it was restored from a mirror: `withdrawnAt` is then the latest possible time",
         }),
       ),
+      isInTrash: Type.Optional(Type.Boolean({ description: "Whether it can be restored from the trash" })),
       isTextOut: Type.Boolean({ description: "If not, searches may still find its text: repeat it to wait for that" }),
       remainsAt: Type.Optional(Type.String({ description: "The source that keeps the bytes of a file in place" })),
       stillIn: Type.Array(Type.String(), {
@@ -132,7 +133,8 @@ export const FILE_OPERATIONS = {
       await needs.changes.record(author, { action: trash ? "trash" : "withdraw", collection, subject });
       if (reason !== undefined) await peers?.send({ file: hash, reason }, author);
       const { inPlaceAt: remainsAt } = placeFor(call.caller, { inPlaceAt: withdrawn.remainsAt, origin: file?.origin });
-      return { ...withdrawn, ...(remainsAt && { remainsAt }), stillIn, ...otherFileFields(others) };
+      const isInTrash = (await needs.trash.file({ collection, hash })) !== undefined;
+      return { ...withdrawn, isInTrash, ...(remainsAt && { remainsAt }), stillIn, ...otherFileFields(others) };
     },
     preview: async (needs, { collection, hash, reason, askPeers, trash }, call) => {
       const { withdrawals } = needs;

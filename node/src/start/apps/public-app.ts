@@ -59,6 +59,7 @@ import { reportUnlistedProxies } from "../../web/requests/client-address.ts";
 import { addClientCertificates, type ClientCertificates } from "../../web/requests/client-certificates.ts";
 import { enforceRoles } from "../../web/requests/enforce-roles.ts";
 import { redirectForeignLinks } from "../../web/requests/foreign-links.ts";
+import { refuseDryRuns } from "../../web/requests/ignored-options.ts";
 import { refuseWhileOutdated } from "../../web/requests/outdated-replica.ts";
 import type { BodyLimits } from "../../web/requests/paced-body.ts";
 import {
@@ -67,7 +68,6 @@ import {
   type PrimaryForwarding,
 } from "../../web/requests/primary-forwarding.ts";
 import { resolvePublicNames } from "../../web/requests/public-names.ts";
-import { refuseDryRuns } from "../../web/requests/refuse-dry-runs.ts";
 import { addShownNames } from "../../web/requests/shown-names.ts";
 import { addSignedRequests, type SignedRequests } from "../../web/requests/signed-requests.ts";
 import { isLocalHost, type SiteHosts } from "../../web/requests/site-request.ts";

@@ -1,9 +1,12 @@
 /** Runs a command that a running node received, from its socket or from a read replica. */
 
+import type { TObject } from "typebox";
 import { messageOf } from "../../contract/coded-error.ts";
 import type { CommandResponse } from "../../contract/member-api.ts";
+import { STRICT_SUFFIX } from "../../contract/operation-calls.ts";
 import type { FeatureOptions } from "../../features/options.ts";
 import { invoke, LOCAL_USER } from "../../operations/invoke.ts";
+import { refuseUnknown } from "../../operations/unknown-fields.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { refusalFacts } from "../../web/responses/error-mapping.ts";
 
@@ -12,13 +15,15 @@ export type CommandHandler = (name: string, params: unknown, left: AbortSignal) 
 
 /** The handler never rejects. */
 export function createCommandHandler(services: FeatureOptions, logger: Logger): CommandHandler {
-  const run: CommandHandler = async (name, params, left) => {
+  const run: CommandHandler = async (sent, params, left) => {
+    const name = sent.replace(STRICT_SUFFIX, "");
     const { operationNamed } = await import("../../features/operations.ts");
     const operation = operationNamed(name);
     if (operation === undefined) {
       const message = `the running node does not support "${name}"; restart it`;
       return { status: 404, body: { code: "COMMAND_UNKNOWN", message } };
     }
+    if (name !== sent) refuseUnknown(params, operation.input as TObject);
     const result: unknown = await invoke(operation, services, params, { ...LOCAL_USER, left });
     return { status: 200, body: { result } };
   };

@@ -19,6 +19,8 @@ declare module "fastify" {
   interface FastifyContextConfig {
     /** Handles a write on a read replica if the primary fails or does not respond in time. The body is not parsed. */
     readonly withoutPrimary?: (request: FastifyRequest, reply: FastifyReply) => FastifyReply;
+    /** A switch in the query that a primary of an earlier release would ignore, and a `GET` route for tokens that such a primary lacks. */
+    readonly laterOption?: { readonly name: string; readonly cameWith: string };
   }
 }
 
@@ -143,15 +145,28 @@ async function forward(
     throw new HttpProblem("loop-detected", "a member of this archive treats this read replica as the primary");
   }
   const signal = requestSignal(request);
-  const response = await withoutIdleLimit(request, () => send(forwardedRequest(request, reply), signal)).catch(
-    (error: unknown) => {
+  const ask = (forwarded: ForwardedRequest) =>
+    withoutIdleLimit(request, () => send(forwarded, signal)).catch((error: unknown) => {
       signal.throwIfAborted();
       const detail =
         "files are accepted by another member of this archive, which is currently unreachable; try again soon";
       throw new HttpProblem("primary-unavailable", detail, { cause: error });
-    },
-  );
-  return relayResponse(reply, response);
+    });
+  await refuseLaterOption(request, ask);
+  return relayResponse(reply, await ask(forwardedRequest(request, reply)));
+}
+
+async function refuseLaterOption(
+  { routeOptions, query }: FastifyRequest,
+  ask: (request: ForwardedRequest) => Promise<PrimaryResponse>,
+): Promise<void> {
+  const option = routeOptions.config.laterOption;
+  if (option === undefined || ((query as Record<string, unknown>)[option.name] ?? "false") === "false") return;
+  const { status, body } = await ask({ method: "GET", path: option.cameWith, headers: { via: VIA } });
+  await body.dump();
+  if (status === 401) return;
+  const detail = `the primary may run an earlier release, which ignores "${option.name}"; nothing was changed`;
+  throw new HttpProblem("primary-unavailable", detail);
 }
 
 function forwardedRequest(request: FastifyRequest, reply: FastifyReply): ForwardedRequest {

@@ -75,6 +75,7 @@ const PROBLEM_CODES: { readonly [Kind in keyof Codes]: Readonly<Record<Codes[Kin
     HOLDER_NOT_ADMITTED: "holder-not-admitted",
     LOCAL_ONLY: "local-only",
     NEEDS_NODE: "internal",
+    OPTION_UNSUPPORTED: "operation-refused",
     NO_PREVIEW: "operation-refused",
     NO_BACKUPS: "operation-refused",
     NODE_ID_MISSING: "operation-refused",

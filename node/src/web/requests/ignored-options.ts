@@ -1,9 +1,11 @@
-/** Refuses a change that asks for a dry run. Released routes ignore unknown fields, and would make the change. */
+/** Released routes ignore unknown fields. This refuses those that may have been meant to prevent a loss. */
+
 import type { FastifyInstance, FastifyRequest } from "fastify";
 import type { TObject } from "typebox";
 import { ROLES } from "../../archive/caller.ts";
 import { OPERATIONS_PATH } from "../../contract/operation-calls.ts";
-import { refuseDryRun } from "../../operations/unknown-fields.ts";
+import type { AnyOperation } from "../../operations/operation.ts";
+import { refuseDryRun, refuseUnknown } from "../../operations/unknown-fields.ts";
 
 /** Call it before `addPrimaryForwarding`, because the primary may run an earlier release. */
 export function refuseDryRuns(app: FastifyInstance): void {
@@ -17,6 +19,20 @@ export function refuseDryRuns(app: FastifyInstance): void {
       refuseDryRun(fieldsIn(request.body), request.routeOptions.schema?.body as TObject | undefined);
     done();
   });
+}
+
+const NO_FIELDS = { properties: {} };
+
+/**
+ * A request that takes something away may have only the fields that its route declares, each in its place.
+ *
+ * @throws {OperationError} `BAD_PARAMETERS`
+ */
+export function refuseIgnoredOptions(request: FastifyRequest, { preview }: AnyOperation): void {
+  if (!isChangeByApi(request) || (preview === undefined && request.method !== "DELETE")) return;
+  const { querystring, body } = request.routeOptions.schema ?? {};
+  refuseUnknown(request.query, querystring ?? NO_FIELDS);
+  refuseUnknown(request.body, body ?? NO_FIELDS);
 }
 
 /** Archived requests and the messages of peers may have any field. */
