@@ -6,7 +6,7 @@ import type { Call, OperationInput, OperationName, OperationResult, Operations }
 import { commandVariables } from "../platform/config/env.ts";
 import { badUsage } from "../platform/config/errors.ts";
 import { callStrictly } from "../start/control/strict-call.ts";
-import type { Io } from "./command-io.ts";
+import { type Io, warn } from "./command-io.ts";
 import { commandOn } from "./data-folder.ts";
 import {
   type Command,
@@ -79,10 +79,11 @@ export function listing<N extends OperationName>(name: N, columns: Columns<RowOf
   return showing(name, (rows) => tableOf(rows as readonly never[], columns as never));
 }
 
-/** The same for a change, which it confirms. */
+/** The same for a change, which it confirms. The result `false` means that there was nothing to change. */
 export function changing<N extends OperationName>(name: N, messageOf: (input: OperationInput<N>) => string): Run<N> {
   return async (input, { call, say }) => {
-    await call(name, input);
+    const result: unknown = await call(name, input);
+    if (result === false) warn("archive-node: nothing was changed, because this was already the case");
     return say(messageOf(input));
   };
 }

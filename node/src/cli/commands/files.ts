@@ -28,7 +28,9 @@ export const COMMANDS: Commands = {
     run: async (file, { call, show }) => {
       const { hash, collection } = fileOf(file.hash, file.collection);
       const result = await call("withdraw", { collection, hash, ...(file.trash && { trash: true }) });
-      const { isTextOut, stillIn, remainsAt, isInTrash = file.trash } = result;
+      const { isTextOut, stillIn, remainsAt } = result;
+      // Nodes of 0.1 do not report it.
+      const isInTrash = (result.isInTrash as boolean | undefined) ?? file.trash;
       const note =
         remainsAt && `its bytes remain at source ${remainsAt}: if they must be erased, delete the file there`;
       const done = `${hash} withdrawn from collection ${collection}${isInTrash ? " into the trash" : ""}\n${note ?? ""}`;

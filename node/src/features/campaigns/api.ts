@@ -16,6 +16,7 @@ import { CAMPAIGN_LIMITS } from "../../contract/settings/campaign.ts";
 import { NAME } from "../../contract/settings/fields.ts";
 import { CampaignStatusSchema } from "../../protocol/campaign-status.ts";
 import { ADMINISTRATION, type RouteDeclaration } from "../../web/requests/declarations.ts";
+import { refuseIgnoredOptions } from "../../web/requests/ignored-options.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { strictBody } from "../../web/requests/strict-body.ts";
 import { textReply } from "../../web/responses/schemas.ts";
@@ -127,6 +128,7 @@ const ownerRoutes: Routes = async (app, options) => {
     response: { 204: Type.Null({ description: "It is gone" }) },
   });
   app.delete(ONE, remove, async (request, reply) => {
+    refuseIgnoredOptions(request, CAMPAIGN_OPERATIONS["campaign-delete"]);
     const { name } = request.params;
     const { role } = visibleCampaign(options, name, callerOf(request));
     await call(options, request, role === "owner" ? "campaign-delete" : "campaign-leave", { name });

@@ -32,7 +32,7 @@ export function refuseIgnoredOptions(request: FastifyRequest, { preview }: AnyOp
   if (!isChangeByApi(request) || (preview === undefined && request.method !== "DELETE")) return;
   const { querystring, body } = request.routeOptions.schema ?? {};
   refuseUnknown(request.query, querystring ?? NO_FIELDS);
-  refuseUnknown(request.body, body ?? NO_FIELDS);
+  refuseUnknown(Buffer.isBuffer(request.body) ? request.body.toString() : request.body, body ?? NO_FIELDS);
 }
 
 /** Archived requests and the messages of peers may have any field. */

@@ -1,0 +1,115 @@
+/**
+ * No front ignores an option of a call that takes something away. The cases are generated from the declarations.
+ *
+ * @module-tag system
+ */
+import type { TObject, TSchema } from "typebox";
+import Value from "typebox/value";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { OPERATIONS, operationNamed } from "../../../node/src/features/operations.ts";
+import type { AnyOperation } from "../../../node/src/operations/operation.ts";
+import { ignoredField } from "../../../node/src/start/control/released-fields.ts";
+import { callStrictly } from "../../../node/src/start/control/strict-call.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
+import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import type { TestNode } from "../../testkit/nodes/test-node.ts";
+import { readRecords } from "../released/records.ts";
+
+interface Described {
+  readonly operationId?: string;
+  readonly parameters?: readonly {
+    readonly name: string;
+    readonly in: string;
+    readonly required?: boolean;
+    readonly schema: TSchema;
+  }[];
+}
+
+const TEXTS = ["default", "a".repeat(64), "a".repeat(16), "sample.example"];
+
+let node: TestNode;
+beforeAll(async () => {
+  node = await startTestNode({ web: true });
+});
+afterAll(() => node[Symbol.asyncDispose]());
+
+async function send(method: string, path: string, body?: string, type = "application/json") {
+  const headers = { authorization: `Bearer ${node.token}`, ...(body && { "content-type": type }) };
+  const response = await fetch(`${node.webUrl}${path}`, { method, headers, ...(body && { body }) });
+  return `${response.status} ${await response.text()}`;
+}
+
+/** Ends with `?` or `&`. */
+function sampleUrl(pattern: string, { parameters = [] }: Described): string {
+  let url = `${pattern}?`;
+  for (const { name, in: place, schema } of parameters.filter((one) => one.required)) {
+    const value = String(TEXTS.find((text) => Value.Check(schema, text)) ?? Value.Create(schema));
+    url = place === "path" ? url.replace(`{${name}}`, value) : `${url}${name}=${value}&`;
+  }
+  return url;
+}
+
+test("every operation refuses an unknown option, from a command and by its name", async () => {
+  for (const name of Object.keys(OPERATIONS)) {
+    await expect(callStrictly(node.dataDir, name as never, { later: true } as never), name).rejects.toThrow(
+      "/later: is unknown",
+    );
+    expect(await send("POST", `/api/v1/operations/${name}`, '{"later": true}'), name).toContain("/later: is unknown");
+  }
+});
+
+test("every DELETE refuses an option that is misspelt or in the body", async () => {
+  const { paths } = (await (await fetch(`${node.webUrl}/api/v1/openapi.json`)).json()) as {
+    paths: Record<string, { delete?: Described }>;
+  };
+  // An unfinished upload follows tus, and is not in the archive yet.
+  const urls = Object.entries(paths).flatMap(([path, route]) =>
+    route.delete && path.startsWith("/api/") && !path.includes("/uploads/") ? sampleUrl(path, route.delete) : [],
+  );
+  expect(urls.length).toBeGreaterThan(20);
+  for (const url of urls) {
+    expect.soft(await send("DELETE", `${url}Trash=true`), url).toMatch(/^400 .*Trash/);
+    expect
+      .soft(await send("DELETE", url, '{"trash": true}'), url)
+      .toMatch(/^400 .*(trash: is unknown|must be an object)/);
+    expect.soft(await send("DELETE", url, '{"trash": true}', "text/plain"), url).toMatch(/^(400|415) /);
+    expect
+      .soft(await send("DELETE", url, "trash=true", "application/x-www-form-urlencoded"), url)
+      .toMatch(/^(400|415) /);
+  }
+});
+
+test.each([
+  [
+    "collections/default/withdrawn-pages",
+    { address: "example.org", reason: "asked", tellReaders: true, until: "2020" },
+  ],
+  ["campaigns/sample/seeds/removal?keep=true", { seeds: ["sample.invalid"] }],
+  ["campaigns/sample/commands?keep=true", { action: "pause" }],
+])("POST %s refuses an unknown option", async (path, body) => {
+  expect(await send("POST", `/api/v1/${path}`, JSON.stringify(body))).toMatch(/^400 .*is unknown/);
+});
+
+test.each(["9619e632", "39c6209b"] as const)("a node of %s is sent exactly the fields that it knows", (release) => {
+  for (const { name, parameters } of readRecords("socket").find(({ commit }) => commit === release)!.entries) {
+    for (const field of Object.keys(((operationNamed(name) as AnyOperation).input as TObject).properties))
+      expect(ignoredField(release, name, { [field]: true }), name).toBe(
+        field in parameters.properties ? undefined : field,
+      );
+  }
+});
+
+test("commands report what the node did", async () => {
+  const run = (...args: string[]) => runCommandInProcess(...args, "--data", node.dataDir);
+  await using archive = new NodeArchive(node);
+  const { bytes, sha256 } = sampleFile({ name: "reported", pages: 1 });
+  await archive.upload(bytes);
+  expect(JSON.parse((await run("withdraw", sha256, "--trash", "--json")).stdout)).toMatchObject({ isInTrash: true });
+  expect(JSON.parse((await run("withdraw", sha256, "--json")).stdout)).toMatchObject({ isInTrash: false });
+  expect(await run("withdraw", sha256, "--trash")).toMatchObject({ exitCode: 1, stdout: "" });
+  await sendNodeCommand(node.dataDir, "collection-add", { name: "twice", access: "Public" });
+  expect((await run("collection", "remove", "twice")).stderr).toBe("");
+  expect((await run("collection", "remove", "twice")).stderr).toContain("nothing was changed");
+});
