@@ -27,7 +27,7 @@ const forbid = (name, comment, from, to) => ({ name, severity: "error", comment,
 const TESTS = "\\.(test|bench)\\.ts$";
 /** The files that render pages. */
 const WEB_PAGES =
-  "^node/src/(web/ui/|features/[^/]+/(pages|paths|forms|timeline|commands|archive-state|.*-(page|items|forms)|.*texts\\.(en|de))\\.ts$)";
+  "^node/src/(web/ui/|features/[^/]+/(pages|paths|forms|timeline|commands|archive-state|.*-(page|items|forms))\\.ts$)";
 
 /** One rule per folder: it cannot import from the folders that come after it. */
 function layerRules(program, layers, pathOf) {

@@ -108,6 +108,7 @@ async function write(input, plugins, { target, ...options }) {
     cwd: ROOT,
     input,
     platform: "node",
+    moduleTypes: { ".arb": "text" },
     ...(target !== undefined && { transform: { target } }),
     // It takes calls such as `decodeURIComponent(url)` for useless when only their exception counts, and removes them.
     treeshake: false,

@@ -74,7 +74,7 @@ export function followFileUrls({ sources, entries, packageFiles }) {
 
 /** All files except modules, because names may be computed at run time. */
 function filesOf(sources) {
-  const files = readdirSync(sources, { recursive: true }).filter((file) => /\.(?:js|css|html|svg)$/.test(file));
+  const files = readdirSync(sources, { recursive: true }).filter((file) => /\.(?:js|css|html|svg|arb)$/.test(file));
   return files.map((file) => [join(sources, file), `files/${file}`]);
 }
 

@@ -42,6 +42,7 @@ const PROGRAMS = {
       "undici",
       "ws",
       "re2js",
+      "intl-messageformat",
       "tldts",
       "@orama/stemmers/[a-z]+",
       "light-my-request",
@@ -96,6 +97,7 @@ const PROGRAMS = {
     target: "node20.19",
     // It has the commands that call an archive, and nothing that opens a data folder or starts a server or a browser.
     replaced: [
+      [/src\/web\/ui\/texts\/built-in\.ts$/, 'import text from "./en.arb"; export const readBuiltIn = () => text;'],
       [/src\/cli\/commands\/(?:serve|identity|import-pywb|warc)\.ts$/, "export const COMMANDS = {};"],
       [/src\/archive\/storage\/data-lock\.ts$/, "export const isLockedByOtherProcess = () => false;"],
       [

@@ -18,4 +18,4 @@ interface WorkerGlobalScope {
 // biome-ignore lint/suspicious/noExplicitAny: the APIs are patched by name, so their signatures are unknown
 type Patched = any;
 type PatchedMethod = (this: Patched, ...args: Patched[]) => Patched;
-type WorkerTexts = typeof import("../src/features/sites/texts.en.ts").en;
+type WorkerTexts = import("../src/web/ui/texts/texts.generated.ts").Texts["sites"];

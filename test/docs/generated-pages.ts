@@ -17,6 +17,7 @@ import { type AlertRule, type KnownMetric, metricsPage } from "./metrics-page.ts
 import { nodeMetrics, operatorMetrics } from "./metrics-registries.ts";
 import { clientTypes, operationsPage } from "./operations-page.ts";
 import { problemsPage } from "./problems-page.ts";
+import { textTypes } from "./text-types.ts";
 
 const CHART = "charts/archive-operator";
 
@@ -37,6 +38,7 @@ export async function generatedPages(
     "docs/reference/problems.md": problemsPage(),
     "docs/reference/operations.md": operationsPage(),
     "node/src/client/operations.generated.ts": clientTypes(),
+    "node/src/web/ui/texts/texts.generated.ts": textTypes(),
     "docs/reference/metrics.md": metricsPage({
       node: await known(nodeMetrics()),
       operator: await known(operatorMetrics()),

@@ -1,6 +1,7 @@
 /** `docs/reference/problems.md`, from the table of the problems that an archive reports. Pure. */
+
 import { PROBLEM_KINDS } from "../../node/src/contract/archive-problems.ts";
-import { en } from "../../node/src/features/status/texts.en.ts";
+import { catalog } from "../../node/src/web/ui/catalog.ts";
 import { code, GENERATED, page, sentence, table } from "./markdown.ts";
 
 export function problemsPage(): string {
@@ -13,7 +14,7 @@ something has failed, or that files are at risk. A \`warning\` is anything else 
 renamed, and releases add new ones. The operator adds \`browser-pod-failing\` to its condition. For failed requests, see
 [Errors](errors.md).`,
     ...[...areas].flatMap(([area, kinds]) => [
-      `## ${en.areas[area]}`,
+      `## ${catalog("status").en.areas[area]}`,
       table(
         ["code", "severity", "meaning", "remedy"],
         kinds.map(([name, { severity, summary, remedy }]) => [

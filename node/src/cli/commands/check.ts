@@ -6,9 +6,9 @@ import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { stepsText } from "../../contract/step-texts.ts";
 import type { FetchedResource } from "../../features/checks/missing-fetches.ts";
 import type { CheckResult } from "../../features/checks/operations.ts";
-import { en } from "../../features/checks/texts.en.ts";
 import { OperationError } from "../../operations/errors.ts";
 import { badUsage } from "../../platform/config/errors.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { archiveCommand } from "../archive-command.ts";
 import type { Commands } from "../declaration.ts";
 import { printable } from "../printable.ts";
@@ -86,7 +86,7 @@ function linesOf(result: CheckResult): readonly string[] {
   const { url, timestamp, replay_mode: mode = "none", resources, missing, fetched = [], complete } = messageOf(result);
   return [
     `${url} at ${timestamp} UTC, replay mode: ${mode}`,
-    ...(result.comparison?.steps ? [stepsText(result.comparison.steps, en.steps)] : []),
+    ...(result.comparison?.steps ? [stepsText(result.comparison.steps, catalog("checks").en.steps)] : []),
     ...fetched.map((address) => `fetched  GET ${address}`),
     ...missing.map(({ url, method = "GET", reason }) => `missing  ${method} ${url}${reason ? ` (${reason})` : ""}`),
     `${missing.length} of ${resources} resources are missing${complete ? "" : "; the page has more than were checked"}`,

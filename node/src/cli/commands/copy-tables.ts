@@ -10,7 +10,7 @@ import {
 import { safetyIn } from "../../contract/read-safety.ts";
 import { safetyAdvice, safetyLabel } from "../../features/copies/safety-items.ts";
 import type { CollectionCopies } from "../../features/copies/service.ts";
-import { en } from "../../features/copies/texts.en.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { printable } from "../printable.ts";
 import { tableOf } from "../table.ts";
@@ -41,7 +41,7 @@ export function overviewText(maps: readonly CollectionCopies[]): string {
 
 export function mapText({ summary, verified, holders, indexes, transfers }: CollectionCopies): string {
   const { collection, state, minCopies, filesAtRisk } = summary;
-  const finding = summary.isUnconfirmed ? en.findings.unconfirmed : COPY_STATES[state];
+  const finding = summary.isUnconfirmed ? catalog("copies").en.findings.unconfirmed : COPY_STATES[state];
   const safety = safetyIn(summary);
   const verdict = [`${safetyLabel(safety, "en")}.`, safetyAdvice(safety, "en")].filter(Boolean).join(" ");
   const heading = `${collection}: ${finding}\n${printable(verdict)}\nminimum: ${known(minCopies)}, files at risk: ${known(filesAtRisk)}\n`;

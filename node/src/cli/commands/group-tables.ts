@@ -4,9 +4,8 @@ import type { Consequence, GroupCollection, GroupView, WhatIf } from "../../cont
 import { type AdoptionStep, adoptionCommand, adoptionStepsOf } from "../../contract/lost-members.ts";
 import { shortId } from "../../contract/peer-name.ts";
 import { needsHelp, safetyIn } from "../../contract/read-safety.ts";
-import { en as copyTexts } from "../../features/copies/texts.en.ts";
 import { riskOf, scopeOf } from "../../features/groups/finding-items.ts";
-import { en } from "../../features/groups/texts.en.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { plainText } from "../../web/ui/html.ts";
 import { printable } from "../printable.ts";
@@ -42,13 +41,15 @@ const copiesText = (some: number, wanted: number): string =>
 
 function verdictOf(group: GroupView): string {
   const { state, members, collections, isUnconfirmed } = group;
-  if (state !== "Member") return en.states[state];
+  if (state !== "Member") return catalog("groups").en.states[state];
   const risk = riskOf(group, "en");
   if (risk !== undefined) return [risk.text, ...risk.causes.map((cause) => printable(cause))].join("\n");
-  if (isUnconfirmed) return copyTexts.findings.unconfirmed;
-  if (group.lostMembers?.length) return en.lost.incomplete;
-  if (members.length === 1) return en.findings.alone;
-  return collections.length === 0 ? en.findings.noCollections : en.findings.safe(collections.length);
+  if (isUnconfirmed) return catalog("copies").en.findings.unconfirmed;
+  if (group.lostMembers?.length) return catalog("groups").en.lost.incomplete;
+  if (members.length === 1) return catalog("groups").en.findings.alone;
+  return collections.length === 0
+    ? catalog("groups").en.findings.noCollections
+    : catalog("groups").en.findings.safe(collections.length);
 }
 
 export function groupText(group: GroupView): string {
@@ -123,12 +124,12 @@ export function whatIfText(result: WhatIf, group: GroupView): string {
   const { member, collections, missingBytes, isUnconfirmed } = result;
   const scope = plainText(scopeOf(result, "en"));
   const nameOf = namesIn(group);
-  const doubt = isUnconfirmed ? `${copyTexts.findings.unconfirmed}\n` : "";
+  const doubt = isUnconfirmed ? `${catalog("copies").en.findings.unconfirmed}\n` : "";
   if (collections.length === 0) return `${doubt}${nameOf(member)} owns and keeps no collection of the group\n${scope}`;
   const table = tableOf(collections, {
     ...COLLECTION,
     REMAINING: ({ remainingCopies, copies }) => copiesText(remainingCopies, copies),
-    OUTCOME: ({ outcome }) => en.whatIf.outcomes[outcome],
+    OUTCOME: ({ outcome }) => catalog("groups").en.whatIf.outcomes[outcome],
     "COPIED BY": ({ repairedBy }) => repairedBy.map(nameOf).join(", ") || "-",
   });
   const lack = missingBytes > 0 ? `The group would lack ${size(missingBytes)}. ` : "";

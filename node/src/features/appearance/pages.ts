@@ -1,4 +1,5 @@
 /** The form for the appearance of the archive. A field of another owner is shown, but cannot be changed. Pure. */
+
 import type { AppearanceRow, TypedAppearance } from "../../archive/settings/appearance-fields.ts";
 import { IMAGE_TYPES } from "../../contract/raster-image.ts";
 import {
@@ -11,17 +12,16 @@ import {
   THUMBNAIL_MODES,
 } from "../../contract/settings/appearance.ts";
 import type { Logo } from "../../web/ui/appearance.ts";
+import { catalog, type Texts } from "../../web/ui/catalog.ts";
 import { errorNotice, formTokenField, successNotice } from "../../web/ui/elements.ts";
 import { ownerNote } from "../../web/ui/entries.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";
-import type { Catalog, Language } from "../../web/ui/language.ts";
+import type { Language } from "../../web/ui/language.ts";
 import { LAYOUT_TEXTS, pageOf } from "../../web/ui/layout.ts";
 import { ROBOTS_PATH } from "../../web/ui/paths.ts";
 import { checkboxField, inputField } from "../crawls/forms.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-export const TEXTS: Catalog<typeof en> = { en, de };
+export const TEXTS = catalog("appearance");
 export const APPEARANCE_PATH = "/_appearance";
 export const TYPED_DEFAULTS: TypedAppearance = {
   ...APPEARANCE_DEFAULTS,
@@ -137,7 +137,7 @@ function logoField(control: Control, logo: Logo | undefined, language: Language)
 
 function modeField(
   { name, label, value, hint, isOwn }: Control,
-  modes: readonly (keyof typeof en.modes)[],
+  modes: readonly (keyof Texts["appearance"]["modes"])[],
   language: Language,
 ): Html {
   const choices = modes.map((mode) => {

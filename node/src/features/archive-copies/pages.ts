@@ -3,11 +3,12 @@
 import { type ArchiveCopy, COPY_LIMITS, isCopyActive } from "../../contract/archive-copies.ts";
 import { writtenDate } from "../../contract/date-input.ts";
 import { sizeText } from "../../contract/size-input.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { errorNotice, formTokenField, urlText } from "../../web/ui/elements.ts";
 import { entryActions, entryButton, entryList, type ListedEntry } from "../../web/ui/entries.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
-import { type Catalog, inEnglish, type Language } from "../../web/ui/language.ts";
+import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { calendarPath, collectionPath } from "../../web/ui/paths.ts";
 import { shownName } from "../../web/ui/slots.ts";
@@ -15,10 +16,8 @@ import { type FormValues, inputField, selectField } from "../crawls/forms.ts";
 import { refusalNotice } from "../peers/forms.ts";
 import { live } from "../peers/pages.ts";
 import type { ArchiveCopyError } from "./errors.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-export const TEXTS: Catalog<typeof en> = { en, de };
+export const TEXTS = catalog("archiveCopies");
 export const PATHS = { list: "/archive-copies", cancel: "/archive-copies/cancel" } as const;
 
 export interface CopiesPage {

@@ -1,15 +1,15 @@
 /** The audit log. Pure. */
+
 import type { Change } from "../../archive/edits/audit-log.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { joined } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
-import type { Catalog, Language } from "../../web/ui/language.ts";
+import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { shownName } from "../../web/ui/slots.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-export const TEXTS: Catalog<typeof en> = { en, de };
+export const TEXTS = catalog("auditLog");
 
 export function changesPage(changes: readonly Change[], language: Language): string {
   const t = TEXTS[language];

@@ -1,17 +1,16 @@
 /** The page that lists a collection's URLs with a given prefix. Pure. */
 
 import type { ListedAddress } from "../../web/responses/listed-addresses.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { table, urlText } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
-import type { Catalog, Language } from "../../web/ui/language.ts";
+import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { calendarPath, pagePath, viewLink } from "../../web/ui/paths.ts";
 import { holdersNotice } from "../../web/ui/problem-page.ts";
-import { de } from "./addresses-texts.de.ts";
-import { en } from "./addresses-texts.en.ts";
 
-const TEXTS: Catalog<typeof en> = { en, de };
+const TEXTS = catalog("addresses");
 
 export interface AddressesPage {
   readonly collection: string;

@@ -4,10 +4,11 @@ import type { ChangeAmount } from "../../archive/services/capture-text-service.t
 import type { ShownArchive } from "../../archive/services/view.ts";
 import { isRedirect } from "../../contract/is-redirect.ts";
 import type { ListedCapture } from "../../contract/listed-captures.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { joined, table, urlText } from "../../web/ui/elements.ts";
 import { clockOf, FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";
-import type { Catalog, Language } from "../../web/ui/language.ts";
+import type { Language } from "../../web/ui/language.ts";
 import { LIVE_SCRIPT, pageOf } from "../../web/ui/layout.ts";
 import { COMPARE_PATH, calendarPath, comparePath, pagePath } from "../../web/ui/paths.ts";
 import { holdersNotice, placeName } from "../../web/ui/problem-page.ts";
@@ -16,11 +17,9 @@ import { tagList, tagsPath } from "../tags/pages.ts";
 import { feedOf, watchLink } from "../watches/watch-items.ts";
 import { withdrawnPagesPath } from "../withdrawn-pages/pages.ts";
 import type { CalendarChanges } from "./changes.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 import type { CaptureTimes, Period } from "./times.ts";
 
-const TEXTS: Catalog<typeof en> = { en, de };
+const TEXTS = catalog("calendar");
 
 /** What Memento and CDX archives have contributed. */
 export interface OtherArchivesPart {

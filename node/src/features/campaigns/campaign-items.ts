@@ -4,17 +4,16 @@ import { isLimit } from "../../contract/campaign-requests.ts";
 import { isBlockedByLimit } from "../../contract/campaign-view.ts";
 import type { CampaignTerms } from "../../protocol/campaign.ts";
 import type { CampaignStatus, Offer } from "../../protocol/campaign-status.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { joined } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";
-import type { Catalog, Language } from "../../web/ui/language.ts";
+import type { Language } from "../../web/ui/language.ts";
 import { timeText } from "../../web/ui/transfer-progress.ts";
 import { SCHEDULES } from "../crawls/forms.ts";
 import { CRAWL_TEXTS } from "../crawls/pages.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-export const CAMPAIGN_TEXTS: Catalog<typeof en> = { en, de };
+export const CAMPAIGN_TEXTS = catalog("campaigns");
 
 type Query = Readonly<Record<string, string>>;
 
@@ -96,7 +95,7 @@ export function termText(name: keyof CampaignTerms, terms: CampaignTerms, langua
 const limitOf = (amount: number | undefined, text: (amount: number) => string) =>
   isLimit(amount) ? text(amount) : undefined;
 
-export const TERM_NAMES = Object.keys(en.terms) as readonly (keyof CampaignTerms)[];
+export const termNames = () => Object.keys(CAMPAIGN_TEXTS.en.terms) as readonly (keyof CampaignTerms)[];
 
 /** What a campaign or an invitation asks an archive to crawl. */
 export function termRows(
@@ -111,6 +110,6 @@ export function termRows(
       html`${t.seedsOn(seeds, sites)} · <a href="${seedsPath}">${t.downloadSeeds}</a>`,
     ],
     [t.needBrowser, browserSites === 0 ? undefined : FORMATS[language].number(browserSites)],
-    ...TERM_NAMES.map((name) => [t.terms[name], termText(name, terms, language)] as const),
+    ...termNames().map((name) => [t.terms[name], termText(name, terms, language)] as const),
   ];
 }

@@ -30,7 +30,7 @@ import {
   omissionsLink,
   partPath,
   stateText,
-  TERM_NAMES,
+  termNames,
   termRows,
   termText,
   timeOf,
@@ -173,10 +173,12 @@ function approval({ status, pendingSeeds, mayRun, formToken }: CampaignPage, lan
   const textOf = (term: keyof CampaignTerms, terms: CampaignTerms) =>
     termText(term, terms, language) ?? (term === "depth" ? CAMPAIGN_TEXTS[language].noLimit : "–");
   const { approvedTerms } = pending;
-  const widened = TERM_NAMES.filter((term) => pending.terms.includes(term)).map((term) => {
-    const before = approvedTerms && html`<div class="facts">${t.before} ${textOf(term, approvedTerms)}</div>`;
-    return [labels[term], [textOf(term, definition.terms), before]] as const;
-  });
+  const widened = termNames()
+    .filter((term) => pending.terms.includes(term))
+    .map((term) => {
+      const before = approvedTerms && html`<div class="facts">${t.before} ${textOf(term, approvedTerms)}</div>`;
+      return [labels[term], [textOf(term, definition.terms), before]] as const;
+    });
   const seeds = html`<p>${t.sites(pending.sites)}</p><ul class="plain">${pendingSeeds.map(({ url }) => html`<li>${url}</li>`)}</ul>
 <p><a href="${partPath("seeds.txt", name, { pending: "on" })}">${t.download}</a></p>`;
   const form = html`<form method="post" action="${campaignPath(name)}">${formTokenField(formToken)}<input type="hidden" name="digest" value="${pending.digest}"><button name="action" value="approve">${t.approve}</button></form>`;

@@ -1,16 +1,16 @@
 /** What a collection holds, and how it grew. Each chart is a table with a bar beside each number, so that it can be read as text. Pure. */
+
 import type { Facet, FacetName, FederatedResponse } from "../../archive/archive.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { table } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
-import type { Catalog, Language } from "../../web/ui/language.ts";
+import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { naming } from "../../web/ui/slots.ts";
 import { type CollectionHead, collectionHead } from "../collections/pages.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-const TEXTS: Catalog<typeof en> = { en, de };
+const TEXTS = catalog("charts");
 
 export interface ChartsPage {
   readonly head: CollectionHead;

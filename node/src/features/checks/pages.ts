@@ -2,12 +2,14 @@
  * The quality of a capture: how its replay differs from what the crawl saw, its missing resources, and the result of
  * fetching them. Pure.
  */
+
 import type { PageResources } from "../../archive/services/missing-resources.ts";
 import { stepsText } from "../../contract/step-texts.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { formTokenField } from "../../web/ui/elements.ts";
 import { clockOf, FORMATS } from "../../web/ui/formats.ts";
 import { Html, html } from "../../web/ui/html.ts";
-import { type Catalog, inEnglish, type Language } from "../../web/ui/language.ts";
+import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { LIVE_SCRIPT, pageOf, unsavedInputGuard } from "../../web/ui/layout.ts";
 import { checkPath, checksPath, collectionPath, pagePath } from "../../web/ui/paths.ts";
 import { shownName } from "../../web/ui/slots.ts";
@@ -17,10 +19,8 @@ import type { Comparison } from "./comparisons.ts";
 import type { FetchOutcome, MissingFetch } from "./missing-fetches.ts";
 import type { PageRef } from "./page-ref.ts";
 import type { Review } from "./reviews.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-export const TEXTS: Catalog<typeof en> = { en, de };
+export const TEXTS = catalog("checks");
 
 export interface CheckPage {
   readonly collection: string;

@@ -1,9 +1,11 @@
 /** The operations that cite a capture and check a citation. They see what their caller may read. */
+
 import Type from "typebox";
 import { ALL_ARCHIVES } from "../../contract/replay-path.ts";
 import { OperationError } from "../../operations/errors.ts";
 import { operationsWith } from "../../operations/operation.ts";
 import { periodIn } from "../../web/requests/typed-date.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import type { FeatureOptions } from "../options.ts";
 import { citationIn, citationPath, MAX_URL_CHARS } from "./link.ts";
 import type { Resolution } from "./resolve.ts";
@@ -55,7 +57,7 @@ export const CITATION_OPERATIONS = {
     ...CITING,
     run: async (needs, { link }, { caller, signal, webUrl }) => {
       const cited = citationIn(link);
-      if (cited === undefined) throw refused((await import("./texts.en.ts")).en.invalid);
+      if (cited === undefined) throw refused(catalog("citations").en.invalid);
       const { resolveCitation } = await import("./resolve.ts");
       const all = needs.readerFor(caller).view(ALL_ARCHIVES);
       return citationOf(needs, webUrl ?? needs.webUrl(), await resolveCitation({ ...needs, signal }, all, cited));
@@ -64,7 +66,7 @@ export const CITATION_OPERATIONS = {
 };
 
 async function citationOf({ services }: Needs, webUrl: string, found: Resolution) {
-  if (found.kind !== "found") throw refused((await import("./texts.en.ts")).en.problems[found.kind].text);
+  if (found.kind !== "found") throw refused(catalog("citations").en.problems[found.kind].text);
   const { plainReferences, referencesOf } = await import("./references.ts");
   const { shownAppearance } = await import("../../web/ui/appearance.ts");
   const { url, timestamp, digest, heldBy, isRestricted } = found.copy;

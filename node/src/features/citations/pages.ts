@@ -1,18 +1,18 @@
 /** The pages of a citation: the capture with its references, what was found in its place, and the form for a link. Pure. */
+
 import { ALL_ARCHIVES } from "../../contract/replay-path.ts";
+import { catalog, type Texts } from "../../web/ui/catalog.ts";
 import { COPY_SCRIPT, copyButton } from "../../web/ui/copy-button.ts";
 import { errorNotice, successNotice, urlText } from "../../web/ui/elements.ts";
 import { clockOf, FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";
-import type { Catalog, Language } from "../../web/ui/language.ts";
+import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { CITE_PATH, calendarPath, pagePath, viewLink } from "../../web/ui/paths.ts";
 import type { Citation } from "./link.ts";
 import type { Copy, Resolution } from "./resolve.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-export const CITATION_TEXTS: Catalog<typeof en> = { en, de };
+export const CITATION_TEXTS = catalog("citations");
 
 /** It has no digest if a new citation is asked for. */
 export type Asked = Omit<Citation, "digest"> & { readonly digest?: string };
@@ -121,7 +121,7 @@ function framed(title: string, main: Html, language: Language): string {
   return pageOf({ language, title, query: "", main: html`<div class="citation">${main}</div>` });
 }
 
-function differenceOf(copy: Copy, { timestamp, digest }: Asked): keyof typeof en.others {
+function differenceOf(copy: Copy, { timestamp, digest }: Asked): keyof Texts["citations"]["others"] {
   if (copy.isRedirect) return "redirect";
   if (digest === undefined) return "otherTime";
   if (copy.timestamp === timestamp) return copy.digest === digest ? "unconfirmed" : "otherContent";

@@ -152,7 +152,7 @@ function chicago(parts: Parts, language: Language): Html {
   const { title, site, archive, published, link } = parts;
   const authors = sentence(authorList(parts, (name, at) => (at === 0 ? inverted(name) : inOrder(name)), t.and));
   const date = published && `${dateText(published, language)}. `;
-  return html`${authors ?? `${site}. `}${t.quoted(title)} ${authors && `${site}. `}${date}${sentence(archive)}${archivedAt(parts, language)} ${link}.`;
+  return html`${authors ?? `${site}. `}${quoted(title, language)} ${authors && `${site}. `}${date}${sentence(archive)}${archivedAt(parts, language)} ${link}.`;
 }
 
 function keyOf({ site, timestamp }: Parts): string {
@@ -210,4 +210,11 @@ function ris({ title, site, archive, names, published, captured, note, link }: P
   return Object.entries(fields)
     .flatMap(([tag, values]) => [values].flat().map((value) => `${tag}  - ${value}\r\n`))
     .join("");
+}
+
+function quoted(title: string, language: Language): Html {
+  const t = CITATION_TEXTS[language];
+  const [open = "“", close = "”", innerOpen = open, innerClose = close] = t.quotationMarks;
+  const inner = title.replaceAll(open, innerOpen).replaceAll(close, innerClose).replaceAll('"', "'");
+  return t.quoted(inner, /[.?!]$/.test(title));
 }

@@ -24,6 +24,7 @@ import { sizeText } from "../../contract/size-input.ts";
 import { DAY_SECONDS } from "../../contract/time-units.ts";
 import { OperationError } from "../../operations/errors.ts";
 import type { Call, Previewed } from "../../operations/operation.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import type { FeatureOptions } from "../options.ts";
 import { changeEffects } from "./effects.ts";
 import type { CollectionChange, DescriptionChange } from "./schemas.ts";
@@ -169,15 +170,15 @@ async function checkedRules(
   // A rule that only earlier releases accepted must not keep anyone from making the collection private.
   const isChecked = isNew || (exclude ?? visibilityRules ?? networks) !== undefined;
   const problem = isChecked ? collectionProblem(isNew ? name : undefined, rules) : undefined;
-  if (problem !== undefined) throw await errorOf(problem, rules);
+  if (problem !== undefined) throw errorOf(problem, rules);
   const conflict = isNew ? await nameConflictOf(name, rules, signal) : undefined;
   if (conflict !== undefined) throw refusedChange(PROBLEMS[conflict]);
   return rules;
 }
 
-async function errorOf({ kind, value }: CollectionProblem, { exclude }: Rules): Promise<OperationError> {
+function errorOf({ kind, value }: CollectionProblem, { exclude }: Rules): OperationError {
   if (kind === "name-invalid" || kind === "name-reserved") return refusedChange(PROBLEMS[kind]);
-  const { en } = await import("./texts.en.ts");
+  const { en } = catalog("collectionSettings");
   const isExclusion = !kind.startsWith("rule-") && exclude.some((line) => line.startsWith(value));
   const field = kind.includes("network") ? "/networks" : isExclusion ? "/exclude" : "/visibilityRules";
   return new OperationError("BAD_PARAMETERS", { field, problem: en.errors[kind](value) });

@@ -4,10 +4,10 @@ import { hash } from "node:crypto";
 import { type Custody, custodyOf } from "../../contract/custody.ts";
 import { groupCopiesOf } from "../../contract/settings/collections.ts";
 import { COPY_FIELDS, type CustodyFields, custodyText } from "../../contract/settings/custody-fields.ts";
+import type { Texts as AllTexts } from "../../web/ui/catalog.ts";
 import { formTokenField } from "../../web/ui/elements.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import { REVIEW } from "../previews/pages.ts";
-import type { en } from "./texts.en.ts";
 
 export const CUSTODY_PATH = "/collection/custody";
 
@@ -21,7 +21,7 @@ export interface CustodySection {
   readonly typed?: CustodyFields | undefined;
 }
 
-type Texts = typeof en.custody;
+type Texts = AllTexts["collectionSettings"]["custody"];
 
 /** A form that was opened before someone else removed a custodian must not add it again. */
 export const custodyFingerprint = (custody: Custody): string =>

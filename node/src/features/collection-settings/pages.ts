@@ -4,12 +4,14 @@ import type { Explanation } from "../../archive/catalog/access.ts";
 import type { CollectionCosts } from "../../contract/collection-costs.ts";
 import type { CollectionRules } from "../../contract/collection-rules.ts";
 import type { CollectionDescription } from "../../contract/collection-settings.ts";
+import { MAX_HOLDERS } from "../../contract/custody.ts";
 import { MAX_DATE_CHARS, writtenDate } from "../../contract/date-input.ts";
 import { IMAGE_LIMITS, IMAGE_TYPES } from "../../contract/raster-image.ts";
+import { catalog, type Texts } from "../../web/ui/catalog.ts";
 import { errorNotice, formTokenField, successNotice } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
-import type { Catalog, Language } from "../../web/ui/language.ts";
+import type { Language } from "../../web/ui/language.ts";
 import { pageOf, unsavedInputGuard } from "../../web/ui/layout.ts";
 import { COLLECTION_IMAGE_PATH, collectionImagePath, viewLink } from "../../web/ui/paths.ts";
 import { type HolderEffects, holderEffects, holdersLink } from "../holders/pages.ts";
@@ -17,10 +19,8 @@ import { effectsSection, type ShownEffects } from "../previews/effect-items.ts";
 import { type CustodySection, custodyForm, custodySummary } from "./custody-forms.ts";
 import { fieldsOf, QUOTA_PATTERN } from "./forms.ts";
 import type { CollectionView } from "./schemas.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-export const TEXTS: Catalog<typeof en> = { en, de };
+export const TEXTS = catalog("collectionSettings");
 
 export const COLLECTION_SETTINGS_PATH = "/collection";
 export const PUBLIC_NAME_PATH = `${COLLECTION_SETTINGS_PATH}/public-name`;
@@ -68,7 +68,7 @@ export interface RuleCheck {
 }
 
 export interface SettingsError {
-  readonly kind: keyof typeof en.errors;
+  readonly kind: keyof Texts["collectionSettings"]["errors"];
   /** The rejected input, or the limit that it exceeds. */
   readonly value?: string;
 }
@@ -96,7 +96,7 @@ ${descriptionFields(page, language)}
     page.preview !== undefined || (error !== undefined && !/^(?:image|custody|public-name)-/.test(error.kind));
   // One form, so that each of its buttons saves both the description and the access settings.
   const main = html`<h1>${isNew ? t.newCollection : t.heading(viewLink(name, language))}</h1>
-${errorNotice(error && t.errors[error.kind](error.value ?? ""))}${page.isClosed === true ? errorNotice(t.closed) : undefined}${savedNotice(page, language)}${overriddenNotice(page, language)}${inheritedSection(page, language)}
+${errorNotice(error && t.errors[error.kind](subjectOf(error)))}${page.isClosed === true ? errorNotice(t.closed) : undefined}${savedNotice(page, language)}${overriddenNotice(page, language)}${inheritedSection(page, language)}
 <form method="post" action="${COLLECTION_SETTINGS_PATH}"${isUnsaved ? html` data-unsaved` : undefined}>${formTokenField(page.formToken)}${sections}</form>
 ${isNew ? undefined : html`${custodySection(page, language)}${checkForm(page, language)}${publicNameSection(page, language)}${imageForm(page, language)}${deletionLink(page, language)}${unsavedInputGuard(language)}`}`;
   return pageOf({ language, title: isNew ? t.newCollection : t.title, main, query: "" });
@@ -295,4 +295,8 @@ function yamlOf(
     ...(quota === undefined ? [] : [`    quota: ${quota}`]),
   ];
   return (isKubernetes ? ["spec:", ...lines.map((line) => `  ${line}`)] : lines).join("\n");
+}
+
+function subjectOf({ kind, value = "" }: { readonly kind: string; readonly value?: string | undefined }): string {
+  return kind === "custody-too-many" ? String(MAX_HOLDERS) : value;
 }

@@ -1,22 +1,22 @@
 /** The home page: the introduction, a search field, the collections and the partner archives. Pure. */
+
 import type { CollectionTotals } from "../../archive/collections/collection-totals.ts";
 import type { SiteListing } from "../../archive/services/site-list.ts";
 import type { CollectionDescription } from "../../contract/collection-settings.ts";
 import { DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
 import type { Appearance } from "../../web/ui/appearance.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { joined } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
-import type { Catalog, Language } from "../../web/ui/language.ts";
+import type { Language } from "../../web/ui/language.ts";
 import { ARCHIVE_NAME, pageOf, searchForm } from "../../web/ui/layout.ts";
 import { icon } from "../../web/ui/navigation.ts";
 import { CITE_PATH, collectionImagePath, collectionPath } from "../../web/ui/paths.ts";
 import { shownName } from "../../web/ui/slots.ts";
 import { thumbnail } from "../thumbnails/pages.ts";
-import { de } from "./home-texts.de.ts";
-import { en } from "./home-texts.en.ts";
 
-const TEXTS: Catalog<typeof en> = { en, de };
+const TEXTS = catalog("home");
 
 export interface ShownCollection {
   readonly name: string;

@@ -1,11 +1,11 @@
 /** Says how a file came into its collection. Pure. */
+
 import type { FileOrigin } from "../../contract/file-origin.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import type { Language } from "../../web/ui/language.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
 export function originText(origin: FileOrigin, peerName: (nodeId: string) => string, language: Language): string {
-  const t = { en, de }[language].origins;
+  const t = catalog("collections")[language].origins;
   const { kind, author, crawl, source = "", peer = "", via = "policy" } = origin;
   if (kind === "upload") return author === undefined ? t.upload : t.uploadBy(author);
   if (kind === "crawl") return crawl === undefined ? t.fetched : t.crawl(crawl);

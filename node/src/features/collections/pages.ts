@@ -1,9 +1,11 @@
 /** The page of a collection: its description, the look-up of an address, and its sites. Pure. */
+
 import type { CollectionTotals } from "../../archive/collections/collection-totals.ts";
 import type { CollectionDescription } from "../../contract/collection-settings.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { type Html, html } from "../../web/ui/html.ts";
-import type { Catalog, Language } from "../../web/ui/language.ts";
+import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { collectionPath, copiesPath, filesPath, mirrorPath } from "../../web/ui/paths.ts";
 import { shownName } from "../../web/ui/slots.ts";
@@ -21,10 +23,8 @@ import {
   type ShownCollection,
   summary,
 } from "./home-page.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-export const TEXTS: Catalog<typeof en> = { en, de };
+export const TEXTS = catalog("collections");
 
 interface Ownership {
   readonly name: string;

@@ -1,17 +1,17 @@
 /** What the pages of comparisons and the calendar have in common. Pure. */
+
 import type { ChangeAmount } from "../../archive/services/capture-text-service.ts";
 import type { ListedCapture } from "../../archive/services/raw-capture-service.ts";
 import { ALL_ARCHIVES } from "../../contract/replay-path.ts";
 import { MAX_PHRASE_CHARS } from "../../contract/text-words.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { urlText } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
-import type { Catalog, Language } from "../../web/ui/language.ts";
+import type { Language } from "../../web/ui/language.ts";
 import { calendarPath, PHRASE_PATH, pagePath } from "../../web/ui/paths.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-export const COMPARE_TEXTS: Catalog<typeof en> = { en, de };
+export const COMPARE_TEXTS = catalog("compare");
 
 export interface ShownPage {
   readonly collection: string;

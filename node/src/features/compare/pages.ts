@@ -51,7 +51,7 @@ export function comparePage(page: ComparePage, language: Language): string {
   const comparison = html`<form class="compared" action="${COMPARE_PATH}">${pageFields(page)}<input type="hidden" name="show" value="${page.show}">
 ${SIDES.map((side) => sideField(page, side, language))}<button>${t.compare}</button></form>
 <nav class="displays" aria-label="${t.display}">${tabs}</nav>
-${page.status && html`<p class="notice" role="status">${t.statusChanged(page.status)}</p>`}${content(page, language)}`;
+${page.status && html`<p class="notice" role="status">${t.statusChanged(page.status.before, page.status.after)}</p>`}${content(page, language)}`;
   const main = html`${pageHeader(page, t.title, pathIn, language)}
 ${captures.length < 2 ? html`<p class="empty">${t.onlyOne}</p>` : comparison}`;
   return pageOf({ language, title: `${t.title}: ${url}`, main, query: "" });

@@ -1,16 +1,16 @@
 /** The parts of a copy map that its pages and its report share. Pure. */
 
 import type { CopyHolder, CopyIndex, CopyLevel, CopyMap, CopySummary, FileCopies } from "../../contract/copy-map.ts";
+import { VERIFICATION_VALID_DAYS } from "../../contract/copy-map.ts";
 import { lacksCopies, missesTarget, safetyIn } from "../../contract/read-safety.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { joined } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";
-import type { Catalog, Language } from "../../web/ui/language.ts";
+import type { Language } from "../../web/ui/language.ts";
 import { SAFETY_LEVELS } from "./safety-items.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-export const COPY_TEXTS: Catalog<typeof en> = { en, de };
+export const COPY_TEXTS = catalog("copies");
 
 type Level = "good" | "waiting" | "attention";
 
@@ -57,7 +57,11 @@ export function figures({ summary, indexes }: CopyMap, language: Language): Html
     html`<div><dt>${label}</dt><dd><b>${value}</b><span class="facts">${note}</span></dd></div>`;
   return html`<dl class="figures">${[
     figure(t.files, number(files), size(bytes)),
-    figure(t.fewest, fewestCopies === undefined ? "–" : number(fewestCopies), t.wanted(minCopies, targetCopies)),
+    figure(
+      t.fewest,
+      fewestCopies === undefined ? "–" : number(fewestCopies),
+      t.wanted(minCopies, targetCopies === minCopies ? undefined : targetCopies),
+    ),
     figure(t.atRisk, number(filesAtRisk), size(bytesAtRisk)),
     figure(t.holders, number(holders), indexes?.some(({ isSelf }) => isSelf) ? undefined : t.includingThis),
   ]}</dl>`;
@@ -132,7 +136,7 @@ export function holderTable(map: CopyMap, language: Language, identify?: (holder
       auditCell(holder, language),
     ];
   });
-  return html`<section><h2>${t.heading}</h2>${stackedTable(t.heading, t.columns, rows)}<p class="hint">${t.hint}</p></section>`;
+  return html`<section><h2>${t.heading}</h2>${stackedTable(t.heading, t.columns, rows)}<p class="hint">${t.hint(VERIFICATION_VALID_DAYS)}</p></section>`;
 }
 
 export function indexTable({ indexes }: CopyMap, language: Language): Html | undefined {
@@ -207,4 +211,10 @@ ${note(claimedBy.length === 0 ? undefined : t.claimedBy(named(claimedBy)))}${not
     ];
   });
   return stackedTable(t.heading, t.columns, rows);
+}
+
+/** How a report counts copies. */
+export function methodOf(language: Language): readonly string[] {
+  const [hashes, verified, ...rest] = COPY_TEXTS[language].report.method;
+  return [hashes, verified(VERIFICATION_VALID_DAYS), ...rest];
 }

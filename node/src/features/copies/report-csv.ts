@@ -2,7 +2,7 @@
 import type { Incident } from "../../archive/integrity/incident-log.ts";
 import type { CopyHolder, CopyMap, FileCopies } from "../../contract/copy-map.ts";
 import { csvLine } from "../../web/responses/csv.ts";
-import { COPY_TEXTS, findingOf } from "./map-items.ts";
+import { COPY_TEXTS, findingOf, methodOf } from "./map-items.ts";
 
 const COLUMNS = ["type", "name", "sha256", "bytes", "verified_copies", "at_risk", "detail"] as const;
 
@@ -49,11 +49,11 @@ export async function* reportCsv(
     min_copies: String(summary.minCopies ?? ""),
     files_listed: String(listed),
   };
-  const { method, limits } = COPY_TEXTS.en.report;
+  const { limits } = COPY_TEXTS.en.report;
   yield [
     ...holders.map((holder) => line("holder", holder.name, holderDetail(holder))),
     ...Object.entries(facts).map(([name, value]) => line("report", name, value)),
-    ...method.map((text) => line("method", "", text)),
+    ...methodOf("en").map((text) => line("method", "", text)),
     ...limits.map((text) => line("limit", "", text)),
   ].join("");
 }

@@ -14,6 +14,7 @@ import {
   holderTable,
   levelChart,
   levelOf,
+  methodOf,
   stackedTable,
 } from "./map-items.ts";
 
@@ -62,7 +63,7 @@ ${banner(levelOf(summary), findingOf(summary, language), undefined)}${figures(ma
 ${levelChart(map, language)}${holderTable(map, language, (holder) => id(holder.nodeId))}
 ${atRisk.files.length === 0 ? undefined : files}
 <h2>${t.incidents.heading}</h2>${incidentTable(incidents, language)}
-<h2>${t.methodHeading}</h2>${list(t.method)}
+<h2>${t.methodHeading}</h2>${list(methodOf(language))}
 <h2>${t.limitsHeading}</h2>${list(t.limits)}
 <h2>${t.signatureHeading}</h2><p>${t.signature}</p>
 <pre>archive-node copies check-report FILE --node-id ${nodeId}</pre>

@@ -1,11 +1,11 @@
 /** Words and colours for the state of a collection. Pure. */
-import type { Safety, SafetyState } from "../../contract/collection-safety.ts";
-import { type Html, html } from "../../web/ui/html.ts";
-import type { Catalog, Language } from "../../web/ui/language.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-const TEXTS: Catalog<typeof en> = { en, de };
+import type { Safety, SafetyState } from "../../contract/collection-safety.ts";
+import { catalog } from "../../web/ui/catalog.ts";
+import { type Html, html } from "../../web/ui/html.ts";
+import type { Language } from "../../web/ui/language.ts";
+
+const TEXTS = catalog("copies");
 
 export const SAFETY_LEVELS = {
   damaged: "attention",

@@ -1,15 +1,15 @@
 /** The form that takes a list of sites, and the paths of the feature. Pure. */
+
 import { CHECK_SCOPES, type CheckScope, LIST_LIMITS } from "../../contract/coverage.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { errorNotice, formTokenField } from "../../web/ui/elements.ts";
 import { Html, html, type Part } from "../../web/ui/html.ts";
-import { type Catalog, inEnglish, type Language } from "../../web/ui/language.ts";
+import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { checkbox } from "../peers/forms.ts";
 import type { CoverageError } from "./errors.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-export const COVERAGE_TEXTS: Catalog<typeof en> = { en, de };
+export const COVERAGE_TEXTS = catalog("coverage");
 
 export const COVERAGE_PATHS = {
   form: "/coverage",

@@ -1,15 +1,15 @@
 /** Saved logins for crawls: the list, and the form to add one. Pure. */
+
 import type { SavedSession } from "../../collect/sessions/saved-sessions.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { formTokenField } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
-import type { Catalog, Language } from "../../web/ui/language.ts";
+import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { refusalNotice } from "../crawls/forms.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-const TEXTS: Catalog<typeof en> = { en, de };
+const TEXTS = catalog("crawlSessions");
 
 export interface SessionsPage {
   readonly sessions: readonly SavedSession[];

@@ -2,17 +2,16 @@
 
 import type { CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import { beyondHostLimit, cutOffBy, retriedCount } from "../../contract/crawl-requests.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { pageHeading } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { Html, html, type Part } from "../../web/ui/html.ts";
-import type { Catalog, Language } from "../../web/ui/language.ts";
+import type { Language } from "../../web/ui/language.ts";
 import { LIVE_SCRIPT, pageOf } from "../../web/ui/layout.ts";
 import { collectionPath } from "../../web/ui/paths.ts";
 import { shownName } from "../../web/ui/slots.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-export const CRAWL_TEXTS: Catalog<typeof en> = { en, de };
+export const CRAWL_TEXTS = catalog("crawls");
 
 export function crawlPath(id: string, more: Readonly<Record<string, string>> = {}): string {
   return `/crawl?${new URLSearchParams({ id, ...more }).toString()}`;

@@ -1,15 +1,14 @@
 /** The list of decisions: all on their own page, and a part on the overview or the page of their subject. Pure. */
+import { catalog } from "../../web/ui/catalog.ts";
 import { errorNotice, formTokenField, joined, successNotice } from "../../web/ui/elements.ts";
 import { type Html, html } from "../../web/ui/html.ts";
-import { type Catalog, inEnglish, type Language } from "../../web/ui/language.ts";
+import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { REVIEW } from "../previews/pages.ts";
 import type { Choice, Decision, ListedDecision } from "./decision.ts";
 import type { DecisionList } from "./decision-list.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-export const DECISION_TEXTS: Catalog<typeof en> = { en, de };
+export const DECISION_TEXTS = catalog("decisions");
 export const DECISIONS_PATH = "/_decisions";
 export const NOTE_CHARS = 500;
 

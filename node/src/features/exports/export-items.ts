@@ -1,13 +1,13 @@
 /** The links to exports, for the pages of a collection and of search results. Pure. */
+
 import type { ExportContent } from "../../archive/services/export-service.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
-import type { Catalog, Language } from "../../web/ui/language.ts";
+import type { Language } from "../../web/ui/language.ts";
 import { type SearchLink, searchPath } from "../../web/ui/paths.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-const TEXTS: Catalog<typeof en> = { en, de };
+const TEXTS = catalog("exports");
 
 /** @param maxRows - `undefined`: the reader may export all rows */
 export function collectionExports(name: string, maxRows: number | undefined, language: Language): Html {

@@ -3,15 +3,14 @@
 import { takesCopies } from "../../contract/group-figures.ts";
 import type { GroupView, WhatIf } from "../../contract/group-view.ts";
 import { needsHelp, safetyIn, worstFirst } from "../../contract/read-safety.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { joined } from "../../web/ui/elements.ts";
 import { type Html, html } from "../../web/ui/html.ts";
-import type { Catalog, Language } from "../../web/ui/language.ts";
+import type { Language } from "../../web/ui/language.ts";
 import { shownName } from "../../web/ui/slots.ts";
 import { SAFETY_LEVELS, safetyAdvice } from "../copies/safety-items.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-const TEXTS: Catalog<typeof en> = { en, de };
+const TEXTS = catalog("groups");
 const SHOWN = { causes: 3, names: 10 };
 
 /** A collection that this archive is adopting leaves the list, and is placed again only when that is complete. */

@@ -148,12 +148,12 @@ export function whatIfAnswer(group: GroupView, result: WhatIf, language: Languag
     const { outcome, repairedBy } = one;
     const copiers = repairedBy.length === 0 ? undefined : t.copiedBy(joined(repairedBy.map(nameOf).map(named), ", "));
     const level = outcome === "repaired" || outcome === "enough" ? best : "attention";
-    return html`<li><b>${collectionName(one) ?? c.unnamed}</b> ${one.owner === result.member ? undefined : c.of(named(one.ownerName))} ${mark(level, t.outcomes[outcome])}<span class="facts">${joined([t.remaining(one.remainingCopies, one.copies), copiers])}</span></li>`;
+    return html`<li><b>${collectionName(one) ?? c.unnamed}</b> ${one.owner === result.member ? undefined : c.of(named(one.ownerName))} ${mark(level, t.outcomes[outcome])}<span class="facts">${joined([t.remaining(one.remainingCopies, one.copies, one.remainingCopies > one.copies), copiers])}</span></li>`;
   });
   const rest = items.slice(SHOWN.consequences);
   const more = html`<details class="facts"><summary>${tasks.more(rest.length)}</summary><ul class="plain">${rest}</ul></details>`;
   return html`<p class="verdict ${lost + short > 0 ? "attention" : "good"}">${verdict} ${missingBytes > 0 ? t.missing(missingBytes) : undefined}</p>
-<p>${scopeOf(result, language)}</p><ul class="plain">${items.slice(0, SHOWN.consequences)}</ul>${rest.length === 0 ? undefined : more}<p class="hint">${t.hint(group.graceSeconds)}</p>`;
+<p>${scopeOf(result, language)}</p><ul class="plain">${items.slice(0, SHOWN.consequences)}</ul>${rest.length === 0 ? undefined : more}<p class="hint">${t.hint(wholeDays(group.graceSeconds))}</p>`;
 }
 
 export function collectionTable(
@@ -203,14 +203,20 @@ function copiesCell(group: GroupView, one: GroupCollection, language: Language):
     { length: copies > SHOWN.copies ? 0 : copies },
     (_dot, at) => html`<i${at < (verifiedCopies ?? 0) ? html` class="on"` : undefined}></i>`,
   );
-  const text = verifiedCopies === undefined ? t.unverified : t.verified(verifiedCopies, copies);
+  const text =
+    verifiedCopies === undefined ? t.unverified : t.verified(verifiedCopies, copies, verifiedCopies > copies);
   const isHere =
     one.owner === group.members[0]?.nodeId || one.holders.some(({ nodeId }) => nodeId === group.members[0]?.nodeId);
-  return html`<span class="copy-dots ${level}"><span aria-hidden="true">${dots}</span> ${text}</span>${note(one.safety.state === "safe" ? undefined : safetyMark(one.safety, language))}${note(verifiedCopies === undefined ? t.reported(reportedCopies, copies) : undefined)}
+  return html`<span class="copy-dots ${level}"><span aria-hidden="true">${dots}</span> ${text}</span>${note(one.safety.state === "safe" ? undefined : safetyMark(one.safety, language))}${note(verifiedCopies === undefined ? t.reported(reportedCopies, copies, reportedCopies > copies) : undefined)}
 ${note(missingBytes > 0 ? t.missing(missingBytes) : undefined, "attention")}${note(local !== undefined && isHere ? html`<a href="${copiesPath(local)}" aria-label="${t.evidence}: ${shownName(local)}">${t.evidence}</a>` : undefined)}`;
 }
 
 /** Of a collection without a copy here, only the owner's report is known. */
 function collectionName({ local, title, collection }: Pick<GroupCollection, "local" | "title" | "collection">): Part {
   return local === undefined ? collection && named(title ?? withoutOwner(collection)) : shownName(local);
+}
+
+/** 0 for less than a day. */
+function wholeDays(seconds: number): number {
+  return seconds < 86_400 ? 0 : Math.round(seconds / 86_400);
 }

@@ -5,9 +5,10 @@ import { freeBytesOf, isGone, shareOf, takesCopies } from "../../contract/group-
 import type { GroupCollection, GroupView } from "../../contract/group-view.ts";
 import { type AdoptionStep, adoptionStepsOf } from "../../contract/lost-members.ts";
 import { shortId } from "../../contract/peer-name.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { joined } from "../../web/ui/elements.ts";
 import { type Html, html } from "../../web/ui/html.ts";
-import { type Catalog, inEnglish, type Language } from "../../web/ui/language.ts";
+import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { naming, shownName } from "../../web/ui/slots.ts";
 import { safetyAdvice, safetyLabel } from "../copies/safety-items.ts";
 import { type StateItem, stepAt } from "../status/archive-state.ts";
@@ -15,10 +16,8 @@ import { absenceOf, originOf } from "../status/cause-items.ts";
 import type { GroupAction } from "./action-forms.ts";
 import { lackOf } from "./finding-items.ts";
 import { groupPath } from "./paths.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-export const GROUP_TEXTS: Catalog<typeof en> = { en, de };
+export const GROUP_TEXTS = catalog("groups");
 
 export interface Task {
   /** Absent: it is not in the list of problems. */

@@ -1,15 +1,15 @@
 /** The holders of a collection with the rules that they have confirmed, and what new rules would mean for them. Pure. */
+
 import type { CollectionHolder, CollectionHolders, CustodyNeed } from "../../contract/collection-holders.ts";
+import { catalog, type Texts } from "../../web/ui/catalog.ts";
 import { errorNotice, formTokenField, joined, successNotice, urlText } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
-import type { Catalog, Language } from "../../web/ui/language.ts";
+import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { viewLink } from "../../web/ui/paths.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-const TEXTS: Catalog<typeof en> = { en, de };
+const TEXTS = catalog("holders");
 
 export const HOLDERS_PATH = "/collection/holders";
 export const holdersPath = (name: string): string => `${HOLDERS_PATH}?name=${name}`;
@@ -21,7 +21,7 @@ export interface HoldersPage {
   readonly report: CollectionHolders;
   /** The trusted peers that need an admission. */
   readonly candidates: readonly NamedPeer[];
-  readonly problem?: keyof typeof en.problems;
+  readonly problem?: keyof Texts["holders"]["problems"];
   readonly hasAdmitted?: boolean;
   readonly settingsPath: string;
   readonly formToken: string;

@@ -1,16 +1,16 @@
 /** Whether the identity key has been exported, and the form that exports it. Pure. */
+
 import { type IdentityExportState, PASSPHRASE_CHARS } from "../../contract/identity-export.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { errorNotice, formTokenField, urlText } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
-import type { Catalog, Language } from "../../web/ui/language.ts";
+import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import type { CollectionOwner } from "../collection-settings/pages.ts";
 import { inputField } from "../crawls/forms.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-export const TEXTS: Catalog<typeof en> = { en, de };
+export const TEXTS = catalog("identity");
 export const IDENTITY_PATH = "/identity";
 
 export interface IdentityPage extends IdentityExportState {
@@ -22,7 +22,8 @@ export interface IdentityPage extends IdentityExportState {
 
 export function identityPage(page: IdentityPage, language: Language): string {
   const t = TEXTS[language];
-  const main = html`<h1>${t.card.title}</h1>${errorNotice(page.refusal && t[page.refusal])}<p>${t.introduction}</p>
+  const refusals = { tooShort: t.tooShort(PASSPHRASE_CHARS.min), different: t.different };
+  const main = html`<h1>${t.card.title}</h1>${errorNotice(page.refusal && refusals[page.refusal])}<p>${t.introduction}</p>
 <p class="facts">${t.nodeId(urlText(page.nodeId))}</p>
 ${page.hasKey ? exportForm(page, language) : keptElsewhere(page, language)}`;
   return pageOf({ language, title: t.card.title, main, query: "" });
@@ -34,7 +35,7 @@ function exportForm({ exportedAt, formToken }: IdentityPage, language: Language)
   const attributes = html`type="password" required minlength="${min}" maxlength="${max}" autocomplete="new-password"`;
   return html`<p><b>${exportedAt === undefined ? t.notExported : t.exported(FORMATS[language].dateTime(exportedAt))}</b></p>
 <form class="fields" method="post" action="${IDENTITY_PATH}">${formTokenField(formToken)}
-${inputField({ name: "passphrase", label: t.passphrase, hint: t.passphraseHint, attributes }, {})}
+${inputField({ name: "passphrase", label: t.passphrase, hint: t.passphraseHint(PASSPHRASE_CHARS.min), attributes }, {})}
 ${inputField({ name: "repeated", label: t.repeated, attributes }, {})}
 <button>${t.download}</button></form>
 <h2>${t.importHeading}</h2><p>${t.importText}</p><pre>archive-node identity import FILE --data DIR</pre>`;

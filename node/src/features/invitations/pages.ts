@@ -1,24 +1,24 @@
 /** The list of invitations with its forms, and the preview of a received one. Pure. */
+
 import { isLoopbackUrl } from "../../contract/federation-url.ts";
 import type { Invitation, InvitationOffer } from "../../contract/invitation.ts";
 import { shortId } from "../../contract/peer-name.ts";
 import type { InvitationError } from "../../federation/invitations/errors.ts";
 import type { NewInvitation } from "../../federation/invitations/invitations.ts";
 import type { InvitationFields, InvitationRow } from "../../federation/invitations/issued-invitations.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { COPY_SCRIPT, copyButton } from "../../web/ui/copy-button.ts";
 import { errorNotice, formTokenField, joined, successNotice } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
-import { type Catalog, inEnglish, type Language } from "../../web/ui/language.ts";
+import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { naming, shownName } from "../../web/ui/slots.ts";
 import { selectField } from "../crawls/forms.ts";
 import { checkbox, textField } from "../peers/forms.ts";
 import { live } from "../peers/pages.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-export const INVITATION_TEXTS: Catalog<typeof en> = { en, de };
+export const INVITATION_TEXTS = catalog("invitations");
 
 interface FormPage {
   readonly formToken: string;

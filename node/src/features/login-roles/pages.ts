@@ -1,6 +1,8 @@
 /** The rules that give roles to the groups of the OpenID provider. Pure. */
+
 import type { Entry } from "../../archive/settings/settings.ts";
 import type { RoleRule } from "../../contract/settings/roles.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { formTokenField } from "../../web/ui/elements.ts";
 import {
   ENTRY_TEXTS,
@@ -12,16 +14,14 @@ import {
   ownerNote,
 } from "../../web/ui/entries.ts";
 import { type Html, html } from "../../web/ui/html.ts";
-import type { Catalog, Language } from "../../web/ui/language.ts";
+import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { naming, shownName } from "../../web/ui/slots.ts";
 import type { TypedValues } from "../../web/ui/typed-values.ts";
 import { checkboxField, inputField, selectField } from "../crawls/forms.ts";
 import { TEXTS as TOKEN_TEXTS } from "../tokens/pages.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-export const TEXTS: Catalog<typeof en> = { en, de };
+export const TEXTS = catalog("loginRoles");
 
 type ListedRule = Entry<RoleRule> & { readonly isInEffect: boolean };
 

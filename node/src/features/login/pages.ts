@@ -1,17 +1,16 @@
 /** The page where people log in. Pure. */
 
+import { catalog, type Texts } from "../../web/ui/catalog.ts";
 import { errorNotice } from "../../web/ui/elements.ts";
 import { type Html, html } from "../../web/ui/html.ts";
-import type { Catalog, Language } from "../../web/ui/language.ts";
+import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-const TEXTS: Catalog<typeof en> = { en, de };
+const TEXTS = catalog("login");
 
 export const ACCOUNT_LOGOUT_PATH = "/logout/account";
 
-export type LoginError = keyof typeof en.errors;
+export type LoginError = keyof Texts["login"]["errors"];
 
 export interface LoginPage {
   /** Path to open after the login. */

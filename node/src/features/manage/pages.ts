@@ -1,17 +1,16 @@
 /** The start page for staff: first steps, key figures, the pages by task, and the account. Pure. */
+import { catalog, type Texts } from "../../web/ui/catalog.ts";
 import { formTokenField, joined, pageHeading } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
-import type { Catalog, Language } from "../../web/ui/language.ts";
+import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { icon, NAVIGATION_TEXTS, type SectionPages, type StaffPage, sectionsOf } from "../../web/ui/navigation.ts";
 import type { DecisionList } from "../decisions/decision-list.ts";
 import { firstDecisions } from "../decisions/pages.ts";
 import type { FirstStep } from "./first-steps.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-const TEXTS: Catalog<typeof en> = { en, de };
+const TEXTS = catalog("manage");
 
 /** Where each step is carried out; `texts.steps` has one label for each path. */
 const STEP_PATHS: Readonly<Record<FirstStep["name"], readonly string[]>> = {
@@ -37,7 +36,7 @@ export interface ManagePage {
   readonly waiting?: DecisionList | undefined;
   /** Empty unless the user is an administrator and the state is known. */
   readonly steps: readonly FirstStep[];
-  readonly figures: Readonly<Record<keyof typeof en.figures, number>> | undefined;
+  readonly figures: Readonly<Record<keyof Texts["manage"]["figures"], number>> | undefined;
 }
 
 export function managePage(page: ManagePage, language: Language): string {

@@ -1,13 +1,14 @@
 /** Says in one sentence what has happened to a mirror, and then what that means for its files. Pure. */
+
 import type { MirrorStatus } from "../../contract/mirror-status.ts";
 import type { MirrorFiles } from "../../federation/sync/mirrors/mirror-source.ts";
+import type { Texts } from "../../web/ui/catalog.ts";
 import { joined } from "../../web/ui/elements.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { isProblem, STATE_TEXTS } from "../status/archive-state.ts";
 import { copyLevel } from "../status/federation-items.ts";
 import { MIRROR_TEXTS } from "./forms.ts";
-import type { en } from "./texts.en.ts";
 
 export interface MirrorNames<Title extends Part = string> {
   readonly peerName: (nodeId: string) => string;
@@ -25,7 +26,7 @@ export function partiesOf(status: MirrorStatus, names: MirrorNames<Part>, langua
   return [html`<b><bdi>${names.peerName(status.peer)}</bdi></b>`, title];
 }
 
-type Situation = keyof typeof en.findings;
+type Situation = keyof Texts["mirrors"]["findings"];
 
 interface Finding {
   readonly level: "good" | "waiting" | "attention";

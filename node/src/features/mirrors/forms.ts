@@ -1,18 +1,18 @@
 /** The form of a mirror, and why it was refused. Pure. */
+
 import { MIRROR_FIELDS, type MirrorField, type MirrorFields } from "../../contract/settings/mirror-fields.ts";
 import { CONSENT_KINDS } from "../../contract/settings/mirrors.ts";
 import { spelledSize } from "../../contract/size-input.ts";
 import type { MirrorError } from "../../federation/mirrors/follow/errors.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { errorNotice } from "../../web/ui/elements.ts";
 import { advancedFields } from "../../web/ui/entries.ts";
 import { type Html, html } from "../../web/ui/html.ts";
-import { type Catalog, inEnglish, type Language } from "../../web/ui/language.ts";
+import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { selectField } from "../crawls/forms.ts";
 import { checkbox, type Refusal, refusalNotice, textField } from "../peers/forms.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-export const MIRROR_TEXTS: Catalog<typeof en> = { en, de };
+export const MIRROR_TEXTS = catalog("mirrors");
 
 export type MirrorRefusal = Refusal | Pick<MirrorError, "code" | "details">;
 

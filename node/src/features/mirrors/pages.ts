@@ -169,7 +169,7 @@ function summaryOf(mirror: ListedMirror, view: MirrorView, language: Language): 
   const facts = [
     ...factsOf(mirror, view, language),
     t.size(status.files, status.bytes),
-    missingFiles > 0 ? t.missing(missingFiles, missingBytes) : undefined,
+    missingFiles > 0 ? t.missing(missingFiles, missingBytes || undefined) : undefined,
   ];
   return html`${marksOf(status, entry?.value.placed?.isStandby === true, language)}<p class="facts">${joined(facts)}</p>
 ${level === "good" ? undefined : html`<p>${text} ${progress ? transferProgress(progress, language) : detail}</p>`}<p>${joined(linksOf(status, view, language))}</p>`;

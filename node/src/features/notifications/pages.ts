@@ -1,6 +1,8 @@
 /** The list of destinations of notifications, and the form for one. No page contains a secret. Pure. */
+
 import type { Entry } from "../../archive/settings/settings.ts";
 import { type NotificationEntry, WEBHOOK_FORMATS } from "../../contract/settings/notifications.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { errorNotice, formTokenField, successNotice } from "../../web/ui/elements.ts";
 import {
   ENTRY_TEXTS,
@@ -14,16 +16,14 @@ import {
 } from "../../web/ui/entries.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
-import { type Catalog, inEnglish, type Language } from "../../web/ui/language.ts";
+import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import type { TypedValues } from "../../web/ui/typed-values.ts";
 import { inputField, linesField, selectField } from "../crawls/forms.ts";
 import { DESTINATION_TYPES, type DestinationType } from "./forms.ts";
 import type { DestinationStatus } from "./service.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-export const TEXTS: Catalog<typeof en> = { en, de };
+export const TEXTS = catalog("notifications");
 
 type ListedDestination = Entry<NotificationEntry> & DestinationStatus;
 

@@ -1,16 +1,16 @@
 /** What pages say about captures whose text is not or not fully searchable. Pure. */
+
 import type { FederatedResponse } from "../../archive/archive.ts";
 import type { OmissionList } from "../../archive/services/omission-service.ts";
 import type { Omission } from "../../contract/text-omissions.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { joined, table } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pagePath } from "../../web/ui/paths.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-const TEXTS = { en, de };
+const TEXTS = catalog("omissions");
 
 export function omissionNote(omission: Omission | undefined, language: Language): string | undefined {
   return omission && TEXTS[language].ofHit(TEXTS[language].reasons[omission]);

@@ -1,17 +1,17 @@
 /** The archives that speak Memento or CDX, the well-known ones that can be switched on, and the form for others. Pure. */
+
 import { PUBLIC_ARCHIVES } from "../../contract/public-archives.ts";
 import type { OtherArchiveFields, OtherArchiveRow } from "../../federation/settings/other-archive-editor.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { errorNotice, formTokenField, successNotice, urlText } from "../../web/ui/elements.ts";
 import { entryActions, entryButton, entryList, type ListedEntry, ownerNote } from "../../web/ui/entries.ts";
 import { type Html, html } from "../../web/ui/html.ts";
-import { type Catalog, inEnglish, type Language } from "../../web/ui/language.ts";
+import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { inputField, selectField, withoutCredentials } from "../crawls/forms.ts";
 import { type Refusal, refusalNotice } from "../peers/forms.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-export const TEXTS: Catalog<typeof en> = { en, de };
+export const TEXTS = catalog("otherArchives");
 export const PATHS = { list: "/other-archives", action: "/other-archives/action" } as const;
 
 export interface OtherArchivesPage {

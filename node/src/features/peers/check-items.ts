@@ -1,12 +1,12 @@
 /** The part of a peer's page that tests the connection. Pure. */
+
 import type { CheckProblem, PeerCheck, StepResult } from "../../contract/peer-check-result.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { formTokenField, urlText } from "../../web/ui/elements.ts";
 import { type Html, html } from "../../web/ui/html.ts";
-import { type Catalog, inEnglish, type Language } from "../../web/ui/language.ts";
-import { de } from "./check-texts.de.ts";
-import { en } from "./check-texts.en.ts";
+import { inEnglish, type Language } from "../../web/ui/language.ts";
 
-const TEXTS: Catalog<typeof en> = { en, de };
+const TEXTS = catalog("peerCheck");
 const LEVELS = { ok: "good", warning: "waiting", failed: "attention" } as const;
 
 export interface CheckSection {

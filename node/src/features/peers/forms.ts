@@ -1,18 +1,18 @@
 /** Parts of the forms for peers and policies. Pure. */
+
 import type { SettingOwner } from "../../contract/settings/kinds.ts";
+import { catalog, type Texts } from "../../web/ui/catalog.ts";
 import { errorNotice } from "../../web/ui/elements.ts";
 import { ENTRY_TEXTS } from "../../web/ui/entries.ts";
 import { type Html, html } from "../../web/ui/html.ts";
-import { type Catalog, inEnglish, type Language } from "../../web/ui/language.ts";
+import { inEnglish, type Language } from "../../web/ui/language.ts";
 import type { CollectionOwner } from "../collection-settings/pages.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-export const PEER_TEXTS: Catalog<typeof en> = { en, de };
+export const PEER_TEXTS = catalog("peers");
 
 /** Why a form was refused. `problem` is in English. */
 export type Refusal =
-  | { readonly kind: Exclude<keyof typeof en.errors, "invalid" | "unidentified"> }
+  | { readonly kind: Exclude<keyof Texts["peers"]["errors"], "invalid" | "unidentified"> }
   | { readonly kind: "unidentified"; readonly problem: string }
   | { readonly kind: "invalid"; readonly field: string; readonly problem: string };
 

@@ -1,18 +1,18 @@
 /** The form of a policy. Pure. */
-import { POLICY_FIELDS, type PolicyField, type PolicyFields } from "../../contract/settings/policy-fields.ts";
-import { type Html, html } from "../../web/ui/html.ts";
-import type { Catalog, Language } from "../../web/ui/language.ts";
-import { checkbox, textField } from "../peers/forms.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-export const POLICY_TEXTS: Catalog<typeof en> = { en, de };
+import { POLICY_FIELDS, type PolicyField, type PolicyFields } from "../../contract/settings/policy-fields.ts";
+import { catalog, type Texts } from "../../web/ui/catalog.ts";
+import { type Html, html } from "../../web/ui/html.ts";
+import type { Language } from "../../web/ui/language.ts";
+import { checkbox, textField } from "../peers/forms.ts";
+
+export const POLICY_TEXTS = catalog("policies");
 
 /** Followed by a node id, it names the checkbox of a peer. */
 const PEER_PREFIX = "peer.";
 
 /** Closed unless one of their fields has a value. */
-const GROUPS: Readonly<Record<keyof typeof en.groups, readonly PolicyField[]>> = {
+const GROUPS: Readonly<Record<keyof Texts["policies"]["groups"], readonly PolicyField[]>> = {
   timing: ["schedule", "timeZone", "jitter", "window"],
   replication: ["minCopies", "targetCopies", "maxCopies"],
   limits: ["bandwidth", "dailyQuota", "concurrency", "maxItemSize"],

@@ -2,14 +2,13 @@
 
 import type { Effects } from "../../contract/effects.ts";
 import type { Accepted } from "../../contract/schema-fields.ts";
+import { catalog, type Texts } from "../../web/ui/catalog.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html, plainText } from "../../web/ui/html.ts";
-import type { Catalog, Language } from "../../web/ui/language.ts";
+import type { Language } from "../../web/ui/language.ts";
 import { naming, shownName } from "../../web/ui/slots.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-export const PREVIEW_TEXTS: Catalog<typeof en> = { en, de };
+export const PREVIEW_TEXTS = catalog("previews");
 
 export type ShownEffects = Accepted<Effects>;
 
@@ -34,7 +33,7 @@ export function effectsText(effects: ShownEffects): string {
   return [
     ...facts.map((fact) => plainText(html`${fact}`)),
     ...list(period, effects.addresses),
-    ...list(`${en.atPartners}:`, atPartners),
+    ...list(`${PREVIEW_TEXTS.en.atPartners}:`, atPartners),
   ].join("\n");
 }
 
@@ -76,12 +75,12 @@ const ABOUT_COLLECTION: ReadonlySet<Note["code"]> = new Set([
   "restore-ended",
 ]);
 
-function noteText({ code, subject = "", filename }: Note, t: typeof en): string | Html {
+function noteText({ code, subject = "", filename }: Note, t: Texts["previews"]): string | Html {
   if (!(code in t.notes)) return `${code} ${subject}`;
   return ABOUT_COLLECTION.has(code) ? naming(t.notes[code], subject) : t.notes[code](subject, filename);
 }
 
-function undoText({ canUndo, partners, notes }: ShownEffects, t: typeof en): string {
+function undoText({ canUndo, partners, notes }: ShownEffects, t: Texts["previews"]): string {
   const has = (wanted: string) => partners.some(({ effect }) => effect === wanted);
   const isMirrored = has("erases") || has("closes");
   const hasBackups = notes.some(({ code, subject }) => code === "bytes-erased" && subject !== undefined);

@@ -1,18 +1,18 @@
 /** The page that shows what a form will do, and sends the form when the user confirms. Pure. */
+import type { Texts } from "../../web/ui/catalog.ts";
 import { formTokenField } from "../../web/ui/elements.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { naming } from "../../web/ui/slots.ts";
 import { effectsSection, PREVIEW_TEXTS, type ShownEffects } from "./effect-items.ts";
-import type { en } from "./texts.en.ts";
 
 /** A form is sent to its path with this suffix to be confirmed first. An earlier release has no such route. */
 export const REVIEW = "/review";
 
 export interface Review {
   readonly effects: ShownEffects;
-  readonly question: keyof typeof en.questions;
+  readonly question: keyof Texts["previews"]["questions"];
   readonly subject: string | { readonly collection: string };
   /** Where a user who cancels is led. */
   readonly back: string;

@@ -1,18 +1,18 @@
 /** Whether this archive relays between its peers, and for which. Pure. */
+
 import { sizeText } from "../../contract/size-input.ts";
 import type { RelayedPeer } from "../../federation/reverse/relay.ts";
 import type { RelayFields, RelayState } from "../../federation/settings/relay-editor.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { errorNotice, formTokenField, table } from "../../web/ui/elements.ts";
 import { ownerNote } from "../../web/ui/entries.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
-import type { Catalog, Language } from "../../web/ui/language.ts";
+import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { checkboxField, inputField } from "../crawls/forms.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-export const TEXTS: Catalog<typeof en> = { en, de };
+export const TEXTS = catalog("relay");
 
 export interface RelayPage {
   readonly state: RelayState;

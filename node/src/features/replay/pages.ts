@@ -4,16 +4,15 @@ import { archivedPath, replayPath } from "../../contract/replay-path.ts";
 import { type SiteSpace, siteAddress } from "../../contract/site-host.ts";
 import type { Neighbours } from "../../web/responses/neighbour-captures.ts";
 import { pageScript } from "../../web/ui/assets.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { clockOf, FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Catalog, Language } from "../../web/ui/language.ts";
 import { ARCHIVE_NAME, BRAND, documentOf } from "../../web/ui/layout.ts";
 import { COMPARE_PATH, calendarPath, citePath, collectionPath, pagePath, stepPath } from "../../web/ui/paths.ts";
 import { watchPath } from "../watches/paths.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-export const REPLAY_TEXTS: Catalog<typeof en> = { en, de };
+export const REPLAY_TEXTS = catalog("replay");
 const BAR_SCRIPT = pageScript(new URL("./replay-bar.js", import.meta.url));
 /** Runs before the toolbar's script, and redirects to the page's own host if that is on this machine. */
 const SITE_SCRIPT = pageScript(new URL("./replay-site.js", import.meta.url));

@@ -1,11 +1,12 @@
 /** The second step of the form that rebuilds an archive: its groups, and the approvals that its records do not show. Pure. */
+
 import type { GroupView } from "../../contract/group-view.ts";
+import type { Texts } from "../../web/ui/catalog.ts";
 import { formTokenField, urlText } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { groupPath } from "../groups/paths.ts";
-import type { en } from "./texts.en.ts";
 
 export const APPROVE_PATH = "/restore/approve";
 
@@ -22,7 +23,7 @@ export interface Rejoined {
 export function groupsSection(
   { groups, missing, retry }: Rejoined,
   formToken: string,
-  t: (typeof en)["groups"],
+  t: Texts["restore"]["groups"],
   language: Language,
 ): Html | undefined {
   if (groups.length + missing.length === 0) return undefined;

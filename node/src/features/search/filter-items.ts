@@ -1,15 +1,15 @@
 /** The controls of the results page: order, facets and active filters. All are links. Pure. */
+
 import type { Facet, FederatedResponse, FoundCollection } from "../../archive/services/search-services.ts";
 import { SORT_ORDERS } from "../../contract/search-results.ts";
 import type { UnderstoodQuery } from "../../search/syntax/understood-query.ts";
+import { catalog, type Texts } from "../../web/ui/catalog.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
-import type { Catalog, Language } from "../../web/ui/language.ts";
+import type { Language } from "../../web/ui/language.ts";
 import { type SearchLink, searchPath } from "../../web/ui/paths.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-export const TEXTS: Catalog<typeof en> = { en, de };
+export const TEXTS = catalog("search");
 
 /** A changed search starts on its first page. */
 export function firstPagePath(link: SearchLink): string {
@@ -100,7 +100,7 @@ export function facetLinks(
   return html`<nav class="facets" aria-label="${t.filters}">${shown}</nav>`;
 }
 
-type Kind = keyof (typeof en)["facets"];
+type Kind = keyof Texts["search"]["facets"];
 
 /** One value for all hits narrows nothing. */
 function facet<F extends Facet>(

@@ -1,18 +1,18 @@
 /** The sites on the page of a collection: filters, cards, and links to further pages. Pure. */
+
 import { domainToUnicode } from "node:url";
 import type { ListedSite, SiteListing } from "../../archive/services/site-list.ts";
 import { plainHost } from "../../contract/settings/sites.ts";
 import { SITE_ORDERS } from "../../contract/site-orders.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
-import type { Catalog, Language } from "../../web/ui/language.ts";
+import type { Language } from "../../web/ui/language.ts";
 import { collectionPath, searchPath } from "../../web/ui/paths.ts";
 import { thumbnail } from "../thumbnails/pages.ts";
 import { type SitesLink, sitePath, sitesPath } from "./paths.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-export const SITE_TEXTS: Catalog<typeof en> = { en, de };
+export const SITE_TEXTS = catalog("siteList");
 export const SITES_PER_PAGE = 24;
 /** Captures can have any date. */
 const MAX_YEARS = 100;

@@ -5,14 +5,13 @@ import { withoutComments } from "../../contract/script-text.ts";
 import { archiveUrl, type SiteSpace } from "../../contract/site-host.ts";
 import type { ShownSite } from "../../web/requests/site-request.ts";
 import { digestOf } from "../../web/ui/assets.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { REPLAY_TEXTS } from "../replay/pages.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
 const scriptOf = (file: URL) => withoutComments(readFileSync(file, "utf8"));
-const TEXTS = { en, de };
+const TEXTS = catalog("sites");
 const START_SCRIPT = scriptOf(new URL("./site-start.js", import.meta.url));
 const RESUME_SCRIPT = scriptOf(new URL("./site-resume.js", import.meta.url));
 const WORKER_SCRIPT = [

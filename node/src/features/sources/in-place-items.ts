@@ -1,18 +1,18 @@
 /** What the list of sources says about files that stay in place. Pure. */
+
 import type { InPlaceStatus } from "../../contract/in-place-status.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import type { ListedEntry } from "../../web/ui/entries.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { html, type Part } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { timeText } from "../../web/ui/transfer-progress.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-const TEXTS = { en: en.inPlace, de: de.inPlace };
+const TEXTS = catalog("sources");
 
 /** @returns `undefined` if the state of the last check says it all */
 export function inPlaceState(status: InPlaceStatus, language: Language): ListedEntry["state"] {
-  const { states } = TEXTS[language];
+  const { states } = TEXTS[language].inPlace;
   if (status.unreachable !== undefined) return { text: states.unreachable, level: "attention" };
   if (status.pendingFiles > 0) return { text: states.loading, level: "waiting" };
   if (status.copy?.problem !== undefined) return { text: states.copyFailed, level: "attention" };
@@ -21,7 +21,7 @@ export function inPlaceState(status: InPlaceStatus, language: Language): ListedE
 
 /** One line each. */
 export function inPlaceFacts(status: InPlaceStatus, language: Language): readonly (readonly Part[])[] {
-  const t = TEXTS[language];
+  const t = TEXTS[language].inPlace;
   const { growingFiles, changedFiles, missingFiles } = status;
   const flawed = [
     changedFiles > 0 ? t.changed(changedFiles) : undefined,
@@ -35,12 +35,12 @@ export function inPlaceFacts(status: InPlaceStatus, language: Language): readonl
 
 /** What the problems mean for readers, and what to do. */
 export function inPlaceAdvice({ unreachable, changedFiles, missingFiles }: InPlaceStatus, language: Language): Part[] {
-  const t = TEXTS[language];
+  const t = TEXTS[language].inPlace;
   return [...(unreachable === undefined ? [] : [t.outage]), ...(changedFiles + missingFiles > 0 ? [t.lost] : [])];
 }
 
 function loadProgress(status: InPlaceStatus, language: Language): readonly Part[] {
-  const t = TEXTS[language];
+  const t = TEXTS[language].inPlace;
   const { number, size } = FORMATS[language];
   const { files, bytes, pendingFiles, pendingBytes } = status;
   const total = bytes + pendingBytes;
@@ -55,7 +55,7 @@ function holdings(
   { files, bytes, copy, changedFiles, missingFiles, unreachable }: InPlaceStatus,
   language: Language,
 ): readonly Part[] {
-  const t = TEXTS[language];
+  const t = TEXTS[language].inPlace;
   const size = FORMATS[language].size(bytes);
   if (copy === undefined) return [t.served(files, size)];
   if (files > 0) return [t.toCopy(files, size), timeLeft(copy.remainingSeconds, language)];
@@ -63,5 +63,5 @@ function holdings(
 }
 
 function timeLeft(seconds: number | undefined, language: Language): string {
-  return seconds === undefined ? TEXTS[language].timeUnknown : TEXTS[language].left(timeText(seconds));
+  return seconds === undefined ? TEXTS[language].inPlace.timeUnknown : TEXTS[language].inPlace.left(timeText(seconds));
 }

@@ -3,6 +3,7 @@
 import type { Entry } from "../../archive/settings/settings.ts";
 import type { Allowance } from "../../contract/settings/allowances.ts";
 import { locationText, type SourceConfig } from "../../contract/settings/sources.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { formTokenField, urlText } from "../../web/ui/elements.ts";
 import {
   ENTRY_TEXTS,
@@ -16,7 +17,7 @@ import {
 } from "../../web/ui/entries.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
-import { type Catalog, inEnglish, type Language } from "../../web/ui/language.ts";
+import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { LIVE_SCRIPT, pageOf } from "../../web/ui/layout.ts";
 import { naming, shownName } from "../../web/ui/slots.ts";
 import type { TypedValues } from "../../web/ui/typed-values.ts";
@@ -25,10 +26,8 @@ import { REVIEW } from "../previews/pages.ts";
 import { SOURCE_TYPES, type SourceType, typeOf } from "./forms.ts";
 import { inPlaceAdvice, inPlaceFacts, inPlaceState } from "./in-place-items.ts";
 import type { SourceStatus } from "./source-service.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-export const TEXTS: Catalog<typeof en> = { en, de };
+export const TEXTS = catalog("sources");
 
 interface ListedSource extends Entry<SourceConfig> {
   readonly status: SourceStatus | undefined;

@@ -1,4 +1,5 @@
 /** The input of the status page, and the items that it is turned into. Pure. */
+
 import type { AdminStatus } from "../../contract/admin-api.ts";
 import type { ProblemCode } from "../../contract/archive-problems.ts";
 import type { CopySummary } from "../../contract/copy-map.ts";
@@ -9,13 +10,11 @@ import type { TransferProgress } from "../../contract/transfer-progress.ts";
 import type { MirrorFiles } from "../../federation/sync/mirrors/mirror-source.ts";
 import type { PolicyLine } from "../../federation/sync/report.ts";
 import type { ConfigProblem } from "../../platform/config/config-problems.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";
-import type { Catalog } from "../../web/ui/language.ts";
 import type { CollectionOwner } from "../collection-settings/pages.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-export const STATE_TEXTS: Catalog<typeof en> = { en, de };
+export const STATE_TEXTS = catalog("status");
 
 /** What the node reports about itself and the federation. */
 export interface ArchiveState {

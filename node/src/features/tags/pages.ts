@@ -2,16 +2,15 @@
 
 import type { Tagged, TagSubject } from "../../archive/edits/tags.ts";
 import { TAG_LIMITS } from "../../contract/tag-limits.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { errorNotice, formTokenField, successNotice, urlText } from "../../web/ui/elements.ts";
 import { type Html, html } from "../../web/ui/html.ts";
-import type { Catalog, Language } from "../../web/ui/language.ts";
+import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { searchPath } from "../../web/ui/paths.ts";
 import { naming } from "../../web/ui/slots.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-export const TEXTS: Catalog<typeof en> = { en, de };
+export const TEXTS = catalog("tags");
 
 export const TAGS_PATH = "/tags";
 

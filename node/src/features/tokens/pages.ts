@@ -1,16 +1,16 @@
 /** Access tokens that users create for their programs. Pure. */
+
 import type { Grants, Role } from "../../archive/caller.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { errorNotice, formTokenField, joined, successNotice } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
-import type { Catalog, Language } from "../../web/ui/language.ts";
+import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { shownName } from "../../web/ui/slots.ts";
 import { type FormValues, inputField, selectField } from "../crawls/forms.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-export const TEXTS: Catalog<typeof en> = { en, de };
+export const TEXTS = catalog("tokens");
 
 interface ListedToken {
   readonly id: string;

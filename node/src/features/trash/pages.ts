@@ -1,16 +1,16 @@
 /** The trash, the confirmation of an erasure, and the choice between the two on other pages. Pure. */
+
 import type { TrashItem } from "../../archive/trash/trash.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { formTokenField, joined, successNotice, urlText } from "../../web/ui/elements.ts";
 import { entryList, type ListedEntry } from "../../web/ui/entries.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
-import type { Catalog, Language } from "../../web/ui/language.ts";
+import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { naming, shownName } from "../../web/ui/slots.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-export const TEXTS: Catalog<typeof en> = { en, de };
+export const TEXTS = catalog("trash");
 export const TRASH_PATH = "/_trash";
 
 const MAX_LISTED = 500;

@@ -1,15 +1,15 @@
 /** The list of unknown files, with the forms that import and dismiss them. Pure. */
+
 import type { UnknownFile } from "../../buckets/offload/restore/unknown-list.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { errorNotice, formTokenField, successNotice, table, urlText } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
-import type { Catalog, Language } from "../../web/ui/language.ts";
+import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { inputField } from "../crawls/forms.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-export const TEXTS: Catalog<typeof en> = { en, de };
+export const TEXTS = catalog("unknownFiles");
 export const UNKNOWN_FILES_PATH = "/unknown-files";
 export const DISMISS_PATH = `${UNKNOWN_FILES_PATH}/dismiss`;
 const MAX_ROWS = 100;

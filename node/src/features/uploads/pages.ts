@@ -1,14 +1,13 @@
 /** The page where files are uploaded. Pure. */
 
 import { pageScript } from "../../web/ui/assets.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { html } from "../../web/ui/html.ts";
-import { type Catalog, type Language, scriptTexts } from "../../web/ui/language.ts";
+import { type Language, scriptTexts } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { shownName } from "../../web/ui/slots.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-export const TEXTS: Catalog<typeof en> = { en, de };
+export const TEXTS = catalog("uploads");
 const UPLOAD_SCRIPT = pageScript(new URL("./upload.js", import.meta.url));
 
 export interface UploadPage {

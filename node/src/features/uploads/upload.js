@@ -7,7 +7,7 @@
 (() => {
   const { formToken, root } = /** @type {ScriptWith<{ formToken: string, root: string }>} */ (document.currentScript)
     .dataset;
-  /** @type {typeof import("./texts.en.ts").en.script} */
+  /** @type {import("../../web/ui/texts/texts.generated.ts").Texts["uploads"]["script"]} */
   const texts = JSON.parse(/** @type {ScriptWith<{ texts: string }>} */ (document.currentScript).dataset.texts);
   const transfers = /** @type {HTMLElement} */ (document.getElementById("transfers"));
   const template = /** @type {HTMLTemplateElement} */ (document.getElementById("transfer"));

@@ -26,7 +26,7 @@ export function timeText(timestamp: string, language: Language): string {
 /** What happened to the response as a whole. */
 export function responseFacts({ status, redirect }: Finding, language: Language): readonly string[] {
   return [
-    ...(status === undefined ? [] : [COMPARE_TEXTS[language].statusChanged(status)]),
+    ...(status === undefined ? [] : [COMPARE_TEXTS[language].statusChanged(status.before, status.after)]),
     ...(redirect === undefined ? [] : [TEXTS[language].redirects(redirect)]),
   ];
 }

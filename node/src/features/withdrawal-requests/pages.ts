@@ -4,18 +4,17 @@ import { writtenDate } from "../../contract/date-input.ts";
 import type { ReceivedRequest } from "../../federation/withdrawals/received-requests.ts";
 import type { SentRequest } from "../../federation/withdrawals/sent-requests.ts";
 import type { WithdrawalRequest } from "../../protocol/withdrawal-request.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { formTokenField, joined } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
-import { type Catalog, inEnglish, type Language } from "../../web/ui/language.ts";
+import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { peerPath } from "../../web/ui/paths.ts";
 import type { ListedDecision } from "../decisions/decision.ts";
 import { decisionItems } from "../decisions/pages.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-export const TEXTS: Catalog<typeof en> = { en, de };
+export const TEXTS = catalog("withdrawalRequests");
 
 export interface WithdrawalRequestsPage {
   readonly received: readonly ReceivedRequest[];

@@ -2,18 +2,17 @@
 
 import type { BlobInfo } from "../../archive/archive.ts";
 import type { FileOrigin } from "../../contract/file-origin.ts";
+import { catalog } from "../../web/ui/catalog.ts";
 import { formTokenField, joined, urlText } from "../../web/ui/elements.ts";
 import { type Html, html } from "../../web/ui/html.ts";
-import type { Catalog, Language } from "../../web/ui/language.ts";
+import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { filesPath, viewLink } from "../../web/ui/paths.ts";
 import { originText } from "../collections/origin-items.ts";
 import { effectsSection, PREVIEW_TEXTS, type ShownEffects } from "../previews/effect-items.ts";
 import { trashChoice } from "../trash/pages.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-export const WITHDRAW_TEXTS: Catalog<typeof en> = { en, de };
+export const WITHDRAW_TEXTS = catalog("withdrawals");
 
 export interface WithdrawPage {
   readonly collection: string;
@@ -63,7 +62,7 @@ export function otherFilesPage({ collection, files, isCut }: OtherFilesPage, lan
   });
   const main = html`<h1>${t.done}</h1>
 ${items.length === 0 ? undefined : html`<p class="notice">${t.stillShown}</p><ul>${items}</ul>`}
-${isCut ? html`<p class="notice">${PREVIEW_TEXTS[language].notes["other-files-cut"]("")}</p>` : undefined}
+${isCut ? html`<p class="notice">${PREVIEW_TEXTS[language].notes["other-files-cut"]()}</p>` : undefined}
 <p><a href="${filesPath(collection)}">${t.back}</a></p>`;
   return pageOf({ language, title: t.done, main, query: "" });
 }

@@ -11,11 +11,10 @@ import {
   type SearchEngineMode,
 } from "../../contract/settings/appearance.ts";
 import { digestOf } from "./assets.ts";
+import { catalog } from "./catalog.ts";
 import { Html } from "./html.ts";
 import type { Catalog } from "./language.ts";
 import { paletteStyle, solidShade } from "./palette.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
 export const LOGO_PATH = "/_logo";
 /** A wider or taller logo cannot be recognised in a browser's tab. */
@@ -62,7 +61,7 @@ export function shownAppearance(setting: AppearanceSetting): Appearance {
   const style = paletteStyle(accentColor);
   const color = solidShade(accentColor);
   return {
-    name: { en: name ?? germanName ?? en.name, de: germanName ?? name ?? de.name },
+    name: { en: name ?? germanName ?? catalog("layout").en.name, de: germanName ?? name ?? catalog("layout").de.name },
     isNamed: (name ?? germanName) !== undefined,
     introduction: { en: paragraphsOf(introduction), de: paragraphsOf(germanIntroduction ?? introduction) },
     logo,

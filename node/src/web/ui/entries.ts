@@ -1,13 +1,13 @@
 /** Markup for the entries of the settings model: their list, their buttons, and who owns them. Pure. */
+
 import type { SettingOwner } from "../../contract/settings/kinds.ts";
+import { catalog } from "./catalog.ts";
 import { errorNotice, formTokenField, joined, minorButtonClass } from "./elements.ts";
-import { de } from "./entries-texts.de.ts";
-import { en } from "./entries-texts.en.ts";
 import { type Html, html, type Part } from "./html.ts";
-import { type Catalog, inEnglish, type Language } from "./language.ts";
+import { inEnglish, type Language } from "./language.ts";
 import { NAVIGATION_TEXTS } from "./navigation.ts";
 
-export const ENTRY_TEXTS: Catalog<typeof en> = { en, de };
+export const ENTRY_TEXTS = catalog("entries");
 
 export interface ListedEntry {
   readonly title: string | Html;

@@ -1,11 +1,11 @@
 /** Numbers, sizes and dates in the conventions of a language. All times are UTC. Pure. */
 import { type Html, html } from "./html.ts";
-import type { Catalog } from "./language.ts";
+import { type Catalog, type Language, messageIn, perLanguage } from "./language.ts";
 
 export interface Formats {
   /** `2,000`, `1.5`. */
   readonly number: (value: number) => string;
-  /** `1 page`, `2,000 pages`. */
+  /** `1 page`, `2,000 pages`, for commands and notifications. Pages have their plurals in the catalogs. */
   readonly count: (count: number, one: string, other: string) => string;
   /** @param share - 0 to 1 */
   readonly percent: (share: number) => string;
@@ -26,12 +26,12 @@ export interface Formats {
   readonly dateTime: (time: string) => Html;
 }
 
-export const FORMATS: Catalog<Formats> = {
-  en: formatsOf("en-GB", { bytes: "bytes", undated: "undated" }),
-  de: formatsOf("de", { bytes: "Bytes", undated: "ohne Datum" }),
-};
+export const FORMATS: Catalog<Formats> = perLanguage(formatsOf);
+const UNITS = ["bytes", "KB", "MB", "GB", "TB", "PB"];
 
-function formatsOf(locale: string, words: { readonly bytes: string; readonly undated: string }): Formats {
+function formatsOf(language: Language): Formats {
+  const locale = language === "en" ? "en-GB" : language;
+  const word = (name = "") => messageIn(language, `formats.${name}`).message;
   const numbers = lazy(() => new Intl.NumberFormat(locale));
   const tenths = lazy(() => new Intl.NumberFormat(locale, { minimumFractionDigits: 1, maximumFractionDigits: 1 }));
   const percents = lazy(() => new Intl.NumberFormat(locale, { style: "percent" }));
@@ -41,20 +41,19 @@ function formatsOf(locale: string, words: { readonly bytes: string; readonly und
   const months = lazy(() => new Intl.DateTimeFormat(locale, { month: "long", timeZone: "UTC" }));
   const weekdays = lazy(() => new Intl.DateTimeFormat(locale, { weekday: "short", timeZone: "UTC" }));
   const days = lazy(() => new Intl.DateTimeFormat(locale, { dateStyle: "long", timeZone: "UTC" }));
-  const units = [words.bytes, "KB", "MB", "GB", "TB", "PB"];
 
   const day = (time: string): string => {
     const moment = momentOf(time);
-    return moment === undefined ? `${words.undated} (${time})` : days().format(moment);
+    return moment === undefined ? `${word("undated")} (${time})` : days().format(moment);
   };
   return {
     number: (value) => numbers().format(value),
     count: (count, one, other) => `${numbers().format(count)} ${plurals().select(count) === "one" ? one : other}`,
     percent: (share) => percents().format(share),
     size: (bytes) => {
-      const step = bytes < 1 ? 0 : Math.min(units.length - 1, Math.floor(Math.log10(bytes) / 3));
+      const step = bytes < 1 ? 0 : Math.min(UNITS.length - 1, Math.floor(Math.log10(bytes) / 3));
       const value = bytes / 1000 ** step;
-      return `${value < 10 && step > 0 ? tenths().format(value) : numbers().format(Math.round(value))} ${units[step]}`;
+      return `${value < 10 && step > 0 ? tenths().format(value) : numbers().format(Math.round(value))} ${word(UNITS[step])}`;
     },
     list: (items) => lists().format(items),
     language: (code) => languages().of(code),

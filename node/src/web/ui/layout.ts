@@ -1,14 +1,14 @@
 /** The layout of all pages. */
+
 import type { Appearance } from "./appearance.ts";
 import { FRAMING_STYLE, pageScript, STYLE } from "./assets.ts";
+import { catalog } from "./catalog.ts";
 import { type Html, html, type Part } from "./html.ts";
-import { type Catalog, LANGUAGE_NAMES, LANGUAGES, type Language } from "./language.ts";
+import { LANGUAGE_NAMES, LANGUAGES, type Language } from "./language.ts";
 import { accountLink, staffNavigation, type Viewer } from "./navigation.ts";
 import { slot, withSlots } from "./slots.ts";
-import { de } from "./texts.de.ts";
-import { en } from "./texts.en.ts";
 
-export const LAYOUT_TEXTS: Catalog<typeof en> = { en, de };
+export const LAYOUT_TEXTS = catalog("layout");
 
 /** For pages that show work in progress: keeps a part of the page up to date. */
 export const LIVE_SCRIPT = html`<script>${pageScript(new URL("./live.js", import.meta.url))}</script>`;

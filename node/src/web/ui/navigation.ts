@@ -1,10 +1,9 @@
 /** The navigation for staff, and the link to the login or the account. Pure. */
+import { catalog } from "./catalog.ts";
 import { type Html, html } from "./html.ts";
 import type { Catalog, Language } from "./language.ts";
-import { de } from "./navigation-texts.de.ts";
-import { en } from "./navigation-texts.en.ts";
 
-export const NAVIGATION_TEXTS: Catalog<typeof en> = { en, de };
+export const NAVIGATION_TEXTS = catalog("navigation");
 
 /** The main tasks, in the order of the navigation. */
 const SECTIONS = ["crawl", "import", "collections", "partners", "monitoring", "settings"] as const;

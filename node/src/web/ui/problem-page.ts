@@ -1,16 +1,16 @@
 /** Error pages, and the notices shown in place of a missing or hidden capture. Pure. */
+
 import type { ShownArchive } from "../../archive/services/view.ts";
+import { catalog, type Texts } from "./catalog.ts";
 import { urlText } from "./elements.ts";
 import { FORMATS } from "./formats.ts";
 import { type Html, html } from "./html.ts";
-import { type Catalog, inEnglish, type Language } from "./language.ts";
+import { inEnglish, type Language } from "./language.ts";
 import { pageOf } from "./layout.ts";
 import { calendarPath, viewLink } from "./paths.ts";
-import { de } from "./problem-texts.de.ts";
-import { en } from "./problem-texts.en.ts";
 import { searchInPlaceOf } from "./site-search.ts";
 
-export const PROBLEM_TEXTS: Catalog<typeof en> = { en, de };
+export const PROBLEM_TEXTS = catalog("errorPages");
 
 export interface ProblemPage {
   readonly code: string;
@@ -37,7 +37,7 @@ ${hasDetail ? html`<p>${t.details} ${inEnglish(problem.detail)}</p>` : undefined
   return pageOf({ language, title, main, query: "" });
 }
 
-function kindOf({ code, status }: ProblemPage): keyof typeof en.kinds {
+function kindOf({ code, status }: ProblemPage): keyof Texts["errorPages"]["kinds"] {
   if (code === "auth-required" || code === "content-restricted") return "login";
   if (code === "collection-read-only") return "readOnly";
   if (code === "cross-site") return "form";

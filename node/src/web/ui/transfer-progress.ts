@@ -1,34 +1,13 @@
 /** Shows the progress of the transfers of a policy or a mirror. Pure. */
+
 import type { TransferProgress } from "../../contract/transfer-progress.ts";
+import { catalog } from "./catalog.ts";
 import { joined } from "./elements.ts";
 import { FORMATS } from "./formats.ts";
 import { type Html, html } from "./html.ts";
-import type { Catalog, Language } from "./language.ts";
+import type { Language } from "./language.ts";
 
-interface Texts {
-  readonly label: string;
-  readonly files: (done: string, total: string) => string;
-  readonly bytes: (done: string, total: string) => string;
-  readonly left: (time: string) => string;
-  readonly timeUnknown: string;
-}
-
-const TEXTS: Catalog<Texts> = {
-  en: {
-    label: "Progress of the transfer",
-    files: (done, total) => `Files: ${done} of ${total}`,
-    bytes: (done, total) => `${done} of ${total}`,
-    left: (time) => `about ${time} left`,
-    timeUnknown: "remaining time unknown",
-  },
-  de: {
-    label: "Fortschritt der Übertragung",
-    files: (done, total) => `Dateien: ${done} von ${total}`,
-    bytes: (done, total) => `${done} von ${total}`,
-    left: (time) => `noch etwa ${time}`,
-    timeUnknown: "Restzeit unbekannt",
-  },
-};
+const TEXTS = catalog("transfers");
 
 export function transferProgress(progress: TransferProgress, language: Language): Html {
   const { filesDone, filesLeft, bytesDone, bytesLeft, bytesPerSecond, remainingSeconds } = progress;
