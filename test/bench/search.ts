@@ -11,7 +11,7 @@ import { type FillTime, openSearcher, openSearchFolder } from "./search-index.ts
 import type { QueryKind } from "./search-queries.ts";
 import { randomNumbers } from "./synthetic-pages.ts";
 import { percentile, table } from "./table.ts";
-import { openTantivy, TANTIVY_VERSION, type Tantivy } from "./tantivy.ts";
+import { openKeptTantivy, TANTIVY_VERSION, type Tantivy } from "./tantivy.ts";
 
 /** Of each kind, before the first is timed: a thread that has just started runs code that is not compiled yet. */
 const WARM_UP = 100;
@@ -127,7 +127,7 @@ export async function run(): Promise<void> {
   const fts5File = join(folder.path, "plain.db");
   const tantivyFolder = join(folder.path, "tantivy");
   const fts5 = fillFts5(fts5File, corpus);
-  const tantivy = await openTantivy(tantivyFolder, corpus.texts());
+  const tantivy = await openKeptTantivy(tantivyFolder, corpus);
   const rows = await compare(folder.index, corpus.queryKinds, { tantivy, fts5: fts5.database });
   const version = String(fts5.database.prepare("SELECT sqlite_version() AS v").get()?.["v"]);
   fts5.database.close();

@@ -61,11 +61,12 @@ async function loadBinding(): Promise<Binding> {
 export interface Tantivy {
   /** @returns how many pages match */
   readonly search: (query: string) => number;
-  readonly filled: FillTime;
+  /** Absent if the index is from an earlier run. */
+  readonly filled?: FillTime;
 }
 
 /** Builds a new index. */
-export async function openTantivy(folder: string, texts: Iterable<PlainText>, threads = 1): Promise<Tantivy> {
+export async function openTantivy(folder: string, texts: Iterable<PlainText>, threads = 1): Promise<Required<Tantivy>> {
   const binding = await loadBinding();
   await rm(folder, { recursive: true, force: true });
   await mkdir(folder, { recursive: true });
@@ -80,10 +81,7 @@ export async function openTantivy(folder: string, texts: Iterable<PlainText>, th
 }
 
 /** Uses the index of an earlier run if it has as many documents. */
-export async function openKeptTantivy(
-  folder: string,
-  { documents, texts }: SearchCorpus,
-): Promise<Pick<Tantivy, "search">> {
+export async function openKeptTantivy(folder: string, { documents, texts }: SearchCorpus): Promise<Tantivy> {
   const meta = await readFile(join(folder, "meta.json"), "utf8").catch(() => "{}");
   const { segments = [] } = JSON.parse(meta) as { readonly segments?: readonly { readonly max_doc: number }[] };
   if (segments.reduce((sum, segment) => sum + segment.max_doc, 0) !== documents) return openTantivy(folder, texts());
