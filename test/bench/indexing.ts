@@ -7,7 +7,7 @@ import { type FillTime, fillIndex } from "./search-index.ts";
 import { table } from "./table.ts";
 import { openTantivy, TANTIVY_VERSION } from "./tantivy.ts";
 
-const PAGES = Number(process.env["BENCH_INDEXING_PAGES"] ?? 3_000);
+const PAGES = Number(process.env["BENCH_INDEXING_PAGES"] ?? 2_000);
 
 interface Round {
   readonly cores: number;
