@@ -23,7 +23,10 @@ export async function realCorpus(pages: number): Promise<SearchCorpus> {
     name: "real",
     pages,
     documents: texts.length,
-    source: { sourceModule: import.meta.resolve("./corpus/index-source.ts"), sourceOptions: { originals, pages } },
+    source: {
+      sourceModule: new URL("./corpus/index-source.ts", import.meta.url).href,
+      sourceOptions: { originals, pages },
+    },
     texts: () => texts,
     queryKinds: queryKinds(queryPartsOf(texts)),
   };
@@ -34,7 +37,7 @@ export function generatedCorpus(pages: number): SearchCorpus {
     name: "generated",
     pages,
     documents: pages,
-    source: { sourceModule: import.meta.resolve("./synthetic-pages.ts"), sourceOptions: { pages } },
+    source: { sourceModule: new URL("./synthetic-pages.ts", import.meta.url).href, sourceOptions: { pages } },
     texts: function* () {
       for (let n = 0; n < pages; n += 1) yield makePage(n);
     },
