@@ -48,7 +48,8 @@ export const collectionName = (id: string, field: string, description: string) =
   );
 
 export const embargo = duration({
-  description: "Captures younger than this are not shown. Whole files then need the access token.",
+  description:
+    "Captures younger than this are not shown. Whole files then need the access token. `6m` is six minutes; for six months, write `186d`.",
   absent: "None.",
 });
 

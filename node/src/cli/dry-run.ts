@@ -9,6 +9,7 @@ export const DRY_RUN = { "--dry-run": "Only show what it would do. Needs a runni
 
 /** What commands read before their change. No other operation is sent under its own name. */
 export const LOOKUPS: ReadonlySet<OperationName> = new Set([
+  "collection-show",
   "decision-list",
   "peer-list",
   "peer-list-all",
@@ -29,7 +30,7 @@ export async function dryRun(run: (call: Call) => Promise<number>, send: CallIfR
   };
   const ended = Promise.withResolvers<number>();
   const call = (name: OperationName, input: unknown): Promise<unknown> => {
-    if (LOOKUPS.has(name)) return ask(name, input);
+    if (LOOKUPS.has(name) || name.endsWith(PREVIEW_SUFFIX)) return ask(name, input);
     ended.resolve(ask(`${name}${PREVIEW_SUFFIX}`, input).then((effects) => show(effects as Effects, io)));
     // It never settles, so the command can neither report success nor go on to another change.
     return new Promise(() => undefined);
@@ -39,7 +40,7 @@ export async function dryRun(run: (call: Call) => Promise<number>, send: CallIfR
 
 function refuseUnsupported(error: Error): never {
   if ((error.cause as { readonly code?: unknown } | undefined)?.code !== "COMMAND_UNKNOWN") throw error;
-  const message = "the running node is of an earlier release, which has no dry runs; nothing was changed";
+  const message = "the running node is of an earlier release, which has no such dry run; nothing was changed";
   throw new OperationError("REFUSED", { message }, { cause: error.cause });
 }
 

@@ -13,6 +13,13 @@ export interface Effects {
   /** Files that will no longer be served, and their size. */
   readonly files: number;
   readonly bytes: number;
+  /** What becomes visible, and to whom. Nodes of release 0.1 leave it out. */
+  readonly shown?: readonly {
+    readonly collection: string;
+    readonly audience: string;
+    readonly captures: number;
+    readonly isCut: boolean;
+  }[];
   readonly partners: readonly {
     readonly nodeId: string;
     readonly name: string;

@@ -53,6 +53,11 @@ export const PROBLEM_KINDS = {
   "collection-rules": warning("collections", "a collection differs from its settings", "Review its settings."),
   "collection-name-refused": error("collections", "a declared name cannot be used", "Choose another one."),
   "description-overridden": warning("collections", "a description differs from the declared one", "Review both."),
+  "embargo-short": warning(
+    "collections",
+    "an embargo or the age in a rule is only minutes",
+    "For months, write days, such as 186d.",
+  ),
   "trash-overdue": warning("collections", "the trash is not emptied", "Check the clock, and review the trash."),
   "trash-unreviewed": warning(
     "collections",

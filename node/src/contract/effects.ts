@@ -1,4 +1,4 @@
-/** What a change that takes something away will do. It is the result of every preview. */
+/** What a change will take away or make visible. It is the result of every preview. */
 import Type, { type Static } from "typebox";
 
 const count = (description: string) => Type.Integer({ minimum: 0, description });
@@ -69,6 +69,10 @@ const NoteSchema = Type.Object({
     "settings-apply",
     "restore-ended",
     "withdrawn-at-mirrors",
+    "more-visible",
+    "new-custodian",
+    "new-group",
+    "age-in-minutes",
   ]),
   subject: Type.Optional(
     Type.String({
@@ -80,6 +84,14 @@ const NoteSchema = Type.Object({
 });
 export type EffectNote = Static<typeof NoteSchema>;
 
+const ShownSchema = Type.Object({
+  collection: Type.String(),
+  audience: Type.Enum(["everyone", "peers", "trusted-peers", "networks", "users"]),
+  captures: count("Captures that they cannot read now"),
+  isCut: Type.Boolean({ description: "Not all were counted, so there may be more" }),
+});
+export type Shown = Static<typeof ShownSchema>;
+
 export const EffectsSchema = Type.Object({
   captures: count("Captures that will no longer be shown"),
   isCut: Type.Boolean({ description: "The count of captures was cut short, so there may be more" }),
@@ -90,6 +102,7 @@ export const EffectsSchema = Type.Object({
   areRevisitsCut: Type.Boolean({ description: "The count of revisits was cut short, so there may be more" }),
   files: count("Files that will no longer be served"),
   bytes: count("Their size"),
+  shown: Type.Array(ShownSchema, { description: "What becomes visible, and to whom" }),
   partners: Type.Array(PartnerEffectSchema, { description: "What is expected at each partner. None is contacted" }),
   notes: Type.Array(NoteSchema, { description: "Further effects" }),
   canUndo: Type.Boolean({ description: "Whether this archive can reverse the change" }),
@@ -104,6 +117,7 @@ export const NO_EFFECTS: Effects = {
   areRevisitsCut: false,
   files: 0,
   bytes: 0,
+  shown: [],
   partners: [],
   notes: [],
   canUndo: true,

@@ -20,7 +20,7 @@ export async function call<N extends OperationName>(
   return perform(services as never, request, OPERATIONS[name] as AnyOperation, input) as Promise<OperationResult<N>>;
 }
 
-/** What the call would take away. */
+/** What the call would take away or make visible. */
 export function previewCall<N extends OperationName>(
   services: FeatureOptions,
   request: FastifyRequest,

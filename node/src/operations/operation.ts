@@ -80,7 +80,7 @@ interface Declaration<Needs, Input extends TObject, Result, PreviewNeeds> {
   };
   readonly run: (needs: Needs, input: Static<Input>, call: Call) => Promise<Result>;
   /**
-   * For an operation that takes something away: what `run` would do. It refuses what `run` would refuse, and writes
+   * For an operation that removes or reveals something: what `run` would do. It refuses what `run` would refuse, and writes
    * nothing. It needs a running node, so it may use services that `run` lacks in a stopped one.
    */
   readonly preview?: (needs: PreviewNeeds, input: Static<Input>, call: Call) => Promise<Previewed>;

@@ -1,11 +1,12 @@
-/** Counts the captures that a change would hide, and the revisits that would lose their content with them. */
+/** Counts the captures that a change would hide or show, and the revisits that would lose their content. */
 import { type AccessScope, hiddenRangesOf, isVisible } from "../archive/catalog/access.ts";
 import type { CaptureIndex } from "../archive/catalog/capture-index.ts";
 import type { RevisitCursor } from "../archive/catalog/revisits.ts";
 import type { StoredCapture } from "../archive/catalog/stored-capture.ts";
 import type { FileSource } from "../archive/warc/byte-source.ts";
 import { digestKey } from "../archive/warc/digest.ts";
-import { type Loss, summaryOf } from "../archive/withdrawals/hidden-preview.ts";
+import { ALL_TIMES } from "../archive/withdrawals/hidden-captures.ts";
+import { type Gain, type Loss, summaryOf } from "../archive/withdrawals/hidden-preview.ts";
 import { anySignal } from "../platform/lifecycle/any-signal.ts";
 import { losesOriginal } from "./raw-capture.ts";
 
@@ -63,6 +64,22 @@ export async function previewLoss(deps: LossDeps, change: Change, signal: AbortS
   return { ...summary, isCut, revisits, areRevisitsCut: isCut || later.isCut };
 }
 
+/** What a change shows is what its reversal would hide. @param before - `undefined`: nothing is shown now */
+export async function previewGain(
+  deps: LossDeps,
+  before: AccessScope | undefined,
+  after: AccessScope,
+  signal: AbortSignal,
+): Promise<Gain> {
+  const now = before ?? { name: after.name, cutoff: ALL_TIMES.timeFrom };
+  const count = new Count(deps, signal);
+  const candidates = candidatesFor(deps, { before: after, after: now }, count.signal);
+  const { captures, isCut } = await summaryOf(
+    count.matching(candidates, (capture) => isVisible(after, capture) && !isVisible(now, capture)),
+  );
+  return { captures, isCut: isCut || count.isCut };
+}
+
 /** One count with its time limit. */
 class Count {
   readonly signal: AbortSignal;
@@ -102,8 +119,10 @@ class Count {
 async function* candidatesFor({ captures }: LossDeps, { before, after }: Change, signal: AbortSignal): Batches {
   const collection = before.name;
   if (typeof after !== "string") {
-    const unchanged = new Set(hiddenRangesOf(before).map((range) => JSON.stringify(range)));
-    for (const range of hiddenRangesOf(after)) {
+    // The ranges of withdrawn pages can be very many, and are the same objects on both sides.
+    const [former, next] = [new Set(hiddenRangesOf(before)), new Set(hiddenRangesOf(after))];
+    const unchanged = new Set([...former].filter((range) => !next.has(range)).map((range) => JSON.stringify(range)));
+    for (const range of [...next].filter((one) => !former.has(one))) {
       if (!unchanged.has(JSON.stringify(range)))
         yield* captures.scan(collection, { ...range, descending: false }, signal);
     }

@@ -51,7 +51,9 @@ test("a rebuilt owner does not repeat a withdrawal that the first holder believe
     (await runCommandInProcess("collection", "reopen", "news", "--dry-run", "--data", owner.place.dataDir)).stdout;
   expect(await dryRun()).toMatch(/withdrawn at the mirrors too: 1\..*erases it/s);
   await owner.place.ask("collection-recover", { name: "news", files: [first.sha256] });
-  expect(await dryRun()).toMatch(/^The present settings of news(?!.*erases it)/s);
+  expect(await dryRun()).toMatch(
+    /^This makes \d+ captures? of news visible to everyone.*^The present settings of news(?!.*erases it)/ms,
+  );
   await owner.place.command("collection", "reopen", "news");
   for (const archive of [owner, stale, current]) await archive.untilShown("news", first.urls[0]);
 });

@@ -12,6 +12,7 @@ import {
   type OperationName,
   type Operations,
 } from "../../../node/src/features/operations.ts";
+import { effectsText } from "../../../node/src/features/previews/effect-items.ts";
 import type { AnyOperation } from "../../../node/src/operations/operation.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { socketFile } from "../../../node/src/start/control/socket-path.ts";
@@ -35,6 +36,8 @@ const preview = <N extends OperationName>(name: N, input: OperationInput<N>, at 
   clientOf(at).preview(name, input);
 const effectsAt = ({ id }: MirrorArchive, { partners }: ClientEffects) =>
   partners.filter(({ nodeId }) => nodeId === id).map(({ effect, collection = "" }) => `${effect} ${collection}`.trim());
+const shownBy = ({ shown = [] }: ClientEffects) =>
+  Object.fromEntries(shown.map(({ audience, captures }) => [audience, captures]));
 
 const DIGEST = { "WARC-Payload-Digest": `sha1:${"A".repeat(32)}` };
 const original = (uri: string, year: number) =>
@@ -97,12 +100,69 @@ test("every operation that takes something away has a preview", () => {
   expectTypeOf<keyof Effects>().toEqualTypeOf<keyof ClientEffects>();
 });
 
+test("so has every operation that lifts a restriction, except for those that the reference names", () => {
+  const withoutPreview = Object.entries<AnyOperation>(OPERATIONS)
+    .filter(([, { audit, preview: has }]) => audit !== "read-only" && has === undefined)
+    .filter(
+      ([name, { input }]) =>
+        /-(lift|reopen|restore|recover|consent)\b/.test(name) || JSON.stringify(input).includes('"embargoSeconds"'),
+    );
+  expect(withoutPreview.map(([name]) => name).sort()).toEqual([
+    "collection-add",
+    "collection-recover",
+    "collection-restore",
+    "mirror-add",
+  ]);
+});
+
+test("a preview counts what becomes visible for each audience, without what stays hidden", async () => {
+  const { a, b, measure } = await deduplicated("opened");
+  const name = "opened";
+  const shown = async (change: object) => shownBy(await preview("collection-save", { name, ...change }));
+  await owner.place.ask("collection-save", { name, access: "Private", exclude: [b] });
+  await owner.place.ask("withdraw-page", { collection: name, address: a, from: "2012", reason: "asked" });
+  expect(await shown({ access: "Private", embargoSeconds: 86_400 })).toEqual({});
+  expect(await shown({ networks: ["192.0.2.0/24"] })).toEqual({ networks: 2 });
+  expect(await shown({ access: "Federation", exclude: [] })).toEqual({ "trusted-peers": 4, users: 2 });
+  const { notes } = await preview("collection-save", { name, custodians: [holder.id], embargoSeconds: 360 });
+  expect(notes.map(({ code }) => code)).toEqual(expect.arrayContaining(["new-custodian", "age-in-minutes"]));
+  const change = { name, access: "Public" } as const;
+  expect(effectsText((await preview("collection-set", change)) as Effects)).toContain(
+    "This makes 2 captures of opened visible to everyone.",
+  );
+  await owner.place.ask("collection-set", change);
+  expect(5 - (await measure()).captures).toBe(2);
+});
+
+test("so do the restores of a page, a file and a collection, whose forms ask first", async () => {
+  const { a, hash, measure } = await deduplicated("back");
+  const [collection, user] = ["back", await owner.user()];
+  await owner.place.ask("withdraw-page", { collection, address: a, from: "2012", reason: "asked" });
+  const { id } = await owner.place.ask("withdraw-page", { collection, address: "back.example/*", reason: "asked" });
+  expect(shownBy(await preview("withdrawn-page-restore", { collection, id }))).toEqual({ everyone: 4 });
+  expect(await user.send("/peers", "/withdraw-page/restore/review", { collection, id })).toBe(200);
+  await owner.place.ask("withdrawn-page-restore", { collection, id });
+  expect(5 - (await measure()).captures).toBe(4);
+
+  const { headers } = await owner.api.send("DELETE", `/api/v1/collections/back/warcs/${hash}?trash=true`);
+  expect(headers["archive-lost-revisits"]).toBe("2");
+  expect(await user.send("/_trash", "/_trash/review", { collection, hash, action: "restore" })).toBe(200);
+  expect((await preview("trash-restore-file", { collection, hash })).shown).toMatchObject([
+    { audience: "everyone", isCut: true },
+  ]);
+  await owner.place.ask("collection-remove", { name: collection, trash: true });
+  expect(shownBy(await preview("trash-restore-collection", { collection }))).toEqual({ everyone: 2 });
+  await owner.place.ask("trash-restore-collection", { collection });
+  expect(5 - (await measure()).captures).toBe(2);
+});
+
 test("a page withdrawal hides as many captures and breaks as many revisits as its preview says", async () => {
   const { a, measure } = await deduplicated("page");
   const input = { collection: "page", address: a, to: "2010", reason: "asked" };
   const effects = await preview("withdraw-page", input);
   expect(effects).toMatchObject({ captures: 1, revisits: 2, addresses: [a], isCut: false, areRevisitsCut: false });
-  await owner.place.ask("withdraw-page", input);
+  for (const time of ["first", "repeated"])
+    expect(await owner.place.ask("withdraw-page", input), time).toMatchObject({ captures: 1, revisits: 2 });
   expect(effects).toMatchObject(await measure());
   expect(await preview("withdraw-page", input)).toMatchObject({ captures: 0, revisits: 0 });
 });
@@ -116,14 +176,15 @@ test("so does a file withdrawal, except for revisits that have a second original
   expect(await preview("collection-remove", { name: "file" })).toMatchObject({ canUndo: false });
   await owner.api.upload(gzipEach([original(b, 2011)]), "file");
   const effects = await preview("withdraw", input);
-  await owner.place.ask("withdraw", input);
+  const { stderr } = await run("withdraw", hash, "--collection", "file", "--data", owner.place.dataDir);
+  expect(stderr).toContain("have lost their content with it: 2");
   expect(effects).toMatchObject({ captures: 2, revisits: 2, canUndo: false });
   // The second original is one more capture.
   expect(await measure()).toEqual({ captures: 1, revisits: 2 });
   expect(await preview("withdraw", input)).toMatchObject({ captures: 0, files: 0 });
 });
 
-test("so do overlapping exclusions, rules and embargoes, and lifting them takes nothing away", async () => {
+test("so do overlapping exclusions, rules and embargoes, and lifting them shows as many", async () => {
   const { a, b, measure } = await deduplicated("rules");
   const embargoSeconds = Math.round((Date.now() - Date.parse("2011-01-01")) / 86_400_000) * 86_400;
   expect(await preview("collection-save", { name: "rules", embargoSeconds, exclude: [b] })).toMatchObject({
@@ -137,7 +198,8 @@ test("so do overlapping exclusions, rules and embargoes, and lifting them takes 
   expect(effects).toMatchObject({ captures: 3, revisits: 2 });
   expect(effects).toMatchObject(await measure());
   const lifted = await preview("collection-save", { name: "rules", exclude: [], visibilityRules: [] });
-  expect(lifted).toMatchObject({ captures: 0, notes: [], partners: [] });
+  expect(lifted).toMatchObject({ captures: 0, notes: [{ code: "more-visible" }], partners: [] });
+  expect(shownBy(lifted)).toEqual({ everyone: 3 });
 });
 
 test("a mirror does what the preview expects of it", async () => {
@@ -193,6 +255,21 @@ test("a holder sees first what its own rules hide, and what a consent in advance
   expect([await save("/mirror/review", { exclude }), await holder.shows("own", exclude)]).toEqual([200, true]);
   expect([await save("/mirror", { exclude }), await holder.shows("own", exclude)]).toEqual([303, false]);
   expect(await save("/mirror/review", { exclude })).toBe(303);
+  expect(shownBy(await preview("mirror-set", mirror, holder))).toEqual({ everyone: 1 });
+
+  await owner.place.ask("collection-save", { name: "own", exclude: urls.slice(0, 2) });
+  await holder.until("the page to be hidden", async () => !(await holder.shows("own", urls[1])));
+  await owner.place.ask("collection-save", { name: "own", exclude: [] });
+  const { id } = await holder.untilPending("own", { kind: "opening" });
+  expect(shownBy(await preview("mirror-consent", { name: "own", id }, holder))).toEqual({ everyone: 1 });
+  const decision = (await holder.place.ask("decision-list", {})).decisions.find(
+    ({ kind }) => kind === "consent-opening",
+  );
+  expect(await user.send("/peers", "/_decisions/review", { id: decision?.id ?? "", choice: "accept" })).toBe(200);
+  expect(shownBy(await preview("mirror-set", mirror, holder))).toEqual({});
+  expect(shownBy(await preview("mirror-set", { ...mirror, consent: { opening: true } }, holder))).toEqual({
+    everyone: 2,
+  });
 
   await owner.api.withdraw(hash, "own");
   await holder.untilPending("own", { kind: "deletions" });
@@ -298,6 +375,10 @@ test("a preview refuses what the change would refuse, and names only what the ca
     ["peer-block", { nodeId: owner.id }],
     ["peer-remove", { nodeId: "d".repeat(64) }],
     ["mirror-remove", { name: "none" }],
+    ["collection-lift", { name: "none" }],
+    ["withdrawn-page-restore", { collection: "default", id: "0".repeat(16) }],
+    ["trash-restore-file", { collection: "default", hash: "0".repeat(64) }],
+    ["trash-restore-collection", { collection: "none" }],
     ["policy-remove", { name: "none" }],
     ["source-remove", { name: "none" }],
     ["watch-remove", { name: "none" }],
@@ -349,7 +430,7 @@ test("a dry run fails on a stopped archive, and never names the change to an ear
   expect(stderr).toContain("nothing was changed");
 });
 
-test("forms ask before they take something away, and only then", async () => {
+test("forms ask before they hide or show something, and only then", async () => {
   await mirrored("asked");
   const user = await owner.user();
   const isPublic = async () => (await owner.place.ask("collection-show", { name: "asked" })).access === "Public";
@@ -358,6 +439,7 @@ test("forms ask before they take something away, and only then", async () => {
   expect(await save({ do: "review", access: "Public", title: "Asked" })).toBe(303);
   expect([await save({ do: "review", access: "Private" }), await isPublic()]).toEqual([200, true]);
   expect([await save({ do: "save", access: "Private" }), await isPublic()]).toEqual([303, false]);
+  expect([await save({ do: "review", access: "Public" }), await isPublic()]).toEqual([200, false]);
   expect(await user.send("/peers", "/peers/decide/review", { nodeId: holder.id, do: "block" })).toBe(200);
   expect(await user.send("/peers", "/peers/decide/review", { nodeId: owner.id, do: "block" })).toBe(400);
   expect(await (await holder.user()).send("/peers", "/mirror/remove/review", { name: "asked" })).toBe(200);

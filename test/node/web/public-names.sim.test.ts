@@ -148,7 +148,16 @@ test("the settings page shows the rules that a name inherits, and lifts them", a
   await configure({ exclude: [] });
   await untilProblem("1 item waits for your decision");
   expect((await node.person.get(page)).text).toContain(HIDDEN);
+  expect(await node.person.send(page, "/collection/lift/review", { name: "news" })).toBe(200);
   expect(await node.shows("news", HIDDEN)).toBe(false);
   expect(await node.person.send(page, "/collection/lift", { name: "news" })).toBe(303);
   expect(await node.shows("news", HIDDEN)).toBe(true);
+});
+
+test("a declared embargo of minutes applies, with a warning until it is corrected", async () => {
+  await configure({ embargo: "6m" });
+  await untilProblem("6m, which means minutes: for months, write 186d");
+  expect((await show("news")).embargoSeconds).toBe(360);
+  await configure({ embargo: "186d" });
+  await expect.poll(node.statusPage, POLL).not.toContain("means minutes");
 });

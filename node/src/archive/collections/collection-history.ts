@@ -15,7 +15,7 @@ import type { EditService, NewEdit } from "../edits/edits.ts";
 import type { Settings } from "../settings/settings.ts";
 import { CollectionPins } from "./collection-pins.ts";
 import { EarlierRules, type Inheritance } from "./earlier-rules.ts";
-import { mistypedRuleNotes } from "./mistyped-rules.ts";
+import { mistypedRuleNotes, shortAgeNotes } from "./mistyped-rules.ts";
 
 interface HistoryParts {
   readonly settings: Settings;
@@ -32,6 +32,7 @@ interface HistoryParts {
 
 /** Restrictions that stay in force although the entry of a collection lacks them. */
 export interface InheritedRules {
+  readonly restricting: EarlierRules["restricting"];
   readonly of: (name: string) => Inheritance | undefined;
   /** For a restore. @param required - the collections of the backup @throws {StorageError} */
   readonly keep: (name: string, required: readonly CollectionConfig[]) => Promise<void>;
@@ -69,6 +70,7 @@ export class CollectionHistory implements Component {
 
   async start(): Promise<void> {
     this.#parts.state.check("collection-rules", () => this.#notes());
+    this.#parts.state.check("embargo-short", () => shortAgeNotes(this.#parts.settings));
     this.#isStarted = true;
     await this.#trySaving();
     this.#running = this.#run(this.#lifetime.signal);
@@ -97,6 +99,7 @@ export class CollectionHistory implements Component {
       const own = required.filter((one) => one.name === name);
       return this.#update(() => this.#rules.keeping(name, own));
     },
+    restricting: (value) => this.#rules.restricting(value),
     lift: (name) => this.#update(() => this.#rules.lifting(name)),
   };
 
@@ -118,7 +121,8 @@ export class CollectionHistory implements Component {
 
   /** A full volume must not keep the node from starting. */
   async #trySaving(): Promise<boolean> {
-    const notes = this.#notes().map((note) => (typeof note === "string" ? note : note.cause));
+    const all = [...this.#notes(), ...shortAgeNotes(this.#parts.settings)];
+    const notes = all.map((note) => (typeof note === "string" ? note : note.cause));
     for (const note of notes) if (!this.#logged.includes(note)) this.#parts.logger.warn(note);
     this.#logged = notes;
     try {

@@ -53,7 +53,7 @@ export class CollectionOverrides {
     this.#lost = edits.cached(LOST_RECORD);
     this.#rollbacks = edits.cached(ROLLBACK);
     const refresh = settings.derive("collections", (entries) =>
-      entries.map((entry) => ({ ...entry, value: this.#adjusted(entry.value) })),
+      entries.map((entry) => ({ ...entry, value: this.adjusted(entry.value) })),
     );
     this.#enforcers.onChange(refresh);
     this.#placements.onChange(refresh);
@@ -144,7 +144,8 @@ export class CollectionOverrides {
     await this.#edits.write(internalEdit(LOST_RECORD, collection, { version, isSettled: true }));
   }
 
-  #adjusted({ enforcers: _enforcers, placement: _placement, ...written }: CollectionConfig): CollectionConfig {
+  /** An entry as it would apply. */
+  adjusted({ enforcers: _enforcers, placement: _placement, ...written }: CollectionConfig): CollectionConfig {
     if (written.mirror !== undefined) return written;
     const entry = this.withPlacement(written);
     const isClosed = this.isClosed(entry.name);

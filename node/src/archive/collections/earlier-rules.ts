@@ -100,6 +100,12 @@ export class EarlierRules {
     return { rules: rulesOf(value), summary: liftedRestrictions(value, entry.value).join(", ") };
   }
 
+  /** What would apply if the entry had this value. */
+  restricting(value: CollectionConfig): CollectionConfig {
+    const entry = this.#wanted.get(value.name);
+    return entry === undefined ? value : this.#restricted({ ...entry, value }).value;
+  }
+
   /** Keeps the rules of a backup in force where a declared collection is less strict, invalid, or declared only later. */
   keeping(name: string, required: readonly Remembered["rules"][]): readonly NewEdit[] {
     const entry = this.#wanted.get(name);

@@ -247,7 +247,11 @@ function layersInForce(state: MirrorState, entry: MirrorSetting | undefined): La
   return added.reduce(withLayer, { rules, layers: validLayers({ rules, layers }) });
 }
 
-function mirroredCollection(name: string, state: MirrorState, entry: MirrorSetting | undefined): CollectionConfig {
+export function mirroredCollection(
+  name: string,
+  state: MirrorState,
+  entry: MirrorSetting | undefined,
+): CollectionConfig {
   const { owner, movedTo = owner, collection, custodians = [], holders, enforcers, contributors, copies } = state;
   const { rules, layers }: LayeredRules = closureOf(state) ? { rules: CLOSED_RULES } : layersInForce(state, entry);
   const adopters = state.adopter === undefined ? [] : [state.adopter.owner];

@@ -1,6 +1,7 @@
-/** Reports the exclusions that hide more than they say, whichever release or owner has written them. */
+/** Reports the rules that hide more or less than intended, whichever release or owner has written them. */
 import type { CollectionRules } from "../../contract/collection-rules.ts";
 import { mistypedRule } from "../../contract/settings/collections.ts";
+import { minutesWarning } from "../../contract/short-ages.ts";
 import type { CollectionCause } from "../../platform/lifecycle/node-state.ts";
 import type { Settings } from "../settings/settings.ts";
 
@@ -26,4 +27,17 @@ function problemOf(rules: CollectionRules): string | undefined {
   if (found === undefined) return undefined;
   const [, list, index] = found.path.split("/");
   return `rule ${Number(index) + 1} of ${list} looks mistyped: ${found.advice}`;
+}
+
+const warnings = new WeakMap<object, string | undefined>();
+
+/** Of a mirror, only the holder's own rules count, because it cannot change the owner's. */
+export function shortAgeNotes(settings: Pick<Settings, "list">): readonly CollectionCause[] {
+  const own = settings.list("collections").flatMap((rules) => (rules.mirror ? [] : { name: rules.name, rules }));
+  return [...own, ...settings.list("mirrors")].flatMap(({ name: collection, rules }) => {
+    if (rules === undefined) return [];
+    if (!warnings.has(rules)) warnings.set(rules, minutesWarning(collection, rules));
+    const cause = warnings.get(rules);
+    return cause === undefined ? [] : { collection, cause };
+  });
 }

@@ -3,10 +3,11 @@
 import type { AddressInTime } from "../../contract/address-in-time.ts";
 import type { CollectionRules } from "../../contract/collection-rules.ts";
 import type { HiddenPreview } from "../../contract/page-withdrawal.ts";
+import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { WithdrawnFile } from "../catalog/calls.ts";
 import type { Decision } from "../history/file-history.ts";
 import type { FileCopy } from "../ingest/new-file.ts";
-import type { Loss } from "../withdrawals/hidden-preview.ts";
+import type { Gain, Loss } from "../withdrawals/hidden-preview.ts";
 import type { FileName } from "../withdrawals/known-versions.ts";
 import type { Candidate, OtherCollections } from "../withdrawals/other-collections.ts";
 import type { OtherFiles } from "../withdrawals/other-files.ts";
@@ -16,8 +17,23 @@ import type { WithdrawnPage, WithdrawnPages } from "../withdrawals/withdrawn-pag
 
 export type { AddressInTime, WithdrawnPage };
 
-/** A page to withdraw, the hash of a file to withdraw, or the rules that would replace those of the collection. */
-type Takeaway = { readonly page: AddressInTime } | { readonly file: string } | { readonly rules: CollectionRules };
+/**
+ * A page to withdraw, the hash of a file to withdraw, or the rules that would replace those of the collection.
+ * `storedAs`: the id of the page's withdrawal, if that is already made.
+ */
+type Takeaway =
+  | { readonly page: AddressInTime; readonly storedAs?: string }
+  | { readonly file: string }
+  | { readonly rules: CollectionRules };
+
+/** A collection with the rules in force before and after a change. */
+export interface Opening {
+  /** `undefined` if nothing of it is shown now. */
+  readonly before: CollectionConfig | undefined;
+  readonly after: CollectionConfig;
+  /** The id of a page's withdrawal that ends. */
+  readonly restored?: string;
+}
 
 export interface PageWithdrawalService
   extends Pick<WithdrawnPages, "of" | "hiddenIn" | "withdraw" | "restore" | "hidden" | "digest" | "noticeFor"> {
@@ -28,6 +44,8 @@ export interface PageWithdrawalService
   readonly stillShownIn: OtherCollections["showing"];
   /** It takes a few seconds at most. For a withdrawal, captures under an embargo count, because they are shown later. */
   previewLoss(collection: string, change: Takeaway, signal: AbortSignal): Promise<Loss>;
+  /** The captures that the change would show. */
+  previewGain(change: Opening, signal: AbortSignal): Promise<Gain>;
   /**
    * Returns those of the files that contain withdrawn captures. Only token holders can download them, because the
    * captures are still in them.

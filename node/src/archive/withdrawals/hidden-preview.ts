@@ -9,6 +9,8 @@ export interface Loss extends HiddenPreview {
   readonly areRevisitsCut: boolean;
 }
 
+export type Gain = Pick<HiddenPreview, "captures" | "isCut">;
+
 /** Counting this many takes a few tenths of a second. */
 const MAX_COUNTED = 50_000;
 const MAX_SHOWN = 20;

@@ -80,6 +80,15 @@ class CollectionPages implements Hiding {
     return coversTime(this.#index.containing(urlkey), timestamp);
   }
 
+  without(id: string): Hiding {
+    const isOther = (range: HiddenCaptures): boolean => this.#pageOf.get(range)?.id !== id;
+    const others = this.ranges().filter(isOther);
+    return {
+      hides: (urlkey, timestamp) => coversTime(this.#index.containing(urlkey).filter(isOther), timestamp),
+      ranges: () => others,
+    };
+  }
+
   ranges(): readonly HiddenCaptures[] {
     this.#ranges ??= [...this.#pageOf.keys()];
     return this.#ranges;
@@ -117,6 +126,11 @@ export class WithdrawnPages {
   /** @returns `undefined` if the collection has no withdrawals */
   hiddenIn(collection: string): Hiding | undefined {
     return this.#collections.get(collection);
+  }
+
+  /** The same as if the withdrawal with this id did not exist. */
+  hiddenWithout(collection: string, id: string | undefined): Hiding | undefined {
+    return id === undefined ? this.hiddenIn(collection) : this.#collections.get(collection)?.without(id);
   }
 
   /** One for each collection that has withdrawals. */

@@ -240,6 +240,7 @@ export const COMMANDS: Commands = {
     ),
   }),
   "collection lift": archiveCommand({
+    hasPreview: true,
     description: "Lifts the inherited restrictions of a collection, so that its own settings apply. Withdrawals stay.",
     operands: ["NAME"],
     run: showing("collection-lift", ({ lifted }) =>

@@ -38,6 +38,7 @@ export const COMMANDS: Commands = {
         { ...result, collection, hash },
         done,
         ...othersNotes("still holds this file", stillIn),
+        revisitsNote(result),
         ...otherFileWarnings(result),
       );
       if (isTextOut) return EXIT_CODES.ok;
@@ -77,6 +78,7 @@ export const COMMANDS: Commands = {
           "archive-node: the collection has no such capture now: check the address and the period. The withdrawal also applies to files that are restored from the trash or added later",
         hidden.captures > 0 &&
           "archive-node: pages that quote it stay readable, such as lists and results of the site's own search: check them too",
+        revisitsNote(hidden),
         ...othersNotes("still shows captures of this address", hidden.stillIn),
       );
     },
@@ -129,6 +131,13 @@ export const COMMANDS: Commands = {
     },
   }),
 };
+
+function revisitsNote({ revisits = 0, areRevisitsCut = false }): string | false {
+  if (revisits === 0)
+    return areRevisitsCut && "archive-node: not all revisits were checked: some may have lost their content";
+  const count = `${areRevisitsCut ? "at least " : ""}${revisits}`;
+  return `archive-node: later captures (revisits) that have lost their content with it: ${count}`;
+}
 
 function othersNotes(fact: string, collections: readonly string[] = []): readonly string[] {
   return collections.map(

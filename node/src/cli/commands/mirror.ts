@@ -5,6 +5,7 @@ import type { MirrorStatus } from "../../contract/mirror-status.ts";
 import { shortId } from "../../contract/peer-name.ts";
 import { type MirrorFields, mirrorFieldsOf, withMirrorFields } from "../../contract/settings/mirror-fields.ts";
 import type { MirrorSetting } from "../../contract/settings/mirrors.ts";
+import { minutesWarning } from "../../contract/short-ages.ts";
 import type { OperationResult } from "../../features/operations.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { archiveCommand, changing } from "../archive-command.ts";
@@ -179,8 +180,11 @@ export const COMMANDS: Commands = {
 
 function changed(mirror: MirrorSetting, fields: MirrorFields): MirrorSetting {
   const result = withMirrorFields(mirror, fields);
-  if ("name" in result) return result;
-  throw badUsage(`${result.field === "name" ? "NAME" : optionOf(result.field)}: ${result.problem}`);
+  if (!("name" in result))
+    throw badUsage(`${result.field === "name" ? "NAME" : optionOf(result.field)}: ${result.problem}`);
+  const warning = minutesWarning(result.name, result.rules);
+  if (warning !== undefined) warn(`archive-node: warning: ${warning}`);
+  return result;
 }
 
 type Copying = NonNullable<OperationResult<"mirror-show">["copying"]>;

@@ -11,7 +11,7 @@ const UNCHANGED = { restore: "is not in the trash, and needs no restore", erase:
 const change = (action: keyof typeof DONE, description: string) =>
   archiveCommand({
     description,
-    ...(action === "erase" && { hasPreview: true }),
+    hasPreview: true,
     operands: ["COLLECTION"],
     options: { "--file HASH": "A file of the collection. Default: the whole collection, if that is in the trash." },
     run: async ({ collection, file }, { call, say }) => {

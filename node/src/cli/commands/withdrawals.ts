@@ -14,6 +14,7 @@ export const COMMANDS: Commands = {
     run: listing("withdrawn-page-list", columnsOf("id", "address", "from", "to", "reason")),
   }),
   "withdrawn restore": archiveCommand({
+    hasPreview: true,
     description: "Shows a withdrawn page again.",
     operands: ["COLLECTION", "ID"],
     run: changing("withdrawn-page-restore", ({ id }) => `withdrawal ${id} lifted`),
@@ -34,6 +35,7 @@ export const COMMANDS: Commands = {
 
 function deciding(decision: "accept" | "reject", description: string): Command {
   return archiveCommand({
+    hasPreview: true,
     description: `${description} The decision cannot be changed.`,
     operands: ["PEER", "ID"],
     options: { "--note TEXT": "A comment for the peer." },

@@ -26,7 +26,7 @@ import { OperationError } from "../../operations/errors.ts";
 import type { Call, Previewed } from "../../operations/operation.ts";
 import { catalog } from "../../web/ui/catalog.ts";
 import type { FeatureOptions } from "../options.ts";
-import { changeEffects } from "./effects.ts";
+import { changeEffects, creationEffects } from "./effects.ts";
 import type { CollectionChange, DescriptionChange } from "./schemas.ts";
 import { trustedPeers } from "./trusted-peers.ts";
 
@@ -97,7 +97,7 @@ export function hasFilesIn({ nameConflictOf }: FeatureOptions, signal: AbortSign
   return async (name) => (await nameConflictOf(name, OPEN, signal)) === "name-has-files";
 }
 
-/** What `changeCollection` would take away. */
+/** What `changeCollection` would take away or make visible. */
 export async function previewChange(
   needs: FeatureOptions,
   change: CollectionChange,
@@ -105,13 +105,14 @@ export async function previewChange(
   fields?: CustodyFields,
 ): Promise<Previewed> {
   const { entry, written, rules, custody } = await checkedChange(needs, change, call, fields);
-  if (entry === undefined || written === undefined) return { canUndo: true };
+  if (entry === undefined || written === undefined)
+    return creationEffects(needs, { name: change.name, ...rules }, call.signal);
   if (isDeepStrictEqual(storedOf(rules), storedOf(written)) && custody === undefined) return { canUndo: true };
   const { name } = entry;
   needs.settings.checkOwner("collections", name);
   const { collectionList } = needs;
   const after = { name, ...rules, ...(custody ?? collectionList.namedCustody(entry)) };
-  return changeEffects(needs, entry, collectionList.overrides.withPlacement(after), call.signal);
+  return changeEffects(needs, entry, after, call.signal);
 }
 
 async function checkedChange(

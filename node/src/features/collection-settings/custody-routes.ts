@@ -9,7 +9,7 @@ import { CollectionName } from "../../web/responses/schemas.ts";
 import { call, previewCall } from "../calls.ts";
 import type { Routes } from "../feature.ts";
 import type { FeatureOptions } from "../options.ts";
-import { takesAway } from "../previews/effect-items.ts";
+import { hasEffects } from "../previews/effect-items.ts";
 import { REVIEW } from "../previews/pages.ts";
 import { sendReview } from "../previews/send-review.ts";
 import { CUSTODY_PATH, custodyFieldsIn, custodyFingerprint } from "./custody-forms.ts";
@@ -28,7 +28,7 @@ export const custodyRoutes: Routes = async (app, options) => {
   }
 };
 
-/** @param asksFirst - if the change closes a mirror, or reduces the copies */
+/** @param asksFirst - if the change adds a custodian, closes a mirror, or reduces the copies */
 async function submit(
   reply: FastifyReply,
   options: FeatureOptions,
@@ -52,10 +52,10 @@ async function submit(
   }
   const change = { name, fields: typedCustody };
   const effects = asksFirst ? await previewCall(options, request, "collection-set", change) : undefined;
-  if (effects !== undefined && takesAway(effects))
+  if (effects !== undefined && hasEffects(effects))
     return sendReview(reply, {
       effects,
-      question: "restrict",
+      question: "change",
       subject: { collection: name },
       back: collectionSettingsPath(name),
     });

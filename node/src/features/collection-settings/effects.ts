@@ -1,10 +1,11 @@
-/** What a change or the deletion of a collection takes away. */
-import { areAsStrict, hidesCaptures, rulesOf } from "../../contract/collection-rules.ts";
+/** What a change or the deletion of a collection takes away or makes visible. */
+import { areAsStrict, hidesCaptures, isRestricted, rulesOf } from "../../contract/collection-rules.ts";
 import type { EffectNote } from "../../contract/effects.ts";
 import { type CollectionConfig, groupCopiesOf } from "../../contract/settings/collections.ts";
 import type { Previewed } from "../../operations/operation.ts";
 import type { FeatureOptions } from "../options.ts";
-import { atHolders, type ContentNeeds, erasedNote } from "../previews/content-effects.ts";
+import { atHolders, type ContentNeeds, combined, erasedNote } from "../previews/content-effects.ts";
+import { minutesNotes, shownEffects } from "../previews/shown-effects.ts";
 
 export type EffectNeeds = ContentNeeds &
   Pick<FeatureOptions, "collectionHolders" | "collectionList" | "collections" | "tags" | "trash">;
@@ -12,7 +13,49 @@ export type EffectNeeds = ContentNeeds &
 const HIDES_NOTHING = { embargoSeconds: 0, exclude: [], visibilityRules: [] };
 const FOR_EVERYONE = { access: "Public" } as const;
 
+/** @param written - the new entry, to which inherited restrictions and a closure still apply */
 export async function changeEffects(
+  needs: FeatureOptions,
+  before: CollectionConfig,
+  written: CollectionConfig,
+  signal: AbortSignal,
+): Promise<Previewed> {
+  const { overrides } = needs.collectionList;
+  return combined([
+    await openingEffects(needs, before, overrides.adjusted(needs.inheritedRules.restricting(written)), signal),
+    await restrictionEffects(needs, before, overrides.withPlacement(written), signal),
+    { notes: minutesNotes(before, written), canUndo: true },
+  ]);
+}
+
+/** A new collection can have the files of an earlier one with its name. */
+export async function creationEffects(
+  needs: EffectNeeds,
+  after: CollectionConfig,
+  signal: AbortSignal,
+): Promise<Previewed> {
+  const effects = await shownEffects(needs, { before: undefined, after }, signal);
+  const hasCaptures = effects.shown?.some(({ captures, isCut }) => captures > 0 || isCut);
+  return combined([...(hasCaptures ? [effects] : []), { notes: minutesNotes({}, after), canUndo: true }]);
+}
+
+/** What readers and custodians get that they lack now. */
+export async function openingEffects(
+  needs: FeatureOptions,
+  before: CollectionConfig,
+  after: CollectionConfig,
+  signal: AbortSignal,
+): Promise<Previewed> {
+  const { group, custodians = [] } = after;
+  const notes = custodians
+    .filter((nodeId) => before.custodians?.includes(nodeId) !== true)
+    .map((nodeId): EffectNote => ({ code: "new-custodian", subject: needs.federation.names.of(nodeId) }));
+  const hasHidden = isRestricted(after) || needs.withdrawnPages.hiddenIn(after.name) !== undefined;
+  if (group !== undefined && group !== before.group && hasHidden) notes.push({ code: "new-group", subject: group });
+  return combined([await shownEffects(needs, { before, after }, signal), { notes, canUndo: true }]);
+}
+
+async function restrictionEffects(
   needs: EffectNeeds,
   before: CollectionConfig,
   after: CollectionConfig,

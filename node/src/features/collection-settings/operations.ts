@@ -15,7 +15,7 @@ import { operation } from "../declare.ts";
 import type { FeatureOptions } from "../options.ts";
 import { INTO_TRASH, withTrash } from "../trash/deletions.ts";
 import { changeCollection, checkUnused, previewChange, refusedChange } from "./change-collection.ts";
-import { deletionEffects } from "./effects.ts";
+import { deletionEffects, openingEffects } from "./effects.ts";
 import {
   type CollectionChange,
   CollectionChangeSchema,
@@ -209,6 +209,13 @@ export const COLLECTION_OPERATIONS = {
       const inheritance = needs.services.inheritedRules.of(viewOf(needs, name).name);
       await needs.services.inheritedRules.lift(name);
       return inheritance === undefined ? {} : { lifted: inheritance.summary };
+    },
+    preview: async (needs, { name }, { caller, signal }) => {
+      const { access, collectionList, inheritedRules } = needs;
+      if (inheritedRules.of(viewOf(needs, name).name) === undefined) return { canUndo: true };
+      const before = access.manageable(caller, name);
+      const after = collectionList.overrides.adjusted(collectionList.asWritten(before));
+      return openingEffects(needs, before, after, signal);
     },
     audit: ({ name }, { lifted }) =>
       lifted === undefined

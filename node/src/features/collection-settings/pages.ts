@@ -16,6 +16,7 @@ import { pageOf, unsavedInputGuard } from "../../web/ui/layout.ts";
 import { COLLECTION_IMAGE_PATH, collectionImagePath, viewLink } from "../../web/ui/paths.ts";
 import { type HolderEffects, holderEffects, holdersLink } from "../holders/pages.ts";
 import { effectsSection, type ShownEffects } from "../previews/effect-items.ts";
+import { REVIEW } from "../previews/pages.ts";
 import { type CustodySection, custodyForm, custodySummary } from "./custody-forms.ts";
 import { fieldsOf, QUOTA_PATTERN } from "./forms.ts";
 import type { CollectionView } from "./schemas.ts";
@@ -134,7 +135,7 @@ function inheritedSection(
   if (inherited === undefined) return undefined;
   const t = TEXTS[language].inherited;
   return html`<section aria-labelledby="inherited"><h2 id="inherited">${t.heading}</h2><p class="notice">${t.text}</p><pre>${yamlOf(name, inherited, owner)}</pre>
-<form method="post" action="${LIFT_PATH}">${formTokenField(formToken)}<input type="hidden" name="name" value="${name}"><p><button class="minor">${t.lift}</button></p></form></section>`;
+<form method="post" action="${LIFT_PATH}${REVIEW}">${formTokenField(formToken)}<input type="hidden" name="name" value="${name}"><p><button class="minor">${t.lift}</button></p></form></section>`;
 }
 
 function publicNameSection(page: CollectionSettingsPage, language: Language): Html | undefined {

@@ -27,7 +27,8 @@ import { call, previewCall } from "../calls.ts";
 import type { Routes } from "../feature.ts";
 import { holderEffects } from "../holders/pages.ts";
 import type { FeatureOptions } from "../options.ts";
-import { type ShownEffects, takesAway } from "../previews/effect-items.ts";
+import { hasEffects, type ShownEffects } from "../previews/effect-items.ts";
+import { REVIEW } from "../previews/pages.ts";
 import { sendReview } from "../previews/send-review.ts";
 import { OPEN } from "./change-collection.ts";
 import type { CustodySection } from "./custody-forms.ts";
@@ -76,7 +77,7 @@ const Form = Type.Object({
   quota: Type.Optional(Type.String({ maxLength: 40, pattern: `^${QUOTA_PATTERN}$` })),
   /** The node id of one to add; empty for none. */
   custodian: Type.Optional(Type.String({ maxLength: 64 })),
-  /** `review` saves, unless that takes something away: then it asks first. */
+  /** `review` saves, unless that hides or shows something: then it asks first. */
   do: Type.Enum(["preview", "review", "save"], { default: "save" }),
 });
 const UNSET = { licence: "", isFeatured: false, isSilent: false };
@@ -96,6 +97,21 @@ export const collectionSettingsRoutes: Routes = async (app, options) => {
         isNew: name === undefined,
         check,
         saved: saved === undefined || saved === "image" ? saved : "settings",
+      });
+    },
+  );
+
+  app.post(
+    `${LIFT_PATH}${REVIEW}`,
+    formRoute(ADMINISTRATION, { body: Type.Object({ name: CollectionName }) }),
+    async (request, reply) => {
+      const { name } = request.body;
+      const effects = await previewCall(options, request, "collection-lift", { name });
+      return sendReview(reply, {
+        effects,
+        question: "change",
+        subject: { collection: name },
+        back: collectionSettingsPath(name),
       });
     },
   );
@@ -155,7 +171,7 @@ async function previewToShow(
 ): Promise<ShownEffects | undefined> {
   if (action === "save" || (action === "review" && !mayRestrict)) return undefined;
   const preview = await previewCall(options, request, "collection-save", change);
-  return action === "preview" || takesAway(preview) ? preview : undefined;
+  return action === "preview" || hasEffects(preview) ? preview : undefined;
 }
 
 async function sendPreview(
@@ -174,7 +190,11 @@ async function sendPreview(
     back: collectionSettingsPath(view.name),
     choices,
   };
-  return sendReview(reply, { ...review, question: "restrict" }, { do: "save", custodian });
+  return sendReview(
+    reply,
+    { ...review, question: view.preview.shown?.length ? "change" : "restrict" },
+    { do: "save", custodian },
+  );
 }
 
 async function effectsOf(

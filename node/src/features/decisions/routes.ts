@@ -9,7 +9,7 @@ import { toProblem } from "../../web/responses/error-mapping.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import type { Routes } from "../feature.ts";
 import { operationNamed } from "../operations.ts";
-import { takesAway } from "../previews/effect-items.ts";
+import { hasEffects } from "../previews/effect-items.ts";
 import { REVIEW } from "../previews/pages.ts";
 import { sendReview } from "../previews/send-review.ts";
 import type { Choice, Decision } from "./decision.ts";
@@ -46,7 +46,7 @@ export const decisionRoutes: Routes = async (app, options) => {
     const { question } = choice;
     if (question !== undefined && !isConfirmed) {
       const effects = await perform(options, request, previewOf(operation), input);
-      if (takesAway(effects)) return sendReview(reply, { effects, question, subject: decision.subject, back });
+      if (hasEffects(effects)) return sendReview(reply, { effects, question, subject: decision.subject, back });
     }
     await perform(options, request, operation, input);
     return reply.redirect(from === "list" ? `${back}?done` : back, 303);

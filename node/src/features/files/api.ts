@@ -187,7 +187,8 @@ const withdrawRoute: Routes = async (app, options) => {
       "deleted. The archive remembers the withdrawal: sync from peers does not restore the file, and an " +
       "upload does only with `again`. The request is idempotent. The header `Archive-Still-In` lists the " +
       "other collections that the caller may read and that hold the file. The bytes of a file that stays in " +
-      "place are not deleted: the header `Archive-Remains-At` names its source. `Archive-Other-Files` lists " +
+      "place are not deleted: the header `Archive-Remains-At` names its source. `Archive-Lost-Revisits` counts " +
+      "the revisits that lost their content, with `+` if there may be more. `Archive-Other-Files` lists " +
       "other files that still show some of its captures, as `COLLECTION/HASH`, and ends with `*` if there may be more.",
     params: BlobParams,
     querystring: Type.Object({ trash: Type.Optional(INTO_TRASH) }),
@@ -216,12 +217,18 @@ const withdrawRoute: Routes = async (app, options) => {
     if (stillIn.length > 0) reply.header("archive-still-in", stillIn.join(", "));
     const others = namesOf(found);
     if (others.length > 0) reply.header("archive-other-files", others.join(", "));
+    reply.headers(revisitsHeader(withdrawn));
     if (withdrawn.remainsAt !== undefined) reply.header("archive-remains-at", withdrawn.remainsAt);
     if (withdrawn.isTextOut) return reply.code(204).send(null);
     const detail = "searches may find its text until the indexer has removed it: repeat the request to wait for that";
     return reply.code(202).send({ hash, withdrawnAt: withdrawn.withdrawnAt, detail });
   });
 };
+
+function revisitsHeader({ revisits = 0, areRevisitsCut = false }): Record<string, string> {
+  if (revisits === 0 && !areRevisitsCut) return {};
+  return { "archive-lost-revisits": `${revisits}${areRevisitsCut ? "+" : ""}` };
+}
 
 function namesOf({ files, isCut }: OtherFiles): readonly string[] {
   return [...files.map(({ collection, hash }) => `${collection}/${hash}`), ...(isCut ? ["*"] : [])];

@@ -6,7 +6,7 @@ import type { BlobInfo, BlobQueries } from "../../archive/archive.ts";
 import { type Caller, hasRole } from "../../archive/caller.ts";
 import type { CollectionList } from "../../archive/collections/collection-list.ts";
 import type { Decision } from "../../archive/history/file-history.ts";
-import type { WithdrawalService } from "../../archive/services/withdrawal-service.ts";
+import type { PageWithdrawalService, WithdrawalService } from "../../archive/services/withdrawal-service.ts";
 import type { Trash } from "../../archive/trash/trash.ts";
 import { hidesCaptures } from "../../contract/collection-rules.ts";
 import { PageWithdrawalSchema } from "../../contract/page-withdrawal.ts";
@@ -19,6 +19,7 @@ import { operation } from "../declare.ts";
 import type { FeatureOptions } from "../options.ts";
 import { fileEffects } from "../previews/content-effects.ts";
 import { erasureEffects, INTO_TRASH, withTrash } from "../trash/deletions.ts";
+import { LOST_REVISITS, lostRevisits } from "../withdrawals/lost-revisits.ts";
 import {
   ASK_PEERS,
   collectionsFor,
@@ -33,6 +34,7 @@ import {
 
 export interface FileWithdrawalNeeds extends ReachNeeds {
   readonly blobs: Pick<BlobQueries, "blob">;
+  readonly withdrawnPages: Pick<PageWithdrawalService, "previewLoss">;
   readonly trash: Pick<Trash, "file">;
   readonly collectionList: ReachNeeds["collectionList"] & { readonly trashed: CollectionList["trashed"] };
   readonly withdrawals: Pick<WithdrawalService, "withdraw" | "stillHeldIn" | "checkLongest" | "otherFiles">;
@@ -104,6 +106,7 @@ export const FILE_OPERATIONS = {
         description: "Other collections that the caller may read and that hold it, or another version of it",
       }),
       ...OTHER_FILES,
+      ...LOST_REVISITS,
     }),
     ...adminOf("collection"),
     // The files of a collection that is no longer declared are still stored.
@@ -121,6 +124,7 @@ export const FILE_OPERATIONS = {
       const stillIn = await stillHeldIn(needs, collection, hash, call);
       // The catalog forgets the digests with the file.
       const others = await withdrawals.otherFiles({ collection, hash }, collectionsFor(needs, call), signal);
+      const lost = await lostRevisits(needs.withdrawnPages.previewLoss(collection, { file: hash }, signal));
       const withdrawn = await withdrawals.withdraw(collection, hash, signal, {
         ...decisionOf(keptAt, peers !== undefined),
         withVersions: "requested",
@@ -134,7 +138,7 @@ export const FILE_OPERATIONS = {
       if (reason !== undefined) await peers?.send({ file: hash, reason }, author);
       const { inPlaceAt: remainsAt } = placeFor(call.caller, { inPlaceAt: withdrawn.remainsAt, origin: file?.origin });
       const isInTrash = (await needs.trash.file({ collection, hash })) !== undefined;
-      return { ...withdrawn, isInTrash, ...(remainsAt && { remainsAt }), stillIn, ...otherFileFields(others) };
+      return { ...withdrawn, isInTrash, ...(remainsAt && { remainsAt }), stillIn, ...otherFileFields(others), ...lost };
     },
     preview: async (needs, { collection, hash, reason, askPeers, trash }, call) => {
       const { withdrawals } = needs;

@@ -18,7 +18,7 @@ import { sendPage } from "../../web/responses/send-page.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { COLLECTION_OPERATIONS } from "../collection-settings/operations.ts";
 import type { FeatureOptions } from "../options.ts";
-import { takesAway } from "../previews/effect-items.ts";
+import { hasEffects } from "../previews/effect-items.ts";
 import { REVIEW, type Review } from "../previews/pages.ts";
 import { sendReview } from "../previews/send-review.ts";
 import { GROUP_ACTIONS, type GroupAction } from "./action-forms.ts";
@@ -221,7 +221,7 @@ export const groupRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app
       );
       const [question, view] = [GROUP_ACTIONS[action].question, groups.view(name)];
       // Declining a member that was never approved takes nothing away.
-      if (question === undefined || view === undefined || !takesAway(effects))
+      if (question === undefined || view === undefined || !hasEffects(effects))
         return reply.redirect(await decide(reply.request, action, name, key), 303);
       const subject = subjectOf(view, action, key);
       const page = { group: view, formToken: reply.request.formToken };

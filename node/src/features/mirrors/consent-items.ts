@@ -36,7 +36,14 @@ export function consentDecision(
     details: detailsOf(change, names, language),
     follows: isDestructive ? html`${t.follows[kind]} <strong>${lastCopy}</strong>` : t.follows[kind],
     choices: [
-      { name: "accept", label: isDestructive ? t.erase : t.accept, operation: "mirror-consent", input, isDestructive },
+      {
+        name: "accept",
+        label: isDestructive ? t.erase : t.accept,
+        operation: "mirror-consent",
+        input,
+        isDestructive,
+        ...(kind === "opening" && { question: "change" }),
+      },
       { name: "decline", label: t.decline, operation: "mirror-decline", input },
     ],
     replaces: (one) =>

@@ -1,16 +1,19 @@
-/** What changing or removing a mirror, or consenting to a change of its owner, takes away. */
+/** What changing or removing a mirror, or consenting to a change of its owner, takes away or makes visible. */
+
+import { mirroredCollection } from "../../archive/collections/mirror-states.ts";
 import { areAsStrict, rulesOf, stricterRules } from "../../contract/collection-rules.ts";
 import type { PartnerEffect } from "../../contract/effects.ts";
-import type { MirrorStatus } from "../../contract/mirror-status.ts";
+import type { MirrorStatus, PendingConsent } from "../../contract/mirror-status.ts";
 import { localRulesOf, type MirrorSetting } from "../../contract/settings/mirrors.ts";
 import { MirrorError } from "../../federation/mirrors/follow/errors.ts";
 import type { Call, Previewed } from "../../operations/operation.ts";
 import type { FeatureOptions } from "../options.ts";
 import { combined, erasedNote } from "../previews/content-effects.ts";
+import { minutesNotes, shownEffects } from "../previews/shown-effects.ts";
 
 export type MirrorEffectNeeds = Pick<
   FeatureOptions,
-  "access" | "backups" | "collections" | "federation" | "mirrors" | "settings" | "withdrawnPages"
+  "access" | "backups" | "collections" | "federation" | "mirrors" | "mirrorStates" | "settings" | "withdrawnPages"
 >;
 
 export async function changeEffects(needs: MirrorEffectNeeds, setting: MirrorSetting, call: Call): Promise<Previewed> {
@@ -20,7 +23,13 @@ export async function changeEffects(needs: MirrorEffectNeeds, setting: MirrorSet
   // A consent in advance also accepts what is waiting.
   const waiting = [...(needs.mirrors.pendingOf(name) ?? []), ...needs.mirrors.declinedOf(name)];
   const accepted = waiting.filter(({ kind }) => kind !== "handover" && consent[kind] === true);
-  const all = await Promise.all(accepted.map(({ id }) => consentEffects(needs, { name, id }, call)));
+  const others = accepted.filter(({ kind }) => kind !== "opening");
+  const opening = accepted.find((change) => change.kind === "opening");
+  const all = await Promise.all(others.map(({ id }) => consentEffects(needs, { name, id }, call)));
+  all.push(await openingEffects(needs, name, { setting, opening }, call.signal), {
+    notes: minutesNotes(before, after),
+    canUndo: true,
+  });
   const inForce = needs.settings.get("collections", name)?.value;
   if (inForce === undefined) return combined(all);
   if (!areAsStrict({ ...before, access: after.access }, after)) {
@@ -33,6 +42,30 @@ export async function changeEffects(needs: MirrorEffectNeeds, setting: MirrorSet
   if (!areAsStrict(inForce, { ...inForce, access: after.access }))
     all.push({ notes: [{ code: "fewer-readers", subject: name }], canUndo: true });
   return combined(all);
+}
+
+interface Loosening {
+  /** Replaces the holder's own rules. */
+  readonly setting?: MirrorSetting;
+  readonly opening: Extract<PendingConsent, { kind: "opening" }> | undefined;
+}
+
+async function openingEffects(
+  needs: MirrorEffectNeeds,
+  name: string,
+  { setting, opening }: Loosening,
+  signal: AbortSignal,
+): Promise<Previewed> {
+  const [state, before] = [needs.mirrorStates.all.get(name), needs.settings.get("collections", name)?.value];
+  if (state === undefined || before?.mirror === undefined) return { canUndo: true };
+  const next = {
+    ...state,
+    ...(setting && { localRules: localRulesOf(setting) }),
+    ...(opening && { rules: opening.to, layers: [] }),
+  };
+  const after = mirroredCollection(name, next, setting ?? needs.settings.get("mirrors", name)?.value);
+  const hasUncounted = opening !== undefined && opening.files + opening.pages > 0;
+  return shownEffects(needs, { before, after, hasUncounted }, signal);
 }
 
 export async function removalEffects(
@@ -66,6 +99,12 @@ export async function consentEffects(
   const change = [...status.pending, ...(status.declined ?? [])].find((one) => one.id === id);
   if (change === undefined) throw new MirrorError("CONSENT_OUTDATED", { name });
   if (change.kind === "fewerCopies") return { notes: [{ code: "fewer-copies" }], canUndo: false };
+  if (change.kind === "opening")
+    return { ...(await openingEffects(needs, name, { opening: change }, signal)), canUndo: false };
+  if (change.kind === "custodians") {
+    const names = change.added.map((nodeId) => needs.federation.names.of(nodeId));
+    return { notes: names.map((subject) => ({ code: "new-custodian", subject })), canUndo: false };
+  }
   if (change.kind !== "deletions") return { canUndo: false };
   const partners = atOthers(needs, status, "loses-copy");
   return { files: change.files, bytes: change.bytes, partners, notes: [erasedNote(needs)], canUndo: false };

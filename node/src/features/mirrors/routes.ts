@@ -15,7 +15,7 @@ import { collectionPath, mirrorPath } from "../../web/ui/paths.ts";
 import { readDecisions } from "../decisions/sources.ts";
 import { groupPath } from "../groups/paths.ts";
 import type { FeatureOptions } from "../options.ts";
-import { takesAway } from "../previews/effect-items.ts";
+import { hasEffects } from "../previews/effect-items.ts";
 import { REVIEW, type Review } from "../previews/pages.ts";
 import { sendReview } from "../previews/send-review.ts";
 import { mirrorNames } from "./finding-items.ts";
@@ -96,7 +96,7 @@ export const mirrorRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (ap
       let review: Review | undefined;
       const refusal = await saveTyped(entry.value, typed, async (setting) => {
         const effects = path.endsWith(REVIEW) && (await perform(options, reply.request, previewOf(change), setting));
-        if (effects && takesAway(effects))
+        if (effects && hasEffects(effects))
           review = { effects, question: "change", subject: { collection: name }, back: mirrorPath(name) };
         else await perform(options, reply.request, change, setting);
       });

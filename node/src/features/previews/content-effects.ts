@@ -99,6 +99,7 @@ export function combined(all: readonly Previewed[]): Previewed {
     areRevisitsCut: all.some(({ areRevisitsCut }) => areRevisitsCut === true),
     files: sum("files"),
     bytes: sum("bytes"),
+    shown: all.flatMap(({ shown = [] }) => shown),
     partners: all.flatMap(({ partners = [] }) => partners),
     notes: [...new Map(notes).values()],
     canUndo: all.every(({ canUndo }) => canUndo),

@@ -1,6 +1,6 @@
 /** Says what a change will do, on a page and on the command line. Pure. */
 
-import type { Effects } from "../../contract/effects.ts";
+import type { Effects, Shown } from "../../contract/effects.ts";
 import type { Accepted } from "../../contract/schema-fields.ts";
 import { catalog, type Texts } from "../../web/ui/catalog.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
@@ -10,9 +10,11 @@ import { naming, shownName } from "../../web/ui/slots.ts";
 
 export const PREVIEW_TEXTS = catalog("previews");
 
-export type ShownEffects = Accepted<Effects>;
+/** A node of an earlier release sends no `shown`. */
+export type ShownEffects = Accepted<Omit<Effects, "shown"> & Partial<Pick<Effects, "shown">>>;
 
-export function takesAway({ captures, isCut, files, partners, notes }: ShownEffects): boolean {
+/** Whatever is in `shown` comes with a note. */
+export function hasEffects({ captures, isCut, files, partners, notes }: ShownEffects): boolean {
   return isCut || captures + files + partners.length + notes.length > 0;
 }
 
@@ -40,23 +42,32 @@ export function effectsText(effects: ShownEffects): string {
 /** A command may talk to a later release, whose codes are then shown as they are. */
 function linesOf(effects: ShownEffects, language: Language) {
   const t = PREVIEW_TEXTS[language];
-  const { captures, isCut, revisits, areRevisitsCut, files, notes } = effects;
+  const { captures, isCut, revisits, areRevisitsCut, files, shown = [], notes } = effects;
   const [first, last] = [effects.first, effects.last].map((time) => time && FORMATS[language].day(time));
   const facts = [
     (captures > 0 || isCut || notes.some(({ code }) => code === "future-captures")) && t.captures(captures, isCut),
     revisits > 0 ? t.revisits(revisits, areRevisitsCut) : areRevisitsCut && t.revisitsUnknown,
     files > 0 && t.files(files, effects.bytes),
+    ...shown.map((one) => shownText(one, t)),
     ...notes.map((note) => noteText(note, t)),
     undoText(effects, t),
   ];
   return {
-    facts: takesAway(effects) ? facts.filter((fact) => fact !== false) : [t.nothing],
+    facts: hasEffects(effects) ? facts.filter((fact) => fact !== false) : [t.nothing],
     period: first && last && (first === last ? t.on(first) : t.between(first, last)),
     partners: effects.partners.map(({ name, collection, effect }) => [
       collection === undefined ? name : html`${name} (${shownName(collection)})`,
       effect in t.partners ? t.partners[effect] : effect,
     ]),
   };
+}
+
+function shownText({ collection, audience, captures, isCut }: Shown, t: Texts["previews"]): Html {
+  const who = audience in t.audiences ? t.audiences[audience] : audience;
+  return naming(
+    (name) => (isCut && captures === 0 ? t.shownUncounted(name, who) : t.shown(captures, isCut, name, who)),
+    collection,
+  );
 }
 
 type Note = ShownEffects["notes"][number];

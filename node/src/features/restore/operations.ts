@@ -12,9 +12,11 @@ import { NoInput } from "../../operations/setting-operations.ts";
 import { TypedName } from "../collection-settings/schemas.ts";
 import type { FeatureOptions } from "../options.ts";
 import { atHolders, combined, ofWithdrawnFile } from "../previews/content-effects.ts";
+import { shownEffects } from "../previews/shown-effects.ts";
 
 type Needs = Pick<FeatureOptions, "access" | "recovery" | "identityExports" | "nodeId">;
-type PreviewNeeds = Needs & Pick<FeatureOptions, "collectionHolders">;
+type PreviewNeeds = Needs &
+  Pick<FeatureOptions, "collectionHolders" | "collectionList" | "inheritedRules" | "withdrawnPages">;
 const operation = operationsWith<Needs, PreviewNeeds>();
 
 const PATH = "/api/v1/collection-restores";
@@ -164,9 +166,12 @@ export const RESTORE_OPERATIONS = {
     run: ({ access, recovery }, { name }, { caller, author }) =>
       recovery.reopen(access.manageable(caller, name).name, author),
     preview: async (needs, { name }, { caller, signal }) => {
-      const files = await needs.recovery.previewReopening(needs.access.manageable(caller, name).name, signal);
+      const before = needs.access.manageable(caller, name);
+      const files = await needs.recovery.previewReopening(before.name, signal);
       if (files === undefined) return { canUndo: true };
+      const after = needs.inheritedRules.restricting(needs.collectionList.asWritten(before));
       return combined([
+        await shownEffects(needs, { before, after }, signal),
         { notes: [{ code: "settings-apply", subject: name }], canUndo: false },
         withdrawnAtMirrors(needs, name, files),
       ]);

@@ -12,13 +12,14 @@ import { NoInput } from "../../operations/setting-operations.ts";
 import { CollectionName, Hash } from "../../web/responses/schemas.ts";
 import { deletionEffects, type EffectNeeds } from "../collection-settings/effects.ts";
 import type { FeatureOptions } from "../options.ts";
+import { shownEffects } from "../previews/shown-effects.ts";
 import { erasureEffects } from "./deletions.ts";
 
 type Needs = Pick<
   FeatureOptions,
   "trash" | "edits" | "collectionList" | "withdrawals" | "blobs" | "changes" | "recovery"
 >;
-const operation = operationsWith<Needs, Needs & EffectNeeds>();
+const operation = operationsWith<Needs, Needs & EffectNeeds & Pick<FeatureOptions, "access">>();
 
 const COLLECTION_PATH = "/api/v1/trash/:collection";
 const FILE_PATH = `${COLLECTION_PATH}/files/:hash`;
@@ -65,6 +66,15 @@ function isErasable({ collectionList }: Needs, collection: string): boolean {
   return collectionList.isTrashed(collection);
 }
 
+/** For a collection that is not in the trash. @throws {OperationError} unless there is nothing left to restore */
+async function checkRestored({ trash, collectionList }: Needs, collection: string, signal: AbortSignal): Promise<void> {
+  if (await trash.hasFiles(collection, signal)) {
+    const message = `only files of ${collection} are in the trash: restore each by its hash; see archive-node trash list`;
+    throw new OperationError("REFUSED", { message });
+  }
+  if (!collectionList.all().some(({ name }) => name === collection)) throw notInTrash("collection", collection);
+}
+
 export const TRASH_OPERATIONS = {
   "trash-list": operation({
     summary: "The deleted files and collections that can be restored",
@@ -103,6 +113,13 @@ export const TRASH_OPERATIONS = {
       if (file === undefined) throw notInTrash("file", hash);
       if (isRestored) await changes.record(author, { action: "restore", collection, subject: file.filename ?? hash });
       return isRestored;
+    },
+    preview: async (needs, { collection, hash: typed }, { caller, signal }) => {
+      const hash = typed.toLowerCase();
+      if ((await needs.blobs.blob(collection, hash, signal)) !== undefined) return { canUndo: true };
+      if ((await needs.trash.file({ collection, hash })) === undefined) throw notInTrash("file", hash);
+      const entry = needs.access.manageable(caller, collection);
+      return shownEffects(needs, { before: entry, after: entry, hasUncounted: true }, signal);
     },
     audit: "by-service",
     http: { route: `POST ${FILE_PATH}/restore`, status: 204 },
@@ -152,15 +169,18 @@ export const TRASH_OPERATIONS = {
     output: Changed,
     role: "administrator",
     timeoutMs: 10 * 60_000,
-    run: async ({ trash, collectionList, changes }, { collection }, { author, signal }) => {
+    run: async (needs, { collection }, { author, signal }) => {
+      const { trash, changes } = needs;
       const record = (change: ChangeDetails) => changes.record(author, change);
       if (await trash.restoreCollection(collection, { record, signal })) return true;
-      if (await trash.hasFiles(collection, signal)) {
-        const message = `only files of ${collection} are in the trash: restore each by its hash; see archive-node trash list`;
-        throw new OperationError("REFUSED", { message });
-      }
-      if (collectionList.all().some(({ name }) => name === collection)) return false;
-      throw notInTrash("collection", collection);
+      await checkRestored(needs, collection, signal);
+      return false;
+    },
+    preview: async (needs, { collection }, { signal }) => {
+      const { collectionList } = needs;
+      const former = collectionList.trashed().find(({ name }) => name === collection)?.former;
+      if (former === undefined) return checkRestored(needs, collection, signal).then(() => ({ canUndo: true }));
+      return shownEffects(needs, { before: undefined, after: collectionList.overrides.adjusted(former) }, signal);
     },
     audit: ({ collection }, isRestored) =>
       isRestored ? { action: "restore", collection, subject: collection } : undefined,

@@ -9,6 +9,7 @@ import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { naming, shownName } from "../../web/ui/slots.ts";
+import { REVIEW } from "../previews/pages.ts";
 
 export const TEXTS = catalog("trash");
 export const TRASH_PATH = "/_trash";
@@ -49,7 +50,7 @@ function entryOf(item: ListedItem, formToken: string, language: Language): Liste
   return {
     title: name,
     facts: [[factsOf(item, language), t.deleted(date(item.deletedAt)), kept]],
-    actions: html`<form class="entry-actions" method="post" action="${TRASH_PATH}">${itemFields(item, formToken)}${item.mayRestore ? restore : undefined}${item.mayErase ? erase : undefined}</form>`,
+    actions: html`<form class="entry-actions" method="post" action="${TRASH_PATH}${REVIEW}">${itemFields(item, formToken)}${item.mayRestore ? restore : undefined}${item.mayErase ? erase : undefined}</form>`,
   };
 }
 

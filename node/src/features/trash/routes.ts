@@ -1,4 +1,4 @@
-/** `/_trash`: lists what is in the trash, restores it, and erases it after a confirmation. */
+/** `/_trash`: lists what is in the trash, and restores or erases it after a confirmation. */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import { hasRole } from "../../archive/caller.ts";
@@ -6,7 +6,10 @@ import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
 import { perform } from "../../web/requests/perform.ts";
 import { CollectionName, Hash } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
+import { previewCall } from "../calls.ts";
 import type { FeatureOptions } from "../options.ts";
+import { REVIEW } from "../previews/pages.ts";
+import { sendReview } from "../previews/send-review.ts";
 import { TRASH_OPERATIONS } from "./operations.ts";
 import { erasurePage, TEXTS, TRASH_PATH, trashPage } from "./pages.ts";
 
@@ -38,6 +41,16 @@ export const trashRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app
     const item = items.find((one) => one.collection === collection && one.hash === hash);
     if (item === undefined) return reply.redirect(TRASH_PATH, 303);
     return sendPage(reply, (language) => erasurePage(item, request.formToken, language));
+  });
+
+  const Restore = Type.Object({ ...Item.properties, action: Type.Literal("restore") });
+  app.post(`${TRASH_PATH}${REVIEW}`, formRoute(DECLARED, { body: Restore }), async (request, reply) => {
+    const { collection, hash } = request.body;
+    const effects = await (hash === undefined
+      ? previewCall(options, request, "trash-restore-collection", { collection })
+      : previewCall(options, request, "trash-restore-file", { collection, hash }));
+    const subject = hash && ((await options.trash.file({ collection, hash }))?.filename ?? `${hash.slice(0, 16)}…`);
+    return sendReview(reply, { effects, question: "restore", subject: subject ?? collection, back: TRASH_PATH });
   });
 
   const Form = Type.Object({ ...Item.properties, action: Action });

@@ -45,6 +45,7 @@ test("only an administrator of the whole archive asks its peers to withdraw a pa
       covered: async () => ({ captures: 0, isCut: false, addresses: [], first: undefined, last: undefined }),
       stillShownIn: async () => [],
       previewLoss: unasked,
+      previewGain: unasked,
       restrictedOf: unasked,
       mayHavePages: unasked,
       withHiddenCaptures: unasked,

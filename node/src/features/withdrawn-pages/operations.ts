@@ -9,6 +9,8 @@ import { adminOf, type Call, operationsWith } from "../../operations/operation.t
 import { CollectionName } from "../../web/responses/schemas.ts";
 import type { FeatureOptions } from "../options.ts";
 import { pageEffects } from "../previews/content-effects.ts";
+import { shownEffects } from "../previews/shown-effects.ts";
+import { LOST_REVISITS, lostRevisits } from "../withdrawals/lost-revisits.ts";
 import {
   ASK_PEERS,
   collectionsFor,
@@ -88,6 +90,7 @@ export const WITHDRAWN_PAGE_OPERATIONS = {
         description: "Captures in the collection that it hides, also those already hidden",
       }),
       isCut: Type.Boolean({ description: "Whether there are more than were counted" }),
+      ...LOST_REVISITS,
       stillIn: Type.Array(Type.String(), {
         description: "Other collections that the caller may read and that still show such captures",
       }),
@@ -108,7 +111,8 @@ export const WITHDRAWN_PAGE_OPERATIONS = {
       await peers?.send({ address: page.address, ...period, reason: page.reason }, author);
       const { captures, isCut } = await withdrawnPages.covered(collection, page, signal);
       const stillIn = await withdrawnPages.stillShownIn(collection, page, collectionsFor(needs, call), signal);
-      return { ...viewOf(page), captures, isCut, stillIn };
+      const lost = await lostRevisits(withdrawnPages.previewLoss(collection, { page, storedAs: page.id }, signal));
+      return { ...viewOf(page), captures, isCut, ...lost, stillIn };
     },
     preview: async (needs, { collection, askPeers, ...page }, call) => {
       needs.collectionList.checkOwn(collection);
@@ -143,6 +147,12 @@ export const WITHDRAWN_PAGE_OPERATIONS = {
       const page = await withdrawnPages.restore(collection, id, author);
       if (page === undefined) throw new OperationError("WITHDRAWAL_UNKNOWN", { collection });
       return viewOf(page);
+    },
+    preview: async (needs, { collection, id }, { caller, signal }) => {
+      if (!needs.withdrawnPages.of(collection).some((page) => page.id === id))
+        throw new OperationError("WITHDRAWAL_UNKNOWN", { collection });
+      const entry = needs.access.manageable(caller, collection);
+      return shownEffects(needs, { before: entry, after: entry, restored: id }, signal);
     },
     audit: ({ collection }, page) => ({ action: "restore", collection, subject: subjectOf(page) }),
     http: { route: `DELETE ${WITHDRAWN_PAGES_API}/:id`, params, status: 204, isReleased: true },

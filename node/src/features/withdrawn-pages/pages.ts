@@ -17,6 +17,7 @@ import type { Language } from "../../web/ui/language.ts";
 import { pageOf, unsavedInputGuard } from "../../web/ui/layout.ts";
 import { calendarPath, viewLink } from "../../web/ui/paths.ts";
 import { effectsSection, type ShownEffects } from "../previews/effect-items.ts";
+import { REVIEW } from "../previews/pages.ts";
 import { askPeersField, othersNotice, reasonField, WITHDRAW_TEXTS } from "../withdrawals/pages.ts";
 
 /** As typed. */
@@ -112,7 +113,7 @@ ${at === lastPage ? undefined : html`<a rel="next" href="${listPath(collection, 
   ) => html`<tr><td class="url">${addressLink(page)}</td><td>${periodCell(page, language)}</td>
 <td>${page.reason}${page.tellReaders ? undefined : html` <span class="facts">${t.silent}</span>`}</td>
 <td>${joined([page.isDateUnknown ? t.unknownDate : FORMATS[language].date(page.withdrawnAt), page.author], ", ")}</td>
-<td><form method="post" action="${WITHDRAWN_PAGES_PATH}/restore">${formTokenField(formToken)}<input type="hidden" name="collection" value="${collection}"><input type="hidden" name="id" value="${page.id}"><input type="hidden" name="page" value="${at}">
+<td><form method="post" action="${WITHDRAWN_PAGES_PATH}/restore${REVIEW}">${formTokenField(formToken)}<input type="hidden" name="collection" value="${collection}"><input type="hidden" name="id" value="${page.id}"><input type="hidden" name="page" value="${at}">
 <button class="minor" aria-label="${t.restoreUrl(page.address)}">${t.restore}</button></form></td></tr>`;
   return html`<section aria-labelledby="withdrawn"><h2 id="withdrawn">${t.heading}</h2>
 ${shown.some(hasInvalidDate) ? html`<p class="notice">${t.invalidStep}</p>` : undefined}

@@ -11,6 +11,8 @@ import { CollectionName } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { call, previewCall } from "../calls.ts";
 import type { Routes } from "../feature.ts";
+import { REVIEW } from "../previews/pages.ts";
+import { sendReview } from "../previews/send-review.ts";
 import { withdrawnBy } from "./api.ts";
 import {
   listPath,
@@ -89,6 +91,19 @@ export const withdrawnPagesRoutes: Routes = async (app, options) => {
     const { id } = await call(options, request, "withdraw-page", withdrawal);
     return reply.redirect(`${withdrawnPagesPath(collection)}&done=${id}`, 303);
   });
+
+  app.post(
+    `${WITHDRAWN_PAGES_PATH}/restore${REVIEW}`,
+    formRoute(adminIn("body.collection"), { body: Restored }),
+    async (request, reply) => {
+      const { collection, id, page } = request.body;
+      const back = listPath(collection, page);
+      const subject = withdrawnPages.of(collection).find((one) => one.id === id)?.address;
+      if (subject === undefined) return reply.redirect(back, 303);
+      const effects = await previewCall(options, request, "withdrawn-page-restore", { collection, id });
+      return sendReview(reply, { effects, question: "restore", subject, back });
+    },
+  );
 
   app.post(
     `${WITHDRAWN_PAGES_PATH}/restore`,

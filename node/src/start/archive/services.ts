@@ -56,7 +56,7 @@ import { createWatchService } from "../../features/watches/watch-service.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { PackageSigner } from "../../protocol/package-signature.ts";
-import { previewLoss } from "../../replay/loss-preview.ts";
+import { previewGain, previewLoss } from "../../replay/loss-preview.ts";
 import { createPackageService } from "../../replay/wacz/wacz-export.ts";
 import { createCaptureRecords } from "../../replay/warc-records.ts";
 import { captureServices } from "./capture-services.ts";
@@ -282,7 +282,7 @@ function pageWithdrawalService(
       previewHidden(index, { collection, ranges: hiddenCaptures(withdrawn), before: [] }, signal),
     stillShownIn: others.showing,
     previewLoss: (name, change, signal) => {
-      const [now, withdrawn] = [new Date(), pages.hiddenIn(name)];
+      const [now, withdrawn] = [new Date(), pages.hiddenWithout(name, "page" in change ? change.storedAs : undefined)];
       const entry = collectionList.all().find((one) => one.name === name) ?? { ...DEFAULT_COLLECTION, name };
       const before = scopeOf("rules" in change ? entry : { ...entry, embargoSeconds: 0 }, now, withdrawn);
       const count = (after: AccessScope | string) =>
@@ -290,6 +290,12 @@ function pageWithdrawalService(
       if ("file" in change) return count(change.file);
       if ("rules" in change) return count(scopeOf({ ...change.rules, name }, now, withdrawn));
       return count({ ...before, hidings: [...(before.hidings ?? []), hidingOf(hiddenCaptures(change.page))] });
+    },
+    previewGain: ({ before, after, restored }, signal) => {
+      const now = new Date();
+      const present = before && scopeOf(before, now, pages.hiddenIn(after.name));
+      const next = scopeOf(after, now, pages.hiddenWithout(after.name, restored));
+      return previewGain({ captures: index, open: integrity.open }, present, next, signal);
     },
     restrictedOf: (collection, hashes, signal) =>
       filesWith({ collection, hashes, captures: pages.hiddenIn(collection)?.ranges() ?? [] }, signal),

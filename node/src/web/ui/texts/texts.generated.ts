@@ -3112,6 +3112,15 @@ export interface Texts {
     readonly revisits: (revisits: number, isCut: boolean) => string;
     readonly revisitsUnknown: string;
     readonly files: (files: number, bytes: number) => string;
+    readonly shown: (captures: number, isCut: boolean, name: string, audience: string) => string;
+    readonly shownUncounted: (name: string, audience: string) => string;
+    readonly audiences: {
+      readonly everyone: string;
+      readonly peers: string;
+      readonly "trusted-peers": string;
+      readonly networks: string;
+      readonly users: string;
+    };
     readonly notes: {
       readonly "withdrawn-from": (name: string) => string;
       readonly "still-in": (name: string) => string;
@@ -3157,6 +3166,10 @@ export interface Texts {
       readonly "settings-apply": (name: string) => string;
       readonly "restore-ended": (name: string) => string;
       readonly "withdrawn-at-mirrors": (count: string) => string;
+      readonly "more-visible": () => string;
+      readonly "new-custodian": (name: string) => string;
+      readonly "new-group": (name: string) => string;
+      readonly "age-in-minutes": (minutes: string) => string;
     };
     readonly atPartners: string;
     readonly partners: {
@@ -3193,6 +3206,7 @@ export interface Texts {
       readonly unapprove: (name: string) => string;
       readonly remove: (name: string) => string;
       readonly reopen: (name: string) => string;
+      readonly restore: (name: string) => string;
       readonly restrict: (name: string) => string;
       readonly withdraw: (name: string) => string;
     };
