@@ -8,7 +8,7 @@ const WEBHOOK_FORMATS = { json: "JSON", teams: "Teams", discord: "Discord", slac
 export function exportArchiveFields(draft: Draft): void {
   for (const setting of draft.open("appearance")) {
     const [value = ""] = Object.values(setting.value);
-    const text = setting.key === "logo" ? value.replaceAll(/\s/g, "") : value;
+    const text = setting.key === "logo" ? String(value).replaceAll(/\s/g, "") : value;
     draft.change(setting, `appearance.${archiveNodeField(setting.key)}`, text);
   }
   for (const setting of draft.open("self")) {

@@ -9,7 +9,11 @@ const logger = createLogger("error", "test");
 const NEVER = new AbortController().signal;
 
 async function serve(ports: KeptPorts, text: string) {
-  const app = createApp({ logger, metrics: { observe: () => undefined, failed: () => undefined }, listener: "web" });
+  const app = createApp({
+    logger,
+    metrics: { observe: () => undefined, failed: () => undefined, pageViewed: () => undefined },
+    listener: "web",
+  });
   app.get("/", () => text);
   const listener = ports.listener({ name: "web", address: { host: "127.0.0.1", port: 0 } }, app);
   await listener.start();

@@ -139,7 +139,7 @@ class KeptPort {
     const { name, address, tls } = port;
     const front = createApp({
       logger,
-      metrics: { observe: () => undefined, failed: () => undefined },
+      metrics: { observe: () => undefined, failed: () => undefined, pageViewed: () => undefined },
       listener: name,
       tls,
     });

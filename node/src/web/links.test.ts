@@ -40,7 +40,7 @@ test("only paths in attributes for links get the prefix", () => {
 test("a request that a read replica forwards loses the prefix once, and its redirect gets it once", async () => {
   const options = {
     logger: createLogger("error", "test"),
-    metrics: { observe: () => {}, failed: () => {} },
+    metrics: { observe: () => {}, failed: () => {}, pageViewed: () => {} },
     listener: "web",
     publicUrl: "https://example.org/archive",
   };

@@ -144,7 +144,7 @@ export class InnerConnections implements Component {
     const { logger } = this.#parts;
     const { server } = createApp({
       logger,
-      metrics: { observe: () => undefined, failed: () => undefined },
+      metrics: { observe: () => undefined, failed: () => undefined, pageViewed: () => undefined },
       listener: this.name,
     });
     server.keepAliveTimeout = KEEP_ALIVE_MS;
