@@ -88,6 +88,11 @@ export function changing<N extends OperationName>(name: N, messageOf: (input: Op
   };
 }
 
+/** For `catch`, after a lookup without which a command can still do what the token may. */
+export function unlessRoleTooLow(error: unknown): undefined {
+  if ((error as { readonly code?: unknown }).code !== "role-too-low") throw error;
+}
+
 /** Reads a report that another operation has opened. */
 export async function* partsOf(
   { call, signal }: ArchiveIo,

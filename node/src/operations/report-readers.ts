@@ -1,31 +1,49 @@
 /** Reports that a command reads part by part, because the response to a command cannot be streamed. */
 import { randomUUID } from "node:crypto";
+import { isDeepStrictEqual } from "node:util";
+import { type Caller, identityOf } from "../archive/caller.ts";
 import { OperationError } from "./errors.ts";
 
-/** A command that is killed does not close its report, so the one that was read longest ago makes room. */
-const MAX_OPEN = 16;
+const MAX_OPEN = 32;
+
+interface Report {
+  readonly caller: Caller;
+  readonly parts: AsyncIterator<string, void>;
+}
 
 export class ReportReaders {
-  readonly #open = new Map<string, AsyncIterator<string, void>>();
+  /** The one that was read longest ago comes first. */
+  readonly #open = new Map<string, Report>();
 
   /** @param parts - holds no resources between two parts @returns the id for `read` */
-  open(parts: AsyncIterator<string, void>): string {
+  open(caller: Caller, parts: Report["parts"]): string {
     const id = randomUUID();
-    this.#open.set(id, parts);
-    const [oldest] = this.#open.keys();
-    if (this.#open.size > MAX_OPEN && oldest !== undefined) this.#open.delete(oldest);
+    this.#keep(id, { caller, parts });
     return id;
   }
 
-  /** @returns `null` after the last part @throws {OperationError} `REFUSED` */
-  async read(id: string): Promise<string | null> {
-    const parts = this.#open.get(id);
-    if (parts === undefined)
+  /**
+   * Only for the caller who opened it, and while its roles stay the same.
+   *
+   * @returns `null` after the last part @throws {OperationError} `REFUSED`
+   */
+  async read(caller: Caller, id: string): Promise<string | null> {
+    const report = this.#open.get(id);
+    if (report === undefined || !isDeepStrictEqual(report.caller, caller))
       throw new OperationError("REFUSED", { message: "the report was interrupted; export it again" });
     this.#open.delete(id);
-    const next = await parts.next();
+    const next = await report.parts.next();
     if (next.done === true) return null;
-    this.#open.set(id, parts);
+    this.#keep(id, report);
     return next.value;
+  }
+
+  /** A command that is killed does not close its report, so the user with the most open ones makes room. */
+  #keep(id: string, report: Report): void {
+    this.#open.set(id, report);
+    if (this.#open.size <= MAX_OPEN) return;
+    const byUser = Map.groupBy(this.#open, ([, { caller }]) => identityOf(caller));
+    const [oldest] = [...byUser.values()].reduce((most, one) => (one.length > most.length ? one : most));
+    if (oldest !== undefined) this.#open.delete(oldest[0]);
   }
 }

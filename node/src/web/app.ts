@@ -30,7 +30,7 @@ import {
   type ProblemCode,
   problemDocument,
 } from "./responses/problem.ts";
-import { sendPage, wantsPage } from "./responses/send-page.ts";
+import { isRefusedLink, sendPage, wantsPage } from "./responses/send-page.ts";
 import { SCHEMA_COMPILERS } from "./schema-compilers.ts";
 import { problemPage } from "./ui/problem-page.ts";
 
@@ -247,7 +247,7 @@ export function sendProblem(request: FastifyRequest, reply: FastifyReply, proble
   if (!request.raw.complete && request.method !== "GET" && request.method !== "HEAD") drain(request, reply, problem);
   // These headers were set for the response that failed.
   for (const name of CONTENT_HEADERS) reply.removeHeader(name);
-  if (wantsPage(request)) {
+  if (wantsPage(request) || isRefusedLink(request, status)) {
     const page = {
       code: problem.code,
       status,

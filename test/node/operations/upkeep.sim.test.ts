@@ -76,8 +76,8 @@ test("a token can do only what its role can do in the browser", async () => {
     await call("GET", `tokens/${manager.id}`, undefined, contributor.token),
     await call("DELETE", `tokens/${contributor.id}`, undefined, manager.token),
     await call("POST", "logins/end", { name: "token (contributor)" }, contributor.token),
-    await call("POST", "operations/copies-report", { collection: "staff", format: "csv" }, manager.token),
-    await call("POST", "operations/export-read", { id: "any" }, manager.token),
+    await call("POST", "operations/copies-report", { collection: "default", format: "csv" }, manager.token),
+    await call("POST", "operations/copies-report", { collection: "staff", format: "csv" }, contributor.token),
     await call(
       "POST",
       "operations/cite",

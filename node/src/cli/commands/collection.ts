@@ -10,7 +10,7 @@ import { parseQuota, sizeText } from "../../contract/size-input.ts";
 import type { Call } from "../../features/operations.ts";
 import { OperationError } from "../../operations/errors.ts";
 import { badUsage } from "../../platform/config/errors.ts";
-import { archiveCommand, changing, showing } from "../archive-command.ts";
+import { archiveCommand, changing, showing, unlessRoleTooLow } from "../archive-command.ts";
 import { warn } from "../command-io.ts";
 import type { Commands } from "../declaration.ts";
 import { accessLevelOf, given, givenFields } from "../option-values.ts";
@@ -36,9 +36,14 @@ const STORAGE = {
 
 export const COMMANDS: Commands = {
   "collection list": archiveCommand({
-    description: "Lists collections with their access level, custodians and numbers of copies. Needs a running node.",
+    description:
+      "Lists collections with their access level, custodians and numbers of copies. Only administrators see the last two. Needs a running node.",
     run: async (_input, { call, show, say, json }) => {
-      const entries = await call("collection-list", {});
+      const entries = await call("collection-list", {}).catch(unlessRoleTooLow);
+      if (entries === undefined) {
+        const readable = await call("collection-list-readable", {});
+        return show(readable, tableOf(readable, { COLLECTION: "name", ACCESS: "access" }));
+      }
       if (json) return show(entries.map(({ value, owner }) => ({ ...value, managedBy: owner })));
       const nameOf = await peerNames(call);
       const listed = (ids: readonly string[]) => ids.map(nameOf).join(", ") || "none";
@@ -144,7 +149,7 @@ export const COMMANDS: Commands = {
     },
     run: async (
       { name, custodian, holder, fullText, quota, featured, publicName, access: typedAccess, ...others },
-      { call, target, say },
+      { call, say },
     ) => {
       const access = typedAccess === undefined ? undefined : accessLevelOf(typedAccess);
       const idsOf = (typed: readonly string[]) =>
@@ -166,7 +171,6 @@ export const COMMANDS: Commands = {
         ...quotaIn(quota),
         ...(featured !== undefined && { featured: featured === "true" }),
       });
-      if (access !== undefined && "dataDir" in target()) await checkAccess(call, name, access);
       if ((fields.custodians ?? []).length > 0) {
         warn(`The administrators of its custodians can read every file of ${name}, even hidden ones.`);
       }
@@ -377,14 +381,6 @@ async function untilRecovered(call: Call, name: string): Promise<void> {
   const left = (await call("collection-recoverable", {})).find(({ collection }) => collection === name);
   const exists = (await call("collection-list", {})).some(({ key }) => key === name);
   if (!exists || left?.isGivenUp) throw failure("it was ended before all files were back");
-}
-
-/** On its socket, a running node of an earlier release ignores the option without an error. */
-async function checkAccess(call: Call, name: string, access: string): Promise<void> {
-  const entries = await call("collection-list", {});
-  if (entries.some(({ value }) => value.name === name && value.access === access)) return;
-  const message = "the running node ignored --access: upgrade it, and repeat the command";
-  throw new OperationError("REFUSED", { message });
 }
 
 function quotaIn(typed: string | undefined): { readonly quota?: number | "none" } {

@@ -6,6 +6,7 @@ import type { Call, OperationResult } from "../../features/operations.ts";
 import { findPeer } from "../../federation/names/find-peer.ts";
 import { OperationError } from "../../operations/errors.ts";
 import { badUsage } from "../../platform/config/errors.ts";
+import { unlessRoleTooLow } from "../archive-command.ts";
 import { warn } from "../command-io.ts";
 
 export interface PeerOperand {
@@ -32,14 +33,16 @@ export async function peerOperand(call: Call, typed: string, known?: AllPeers): 
     const { node_id: nodeId } = await call("peer-self", {});
     return { nodeId, suffix: "" };
   }
-  const rows = known?.peers ?? (await call("peer-list", {}));
-  const nodeId = findPeer(typed, rows);
+  const rows = known?.peers ?? (await call("peer-list", {}).catch(unlessRoleTooLow));
+  const nodeId = findPeer(typed, rows ?? []);
+  if (nodeId === undefined && rows === undefined)
+    throw badUsage(`this token may not list peers: give the node id of "${typed}"`);
   if (nodeId === undefined) {
     throw badUsage(
       `"${typed}" is not a node id (64 characters of 0-9 and a-f) or the name of a peer; see archive-node peer list`,
     );
   }
-  const name = rows.find((row) => row.node_id === nodeId)?.display_name;
+  const name = rows?.find((row) => row.node_id === nodeId)?.display_name;
   return { nodeId, suffix: name === undefined ? "" : ` (${name})` };
 }
 

@@ -17,10 +17,9 @@ import { NAME } from "../../contract/settings/fields.ts";
 import { CampaignStatusSchema } from "../../protocol/campaign-status.ts";
 import { ADMINISTRATION, type RouteDeclaration } from "../../web/requests/declarations.ts";
 import { refuseIgnoredOptions } from "../../web/requests/ignored-options.ts";
-import { requestSignal } from "../../web/requests/request-signal.ts";
 import { strictBody } from "../../web/requests/strict-body.ts";
 import { textReply } from "../../web/responses/schemas.ts";
-import { call, describedAs, tokenRoute } from "../calls.ts";
+import { call, describedAs, openDownload, tokenRoute } from "../calls.ts";
 import { CRAWLING } from "../crawls/options.ts";
 import type { Routes } from "../feature.ts";
 import type { OperationName } from "../operations.ts";
@@ -93,9 +92,8 @@ const readingRoutes: Routes = async (app, options) => {
 
   const text = { summary: "The seeds of a campaign", params, querystring: SeedsQuery, response: SEED_LINES };
   app.get(`${ONE}/seeds`, { ...DOWNLOAD, ...tokenRoute(CRAWLING, text) }, async (request, reply) => {
-    const { name } = visibleCampaign(options, request.params.name, callerOf(request));
-    const only = request.query.pending ? "pending" : undefined;
-    return sendSeeds(reply, name, campaigns.service.seeds(name, requestSignal(request), only));
+    const asked = { name: request.params.name, isPending: request.query.pending };
+    return sendSeeds(reply, await openDownload(options, request, CAMPAIGN_OPERATIONS["campaign-seeds"], asked));
   });
 };
 
@@ -156,9 +154,10 @@ const participationRoutes: Routes = async (app, options) => {
   const { campaigns } = options;
 
   const text = { summary: "The seeds of an offered campaign", params: OfOffer, response: SEED_LINES };
-  app.get(`${OFFER}/seeds`, { ...DOWNLOAD, ...tokenRoute(ADMINISTRATION, text) }, async (request, reply) =>
-    sendSeeds(reply, request.params.campaign, campaigns.service.offeredSeeds(request.params, requestSignal(request))),
-  );
+  app.get(`${OFFER}/seeds`, { ...DOWNLOAD, ...tokenRoute(ADMINISTRATION, text) }, async (request, reply) => {
+    const asked = { peer: request.params.owner, campaign: request.params.campaign };
+    return sendSeeds(reply, await openDownload(options, request, CAMPAIGN_OPERATIONS["campaign-offered-seeds"], asked));
+  });
 
   const response = { 201: CampaignStatusSchema };
   const accept = { ...describedAs("campaign-accept"), params: OfOffer, body: AcceptanceSchema, response };

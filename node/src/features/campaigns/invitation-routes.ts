@@ -12,11 +12,12 @@ import { requestSignal } from "../../web/requests/request-signal.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { campaignPath } from "../../web/ui/paths.ts";
 import { filled } from "../../web/ui/typed-values.ts";
-import { call } from "../calls.ts";
+import { call, openDownload } from "../calls.ts";
 import type { FormValues } from "../crawls/forms.ts";
 import type { Routes } from "../feature.ts";
 import { CampaignError } from "./errors.ts";
 import { invitationPage } from "./new-forms.ts";
+import { CAMPAIGN_OPERATIONS } from "./operations.ts";
 import { firstSeeds, formOf, reasonOf, sendSeeds } from "./shown.ts";
 import { checked, ownTermValues, typedOwnTerms } from "./typed-fields.ts";
 
@@ -43,9 +44,9 @@ export const invitationRoutes: Routes = async (app, options) => {
     show(reply, query, ownTermValues({})),
   );
 
-  app.get(`${PATH}.txt`, pageRoute(ADMINISTRATION, { querystring: Offered }), (request, reply) => {
-    const { peer: owner, campaign } = request.query;
-    return sendSeeds(reply, campaign, campaigns.service.offeredSeeds({ owner, campaign }, requestSignal(request)));
+  app.get(`${PATH}.txt`, pageRoute(ADMINISTRATION, { querystring: Offered }), async (request, reply) => {
+    const asked = { ...request.query };
+    return sendSeeds(reply, await openDownload(options, request, CAMPAIGN_OPERATIONS["campaign-offered-seeds"], asked));
   });
 
   app.post(PATH, formRoute(ADMINISTRATION, { querystring: Offered, body: TypedFields }), async (request, reply) => {

@@ -21,6 +21,7 @@ import { CampaignStatusSchema, OffersSchema } from "../../protocol/campaign-stat
 import { INCOMPLETE_PAGES, incompletePages } from "../crawls/incomplete-pages.ts";
 import { OF_CONTRIBUTORS } from "../crawls/permissions.ts";
 import { operation } from "../declare.ts";
+import { download, readReport } from "../downloads.ts";
 import type { FeatureOptions } from "../options.ts";
 import { seedsText } from "./downloads.ts";
 import { visibleCampaigns } from "./listed.ts";
@@ -29,8 +30,6 @@ import { authorizeChange, authorizedCreation, authorizeOptions, visibleCampaign 
 
 /** A campaign has up to a million seeds, which are sorted and stored, or fetched from its owner. */
 const SEEDS_MS = 10 * 60_000;
-/** A list outlives the operation that opens it. */
-const LIST_MS = 3_600_000;
 
 const name = Type.String({ maxLength: 63, description: "Name of the campaign in this archive" });
 const Named = Type.Object({ name });
@@ -38,7 +37,6 @@ const Offered = { peer: NodeIdSchema, campaign: Type.String({ maxLength: 1_000, 
 const seeds = Type.Union([Type.Array(Type.String()), Type.Object({ file: Type.String() })], {
   description: "URLs or hosts, or the content of a list in base64",
 });
-const ListId = Type.String({ maxLength: 64, description: "Id of the list for `campaign-seeds-read`" });
 
 const CHANGING = { ...OF_CONTRIBUTORS, audit: "by-service" } as const;
 const WITH_SEEDS = { ...CHANGING, timeoutMs: SEEDS_MS, maxInputBytes: COMMAND_BYTES };
@@ -129,28 +127,26 @@ export const CAMPAIGN_OPERATIONS = {
     http: "GET /api/v1/campaigns/:name/omissions",
   }),
   // Open lists are only for administrators, because `readers` holds those of other features too.
-  "campaign-seeds": operation.readOnly({
+  "campaign-seeds": download({
+    ...OF_CONTRIBUTORS,
     summary: "Open the list of a campaign's seeds",
     input: Type.Object({ name, isPending: Type.Boolean({ description: "Only those that wait for approval" }) }),
-    output: ListId,
-    run: async ({ campaigns, readers }, { name, isPending }) => {
-      const pages = campaigns.service.seeds(name, AbortSignal.timeout(LIST_MS), isPending ? "pending" : undefined);
-      return readers.open(seedsText(pages));
+    open: async (needs, { name, isPending }, { caller, signal }) => {
+      visibleCampaign(needs, name, caller);
+      const pages = needs.campaigns.service.seeds(name, signal, isPending ? "pending" : undefined);
+      return { fileName: `${name}.txt`, parts: seedsText(pages) };
     },
   }),
-  "campaign-offered-seeds": operation.readOnly({
+  "campaign-offered-seeds": download({
+    role: "administrator",
     summary: "Open the list of an offered campaign's seeds",
     input: Type.Object(Offered),
-    output: ListId,
-    run: async ({ campaigns, readers }, { peer, campaign }) =>
-      readers.open(seedsText(campaigns.service.offeredSeeds({ owner: peer, campaign }, AbortSignal.timeout(LIST_MS)))),
+    open: async ({ campaigns }, { peer, campaign }, { signal }) => ({
+      fileName: `${campaign}.txt`,
+      parts: seedsText(campaigns.service.offeredSeeds({ owner: peer, campaign }, signal)),
+    }),
   }),
-  "campaign-seeds-read": operation.readOnly({
-    summary: "The next lines of an open list of seeds",
-    input: Type.Object({ id: ListId }),
-    output: Type.Union([Type.String(), Type.Null()], { description: "`null` after the last" }),
-    run: ({ readers }, { id }) => readers.read(id),
-  }),
+  "campaign-seeds-read": readReport,
   "campaign-offers": operation.readOnly({
     summary: "The campaigns to which peers invite this archive",
     input: Type.Object({ peer: Type.Optional(NodeIdSchema) }),

@@ -9,7 +9,7 @@ import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { CAMPAIGN_PATHS, campaignPath } from "../../web/ui/paths.ts";
-import { call } from "../calls.ts";
+import { call, openDownload } from "../calls.ts";
 import { CRAWLING } from "../crawls/options.ts";
 import type { Routes } from "../feature.ts";
 import type { FeatureOptions } from "../options.ts";
@@ -23,6 +23,7 @@ import { campaignsPage } from "./list-page.ts";
 import { listedFor } from "./listed.ts";
 import { elsewhereOf, ownOmissions, unfinishedSitesOf } from "./omissions.ts";
 import { omissionsPage } from "./omissions-page.ts";
+import { CAMPAIGN_OPERATIONS } from "./operations.ts";
 import { mayChange, visibleCampaign } from "./permissions.ts";
 import { firstSeeds, reasonOf, sendSeeds, sendSitesCsv } from "./shown.ts";
 
@@ -122,10 +123,9 @@ export const campaignPageRoutes: Routes = async (app, options) => {
     return sendSitesCsv(reply, campaigns, status, filterOf(request.query));
   });
 
-  app.get("/campaigns/seeds.txt", pageRoute(DOWNLOADING, { querystring: OfSeeds }), (request, reply) => {
-    const { name } = visibleCampaign(options, request.query.name, callerOf(request));
-    const only = request.query.pending === undefined ? undefined : "pending";
-    return sendSeeds(reply, name, campaigns.service.seeds(name, requestSignal(request), only));
+  app.get("/campaigns/seeds.txt", pageRoute(DOWNLOADING, { querystring: OfSeeds }), async (request, reply) => {
+    const asked = { name: request.query.name, isPending: request.query.pending !== undefined };
+    return sendSeeds(reply, await openDownload(options, request, CAMPAIGN_OPERATIONS["campaign-seeds"], asked));
   });
 
   await app.register(campaignFormRoutes, options);

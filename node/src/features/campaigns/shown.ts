@@ -1,4 +1,5 @@
 /** Gathers what several routes about campaigns show. */
+
 import type { FastifyReply, FastifyRequest } from "fastify";
 import { hasRole } from "../../archive/caller.ts";
 import type { CampaignSiteQuery } from "../../contract/campaign-view.ts";
@@ -6,10 +7,11 @@ import type { CampaignStatus } from "../../protocol/campaign-status.ts";
 import { csvStart } from "../../web/responses/csv.ts";
 import { sendText } from "../../web/responses/stream-reply.ts";
 import { asCsvDownload } from "../crawls/results-routes.ts";
+import type { Download } from "../downloads.ts";
 import type { FeatureOptions } from "../options.ts";
 import type { ListedSeed } from "./campaign-service.ts";
 import type { CampaignConsole } from "./console/campaign-console.ts";
-import { seedsText, sitesCsv } from "./downloads.ts";
+import { sitesCsv } from "./downloads.ts";
 import { CampaignError } from "./errors.ts";
 import type { CampaignForm } from "./forms.ts";
 
@@ -47,9 +49,9 @@ export async function firstSeeds(pages: AsyncIterable<readonly ListedSeed[]>): P
   return seeds;
 }
 
-export function sendSeeds(reply: FastifyReply, name: string, pages: AsyncIterable<readonly ListedSeed[]>) {
-  const headers = { "content-disposition": `attachment; filename="${name}.txt"`, "cache-control": "no-store" };
-  return sendText(reply, seedsText(pages), () => void reply.type("text/plain; charset=utf-8").headers(headers));
+export function sendSeeds(reply: FastifyReply, { fileName, parts }: Download) {
+  const headers = { "content-disposition": `attachment; filename="${fileName}"`, "cache-control": "no-store" };
+  return sendText(reply, parts, () => void reply.type("text/plain; charset=utf-8").headers(headers));
 }
 
 export function sendSitesCsv(

@@ -128,6 +128,14 @@ export const COLLECTION_OPERATIONS = {
     run: async ({ settings }, _input, { isLocal }) =>
       settings.entries("collections").map((one) => (isLocal ? one : { ...one, value: withoutOwnersRules(one.value) })),
   }),
+  "collection-list-readable": operation.readOnly({
+    summary: "The collections that the caller may read",
+    output: Type.Array(Type.Pick(CollectionViewSchema, ["name", "access"])),
+    role: "reader",
+    in: "any-collection",
+    run: async (needs, _input, { caller }) =>
+      needs.access.allListed(caller).map(({ name, access }) => ({ name, access })),
+  }),
   "collection-show": operation.readOnly({
     summary: "The settings of a collection",
     input: OfCollection,

@@ -19,11 +19,15 @@ import { type CollectionHead, collectionHead, TEXTS } from "./pages.ts";
 interface ListedFile extends BlobInfo {
   readonly tags: readonly string[];
   readonly origin: FileOrigin;
+  /** It has withdrawn pages, so the reader may not download it. */
+  readonly isRestricted: boolean;
 }
 
 export interface FilesPage extends CollectionHead {
   /** Newest first. Absent if the reader may not download whole files. */
   readonly files: readonly ListedFile[] | undefined;
+  /** The reader may download the whole collection. */
+  readonly hasPackage?: boolean;
   /** Cursor of the next page of the list. */
   readonly next: string | undefined;
   /** Rows that the reader may export; absent: all. */
@@ -51,7 +55,7 @@ function fileList(page: FilesPage, files: readonly ListedFile[], language: Langu
   const headings = [file, received, captures, size, state, ...(page.isWritable ? [actions] : [])];
   const rows = files.map((each) => fileRow(page, each, language));
   return html`<section aria-labelledby="files"><h2 id="files">${t.files}</h2>
-<p><a href="/api/v1/collections/${page.name}/wacz" download>${t.downloadAll}</a></p>
+<p>${page.hasPackage ? html`<a href="/api/v1/collections/${page.name}/wacz" download>${t.downloadAll}</a>` : t.someDownloads}</p>
 ${table(t.files, headings, rows)}
 ${paging(page, language)}</section>`;
 }
@@ -79,7 +83,9 @@ function fileRow(page: FilesPage, file: ListedFile, language: Language): Html {
     html`<a href="${tagsPath(name, { file: hash })}">${t.tags}</a>`,
     isManageable ? html`<a href="/withdraw?collection=${name}&amp;hash=${hash}">${t.withdraw}</a>` : undefined,
   ];
-  return html`<tr><td class="url"><a href="/api/v1/collections/${name}/warcs/${hash}/content" download title="SHA-256 ${hash}">${filename ?? `${hash.slice(0, 16)}…`}</a>${tagList(name, file.tags, language)}</td>
+  const label = filename ?? `${hash.slice(0, 16)}…`;
+  const link = html`<a href="/api/v1/collections/${name}/warcs/${hash}/content" download title="SHA-256 ${hash}">${label}</a>`;
+  return html`<tr><td class="url">${file.isRestricted ? label : link}${tagList(name, file.tags, language)}</td>
 <td>${date(file.receivedAt)}<br><span class="facts">${file.inPlaceAt === undefined ? originText(file.origin, peerName, language) : t.origins.inPlace(file.inPlaceAt)}</span></td><td>${number(file.captures)}</td><td class="nowrap">${size(file.size)}</td>
 <td class="${state}">${joined(status)}</td>${isWritable ? html`<td class="nowrap">${joined(actions)}</td>` : undefined}</tr>`;
 }

@@ -9,6 +9,7 @@ import { withScheme } from "../../web/requests/archived-url.ts";
 import { PUBLIC, PUBLIC_VIEW } from "../../web/requests/declarations.ts";
 import { pageRoute } from "../../web/requests/page-routes.ts";
 import { deadlineSignal } from "../../web/requests/request-signal.ts";
+import { hasRestrictedFiles, restrictedFor } from "../../web/requests/whole-files.ts";
 import { CollectionName, Hash } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { sendRedirect } from "../../web/responses/send-redirect.ts";
@@ -88,13 +89,22 @@ export const collectionPageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOption
       return sendPage(reply, (language) => filesPage({ ...head, files: undefined, next: undefined }, language));
     const page = await services.blobs.blobs(name, { limit: FILES, after }, deadlineSignal(request, deadlineMs));
     if (page === undefined) return reply.redirect(filesPath(name));
+    const rules = { access, withdrawnPages: services.withdrawnPages, signal: deadlineSignal(request, deadlineMs) };
+    const restricted = await restrictedFor(
+      caller,
+      name,
+      page.blobs.map(({ hash }) => hash),
+      rules,
+    );
+    const hasPackage = !hasRestrictedFiles(caller, name, rules);
     const files = page.blobs.map((file) => ({
       ...file,
+      isRestricted: restricted.has(file.hash),
       origin: originFor(caller, file.origin),
       ...placeFor(caller, file),
       tags: services.tags.of(name, { file: file.hash }),
     }));
-    return sendPage(reply, (language) => filesPage({ ...head, files, next: page.next }, language));
+    return sendPage(reply, (language) => filesPage({ ...head, files, hasPackage, next: page.next }, language));
   });
 };
 

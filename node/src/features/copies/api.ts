@@ -4,16 +4,15 @@ import type { FastifyRequest } from "fastify";
 import Type from "typebox";
 import { adminIn } from "../../web/requests/declarations.ts";
 import { languageOf } from "../../web/requests/language.ts";
-import { requestSignal } from "../../web/requests/request-signal.ts";
 import { csvStart } from "../../web/responses/csv.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
 import { CollectionName, Hash, textReply } from "../../web/responses/schemas.ts";
 import { sendStream } from "../../web/responses/stream-reply.ts";
-import { call, describedAs, tokenRoute } from "../calls.ts";
+import { call, describedAs, openDownload, tokenRoute } from "../calls.ts";
 import type { Routes } from "../feature.ts";
 import type { FeatureOptions } from "../options.ts";
-import { found, OVERSIGHT } from "./oversight.ts";
-import { reportFileName, signedReport } from "./report.ts";
+import { COPY_OPERATIONS } from "./operations.ts";
+import { OVERSIGHT } from "./oversight.ts";
 import { Cursor, FilesSchema } from "./schemas.ts";
 
 const PATH = "/api/v1/collections/:collection/copies";
@@ -46,8 +45,6 @@ const asReply = <T>(value: T): Writable<T> => value as Writable<T>;
 type Writable<T> = { -readonly [K in keyof T]: Writable<Exclude<T[K], undefined>> };
 
 export const copyRoutes: Routes = async (app, options) => {
-  const { copies } = options;
-
   const files = { ...describedAs("copies-at-risk"), params, querystring: FilesQuery, response: { 200: FilesSchema } };
   app.get(`${PATH}/files`, tokenRoute(config, files), async (request) =>
     asReply(await call(options, request, "copies-at-risk", { ...request.query, ...request.params })),
@@ -67,21 +64,16 @@ export const copyRoutes: Routes = async (app, options) => {
     response: { 200: textReply("The report", ...Object.values(REPORT_TYPES)) },
   });
   app.get(`${PATH}/report`, { ...report, exposeHeadRoute: false }, async (request, reply) => {
-    const { collection } = request.params;
-    const asked = {
-      map: found(collection, await copies.map(collection, requestSignal(request))),
-      format: request.query.format,
-      created: new Date().toISOString(),
-      language: languageOf(request),
-      csvStart: csvStart(request.headers),
-    };
+    const asked = { ...request.params, ...request.query };
+    const style = { language: languageOf(request), csvStart: csvStart(request.headers) };
+    const { fileName, parts } = await openDownload(options, request, COPY_OPERATIONS["copies-report"], asked, style);
     reply.headers({
       "content-type": `${REPORT_TYPES[asked.format]}; charset=utf-8`,
-      "content-disposition": `attachment; filename="${reportFileName(asked)}"`,
+      "content-disposition": `attachment; filename="${fileName}"`,
       "content-security-policy": "sandbox; default-src 'none'; style-src 'unsafe-inline'",
       "cache-control": "private, no-store",
     });
-    return sendStream(reply, signedReport(copies, asked, requestSignal(request)));
+    return sendStream(reply, parts);
   });
 };
 

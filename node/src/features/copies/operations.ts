@@ -6,8 +6,9 @@ import { CopySummarySchema } from "../../contract/copy-map.ts";
 import { OperationError } from "../../operations/errors.ts";
 import { CollectionName, Hash } from "../../web/responses/schemas.ts";
 import { operation } from "../declare.ts";
-import { ReportId, readReport } from "../exports/report-parts.ts";
+import { download, readReport } from "../downloads.ts";
 import { found, overseenSummaries } from "./oversight.ts";
+import type { ReportRequest } from "./report.ts";
 import { CopiesSchema, Cursor, FilesSchema, FreedRowSchema, ReceiptSchema, StoredFilesCheck } from "./schemas.ts";
 
 const Collection = Type.Object({ collection: CollectionName });
@@ -17,8 +18,6 @@ const OF_ONE = { ...OF_ANY, in: "collection" } as const;
 
 const MAX_FILES = 1_000;
 const HOUR_MS = 3_600_000;
-/** A report outlives the call that opens it. */
-const REPORT_MS = 6 * HOUR_MS;
 
 export const COPY_OPERATIONS = {
   "copies-summaries": operation.readOnly({
@@ -86,19 +85,31 @@ export const COPY_OPERATIONS = {
     audit: ({ collection, hash }, problem) =>
       problem === null ? { action: "upload", collection, subject: hash } : undefined,
   }),
-  "copies-report": operation.readOnly({
+  "copies-report": download({
+    ...OF_ONE,
     summary: "Start a dated, signed report about the copies",
     description: "`copies-report-read` returns its parts.",
     input: Type.Object({
       collection: CollectionName,
       format: Type.Enum(["html", "csv"], { description: "HTML is a summary, and CSV lists every file" }),
     }),
-    output: ReportId,
-    run: async ({ copies, readers }, { collection, format }, { signal }) => {
+    open: async (
+      { copies },
+      { collection, format },
+      { signal },
+      style?: Pick<ReportRequest, "language" | "csvStart">,
+    ) => {
       const map = found(collection, await copies.map(collection, signal));
-      const { signedReport } = await import("./report.ts");
-      const request = { map, format, created: new Date().toISOString(), language: "en", csvStart: "" } as const;
-      return readers.open(signedReport(copies, request, AbortSignal.timeout(REPORT_MS)));
+      const { reportFileName, signedReport } = await import("./report.ts");
+      const request = {
+        map,
+        format,
+        created: new Date().toISOString(),
+        language: "en",
+        csvStart: "",
+        ...style,
+      } as const;
+      return { fileName: reportFileName(request), parts: signedReport(copies, request, signal) };
     },
   }),
   "copies-report-read": readReport,

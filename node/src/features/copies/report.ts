@@ -9,7 +9,7 @@ import { csvColumns, reportCsv } from "./report-csv.ts";
 import { reportPage } from "./report-page.ts";
 import type { CopyService } from "./service.ts";
 
-interface ReportRequest {
+export interface ReportRequest {
   readonly map: CopyMap;
   readonly format: ReportFormat;
   /** RFC 3339. */

@@ -5,9 +5,9 @@ import Type from "typebox";
 import { messageOf } from "../../contract/coded-error.ts";
 import { OperationError } from "../../operations/errors.ts";
 import { operation } from "../declare.ts";
+import { ReportId, readReport } from "../downloads.ts";
 import { exportedCollection, exportedSearch } from "./exported.ts";
 import { jsonLines } from "./json-lines.ts";
-import { ReportId, readReport } from "./report-parts.ts";
 
 const text = (description: string) => Type.Optional(Type.String({ maxLength: 1_024, description }));
 
@@ -28,8 +28,14 @@ export const EXPORT_OPERATIONS = {
       sort: Type.Optional(Type.Enum(["newest", "oldest"], { description: "With `q`: the order of the pages" })),
     }),
     output: ReportId,
-    run: async (needs, { rows, collections: named, q, ...search }, { caller, isLocal }) => {
+    role: "reader",
+    in: "any-collection",
+    run: async (needs, { rows, collections: typed, q, ...search }, { caller, isLocal }) => {
       const { access, services, readers, draining: signal } = needs;
+      const named = typed.map((name) => {
+        const own = access.byPublicName.get(name);
+        return own !== undefined && access.isReadable(caller, own) ? own : name;
+      });
       const source = { services, reader: needs.readerFor(caller), signal };
       const { toProblem } = await import("../../web/responses/error-mapping.ts");
       const { collections, batches, shortfalls } =
@@ -45,7 +51,7 @@ export const EXPORT_OPERATIONS = {
         breakOff: () => {},
       });
       const isAllowed = () => !hasNewRestriction() && collections.every((name) => access.isReadable(caller, name));
-      return readers.open(partsOf(lines, isAllowed));
+      return readers.open(caller, partsOf(lines, isAllowed));
     },
   }),
   "export-read": readReport,

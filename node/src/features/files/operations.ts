@@ -71,7 +71,8 @@ export const FILE_OPERATIONS = {
       next: NEXT,
     }),
     role: "reader",
-    in: "collection",
+    // A public collection needs no role in it.
+    in: "any-collection",
     run: async ({ access, blobs }, { collection, limit = 1_000, after }, { caller, signal }) => {
       const showsNames = showsFileNames(access, caller, collection);
       const page = await blobs.blobs(collection, { limit, after }, signal);

@@ -128,7 +128,10 @@ async function filesOf(
   const whole = access.allDownloadable(caller).flatMap(({ name }) => (collections.includes(name) ? name : []));
   const files = services.tags.having(whole, tag).filter(({ file }) => file !== undefined);
   const listed = files.slice(0, LISTED_FILES);
-  return { files: await taggedFiles(listed, services.blobs, signal), moreFiles: files.length - listed.length };
+  return {
+    files: await taggedFiles(listed, caller, { access, services }, signal),
+    moreFiles: files.length - listed.length,
+  };
 }
 
 async function timesOf(

@@ -44,7 +44,7 @@ export const tagPageRoutes: Routes = async (app, options) => {
       const visible = await options.readerFor(caller).shownOf(collection, urls, signal);
       const shown = async (all: readonly Tagged[]): Promise<TaggedItems> => ({
         pages: all.filter(({ url }) => url !== undefined && visible.has(url)),
-        files: isWhole ? await taggedFiles(all, services.blobs, signal) : [],
+        files: isWhole ? await taggedFiles(all, caller, options, signal) : [],
       });
       const having = tag === undefined ? undefined : { tag, tagged: await shown(tags.having([collection], tag)) };
       const tagged = await shown(stored);

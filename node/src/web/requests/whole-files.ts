@@ -7,7 +7,7 @@ import type { PageWithdrawalService, WithdrawalService } from "../../archive/ser
 import { type Permission, whileAllowed } from "../responses/running-permission.ts";
 import { requestSignal } from "./request-signal.ts";
 
-interface Restrictions {
+export interface Restrictions {
   readonly access: Pick<AccessPolicy, "isUnrestricted">;
   readonly withdrawnPages: Pick<PageWithdrawalService, "of" | "withHiddenCaptures">;
 }
@@ -24,13 +24,16 @@ export async function checkWholeFile(
 }
 
 /** @throws {AccessError} `CONTENT_RESTRICTED` */
-export function checkWholeCollection(
+export function checkWholeCollection(caller: Caller, collection: string, restrictions: Restrictions): void {
+  if (hasRestrictedFiles(caller, collection, restrictions)) throw new AccessError("CONTENT_RESTRICTED", { collection });
+}
+
+export function hasRestrictedFiles(
   caller: Caller,
   collection: string,
   { access, withdrawnPages }: Restrictions,
-): void {
-  const isRestricted = !access.isUnrestricted(caller, collection) && withdrawnPages.of(collection).length > 0;
-  if (isRestricted) throw new AccessError("CONTENT_RESTRICTED", { collection });
+): boolean {
+  return !access.isUnrestricted(caller, collection) && withdrawnPages.of(collection).length > 0;
 }
 
 /** Returns the files that the caller may not download, even though it may download other files of the collection. */

@@ -55,3 +55,9 @@ export function wantsPage({ routeOptions, method, headers }: FastifyRequest): bo
   if (headers.accept?.includes("text/html") !== true) return false;
   return routeOptions.config?.isPage === true || (routeOptions.url === undefined && method === "GET");
 }
+
+/** A person has opened a link to the API, such as a download, without the login for it. Some libraries also accept HTML. */
+export function isRefusedLink({ url, method, headers }: FastifyRequest, status: number): boolean {
+  const isOpened = method === "GET" && headers["sec-fetch-dest"] === "document";
+  return isOpened && url.startsWith("/api/v1/") && (status === 401 || status === 403);
+}

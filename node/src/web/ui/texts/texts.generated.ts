@@ -779,6 +779,7 @@ export interface Texts {
     readonly filesAndExports: string;
     readonly describeSites: string;
     readonly noDownloads: string;
+    readonly someDownloads: string;
     readonly copies: string;
     readonly statistics: string;
     readonly upload: string;
