@@ -17,9 +17,10 @@ export interface Download {
 
 export type DownloadOperation<Input extends TObject, Style> = Omit<
   Operation<FeatureOptions, Input, string>,
-  "version" | "audit"
+  "http" | "version" | "preview" | "audit" | "run"
 > & {
   readonly audit: "read-only";
+  readonly run: (needs: FeatureOptions, input: unknown, call: Call) => Promise<string>;
   /** The signal of `call` lasts as long as the download. @param style - what a route takes from the request's headers */
   readonly open: (needs: FeatureOptions, input: Static<Input>, call: Call, style?: Style) => Promise<Download>;
 };
@@ -32,7 +33,8 @@ export function download<Input extends TObject, Style = never>(
     output: ReportId,
     audit: "read-only",
     run: async (needs, input, call) => {
-      const { parts } = await declared.open(needs, input, { ...call, signal: AbortSignal.timeout(DOWNLOAD_MS) });
+      const signal = AbortSignal.timeout(DOWNLOAD_MS);
+      const { parts } = await declared.open(needs, input as Static<Input>, { ...call, signal });
       return needs.readers.open(call.caller, parts);
     },
   };

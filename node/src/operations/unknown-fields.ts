@@ -11,12 +11,13 @@ interface Container {
 }
 
 const MAX_NAME_CHARS = 100;
+export const DRY_RUN_FIELD = /^(dry[-_]?run|preview)$/i;
 
 /** For callers whose other unknown fields are ignored. @throws {OperationError} `BAD_PARAMETERS` */
 export function refuseDryRun(given: unknown, schema?: Partial<TObject>): void {
   if (typeof given !== "object" || given === null || ArrayBuffer.isView(given)) return;
   for (const [name, value] of Object.entries(given)) {
-    if (!/^(dry[-_]?run|preview)$/i.test(name) || value === false || value === "false") continue;
+    if (!DRY_RUN_FIELD.test(name) || value === false || value === "false") continue;
     const problem = "is unknown, so nothing was changed; for a dry run, call the operation NAME.preview";
     if (schema?.properties?.[name] === undefined)
       throw new OperationError("BAD_PARAMETERS", { field: `/${name}`, problem });

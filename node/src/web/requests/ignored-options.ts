@@ -5,7 +5,7 @@ import type { TObject } from "typebox";
 import { ROLES } from "../../archive/caller.ts";
 import { OPERATIONS_PATH } from "../../contract/operation-calls.ts";
 import type { AnyOperation } from "../../operations/operation.ts";
-import { refuseDryRun, refuseUnknown } from "../../operations/unknown-fields.ts";
+import { DRY_RUN_FIELD, refuseDryRun, refuseUnknown } from "../../operations/unknown-fields.ts";
 
 /** Call it before `addPrimaryForwarding`, because the primary may run an earlier release. */
 export function refuseDryRuns(app: FastifyInstance): void {
@@ -31,8 +31,15 @@ const NO_FIELDS = { properties: {} };
 export function refuseIgnoredOptions(request: FastifyRequest, { preview }: AnyOperation): void {
   if (!isChangeByApi(request) || (preview === undefined && request.method !== "DELETE")) return;
   const { querystring, body } = request.routeOptions.schema ?? {};
-  refuseUnknown(request.query, querystring ?? NO_FIELDS);
-  refuseUnknown(Buffer.isBuffer(request.body) ? request.body.toString() : request.body, body ?? NO_FIELDS);
+  refuseUnknown(optionsIn(request.query), querystring ?? NO_FIELDS);
+  refuseUnknown(optionsIn(request.body), body ?? NO_FIELDS);
+}
+
+/** `refuseDryRuns` lets only `dryRun=false` pass, which is obeyed. */
+function optionsIn(given: unknown): unknown {
+  if (Buffer.isBuffer(given)) return given.toString();
+  if (typeof given !== "object" || given === null || Array.isArray(given)) return given;
+  return Object.fromEntries(Object.entries(given).filter(([name]) => !DRY_RUN_FIELD.test(name)));
 }
 
 /** Archived requests and the messages of peers may have any field. */
