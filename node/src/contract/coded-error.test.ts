@@ -1,5 +1,6 @@
-import { expect, test } from "vitest";
+import { expect, expectTypeOf, test } from "vitest";
 import { CodedError, errorKind } from "./coded-error.ts";
+import type { CodedErrorOf } from "./index.ts";
 
 const FoodError = errorKind("FoodError", {
   BURNT: ({ minutes }: { minutes: number }) => `${minutes} minutes too long`,
@@ -29,4 +30,8 @@ test("error classes are distinct, and all extend CodedError", () => {
     true,
     true,
   ]);
+});
+
+test("the package exports the type of such errors", () => {
+  expectTypeOf(new FoodError("RAW", { dish: "rice" })).toExtend<CodedErrorOf<{ RAW: { dish: string } }>>();
 });

@@ -7,6 +7,19 @@ const time = (description: string) => Type.Optional(Type.String({ format: "date-
 export const SourceViewSchema = Type.Object({
   name: Type.String(),
   collection: Type.String(),
+  /** Absent from a node of an earlier release. */
+  from: Type.Optional(
+    Type.Object(
+      {},
+      {
+        additionalProperties: true,
+        description: "The location. Queries of URLs are masked, and stay if the mask is sent back",
+      },
+    ),
+  ),
+  schedule: Type.Optional(Type.String()),
+  timeZone: Type.Optional(Type.String()),
+  copy: Type.Optional(Type.Boolean()),
   location: Type.String({ description: "Where its files are, without queries" }),
   managedBy: Type.String({ description: "`user` for a source that can be changed here; otherwise who declares it" }),
   state: Type.Enum(["checking", "current", "incomplete", "failed", "waiting"], {

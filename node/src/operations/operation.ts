@@ -40,6 +40,8 @@ export interface HttpBinding<Result> {
   readonly runsOn?: "any";
 }
 
+export type Fields = Readonly<Record<string, unknown>>;
+
 /** The parts of a stopped archive that a command can open. */
 export type StoppedPart = "nothing" | "federation" | "invitations" | "withdrawals" | "sessions" | "lists";
 
@@ -65,6 +67,13 @@ interface Declaration<Needs, Input extends TObject, Result, PreviewNeeds> {
   /** The whole operation, or these input fields, are refused over HTTP: they name local paths, or concern keys. */
   readonly localOnly?: true | readonly string[];
   readonly http?: string | HttpBinding<Result>;
+  /** A `PUT` also accepts the result of its path's `GET`. By default, the members that `input` lacks are read-only. */
+  readonly sentBack?: {
+    /** The path of the member that has the settings. All others are read-only. */
+    readonly at?: readonly string[];
+    /** For settings that are shown in another form. Neither they nor the caller's role have been checked yet. */
+    readonly toInput?: (settings: Fields, needs: Needs, params: Fields) => Fields;
+  };
   /** Default: 20 seconds. */
   readonly timeoutMs?: number;
   /** Of the input as JSON. Default: the limit of all request bodies. */

@@ -15,19 +15,19 @@ import { COMMAND_BYTES } from "../contract/member-api.ts";
 import { OPERATIONS_PATH } from "../contract/operation-calls.ts";
 import { OperationError } from "../operations/errors.ts";
 import { invalidInput } from "../operations/invoke.ts";
-import { type AnyOperation, bindingOf, type HttpBinding } from "../operations/operation.ts";
+import { type AnyOperation, bindingOf, type Fields, type HttpBinding } from "../operations/operation.ts";
 import { operationIn } from "../operations/preview.ts";
+import { inputOfSentBack, type Resource, resourceOf, sentBackText, withQueryInBody } from "../operations/sent-back.ts";
 import { NoInput } from "../operations/setting-operations.ts";
 import { refuseUnknown } from "../operations/unknown-fields.ts";
 import { HTTP_LIMITS } from "./app.ts";
 import type { RouteDeclaration } from "./requests/declarations.ts";
 import { refuseIgnoredOptions } from "./requests/ignored-options.ts";
 import { type PerformServices, perform } from "./requests/perform.ts";
-import { NEXT, PAGING, pageOf } from "./responses/paging.ts";
+import { NEXT, PAGING, pageOf, RELEASED_PAGING } from "./responses/paging.ts";
 import { HttpProblem } from "./responses/problem.ts";
 import { ProblemReplies } from "./responses/schemas.ts";
 
-type Fields = Readonly<Record<string, unknown>>;
 type Binding = HttpBinding<readonly unknown[]>;
 
 const security = [{ token: [] }];
@@ -67,11 +67,17 @@ export function addOperationRoutes<Needs>(
     if (binding === undefined) continue;
     const [method, url] = binding.route.split(" ") as [HTTPMethods, string];
     const status = binding.status ?? (Type.IsNull(operation.output) ? 204 : 200);
+    const resource = resourceOf(operation, operations);
     app.route({
       method,
       url,
       config: declarationOf(operation, binding),
-      schema: { ...requestSchema(operation, binding), ...described(name, operation, binding, status) },
+      schema: {
+        ...requestSchema(operation, binding),
+        ...described(name, operation, binding, status),
+        ...(resource && { description: `${operation.description ?? ""} ${sentBackText(resource)}`.trim() }),
+      },
+      ...(resource && { preValidation: acceptSentBack(resource, services) }),
       serializerCompiler,
       ...(binding.isReleased !== true && { validatorCompiler }),
       ...(operation.maxInputBytes !== undefined && { bodyLimit: operation.maxInputBytes }),
@@ -119,6 +125,14 @@ export function addOperationRoutes<Needs>(
   });
 }
 
+/** A hook, because Fastify validates the bodies of released routes. */
+function acceptSentBack<Needs>(resource: Resource<Needs>, needs: Needs) {
+  return async (request: FastifyRequest): Promise<void> => {
+    const body = inputOfSentBack(resource, request.body, needs, request.params as Fields);
+    Object.assign(request, withQueryInBody(resource, body, request.query as Fields));
+  };
+}
+
 const BY_NAME = {
   summary: "Run an operation by its name",
   description:
@@ -158,7 +172,7 @@ function requestSchema(operation: AnyOperation, binding: Binding): FastifySchema
   const rest = Object.fromEntries(Object.entries(properties).filter(([field]) => !isElsewhere(field)));
   const params = Object.fromEntries(inPath.map(([param, field]) => [param, properties[field] as TSchema]));
   const hasBody = !/^(GET|DELETE) /.test(binding.route);
-  const query = { ...(!hasBody && rest), ...(binding.list && PAGING) };
+  const query = { ...(!hasBody && rest), ...(binding.list && (binding.isReleased ? RELEASED_PAGING : PAGING)) };
   const isFilled = (fields: object) => Object.keys(fields).length > 0;
   return {
     ...(isFilled(params) && { params: Type.Required(Type.Object(params)) }),

@@ -54,7 +54,7 @@ test("PUT creates a collection, can be repeated, and lifts no restriction by omi
 test("DELETE can be repeated, and the name cannot be used again", async () => {
   const add = (access: "Public" | "Private") =>
     sendNodeCommand(node.dataDir, "collection-add", { name: "old", access });
-  expect(await add("Private")).toEqual(await add("Private"));
+  expect({ ...(await add("Private")), existed: true }).toEqual(await add("Private"));
   await expect(add("Public")).rejects.toThrow("exists already");
   for (const _ of [1, 2]) expect((await call("DELETE", "collections/old")).status).toBe(204);
   expect((await call("GET", "collections/old")).status).toBe(404);

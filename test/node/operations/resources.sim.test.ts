@@ -1,5 +1,7 @@
 /** What all resources of the API have in common, shown with watches. */
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { OPERATIONS } from "../../../node/src/features/operations.ts";
+import { type AnyOperation, bindingOf } from "../../../node/src/operations/operation.ts";
 import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
 import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
 import type { TestNode } from "../../testkit/nodes/test-node.ts";
@@ -61,6 +63,16 @@ test("collections are listed whole, or in pages", async () => {
   expect((await call("GET", "collections")).json).toEqual({ collections: [first, atlas] });
   expect((await call("GET", "collections?limit=1")).json).toEqual({ collections: [atlas], next: "atlas" });
   expect((await call("GET", "collections?after=atlas")).json).toEqual({ collections: [first] });
+});
+
+const RELEASED_LISTS = Object.values<AnyOperation>(OPERATIONS).flatMap((operation) => {
+  const { route = "", list, isReleased } = bindingOf(operation) ?? {};
+  return list && isReleased ? route.replace("GET /api/v1/", "").replace(/:\w+/, "default") : [];
+});
+
+test.each(["collections", ...RELEASED_LISTS])("%s, released without pages, ignores an invalid limit", async (path) => {
+  for (const limit of ["0", "-1", "5000", "all", ""])
+    expect(await call("GET", `${path}?limit=${limit}`)).toEqual({ ...(await call("GET", path)), status: 200 });
 });
 
 test.each([

@@ -4,6 +4,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { CollectionCosts } from "../../contract/collection-costs.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { parseHash } from "../../contract/hash-input.ts";
+import { pageNameWarning } from "../../contract/page-names.ts";
 import type { Recoverable, RestoreStatus } from "../../contract/restore-status.ts";
 import { COPY_FIELDS, type CustodyFields } from "../../contract/settings/custody-fields.ts";
 import { parseQuota, sizeText } from "../../contract/size-input.ts";
@@ -109,8 +110,10 @@ export const COMMANDS: Commands = {
     },
     run: async ({ name, access: typed = "Public", fullText, quota }, { call, say }) => {
       const access = accessLevelOf(typed);
-      await call("collection-add", { name, access, ...indexingIn(fullText), ...quotaIn(quota) });
-      return say(`collection ${name} created (${access})`);
+      const added = await call("collection-add", { name, access, ...indexingIn(fullText), ...quotaIn(quota) });
+      // A node of an earlier release returns nothing.
+      const { existed } = { ...added };
+      return say(`collection ${name} ${existed ? "exists already" : "created"} (${access})`, pageNameWarning(name));
     },
   }),
   "collection remove": archiveCommand({
@@ -174,7 +177,7 @@ export const COMMANDS: Commands = {
       if ((fields.custodians ?? []).length > 0) {
         warn(`The administrators of its custodians can read every file of ${name}, even hidden ones.`);
       }
-      return say(`collection ${name} changed`);
+      return say(`collection ${name} changed`, publicName && pageNameWarning(publicName));
     },
   }),
   "collection release-name": archiveCommand({

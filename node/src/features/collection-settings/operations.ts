@@ -4,6 +4,7 @@ import Type from "typebox";
 import type { CollectionList } from "../../archive/collections/collection-list.ts";
 import { CollectionRulesSchema } from "../../contract/collection-rules.ts";
 import { CollectionDescriptionSchema } from "../../contract/collection-settings.ts";
+import { pageNameWarning } from "../../contract/page-names.ts";
 import { checkImage, IMAGE_LIMITS } from "../../contract/raster-image.ts";
 import { type CollectionConfig, publicNameOf } from "../../contract/settings/collections.ts";
 import { CustodyFieldsSchema } from "../../contract/settings/custody-fields.ts";
@@ -45,9 +46,11 @@ function viewOf(needs: FeatureOptions, name: string): CollectionView {
   const written = collectionList.asWritten(value);
   const { access, embargoSeconds, exclude, visibilityRules = [], networks = [], fullText = true } = written;
   const { group, custodians = [], holders = "all", copies = {} } = collectionList.namedCustody(value);
+  const nameWarning = pageNameWarning(publicNameOf(value));
   return {
     ...{ name, access, embargoSeconds, exclude, visibilityRules, networks, fullText, custodians, holders, copies },
     ...namesOf(value),
+    ...(nameWarning !== undefined && { nameWarning }),
     ...(written.quota !== undefined && { quota: written.quota }),
     ...(group !== undefined && { group }),
     description: collectionList.descriptionOf(name),
@@ -168,12 +171,16 @@ export const COLLECTION_OPERATIONS = {
     summary: "Create a collection",
     description: "Fails if a collection with other rules has the name.",
     input: CollectionChangeSchema,
-    output: CollectionViewSchema,
+    output: Type.Object({
+      ...CollectionViewSchema.properties,
+      existed: Type.Optional(Type.Boolean({ description: "It was there before, with the same rules" })),
+    }),
     version,
     run: async (needs, change, call) => {
       checkUnused(needs, change);
+      const existed = needs.access.has(change.name);
       await changeCollection(needs, change, call);
-      return viewOf(needs, change.name);
+      return { ...viewOf(needs, change.name), ...(existed && { existed }) };
     },
     audit: "by-service",
   }),

@@ -6,6 +6,7 @@ import type { CollectionRules } from "../../contract/collection-rules.ts";
 import type { CollectionDescription } from "../../contract/collection-settings.ts";
 import { MAX_HOLDERS } from "../../contract/custody.ts";
 import { MAX_DATE_CHARS, writtenDate } from "../../contract/date-input.ts";
+import { PAGE_NAMES } from "../../contract/page-names.ts";
 import { IMAGE_LIMITS, IMAGE_TYPES } from "../../contract/raster-image.ts";
 import { catalog, type Texts } from "../../web/ui/catalog.ts";
 import { errorNotice, formTokenField, successNotice } from "../../web/ui/elements.ts";
@@ -97,7 +98,7 @@ ${descriptionFields(page, language)}
     page.preview !== undefined || (error !== undefined && !/^(?:image|custody|public-name)-/.test(error.kind));
   // One form, so that each of its buttons saves both the description and the access settings.
   const main = html`<h1>${isNew ? t.newCollection : t.heading(viewLink(name, language))}</h1>
-${errorNotice(error && t.errors[error.kind](subjectOf(error)))}${page.isClosed === true ? errorNotice(t.closed) : undefined}${savedNotice(page, language)}${overriddenNotice(page, language)}${inheritedSection(page, language)}
+${errorNotice(error && t.errors[error.kind](subjectOf(error)))}${page.isClosed === true ? errorNotice(t.closed) : undefined}${savedNotice(page, language)}${isNew ? undefined : pageNameNotice(page, language)}${overriddenNotice(page, language)}${inheritedSection(page, language)}
 <form method="post" action="${COLLECTION_SETTINGS_PATH}"${isUnsaved ? html` data-unsaved` : undefined}>${formTokenField(page.formToken)}${sections}</form>
 ${isNew ? undefined : html`${custodySection(page, language)}${checkForm(page, language)}${publicNameSection(page, language)}${imageForm(page, language)}${deletionLink(page, language)}${unsavedInputGuard(language)}`}`;
   return pageOf({ language, title: isNew ? t.newCollection : t.title, main, query: "" });
@@ -136,6 +137,12 @@ function inheritedSection(
   const t = TEXTS[language].inherited;
   return html`<section aria-labelledby="inherited"><h2 id="inherited">${t.heading}</h2><p class="notice">${t.text}</p><pre>${yamlOf(name, inherited, owner)}</pre>
 <form method="post" action="${LIFT_PATH}${REVIEW}">${formTokenField(formToken)}<input type="hidden" name="name" value="${name}"><p><button class="minor">${t.lift}</button></p></form></section>`;
+}
+
+function pageNameNotice({ name, names }: CollectionSettingsPage, language: Language): Html | undefined {
+  const inLinks = names?.publicName ?? name;
+  if (!PAGE_NAMES.includes(inLinks)) return undefined;
+  return html`<p class="notice">${TEXTS[language].publicName.isPage(inLinks)}</p>`;
 }
 
 function publicNameSection(page: CollectionSettingsPage, language: Language): Html | undefined {

@@ -85,6 +85,7 @@ export const CollectionViewSchema = Type.Object({
   formerNames: Type.Optional(
     Type.Array(Type.String(), { description: "Earlier public names, which still lead to it" }),
   ),
+  nameWarning: Type.Optional(Type.String({ description: "If `/NAME` is a page of the archive. In English" })),
   embargoSeconds: rules.embargoSeconds,
   quota: CollectionChangeSchema.properties.quota,
   group: custody.group,

@@ -4,6 +4,7 @@ import Type from "typebox";
 import { CrawlError } from "../../collect/crawl/errors.ts";
 import type { SavedSessions } from "../../collect/sessions/saved-sessions.ts";
 import { SavedSessionSchema } from "../../collect/sessions/saved-sessions.ts";
+import { OperationError } from "../../operations/errors.ts";
 import { operationsWith } from "../../operations/operation.ts";
 import { entryRemoved } from "../../operations/preview.ts";
 import { Named } from "../../operations/setting-operations.ts";
@@ -42,13 +43,22 @@ export const SESSION_OPERATIONS = {
     summary: "Save or replace a login for crawls",
     input: Type.Object({
       ...Named.properties,
-      login: Type.Object({
-        exported: Type.String({ description: "A cookies.txt, cookies as JSON, or a Cookie header" }),
-        site: Type.Optional(Type.String({ description: "Where the cookies belong, if `exported` does not say" })),
-      }),
+      login: Type.Optional(
+        Type.Object(
+          {
+            exported: Type.String({ description: "A cookies.txt, cookies as JSON, or a Cookie header" }),
+            site: Type.Optional(Type.String({ description: "Where the cookies belong, if `exported` does not say" })),
+          },
+          { description: "It is never shown. Absent: the saved one stays" },
+        ),
+      ),
     }),
-    run: ({ crawls }, { name, login }) => crawls.sessions.save(name, login.exported, login.site),
-    audit: ({ name }) => ({ action: "save-session", subject: name }),
+    run: async ({ crawls: { sessions } }, { name, login }) => {
+      if (login !== undefined) await sessions.save(name, login.exported, login.site);
+      else if (!(await sessions.list()).some((one) => one.name === name))
+        throw new OperationError("BAD_PARAMETERS", { field: "/login", problem: "is missing" });
+    },
+    audit: ({ name, login }) => login && { action: "save-session", subject: name },
     http: `PUT ${PATH}/:name`,
   }),
   "session-remove": operation({

@@ -16,7 +16,7 @@ import { checkDeletable } from "../../collect/crawl/errors.ts";
 import { crawlName, cutOffBy } from "../../contract/crawl-requests.ts";
 import { ScheduleZoneInput, scheduleText } from "../../contract/time-zone.ts";
 import { OperationError } from "../../operations/errors.ts";
-import { type Call, operationsWith, unchanged } from "../../operations/operation.ts";
+import { type Call, type Fields, operationsWith, unchanged } from "../../operations/operation.ts";
 import { entryRemoved } from "../../operations/preview.ts";
 import type { FeatureOptions } from "../options.ts";
 import { INCOMPLETE_PAGES, incompletePages } from "./incomplete-pages.ts";
@@ -33,7 +33,7 @@ const OfCrawl = Type.Object({ id: CrawlId });
 const WITH_STATUS = { ...OF_CONTRIBUTORS, output: CrawlStatusSchema };
 
 /** Only for the crawls of users: a precondition is tested before the role, and must not confirm a configured name. */
-function stored({ settings }: CrawlNeeds, { id }: { readonly id: string }): unknown {
+function stored({ settings }: CrawlNeeds, { id }: { readonly id: string }): CrawlSettings | undefined {
   const entry = settings.get("crawls", id);
   return entry?.owner === "user" ? entry.value : undefined;
 }
@@ -47,6 +47,15 @@ function shown(status: CrawlStatus, { caller, isLocal }: Call): CrawlStatus {
   const username = hasRole(caller, "administrator") ? proxy?.username : undefined;
   const settings = { ...Object.fromEntries(members), proxy: proxy && { url: proxy.url, username } } as CrawlSettings;
   return { ...crawl, settings };
+}
+
+/** The reverse of `shown`. */
+function requestOf({ name: _name, seeds, ...sent }: Fields, before: CrawlSettings | undefined): Fields {
+  const [seed, ...moreSeeds] = [seeds].flat();
+  // An edit keeps these. Their present values may be ones that nobody can choose over HTTP, as for a single page.
+  const ifChanged = (name: "delayMs" | "perHost") => (sent[name] === before?.[name] ? undefined : sent[name]);
+  const networks = before !== undefined && before.networks === undefined ? "private" : undefined;
+  return { seed, moreSeeds, networks, ...sent, delayMs: ifChanged("delayMs"), perHost: ifChanged("perHost") };
 }
 
 async function statusOf({ crawls }: CrawlNeeds, id: string, call: Call): Promise<CrawlStatus> {
@@ -177,6 +186,10 @@ export const CRAWL_OPERATIONS = {
     run: (needs, { id, ...request }, call) => change(needs, id, { action: "edit", request }, call),
     audit: (_input, { settings }) => defined("edit-crawl", settings),
     http: `PUT ${PATH}/:id`,
+    sentBack: {
+      at: ["settings"],
+      toInput: (sent, needs, { id }) => requestOf(sent, stored(needs, { id: String(id) })),
+    },
   }),
   "crawl-schedule": operation({
     ...WITH_STATUS,

@@ -113,6 +113,7 @@ export const GROUP_OPERATIONS = {
     },
     version,
     http: `PUT ${PATH}`,
+    sentBack: { at: ["settings"] },
   }),
   "group-set": operation({
     ...CHANGE,

@@ -77,7 +77,8 @@ export const loginRoutes: FastifyPluginAsyncTypebox<LoginRoutesOptions> = async 
 
   /** A shared link, whose token can only read one collection. */
   app.get(
-    `${SHARED_PATH}:token`,
+    // The other paths belong to a collection with the name `shared`.
+    `${SHARED_PATH}:token(^archivenode_.*)`,
     pageRoute(PUBLIC, { params: Type.Object({ token: Type.String() }) }),
     async (request, reply) => {
       if (!isConfidential(request))

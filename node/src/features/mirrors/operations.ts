@@ -108,6 +108,7 @@ export const MIRROR_OPERATIONS = {
         ? { canUndo: true }
         : changeEffects(needs, setting, call),
     http: "PUT /api/v1/mirrors/:name",
+    sentBack: { at: ["entry", "value"] },
   }),
   "mirror-add": operation({
     ...CHANGE,

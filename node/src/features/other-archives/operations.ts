@@ -77,6 +77,7 @@ export const OTHER_ARCHIVE_OPERATIONS = {
     },
     audit: (_input, { entry }) => changeOf("save-other-archive", entry),
     http: "PUT /api/v1/other-archives/:id",
+    sentBack: { at: ["entry"] },
   }),
   "other-archive-add": operation({
     ...OF_ARCHIVE,

@@ -86,6 +86,13 @@ export const PEER_OPERATIONS = {
     }),
     version,
     http: "PUT /api/v1/peers/:nodeId",
+    sentBack: {
+      toInput: (peer) => {
+        if ((peer["admission"] ?? "approved") === "approved") return peer;
+        const problem = 'must be "approved", because saving a peer trusts it';
+        throw new OperationError("BAD_PARAMETERS", { field: "/admission", problem });
+      },
+    },
   }),
   "peer-add": operation({
     whenStopped: "federation",

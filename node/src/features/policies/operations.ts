@@ -59,6 +59,7 @@ export const POLICY_OPERATIONS = {
     },
     audit: saved,
     http: "PUT /api/v1/policies/:name",
+    sentBack: { at: ["policy"] },
   }),
   "policy-set": operation({
     ...OF_POLICY,

@@ -44,7 +44,7 @@ export const SOURCE_OPERATIONS = {
     http: { route: "GET /api/v1/sources", list: { name: "sources", keyOf: ({ name }) => name }, isReleased: true },
   }),
   "source-show": operation.readOnly({
-    summary: "The status of a source, with the progress of a load",
+    summary: "The settings and the status of a source, with the progress of a load",
     input: Named,
     output: SourceViewSchema,
     version,
@@ -63,6 +63,10 @@ export const SOURCE_OPERATIONS = {
     },
     audit: (source, saved) => ({ action: "save-source", ...describe(saved, storageOf(source)) }),
     http: { route: "PUT /api/v1/sources/:source", ...RELEASED },
+    sentBack: {
+      // `GET` has the status of the files there.
+      toInput: ({ inPlace, ...source }) => ({ ...source, inPlace: inPlace instanceof Object || inPlace }),
+    },
   }),
   "source-check": operation.readOnly({
     summary: "Start a check of all files of a source",

@@ -8,6 +8,7 @@ import type { SavedSecrets } from "../../collect/sessions/saved-secrets.ts";
 import type { SourceConfig } from "../../contract/settings/sources.ts";
 
 const REFERENCE = /^([^?]*)\?saved-query=([0-9a-f]{32})$/;
+const MASK = "?masked-query=";
 const SERVICES = ["wasapi", "s3", "azure"];
 
 /** @throws {SettingsError} if there is no key to encrypt them with */
@@ -34,6 +35,26 @@ export function withOriginalQueries(source: SourceConfig, secrets: Pick<SavedSec
     const original = secrets.get(id, url);
     if (original === undefined) throw new SourceError("QUERY_MISSING", { url });
     return original;
+  });
+}
+
+/** A reference needs no mask. The configuration, and entries of earlier releases, have the queries themselves. */
+function masked(url: string, all: readonly string[]): string {
+  return REFERENCE.test(url) ? url : url.replace(/\?.*/s, `${MASK}${all.indexOf(url)}`);
+}
+
+export function withMaskedQueries(source: SourceConfig): SourceConfig {
+  return withUrls(source, (url) => masked(url, urlsOf(source)));
+}
+
+/** @param before - the entry that is replaced @throws {SettingsError} if a mask is not one of its own */
+export function withUnmaskedQueries(source: SourceConfig, before: SourceConfig | undefined): SourceConfig {
+  const known = before === undefined ? [] : urlsOf(before);
+  return withUrls(source, (url) => {
+    const original = url.includes(MASK) ? known.find((one) => masked(one, known) === url) : url;
+    if (original !== undefined) return original;
+    const problem = "a masked query stays only with its URL: read the source again, or enter the query";
+    throw new SettingsError("INVALID", { kind: "sources", path: "/from", problem });
   });
 }
 

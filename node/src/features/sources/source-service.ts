@@ -20,7 +20,7 @@ export interface SourceService {
   /** `undefined` for a source that has not started. */
   readonly statusOf: (name: string) => SourceStatus | undefined;
   readonly views: () => readonly SourceView[];
-  /** Saves a source that a user entered, if it is valid and allowed. @throws {SettingsError} */
+  /** Saves a source that a user entered, if it is valid and allowed, and waits for its check to begin. @throws {SettingsError} */
   readonly accept: (source: SourceConfig, author: string) => Promise<void>;
   /** Starts a check, after the current one if there is one. */
   readonly checkNow: (name: string) => void;

@@ -2,14 +2,30 @@
 import type { Entry } from "../../archive/settings/settings.ts";
 import { locationText, type SourceConfig } from "../../contract/settings/sources.ts";
 import type { SourceView } from "../../contract/source-view.ts";
+import { withMaskedQueries } from "./saved-queries.ts";
 import type { SourceStatus } from "./source-service.ts";
+
+const NOTHING_READ = {
+  files: 0,
+  bytes: 0,
+  pendingFiles: 0,
+  pendingBytes: 0,
+  growingFiles: 0,
+  changedFiles: 0,
+  missingFiles: 0,
+};
 
 /** @param status - `undefined` if it has not started */
 export function viewOf({ value, owner }: Entry<SourceConfig>, status: SourceStatus | undefined): SourceView {
   const { state = "checking", problems = [], checkedMs, nextCheckMs, importedFiles, inPlace } = status ?? {};
+  const { from, schedule, timeZone, copy } = withMaskedQueries(value);
   return {
     name: value.name,
     collection: value.collection,
+    from,
+    ...(schedule !== undefined && { schedule }),
+    ...(timeZone !== undefined && { timeZone }),
+    ...(copy !== undefined && { copy }),
     location: locationText(value),
     managedBy: owner,
     state,
@@ -17,6 +33,7 @@ export function viewOf({ value, owner }: Entry<SourceConfig>, status: SourceStat
     ...(nextCheckMs !== undefined && { nextCheckAt: new Date(nextCheckMs).toISOString() }),
     ...(importedFiles !== undefined && { importedFiles }),
     problems: [...problems],
-    ...(inPlace && { inPlace }),
+    // Without this member, a view that is sent back would start a copy.
+    ...(value.inPlace === true && { inPlace: inPlace ?? NOTHING_READ }),
   };
 }

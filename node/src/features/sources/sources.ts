@@ -1,5 +1,7 @@
 /** The component that imports archive files from the sources of the settings model. */
+
 import { once } from "node:events";
+import { setTimeout as delay } from "node:timers/promises";
 import { SettingsError } from "../../archive/errors.ts";
 import { SourceError } from "../../archive/locations/errors.ts";
 import { type FollowedEntries, followEntries } from "../../archive/settings/follow-entries.ts";
@@ -17,13 +19,14 @@ import { scheduleProblem } from "../../platform/scheduling/schedule.ts";
 import type { FollowedSource, SourcesParts } from "./follow-source.ts";
 import { retiredNotes, retireSources } from "./in-place/retired-sources.ts";
 import { removeOtherParts } from "./part-files.ts";
-import { savedQueryIds, withSavedQueries } from "./saved-queries.ts";
-import type { SourceService } from "./source-service.ts";
+import { savedQueryIds, withSavedQueries, withUnmaskedQueries } from "./saved-queries.ts";
+import type { SourceService, SourceStatus } from "./source-service.ts";
 import { viewOf } from "./source-view.ts";
 import { refuseTakenNames } from "./taken-names.ts";
 
 /** Of users. Each has a task. */
 const MAX_SOURCES = 256;
+const COUNTING = { pollMs: 10, maxMs: 2_000 };
 
 interface Parts extends SourcesParts {
   readonly settings: SourcesParts["settings"] & Pick<Settings, "of" | "derive" | "save" | "remove">;
@@ -115,12 +118,22 @@ export function createSources(parts: Parts): Component & { readonly service: Sou
       accept: async (source, author) => {
         const problem = entryProblem("sources", source) ?? (await generalProblem(source, settings));
         if (problem !== undefined) throw new SettingsError("INVALID", { kind: "sources", ...problem });
-        await save(source, author);
+        await save(withUnmaskedQueries(source, settings.get("sources", source.name)?.value), author);
+        await untilCounted(() => statusOf(source.name));
       },
       remove: (name, author) => change(() => settings.remove("sources", name, author)),
       refusalOf: (source) => refusalOf(source, settings),
     },
   };
+}
+
+/** A check begins by counting the files that it has. It may be late, because its predecessor has to stop first. */
+async function untilCounted(status: () => SourceStatus | undefined): Promise<void> {
+  for (let waitedMs = 0; waitedMs < COUNTING.maxMs; waitedMs += COUNTING.pollMs) {
+    const { state = "checking", importedFiles } = status() ?? {};
+    if (state !== "checking" || importedFiles !== undefined) return;
+    await delay(COUNTING.pollMs);
+  }
 }
 
 async function generalProblem(source: SourceConfig, settings: Parts["settings"]): Promise<FieldProblem | undefined> {

@@ -8,13 +8,24 @@ export const PAGING = {
 };
 export const NEXT = Type.Optional(Type.String({ description: "`after` for the next page; absent on the last" }));
 
+/** For the lists that were released without pages, and so accept any `limit`. */
+export const RELEASED_PAGING = {
+  ...PAGING,
+  limit: Type.Optional(
+    Type.Union([Type.Integer(), Type.String()], {
+      description: `Entries per page. Ignored unless it is from 1 to ${PAGE_ITEMS}`,
+    }),
+  ),
+};
+
 /** @param isWholeByDefault - for released routes: without `limit` and `after`, the list is returned as it is */
 export function pageOf<Item>(
   all: readonly Item[],
   keyOf: (item: Item) => string,
-  { limit, after }: { readonly limit?: number | undefined; readonly after?: string | undefined },
+  { limit: given, after }: { readonly limit?: number | string | undefined; readonly after?: string | undefined },
   isWholeByDefault = false,
 ): { readonly items: readonly Item[]; readonly next?: string } {
+  const limit = typeof given === "number" && given >= 1 && given <= PAGE_ITEMS ? given : undefined;
   if (isWholeByDefault && limit === undefined && after === undefined) return { items: all };
   const rest = all
     .filter((item) => after === undefined || keyOf(item) > after)

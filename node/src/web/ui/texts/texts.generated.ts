@@ -875,6 +875,7 @@ export interface Texts {
       readonly label: string;
       readonly hint: string;
       readonly save: string;
+      readonly isPage: (name: string) => string;
       readonly former: (names: string) => string;
     };
     readonly image: {
