@@ -1,7 +1,7 @@
 /** The tables in the protocol reference match what this program accepts. */
 
-import { readFileSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { readdirSync, readFileSync } from "node:fs";
+import { basename, join, resolve } from "node:path";
 import type { TSchema } from "typebox";
 import { describe, expect, test } from "vitest";
 import { CapabilitySchema } from "../../node/src/contract/config-schema.ts";
@@ -201,29 +201,8 @@ function typeOf({ type, items, ...limits }: Schema): string {
   return type === "integer" || type === "number" ? rangeOf(limits.minimum, limits.maximum) : "";
 }
 
-const tables = [
-  "identity",
-  "handshake",
-  "invitations",
-  "membership",
-  "file-lists",
-  "choosing-files",
-  "file-index",
-  "file-transfer",
-  "copy-lists",
-  "copies",
-  "search",
-  "inventories",
-  "ranking",
-  "captures",
-  "coverage",
-  "collection-records",
-  "mirror-rules",
-  "documents",
-  "groups",
-  "reading",
-]
-  .map(pageOf)
+const tables = readdirSync(FOLDER)
+  .map((file) => pageOf(basename(file, ".md")))
   .flatMap((text) =>
     Array.from(text.matchAll(/<!-- fields of (.+?) -->/g), ({ 1: name = "", index }) => ({
       name,

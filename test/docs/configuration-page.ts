@@ -4,7 +4,7 @@ import { code, GENERATED, page, sentence, table } from "./markdown.ts";
 import { type DescribedSchema, schemaRows, typeName } from "./schema-rows.ts";
 
 const INTRODUCTION = `
-\`archive-node serve --config FILE\` reads a JSON or YAML file. It needs only the members that differ from the defaults:
+\`archive-node serve --config FILE\` reads a JSON or YAML file. It needs only the fields that differ from the defaults:
 
 \`\`\`json
 {
@@ -18,9 +18,9 @@ JSON may have comments and trailing commas. Words such as \`Public\` may have an
 line](command-line.md) have precedence over the file.
 
 A changed file is [applied while the node runs](settings.md#the-configuration-file). An invalid value stops
-the node from starting. Members that the node does not know are named in its log and on the page \`/state\`, and ignored.
-If such a member resembles a restriction, such as \`embrago\` or \`excludes\`, its collection is private until the member
-is corrected; at the top level, all collections of the file are. A rule of \`login.roles\` with an unknown member gives no role.
+the node from starting. Fields that the node does not know are named in its log and on the page \`/state\`, and ignored.
+If such a field resembles a restriction, such as \`embrago\` or \`excludes\`, its collection is private until the field
+is corrected; at the top level, all collections of the file are. A rule of \`login.roles\` with an unknown field gives no role.
 
 For an ArchiveNode, the operator writes this file from its [spec](archivenode.md). These names of the spec also work in
 the file: \`embargo\`; \`crawl\` with \`politeness\`, \`limits.duration\` and sizes such as \`10Gi\`; \`ingest\` with \`http\`,
@@ -32,33 +32,33 @@ Secrets are not in the file: it names files and folders that hold them, which th
 
 export function configurationPage(): string {
   const { properties = {} } = NodeConfigSchema as DescribedSchema;
-  const members = Object.entries(properties);
-  const nested = members.filter(([, member]) => schemaRows(member).length > 0);
-  const overview = members.map(([name, member]) => [
-    schemaRows(member).length > 0 ? `[${code(name)}](#${name.toLowerCase()})` : code(name),
-    typeName(member),
-    member["x-absent"] ?? "",
-    sentence(member.description ?? ""),
+  const fields = Object.entries(properties);
+  const nested = fields.filter(([, field]) => schemaRows(field).length > 0);
+  const overview = fields.map(([name, field]) => [
+    schemaRows(field).length > 0 ? `[${code(name)}](#${name.toLowerCase()})` : code(name),
+    typeName(field),
+    field["x-absent"] ?? "",
+    sentence(field.description ?? ""),
   ]);
   return page(
     "# Configuration of a node",
     GENERATED,
     INTRODUCTION,
-    "## Members",
+    "## Fields",
     table(HEAD, overview),
-    ...nested.flatMap(([name, member]) => [`## ${name}`, sentence(member.description ?? ""), memberTable(member)]),
+    ...nested.flatMap(([name, field]) => [`## ${name}`, sentence(field.description ?? ""), fieldTable(field)]),
   );
 }
 
-const HEAD = ["member", "type", "when absent", "meaning"];
+const HEAD = ["field", "type", "when absent", "meaning"];
 
-function memberTable(member: DescribedSchema): string {
-  const rows = schemaRows(member).map(({ path, type, isRequired, absent, description }) => [
+function fieldTable(field: DescribedSchema): string {
+  const rows = schemaRows(field).map(({ path, type, isRequired, absent, description }) => [
     code(path.replace(/^\[\]\./, "")),
     type,
     isRequired ? "**required**" : absent,
     sentence(description),
   ]);
-  // A member that is an object or a list of such objects has each row twice.
+  // A field that is an object or a list of such objects has each row twice.
   return table(HEAD, [...new Map(rows.map((row) => [row.join(), row])).values()]);
 }

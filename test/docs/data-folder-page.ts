@@ -12,7 +12,7 @@ const HEADINGS: Readonly<Record<Keep, string>> = {
   volume: "Local settings",
   index: "Indexes",
   cache: "Caches and progress",
-  member: "State of one member",
+  member: "State of one pod",
 };
 
 const LIVE_RESTORES: Readonly<Record<LiveRestore, string>> = {
@@ -38,8 +38,8 @@ lists what is kept in both cases, whichever side has it. The last column describ
 const SECRETS = `
 ## Kinds of secrets
 
-The later version of each [secret](backups.md#secrets) applies. The node also reads the file that earlier releases
-had for each kind, and deletes it when a secret of that kind is removed.`;
+The later version of each [secret](backups.md#secrets) applies. The node also reads the separate file of each kind
+if there is one, and deletes it when a secret of that kind is removed.`;
 
 const REQUIREMENTS = `
 ## Requirements of the volume
@@ -74,7 +74,7 @@ export function dataFolderPage(): string {
     JOURNAL,
     table(["kind", "contents", "always kept", "in an existing archive"], kinds),
     SECRETS,
-    table(["kind", "contents", "file of earlier releases"], secrets),
+    table(["kind", "contents", "separate file"], secrets),
     REQUIREMENTS,
   );
 }

@@ -27,9 +27,9 @@ export function errorsPage(): string {
 [FederationPeer](federationpeer.md#conditions), [SyncPolicy](syncpolicy.md#conditions), [Crawl](crawl.md#conditions),
 [FederationGroup](federationgroup.md#conditions), [ArchiveCollection](archivecollection.md#conditions).`,
     "## Error codes of the HTTP API",
-    `Every error response of a node is an RFC 9457 problem (\`application/problem+json\`) with these members:`,
+    `Every error response of a node is an RFC 9457 problem (\`application/problem+json\`) with these fields:`,
     table(
-      ["member", "meaning"],
+      ["field", "meaning"],
       [
         [
           "`code`",

@@ -99,19 +99,19 @@ function parameterTable(parameters: readonly Parameter[]): string {
   return table(["parameter", "in", "type", "default", "meaning"], rows);
 }
 
-/** Members of JSON responses; those shared by several statuses, such as 200 and 201, are shown once. */
+/** Fields of JSON responses; those shared by several statuses, such as 200 and 201, are shown once. */
 function answerSections(responses: Readonly<Record<string, Answer>>): readonly string[] {
   const seen = new Map<string, string[]>();
   for (const [status, { description = "", content = {} }] of Object.entries(responses)) {
     if (/^[45]/.test(status)) continue;
     const schema = content["application/json"]?.schema;
-    const members = schema === undefined ? [] : schemaRows(schema);
-    const types = Object.keys(content).filter((type) => type !== "application/json" || members.length === 0);
+    const fields = schema === undefined ? [] : schemaRows(schema);
+    const types = Object.keys(content).filter((type) => type !== "application/json" || fields.length === 0);
     const text =
-      members.length > 0
-        ? `members of the JSON answer:\n\n${table(
-            ["member", "type", "meaning"],
-            members.map(({ path, type, description: meaning }) => [code(path), type, sentence(meaning)]),
+      fields.length > 0
+        ? `fields of the JSON answer:\n\n${table(
+            ["field", "type", "meaning"],
+            fields.map(({ path, type, description: meaning }) => [code(path), type, sentence(meaning)]),
           )}`
         : `${sentence(description === "Default Response" ? "" : description)} ${types.map(code).join(", ")}`.trim();
     seen.set(text, [...(seen.get(text) ?? []), status]);

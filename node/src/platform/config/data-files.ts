@@ -253,7 +253,7 @@ export const FILE_STATES = {
   replica: defineState({
     file: "replica.json",
     keep: "member",
-    contents: "the progress of a read replica, and files that no other member could serve",
+    contents: "the progress of a read replica, and files that no other pod could serve",
   }),
   pendingRestriction: defineState({
     file: "pending-restriction",
