@@ -491,6 +491,18 @@ test("with pages of any size, each hit is shown or counted once, and a link show
   expect((await get(link.replaceAll("&amp;", "&"), {})).body.match(/class="snippet"/g)).toHaveLength(7);
 });
 
+test("results name their types in words, and do not repeat their titles", async () => {
+  const text = "<title>Teasel</title><h1>Teasel</h1><p>Finches like it.";
+  const kinds = [
+    { mime: "text/html", text },
+    { mime: "text/plain", text: "A teasel has spines" },
+  ];
+  await own.add(pages(2_100, 2_102).map((page, at) => ({ ...page, ...kinds[at] })));
+  const { body } = await get("/search?q=teasel", {});
+  for (const part of ["<bdi>Web page</bdi>", "<bdi>Text</bdi>", '"snippet">Finches']) expect(body).toContain(part);
+  expect((await get("/search?q=teasel+type:application/pdf", {})).body).toContain("Remove filter Document (PDF)");
+});
+
 test("an invalid collection name is explained in words", async () => {
   const { detail } = (await get("/api/v1/search?q=ivy&collection=News")).json<{ detail: string }>();
   expect(detail).toContain("must be a collection name: lowercase letters");

@@ -8,6 +8,7 @@ import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { type SearchLink, searchPath } from "../../web/ui/paths.ts";
+import { typeName } from "./type-names.ts";
 
 export const TEXTS = catalog("search");
 
@@ -53,7 +54,10 @@ export function activeFilters(
   language: Language,
 ): Html | undefined {
   const t = TEXTS[language];
-  const inText = filters.map(({ label, rest }) => ({ label, to: { ...link, q: rest } }));
+  const inText = filters.map(({ label, rest }) => ({
+    label: typeName(/^type:(.+)/.exec(label)?.[1] ?? "", language) ?? label,
+    to: { ...link, q: rest },
+  }));
   const collections = (link.collection ?? []).map((name) => ({
     label: t.inCollection(nameOf(name)),
     to: { ...link, collection: link.collection?.filter((other) => other !== name) },
@@ -72,6 +76,7 @@ export function activeFilters(
 }
 
 const FIELDS = { host: "host", type: "type", language: "lang" } as const;
+const VALUE_NAMES = { host: (host: string) => host, type: typeName, language: languageName };
 
 export function facetLinks(
   link: SearchLink,
@@ -83,7 +88,7 @@ export function facetLinks(
   const inText = (["host", "type", "language"] as const).map((kind) => {
     const usable = facets[kind].filter(({ value }) => !/[\s"()]/.test(value));
     return facet(kind, { values: usable, isCut: cutFacets.includes(kind) }, language, ({ value }) => ({
-      label: kind === "language" ? languageName(value, language) : value,
+      label: VALUE_NAMES[kind](value, language) ?? value,
       to: { ...link, q: `${link.q} ${FIELDS[kind]}:${value}` },
     }));
   });

@@ -181,10 +181,10 @@ function capturesOf(
   };
 }
 
-function snippetOf({ passages, main_words: mainWords }: ReadDocument, marks: readonly Occurrence[]): string {
+function snippetOf({ passages, title, main_words: mainWords }: ReadDocument, marks: readonly Occurrence[]): string {
   const wanted = firstShownWord(marks, mainWords);
   const passage = passages.findLast(({ word }) => word <= wanted);
   return passage === undefined
     ? ""
-    : makeSnippet({ ...passage, mainWords, isLast: passage === passages.at(-1) }, marks);
+    : makeSnippet({ ...passage, title, mainWords, isLast: passage === passages.at(-1) }, marks);
 }

@@ -198,7 +198,11 @@ export class Presenter {
       if (passage === undefined) return "";
       const text = texts[read] ?? "";
       read += 1;
-      return makeSnippet({ ...passage, text, mainWords: mainWords[at] }, shown[at]?.marks ?? []);
+      const [, title = "", , , shownTitle] = shown[at]?.row ?? [];
+      return makeSnippet(
+        { ...passage, text, title: shownTitle || title, mainWords: mainWords[at] },
+        shown[at]?.marks ?? [],
+      );
     });
   }
 

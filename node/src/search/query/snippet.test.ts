@@ -22,3 +22,20 @@ test("wherever the query words are in a long text, the snippet contains one and 
     }),
   );
 });
+
+test.each([
+  ["The lake", "The lake\nIt froze.", "It froze."],
+  ["The Lake | Courier", "Courier\nMonday\nThe lake\nOur lake froze.", "Our <mark>lake</mark> froze."],
+  ["Courier: Winter", "Winter\nIt froze.", "It froze."],
+  ["The lake", "The lake froze.\nAgain.", "The <mark>lake</mark> froze. Again."],
+  ["Winter", "At the lake\nWinter\nIt froze.", "At the <mark>lake</mark> Winter It froze."],
+  ["The lake", "The lake", "The <mark>lake</mark>"],
+  ["The lake", "The lake\nIt froze.\nMenu lake", "It froze."],
+  ["The lake", "The lake\nMenu lake", "The <mark>lake</mark>"],
+  ["Winter", "Winter\nIt froze.\nMenu lake", "… Menu <mark>lake</mark>"],
+])("below the title %j, the text %j has the snippet %j", (title, text, snippet) => {
+  const words = text.split(/\s/);
+  const marks = words.flatMap((word, position) => (word === "lake" ? { position, unit: 0 } : []));
+  const mainWords = words.includes("Menu") ? words.indexOf("Menu") : undefined;
+  expect(makeSnippet({ text, title, mainWords, word: 0, isLast: true }, marks)).toBe(snippet);
+});

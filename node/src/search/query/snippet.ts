@@ -4,6 +4,7 @@
  */
 import { visitSpans } from "../text/tokens.ts";
 import type { Occurrence } from "./features.ts";
+import { titleLines } from "./repeated-title.ts";
 
 const SNIPPET_CHARS = 240;
 /** Characters of a snippet before its first match. */
@@ -64,6 +65,8 @@ export interface ShownPassage {
   readonly isLast: boolean;
   /** Words of the whole text before its menus. Absent: it has none. */
   readonly mainWords?: number | undefined;
+  /** It is shown above the snippet. */
+  readonly title?: string;
 }
 
 /** Start and end of a match. */
@@ -99,6 +102,21 @@ function findMatches({ text, word: first, mainWords }: ShownPassage, marks: read
   return { start, matches, menus };
 }
 
+/** Where the text begins below a heading that repeats the title; `undefined` if nothing can be left out. */
+function belowTitle({ text, word, title, mainWords }: ShownPassage, marks: readonly Occurrence[]) {
+  const lines = word === 0 && title ? titleLines(text, title) : [];
+  const offset = lines.at(-1)?.end;
+  if (offset === undefined || offset === text.length) return undefined;
+  let words = 0;
+  let hasOtherMatch = false;
+  visitSpans(text.slice(0, offset), (begin) => {
+    const isTitle = lines.some(({ start, end }) => begin >= start && begin < end);
+    hasOtherMatch ||= !isTitle && marks.some(({ position }) => position === words);
+    words += 1;
+  });
+  return hasOtherMatch || words >= (mainWords ?? Number.POSITIVE_INFINITY) ? undefined : { offset, words };
+}
+
 /** Moves a cut to the next space nearby, so that words stay whole; scripts without spaces are cut where they are. */
 function wordBoundary(text: string, at: number): number {
   const space = text.slice(at, at + 24).search(/\s/);
@@ -127,6 +145,21 @@ function render(text: string, from: number, to: number, matches: readonly Match[
  * @returns HTML in which the only markup is `<mark>`
  */
 export function makeSnippet(passage: ShownPassage, marks: readonly Occurrence[]): string {
+  const below = belowTitle(passage, marks);
+  if (below === undefined) return snippetOf(passage, marks);
+  const { offset, words } = below;
+  const { mainWords = Number.POSITIVE_INFINITY } = passage;
+  // A match in the heading is one in the main text, so those in the menus do not count.
+  const isInMain = (marks[0]?.position ?? 0) < mainWords;
+  const rest = marks.filter(({ position }) => position >= words && (position < mainWords || !isInMain));
+  return snippetOf(
+    { ...passage, text: passage.text.slice(offset), mainWords: mainWords - words },
+    rest.map(({ position, unit }) => ({ position: position - words, unit })),
+  );
+}
+
+/** If the best match is in a later passage, the snippet is the beginning of this one. */
+function snippetOf(passage: ShownPassage, marks: readonly Occurrence[]): string {
   const { start, matches, menus = 0 } = findMatches(passage, marks);
   // A snippet does not run from the main text into the menus, or back.
   const text = start < menus ? passage.text.slice(0, menus) : passage.text;

@@ -2427,6 +2427,7 @@ export interface Texts {
   readonly manage: {
     readonly title: string;
     readonly heading: string;
+    readonly tokenExpires: (day: string) => string;
     readonly attention: (items: number) => string;
     readonly newCollection: string;
     readonly firstSteps: string;
@@ -3151,6 +3152,7 @@ export interface Texts {
       readonly "in-place-unserved": () => string;
       readonly "peer-refused": (name: string) => string;
       readonly "block-lifted": (name: string) => string;
+      readonly "token-revoked": (name: string) => string;
       readonly "entry-removed": (name: string) => string;
       readonly "approval-withdrawn": (name: string) => string;
       readonly "member-removed": (name: string) => string;
@@ -3210,6 +3212,7 @@ export interface Texts {
       readonly reopen: (name: string) => string;
       readonly restore: (name: string) => string;
       readonly restrict: (name: string) => string;
+      readonly revoke: (name: string) => string;
       readonly withdraw: (name: string) => string;
     };
   };
@@ -3386,6 +3389,19 @@ export interface Texts {
       readonly type: string;
       readonly language: string;
       readonly collection: string;
+    };
+    readonly types: {
+      readonly page: string;
+      readonly document: string;
+      readonly spreadsheet: string;
+      readonly presentation: string;
+      readonly book: string;
+      readonly feed: string;
+      readonly text: string;
+      readonly image: string;
+      readonly audio: string;
+      readonly video: string;
+      readonly file: string;
     };
     readonly commonest: (values: number) => string;
     readonly downloads: (csv: string, warc: string) => Html;
@@ -3927,6 +3943,10 @@ export interface Texts {
     };
     readonly expired: (date: Part) => Html;
     readonly expires: (date: Part) => Html;
+    readonly expiresSoon: string;
+    readonly expiring: (count: number, day: string) => string;
+    readonly replace: string;
+    readonly shortened: (day: string) => string;
     readonly suspended: string;
     readonly createdBy: (author: string) => string;
     readonly revoke: string;
