@@ -167,6 +167,31 @@ test("hidden captures get the same answer as unknown ones, here and at peers", {
   expect(text).toMatch(/Verified:.*This capture is not public/s);
 });
 
+test("a revisit whose original is hidden is not found, here and at peers", { timeout: SLOW_MS }, async () => {
+  const { origin, third } = archives;
+  const [original, url, date] = [`${SITE}original`, `${SITE}revisit`, "2013-01-01T00:00:00Z"];
+  const fields = { "WARC-Payload-Digest": digestOf("repeated") };
+  await store(
+    origin,
+    "cite",
+    warcRecord({ uri: original, date, fields, block: httpResponse({ body: "repeated" }) }),
+    warcRecord({
+      type: "revisit",
+      uri: url,
+      date: "2014-05-06T07:08:09Z",
+      contentType: "application/http; msgtype=response",
+      fields: { ...fields, "WARC-Refers-To-Target-URI": original, "WARC-Refers-To-Date": date },
+      block: httpResponse({ body: "" }),
+    }),
+  );
+  const link = linkOf(url, "repeated");
+  await untilVerified(origin, link);
+  const withdrawal = { collection: "cite", address: original, reason: "Privacy" };
+  expect(await (await origin.user()).send("/tokens", "/withdraw-page", withdrawal)).toBeLessThan(400);
+  expect((await get(origin, pathOf({ collection: "cite", time: TIME, url }))).status).toBe(404);
+  for (const archive of [origin, third]) expect((await get(archive, link)).status).toBe(404);
+});
+
 test("after the cited archive has stopped, its link opens at a mirror and at a peer", {
   timeout: SLOW_MS,
 }, async () => {

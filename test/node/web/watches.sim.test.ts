@@ -222,6 +222,24 @@ test("a watch of a page reports changes of its text, and quotes only public ones
   ]);
 });
 
+test("a server error is reported only when it lasts", async () => {
+  const url = "http://weir.example/";
+  const page = (day: string) => capture(url, `2020-01-${day}`, "The weir is open.");
+  const error = (time: string, status: number) =>
+    warcRecord({ uri: url, date: `2020-01-${time}:00:00Z`, block: httpResponse({ status }) });
+  const sentAfter = async (...records: readonly Buffer[]) => {
+    await upload(records);
+    return (await checked("weir")).sent.map(({ text }) => /from \d+ to \d+/.exec(text)?.[0]);
+  };
+  await upload([page("01")]);
+  await succeed("watch", "add", "weir", "--url", url, "--pause-minutes", "0");
+  expect(await sentAfter(error("02T00", 503), error("02T01", 502))).toEqual([]);
+  expect(await sentAfter(page("03"), error("04T00", 429), page("05"), error("06T00", 500))).toEqual([]);
+  expect(await entries(`url=${url}`)).toHaveLength(1);
+  expect(await sentAfter(error("07T00", 500))).toEqual(["from 200 to 500"]);
+  expect(await sentAfter(error("08T00", 500), page("09"))).toEqual(["from 200 to 500", "from 500 to 200"]);
+});
+
 test("a watch of a search sends one notification for many pages, and then pauses", async () => {
   await succeed("watch", "add", "otters", "--query", "otter");
   await upload(Array.from({ length: 60 }, (_none, at) => capture(`http://otter.example/${at}`, "2020-01-01", "otter")));

@@ -13,6 +13,7 @@ import { ALL_ARCHIVES } from "../../contract/replay-path.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
+import { ReplayError } from "../../replay/errors.ts";
 import type { Citation } from "./link.ts";
 import { type ReadCopy, readCopy } from "./read-copy.ts";
 
@@ -155,7 +156,7 @@ async function readAtPeer(lookup: Lookup, view: ViewReader, cited: Citation): Pr
 async function readAtMembers(lookup: Lookup, all: ViewReader, cited: Citation) {
   const timeout = AbortSignal.timeout(MEMBERS_MS);
   const hurried = { ...lookup, signal: anySignal([lookup.signal, timeout]) };
-  const { holders, others, viewOf, counts } = await listAtPeers(lookup, all, "unapproved-members", cited);
+  const { holders, mustSend, others, viewOf, counts } = await listAtPeers(lookup, all, "unapproved-members", cited);
   const readings = await readOverlapping(hurried, [...holders, ...others].map(viewOf), cited);
   const copy = readings.find((one) => isCited(one, cited));
   // Replay prefers a capture of this archive or a trusted peer, even of another time.
@@ -163,7 +164,8 @@ async function readAtMembers(lookup: Lookup, all: ViewReader, cited: Citation) {
   lookup.signal.throwIfAborted();
   return {
     copy: copy && (isCited(shown, cited) ? copy : { ...copy, shownIn: undefined }),
-    isUnreadable: readings.includes("unreadable") || holders.some((_nodeId, at) => readings[at] === undefined),
+    isUnreadable:
+      readings.includes("unreadable") || holders.some((nodeId, at) => mustSend(nodeId) && readings[at] === undefined),
     ...counts,
   };
 }
@@ -188,9 +190,10 @@ async function readOverlapping(lookup: Lookup, views: readonly ViewReader[], cit
 }
 
 async function readAtTrusted(lookup: Lookup, all: ViewReader, cited: Citation) {
-  const { holders, others, viewOf, counts } = await listAtPeers(lookup, all, "trusted", cited);
+  const { holders, mustSend, others, viewOf, counts } = await listAtPeers(lookup, all, "trusted", cited);
   const readings: Reading[] = [];
-  for (const nodeId of holders) readings.push((await readAtPeer(lookup, viewOf(nodeId), cited)) ?? "unreadable");
+  for (const nodeId of holders)
+    readings.push((await readAtPeer(lookup, viewOf(nodeId), cited)) ?? (mustSend(nodeId) ? "unreadable" : undefined));
   for (const nodeId of others) {
     if (readings.some((one) => isCited(one, cited))) break;
     readings.push(await readAtPeer(lookup, viewOf(nodeId), cited));
@@ -208,9 +211,12 @@ async function listAtPeers(
   const peers = all.narrowed({ collections: [], otherArchives: undefined, peers: { kind } });
   const { captures, archives } = await peers.listAll(cited.url, { from: cited.timestamp, limit: LISTED }, signal);
   const answered = archives.flatMap(({ nodeId, hasAnswered }) => (hasAnswered ? (nodeId ?? []) : []));
-  const holders = new Set(captures.flatMap((one) => (one.timestamp === cited.timestamp ? (one.heldBy ?? []) : [])));
+  const listed = captures.filter((one) => one.timestamp === cited.timestamp);
+  const holders = new Set(listed.flatMap(({ heldBy }) => heldBy ?? []));
   return {
     holders: [...holders],
+    // A peer lists a revisit even if it hides the original, and then sends nothing.
+    mustSend: (nodeId: string) => listed.some(({ heldBy, mime }) => heldBy === nodeId && mime !== "warc/revisit"),
     // The list names only one of the peers that claim the same digest, and its copy may be damaged.
     others: holders.size === 0 ? [] : answered.filter((nodeId) => !holders.has(nodeId)),
     viewOf: (nodeId: string) => peers.narrowed({ peers: { kind, nodeId } }),
@@ -248,6 +254,8 @@ async function readOpened(
     return copy === undefined ? "unreadable" : { ...copy, ...(await placeOf(lookup, view, copy)) };
   } catch (error) {
     signal.throwIfAborted();
+    // A revisit is hidden with its original, and another attempt would not help.
+    if (error instanceof ReplayError && error.code === "ORIGINAL_MISSING") return undefined;
     logger.warn({ err: error }, "a capture could not be read for a citation");
     return "unreadable";
   }

@@ -18,7 +18,7 @@ import { RecentValues } from "../../platform/limits/recent-values.ts";
 import { redirectKey, redirectOf } from "../../replay/texts/redirects.ts";
 import { statusChangeOf } from "../../replay/texts/versions.ts";
 import { stepAt, type TextStep } from "./change-steps.ts";
-import { type History, historyOf, isPage } from "./page-history.ts";
+import { type History, historyOf, isPage, withoutPassingErrors } from "./page-history.ts";
 import type { HeldCapture, WatchParts } from "./parts.ts";
 
 const MAX_CHANGES = 20;
@@ -80,8 +80,9 @@ export class PageChangeReader {
     return { findings, isComplete, hasOlder, isPending: false };
   }
 
-  #held({ url, collections }: WatchedPage, signal: AbortSignal): Promise<History> {
-    return historyOf(this.#parts, { urlkey: surt(url), collections, isAnyStatus: true }, signal);
+  async #held({ url, collections }: WatchedPage, signal: AbortSignal): Promise<History> {
+    const query = { urlkey: surt(url), collections, isAnyStatus: true };
+    return withoutPassingErrors(await historyOf(this.#parts, query, signal));
   }
 
   /** The status is compared with that of the capture before, and the text with that of the last page. */

@@ -2,6 +2,7 @@
 
 import { withoutNotes } from "../../archive/catalog/notes.ts";
 import { isRedirect } from "../../contract/is-redirect.ts";
+import { epochSecondsOf } from "../../contract/timestamp.ts";
 import { joinCaptures } from "../../replay/cdx/joined-captures.ts";
 import { isMove } from "../../replay/texts/redirects.ts";
 import { withSibling } from "../../replay/texts/versions.ts";
@@ -13,6 +14,8 @@ const MAX_CAPTURES = 500;
 const PAGE_STATUSES: ReadonlySet<number> = new Set([200, 203, 404, 410]);
 /** They answer a request for a part, or for what is new. */
 const PARTIAL: ReadonlySet<number> = new Set([206, 304]);
+/** Longer than the retries of a crawl, and shorter than the interval of a daily one. */
+const LASTING_ERROR_SECONDS = 12 * 3_600;
 
 type Capture = Omit<HeldCapture, "collection">;
 
@@ -64,6 +67,24 @@ function isEvent(capture: Capture, next: Capture | undefined): boolean {
   if (!isRedirect(capture)) return status >= 200 && !PARTIAL.has(status);
   return isMove(capture, next !== undefined && isPage(next) ? next : undefined);
 }
+
+/**
+ * Leaves out server errors until they have lasted. Later captures do not matter, so an entry of a feed never appears
+ * behind newer ones.
+ */
+export function withoutPassingErrors({ captures, hasOlder }: History): History {
+  const kept: HeldCapture[] = [];
+  let failingSince: number | undefined;
+  for (const capture of captures.toReversed()) {
+    const seconds = epochSecondsOf(capture.timestamp);
+    failingSince = isServerError(capture) ? (failingSince ?? seconds) : undefined;
+    if (failingSince === undefined || seconds - failingSince >= LASTING_ERROR_SECONDS) kept.push(capture);
+  }
+  return { captures: kept.reverse(), hasOlder };
+}
+
+/** Timeouts and rate limits pass in the same way. */
+const isServerError = ({ status = 200 }: Capture): boolean => status >= 500 || status === 408 || status === 429;
 
 /** Groups neighbours with the same bytes. Each group is newest first, like the captures. */
 export function versionsOf(captures: readonly HeldCapture[]): readonly (readonly HeldCapture[])[] {
