@@ -71,14 +71,14 @@ export async function command<C extends OperationName>(
   return response.result;
 }
 
+export async function accessToken({ dataDir }: Archive): Promise<string> {
+  return (await readFile(join(dataDir, "access-token"), "utf8")).trim();
+}
+
 /** Sends a file or a form with the archive's access token. */
-export async function post(
-  { title, dataDir, webUrl }: Archive,
-  path: string,
-  body: Buffer | URLSearchParams,
-): Promise<void> {
-  const token = (await readFile(join(dataDir, "access-token"), "utf8")).trim();
-  const headers = { authorization: `Bearer ${token}`, origin: webUrl };
+export async function post(archive: Archive, path: string, body: Buffer | URLSearchParams): Promise<string> {
+  const { title, webUrl } = archive;
+  const headers = { authorization: `Bearer ${await accessToken(archive)}`, origin: webUrl };
   const response = await fetch(webUrl + path, {
     method: "POST",
     headers,
@@ -87,4 +87,5 @@ export async function post(
   });
   const text = await response.text();
   if (!response.ok) throw new PlainError(`${title} refused ${path} with status ${response.status}: ${text}`);
+  return text;
 }

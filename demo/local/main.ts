@@ -7,7 +7,16 @@ import { step } from "../../tools/scripts/steps.mjs";
 import { type Archive, startArchive } from "./archive-process.ts";
 import { GROUP, LIBRARY, MUSEUM, QUERY, UNIVERSITY } from "./archives.ts";
 import { poll } from "./poll.ts";
-import { collectionsIn, fill, findsAllCollections, formGroup, keepCopies, search, updateAddress } from "./set-up.ts";
+import {
+  collectionsIn,
+  exportKey,
+  fill,
+  findsAllCollections,
+  formGroup,
+  keepCopies,
+  search,
+  updateAddress,
+} from "./set-up.ts";
 
 type Archives = readonly [library: Archive, university: Archive, museum: Archive];
 
@@ -30,6 +39,7 @@ async function setUp(archives: Archives): Promise<void> {
   await step("let the group keep copies of their collections", async () => {
     await Promise.all(archives.map((owner) => keepCopies(owner, archives)));
   });
+  await step("export their identity keys", async () => void (await Promise.all(archives.map(exportKey))));
   writeFileSync(SET_UP, "");
 }
 

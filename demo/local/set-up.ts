@@ -3,9 +3,10 @@
  * repeated after an interruption.
  */
 
+import { writeFile } from "node:fs/promises";
 import { COLLECTIONS, DATES } from "../samples/sites.mjs";
 import { sampleWarcFiles } from "../samples/warc-files.mjs";
-import { type Archive, command, post } from "./archive-process.ts";
+import { type Archive, accessToken, command, post } from "./archive-process.ts";
 import { GROUP, QUERY } from "./archives.ts";
 import { poll } from "./poll.ts";
 
@@ -41,6 +42,13 @@ export async function fill(archive: Archive): Promise<number> {
   };
   await poll(`${archive.title} to index its files`, isSearchable, WAIT);
   return (await command(archive, "site-list", { collection, offset: 0, limit: 100 })).sites.length;
+}
+
+/** An archive whose collections have copies asks for this, because only its key can get them back. */
+export async function exportKey(archive: Archive): Promise<void> {
+  const passphrase = await accessToken(archive);
+  const exported = await post(archive, "/identity", new URLSearchParams({ passphrase, repeated: passphrase }));
+  await writeFile(`${archive.dataDir}-identity.pem`, exported, { mode: 0o600 });
 }
 
 async function groupAt(archive: Archive) {

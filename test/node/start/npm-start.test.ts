@@ -61,6 +61,14 @@ test("npm start finishes an interrupted start, stops cleanly, and keeps changes 
   await expect
     .poll(async () => (await group())?.collections.map(({ isAtRisk }) => isAtRisk), { timeout: WAIT.deadlineMs })
     .toEqual([false, false, false]);
+  for (const name of ["library", "university", "museum"]) {
+    const { problems } = (await callRunningNode(join(folder, name), "status", {}))?.result ?? {};
+    // That one depends on the machine.
+    expect(
+      problems?.filter(({ code }) => code !== "volume-low"),
+      name,
+    ).toEqual([]);
+  }
   await using concurrent = start(folder);
   await concurrent.prints("npm start is running already");
 
