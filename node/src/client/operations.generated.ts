@@ -393,13 +393,13 @@ export type Operations = {
   /** Create a personal token, and return only its secret. */
   "token-create": { input: { name: string; role: "reader" | "contributor" | "administrator"; collection?: string; days: number }; result: string };
   /** Create a personal token. */
-  "token-issue": { input: { name: string; role: "reader" | "contributor" | "administrator"; collection?: string; days: number }; result: { id: string; name: string; grants: { archive?: "reader" | "contributor" | "administrator"; collections?: Record<string, "reader" | "contributor" | "administrator"> }; author: string; createdAt: string; expiresAt: string; isSuspended?: boolean; token: string } };
+  "token-issue": { input: { name: string; role: "reader" | "contributor" | "administrator"; collection?: string; days: number }; result: { id: string; name: string; grants: { archive?: "reader" | "contributor" | "administrator"; collections?: Record<string, "reader" | "contributor" | "administrator"> }; author: string; issuer?: string; createdAt: string; expiresAt: string; isSuspended?: boolean; token: string; isShortened?: boolean } };
   /** The caller's personal tokens; for an administrator, all of them. */
-  "token-list": { input: Record<string, never>; result: ReadonlyArray<{ id: string; name: string; grants: { archive?: "reader" | "contributor" | "administrator"; collections?: Record<string, "reader" | "contributor" | "administrator"> }; author: string; createdAt: string; expiresAt: string; isSuspended?: boolean }> };
+  "token-list": { input: Record<string, never>; result: ReadonlyArray<{ id: string; name: string; grants: { archive?: "reader" | "contributor" | "administrator"; collections?: Record<string, "reader" | "contributor" | "administrator"> }; author: string; issuer?: string; createdAt: string; expiresAt: string; isSuspended?: boolean }> };
   /** Revoke a personal token. */
-  "token-revoke": { input: { id: string }; result: { id: string; name: string; grants: { archive?: "reader" | "contributor" | "administrator"; collections?: Record<string, "reader" | "contributor" | "administrator"> }; author: string; createdAt: string; expiresAt: string; isSuspended?: boolean } };
+  "token-revoke": { input: { id: string }; result: { id: string; name: string; grants: { archive?: "reader" | "contributor" | "administrator"; collections?: Record<string, "reader" | "contributor" | "administrator"> }; author: string; issuer?: string; createdAt: string; expiresAt: string; isSuspended?: boolean; alsoRevoked: ReadonlyArray<{ id: string; name: string }> } };
   /** One personal token, without its secret. */
-  "token-show": { input: { id: string }; result: { id: string; name: string; grants: { archive?: "reader" | "contributor" | "administrator"; collections?: Record<string, "reader" | "contributor" | "administrator"> }; author: string; createdAt: string; expiresAt: string; isSuspended?: boolean } };
+  "token-show": { input: { id: string }; result: { id: string; name: string; grants: { archive?: "reader" | "contributor" | "administrator"; collections?: Record<string, "reader" | "contributor" | "administrator"> }; author: string; issuer?: string; createdAt: string; expiresAt: string; isSuspended?: boolean } };
   /** Erase a collection that is in the trash. */
   "trash-erase-collection": { input: { collection: string }; result: boolean };
   /** Erase a file that is in the trash, or in a collection that is. */

@@ -175,6 +175,7 @@ export const PROBLEM_KINDS = {
   "configuration-not-applied": error("configuration", "a part of the configuration has no effect", "Correct it."),
   "proxy-unlisted": warning("configuration", "requests come through an unlisted proxy", "List it, if it is yours."),
   "token-unusable": error("configuration", "no access token is accepted", "Store a valid one."),
+  "token-expiring": warning("configuration", "a personal token expires within a week", "Replace and revoke it."),
   "secrets-unreadable": error("configuration", "saved secrets cannot be opened", "Enter them again."),
   "certificate-expiring": warning("configuration", "a certificate expires within a week", "Renew it."),
   "certificate-expired": error("configuration", "a certificate has expired", "Renew it."),

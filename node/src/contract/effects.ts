@@ -53,6 +53,7 @@ const NoteSchema = Type.Object({
     "peer-refused",
     "block-lifted",
     "entry-removed",
+    "token-revoked",
     "approval-withdrawn",
     "member-removed",
     "removal-confirmed",

@@ -21,6 +21,7 @@ import {
 import type { ProblemSource } from "./status/problems.ts";
 import { readDamage, readState } from "./status/read-state.ts";
 import { settingProblems, trashProblems, withdrawalProblems } from "./status/restriction-items.ts";
+import { tokenProblems } from "./tokens/problems.ts";
 
 const SOURCES: Readonly<Record<string, ProblemSource<FeatureOptions>>> = {
   volume: (_needs, { state, language }) => volumeItems(state(), language),
@@ -34,6 +35,7 @@ const SOURCES: Readonly<Record<string, ProblemSource<FeatureOptions>>> = {
   backups: (_needs, { state, language }) => backupItems(state(), language),
   certificates: (_needs, { state, language }) => certificateItems(state(), language),
   identity: ({ identityExports }, { language }) => identityItems(identityExports.state(), language),
+  tokens: tokenProblems,
   crawls: crawlProblems,
   settings: settingProblems,
   trash: trashProblems,

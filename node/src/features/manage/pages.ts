@@ -31,6 +31,8 @@ export interface ManagePage {
   readonly isAdministrator: boolean;
   /** Logged in with a personal token, which others may have too. */
   readonly hasToken: boolean;
+  /** When that token expires, if that is soon. RFC 3339. */
+  readonly tokenExpiresAt?: string | undefined;
   /** Number of items on the status page that need attention. */
   readonly attentionItems: number;
   readonly waiting?: DecisionList | undefined;
@@ -45,6 +47,7 @@ export function managePage(page: ManagePage, language: Language): string {
   const create = page.isAdministrator ? { path: "/collection", label: t.newCollection } : undefined;
   const main = html`${pageHeading(t.heading, create)}
 ${attentionItems === 0 ? undefined : html`<p class="notice"><a href="/state">${t.attention(attentionItems)}</a></p>`}
+${page.tokenExpiresAt && html`<p class="notice">${t.tokenExpires(FORMATS[language].day(page.tokenExpiresAt))}</p>`}
 ${page.waiting && firstDecisions(page.waiting, page.formToken, language)}${stepList(page.steps, language)}${figureList(page, language)}
 <div class="tasks">${sectionsOf(page.pages).map((section) => task(section, language))}</div>
 ${account(page, language)}`;

@@ -14,6 +14,7 @@ import { otherProblems } from "../decisions/decision-list.ts";
 import { readDecisions } from "../decisions/sources.ts";
 import type { FeatureOptions } from "../options.ts";
 import { byCause } from "../status/cause-items.ts";
+import { expiresSoon } from "../tokens/expiry.ts";
 import { firstSteps } from "./first-steps.ts";
 import { managePage } from "./pages.ts";
 
@@ -24,6 +25,7 @@ export const managePageRoutes: FastifyPluginAsync<FeatureOptions> = async (app, 
   app.get("/manage", route, async (request, reply) => {
     const viewer = viewerOf(request);
     const { name = "", tokenId } = logins.sessionOf(request) ?? {};
+    const token = tokenId === undefined ? undefined : logins.tokens.valid(tokenId);
     const isAdministrator = hasRole(callerOf(request), "administrator");
     // Users must be able to log out even when a part of the node fails.
     const hasOverview = isAdministrator && isPrimary;
@@ -35,6 +37,7 @@ export const managePageRoutes: FastifyPluginAsync<FeatureOptions> = async (app, 
         pages: viewer.kind === "user" ? viewer.pages : [],
         isAdministrator,
         hasToken: tokenId !== undefined,
+        tokenExpiresAt: token && expiresSoon(token, Date.now()) ? token.expiresAt : undefined,
         attentionItems: byCause(overview?.problems ?? []).length,
         waiting: overview?.waiting,
         steps: overview?.steps ?? [],

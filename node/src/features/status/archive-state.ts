@@ -95,7 +95,7 @@ export interface StateItem {
   /** For a problem that has its own event. It is sent once for each key. */
   readonly notice?:
     | {
-        readonly event: "backup-failed" | "peer-unreachable" | "consent-needed";
+        readonly event: "backup-failed" | "peer-unreachable" | "consent-needed" | "problem";
         readonly key: string;
         readonly text: string;
       }

@@ -3,6 +3,7 @@
 import Type, { type Static } from "typebox";
 import { requireRole } from "../../archive/access.ts";
 import { grantsOf, hasRole, identityOf, ROLES } from "../../archive/caller.ts";
+import { AccessError } from "../../archive/errors.ts";
 import type { ValueOf } from "../../contract/schema-fields.ts";
 import { text } from "../../contract/schema-fields.ts";
 import { OperationError } from "../../operations/errors.ts";
@@ -11,6 +12,7 @@ import { entryRemoved } from "../../operations/preview.ts";
 import type { PersonalToken } from "../../web/login/personal-tokens.ts";
 import { operation } from "../declare.ts";
 import type { FeatureOptions } from "../options.ts";
+import { daysOf } from "./expiry.ts";
 import { credentialOf, issuableRoles, mayManage } from "./permissions.ts";
 
 const RoleSchema = Type.Enum([...ROLES]);
@@ -30,6 +32,7 @@ const TokenSchema = Type.Object({
     collections: Type.Optional(Type.Record(Type.String(), RoleSchema)),
   }),
   author: text("Who created it; empty for the archive's access token"),
+  issuer: Type.Optional(text("Id of the token that created it, and with which it ends")),
   createdAt: text("RFC 3339"),
   expiresAt: text("RFC 3339"),
   isSuspended: Type.Optional(Type.Boolean({ description: "Present if it does not work although it has not expired" })),
@@ -42,8 +45,6 @@ const CREATING = {
   description:
     "It has at most the caller's role. A personal token creates others only where it is an administrator, and they end with it.",
   input: NewToken,
-  audit: ({ name, role, collection, days }: ValueOf<typeof NewToken>) =>
-    ({ action: "create-token", collection, subject: `${name} (${role}, ${days} days)` }) as const,
 };
 
 export const TOKEN_OPERATIONS = {
@@ -71,32 +72,53 @@ export const TOKEN_OPERATIONS = {
     ...CREATING,
     output: Secret,
     run: create,
+    audit: (wanted, token, { logins }) => creation(wanted, logins.tokens.find(token)),
   }),
   "token-issue": operation({
     summary: "Create a personal token",
     ...CREATING,
-    output: Type.Object({ ...TokenSchema.properties, token: Secret }),
+    output: Type.Object({
+      ...TokenSchema.properties,
+      token: Secret,
+      isShortened: Type.Optional(
+        Type.Boolean({ description: "Present if it ends with its issuer, before `days` have passed" }),
+      ),
+    }),
     run: async (needs, wanted, call) => {
       const token = await create(needs, wanted, call);
       const created = needs.logins.tokens.find(token);
       if (created === undefined) throw new OperationError("REFUSED", { message: "your own access has just ended" });
-      return { ...viewOf(needs, created, call), token };
+      const isShortened = created.expiresAt === needs.logins.tokens.valid(created.issuer ?? "")?.expiresAt;
+      return { ...viewOf(needs, created, call), token, ...(isShortened && { isShortened }) };
     },
+    audit: creation,
     http: { route: "POST /api/v1/tokens", status: 201 },
   }),
   "token-revoke": operation({
     summary: "Revoke a personal token",
     description: "This also revokes the tokens that were created with it, and ends the logins that used any of them.",
     input: Id,
-    output: TokenSchema,
+    output: Type.Object({
+      ...TokenSchema.properties,
+      alsoRevoked: Type.Array(Type.Object({ ...Id.properties, name: NewToken.properties.name }), {
+        description: "The unexpired tokens that were created with it",
+      }),
+    }),
     ...USERS,
     run: async (needs, { id }, call) => {
-      const token = managedToken(needs, id, call);
+      const token = { ...managedToken(needs, id, call), alsoRevoked: endingWith(needs, id) };
       await needs.logins.tokens.revoke(id, call.author);
       return token;
     },
-    preview: async (needs, { id }, call) => entryRemoved(managedToken(needs, id, call).name),
-    audit: (_input, { name }) => ({ action: "revoke-token", subject: name }),
+    preview: async (needs, { id }, call) => {
+      const removed = entryRemoved(managedToken(needs, id, call).name);
+      const others = endingWith(needs, id).map(({ name }) => ({ code: "token-revoked", subject: name }) as const);
+      return { ...removed, notes: [...(removed.notes ?? []), ...others] };
+    },
+    audit: (_input, { name, alsoRevoked: { length } }) => ({
+      action: "revoke-token",
+      subject: length === 0 ? name : `${name}, and ${length} created with it`,
+    }),
     http: { route: "DELETE /api/v1/tokens/:id", status: 204 },
   }),
   "login-end": operation({
@@ -120,7 +142,7 @@ export const TOKEN_OPERATIONS = {
 };
 
 async function create(
-  { logins: { tokens } }: FeatureOptions,
+  { logins: { tokens }, access }: FeatureOptions,
   { name, role, collection, days }: Static<typeof NewToken>,
   { caller, author }: Call,
 ): Promise<string> {
@@ -129,8 +151,19 @@ async function create(
     requireRole(caller, issuer === undefined ? role : "administrator", collection);
     throw new OperationError("REFUSED", { message: "this token ends a chain of tokens, and cannot create another" });
   }
+  if (collection !== undefined && !access.has(collection)) throw new AccessError("COLLECTION_UNKNOWN", { collection });
   const owner = identityOf(caller);
   return tokens.create({ name, grants: grantsOf(role, collection), days, author, owner, issuer, groupIds });
+}
+
+function creation({ name, role, collection, days }: ValueOf<typeof NewToken>, created: TokenView | undefined) {
+  const subject = `${name} (${role}, ${created === undefined ? days : daysOf(created)} days)`;
+  return { action: "create-token", collection, subject } as const;
+}
+
+function endingWith({ logins }: FeatureOptions, issuer: string) {
+  const unexpired = logins.tokens.createdWith(issuer).filter(({ expiresAt }) => Date.parse(expiresAt) > Date.now());
+  return unexpired.map(({ id, name }) => ({ id, name }));
 }
 
 function managedToken(needs: FeatureOptions, id: string, call: Call): TokenView {
@@ -142,8 +175,8 @@ function managedToken(needs: FeatureOptions, id: string, call: Call): TokenView 
 
 /** Only a local user also gets the account and the groups of the token's author. */
 function viewOf({ logins }: FeatureOptions, token: PersonalToken, { isLocal }: Call): TokenView {
-  const { id, name, grants, author, createdAt, expiresAt } = token;
+  const { id, name, grants, author, issuer, createdAt, expiresAt } = token;
   const isSuspended = logins.tokens.valid(id) === undefined && Date.parse(expiresAt) > Date.now();
-  const shown = isLocal ? token : { id, name, grants, author, createdAt, expiresAt };
+  const shown = isLocal ? token : { id, name, grants, author, issuer, createdAt, expiresAt };
   return { ...shown, ...(isSuspended && { isSuspended }) };
 }

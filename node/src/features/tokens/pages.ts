@@ -9,6 +9,7 @@ import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { shownName } from "../../web/ui/slots.ts";
 import { type FormValues, inputField, selectField } from "../crawls/forms.ts";
+import { REVIEW } from "../previews/pages.ts";
 
 export const TEXTS = catalog("tokens");
 
@@ -19,9 +20,17 @@ interface ListedToken {
   /** RFC 3339. */
   readonly expiresAt: string;
   readonly isExpired: boolean;
+  readonly expiresSoon?: boolean;
   /** Its author no longer has its role. */
   readonly isSuspended?: boolean;
   readonly grants: Grants;
+}
+
+interface MadeToken {
+  readonly token: string;
+  readonly link: string | undefined;
+  /** When it expires, if that is earlier than the user asked. RFC 3339. */
+  readonly shortenedTo?: string | undefined;
 }
 
 export interface TokensPage {
@@ -36,7 +45,7 @@ export interface TokensPage {
   /** The fields of a form that asked for a role which the user does not have in that scope. */
   readonly refused?: FormValues | undefined;
   /** A newly created token, which is shown only once. */
-  readonly made?: { readonly token: string; readonly link: string | undefined } | undefined;
+  readonly made?: MadeToken | undefined;
   readonly formToken: string;
 }
 
@@ -55,19 +64,21 @@ ${items.length === 0 ? html`<p class="empty">${t.empty}</p>` : html`<ul class="p
   return pageOf({ language, title: t.title, main, query: "" });
 }
 
-function shownOnce({ token, link }: NonNullable<TokensPage["made"]>, language: Language): Html {
+function shownOnce({ token, link, shortenedTo }: MadeToken, language: Language): Html {
   const t = TEXTS[language];
   const share = link === undefined ? undefined : html`<br>${t.share}<br><code class="url">${link}</code>`;
-  return successNotice(html`${t.created}<br><code class="url">${token}</code>${share}`);
+  const shortened = shortenedTo && html`<p class="notice">${t.shortened(FORMATS[language].day(shortenedTo))}</p>`;
+  return html`${successNotice(html`${t.created}<br><code class="url">${token}</code>${share}`)}${shortened}`;
 }
 
 function item(
-  { id, name, author, expiresAt, isExpired, isSuspended, grants }: ListedToken,
+  { id, name, author, expiresAt, isExpired, expiresSoon, isSuspended, grants }: ListedToken,
   formToken: string,
   language: Language,
 ): Html {
   const t = TEXTS[language];
   const facts = [
+    expiresSoon === true ? html`<b>${t.expiresSoon}</b>` : undefined,
     grants.archive === undefined ? undefined : t.roles[grants.archive],
     ...Object.entries(grants.collections ?? {}).map(
       ([collection, role]) => html`${t.roles[role]} (${shownName(collection)})`,
@@ -77,7 +88,7 @@ function item(
     isSuspended === true ? t.suspended : undefined,
   ];
   return html`<li class="item"><div><b>${name}</b> <span class="facts">${joined(facts)}</span></div>
-<form method="post" action="/tokens/revoke">${formTokenField(formToken)}<input type="hidden" name="id" value="${id}">
+<form method="post" action="/tokens/revoke${REVIEW}">${formTokenField(formToken)}<input type="hidden" name="id" value="${id}">
 <button class="minor danger" aria-label="${t.revokeNamed(name)}">${t.revoke}</button></form></li>`;
 }
 

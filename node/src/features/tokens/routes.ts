@@ -10,8 +10,11 @@ import { originOf } from "../../web/links.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
-import { call } from "../calls.ts";
+import { call, previewCall } from "../calls.ts";
 import type { Routes } from "../feature.ts";
+import { REVIEW } from "../previews/pages.ts";
+import { sendReview } from "../previews/send-review.ts";
+import { expiresSoon } from "./expiry.ts";
 import { NewToken } from "./operations.ts";
 import { SHARED_PATH, TEXTS, type TokensPage, tokensPage } from "./pages.ts";
 import { credentialOf, issuableRoles } from "./permissions.ts";
@@ -42,6 +45,7 @@ export const tokenPageRoutes: Routes = async (app, options) => {
       tokens: listed.map((token) => ({
         ...token,
         isExpired: Date.parse(token.expiresAt) <= Date.now(),
+        expiresSoon: expiresSoon(token, Date.now()),
         isSuspended: token.isSuspended === true,
       })),
       collections: names.filter((name) => rolesIn(request, name).length > 0),
@@ -65,10 +69,18 @@ export const tokenPageRoutes: Routes = async (app, options) => {
       throw new HttpProblem("role-too-low", "this form needs a login: with a token, use POST /api/v1/tokens");
     }
     if (!rolesIn(request, place).includes(role)) return show(request, reply.code(403), { refused: request.body });
-    const token = await call(options, request, "token-create", { name, role, collection: place, days });
+    const wanted = { name, role, collection: place, days };
+    const { token, expiresAt, isShortened } = await call(options, request, "token-issue", wanted);
     const isShared = role === "reader" && place !== undefined;
     const link = isShared ? `${originOf(request)}${SHARED_PATH}${token}` : undefined;
-    return show(request, reply, { made: { token, link } });
+    return show(request, reply, { made: { token, link, shortenedTo: isShortened ? expiresAt : undefined } });
+  });
+
+  app.post(`/tokens/revoke${REVIEW}`, formRoute(USERS, { body: Revoked }), async (request, reply) => {
+    const token = tokens.all().find(({ id }) => id === request.body.id);
+    if (token === undefined) return reply.redirect("/tokens", 303);
+    const effects = await previewCall(options, request, "token-revoke", { id: token.id });
+    return sendReview(reply, { effects, question: "revoke", subject: token.name, back: "/tokens" });
   });
 
   app.post("/tokens/revoke", formRoute(USERS, { body: Revoked }), async (request, reply) => {

@@ -243,6 +243,9 @@ describe("a login with a personal token", () => {
     const { token: invited } = await issue(first, {});
     const link = await issue(invited, { role: "reader", collection: "hidden" });
     expect(link.text).toContain(`/shared/${link.token}`);
+    expect(link.text).toContain("expires earlier than you asked");
+    const review = await (await browserWith(TOKEN)).post("/tokens/revoke/review", { id: idOf(first) });
+    expect(review.text.match(/also revokes the token guest/g)).toHaveLength(2);
     const { edits } = archive.services;
     const tokens = new PersonalTokens(edits, () => Date.now());
     expect(tokens.find(link.token)?.expiresAt).toBe(tokens.valid(idOf(first))?.expiresAt);

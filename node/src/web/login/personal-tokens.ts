@@ -86,9 +86,14 @@ export class PersonalTokens {
   async revoke(id: string, author: string): Promise<boolean> {
     if (this.#kept.get(id) === undefined) return false;
     // Each is deleted, because earlier releases do not check issuers.
-    const revoked = this.#kept.all().filter(({ key }) => this.#chain(key).some((token) => token.id === id));
-    await this.#edits.write(...revoked.map(({ key }) => ({ kind: TOKEN_KIND, key, value: null, author })));
+    const revoked = [id, ...this.createdWith(id).map((token) => token.id)];
+    await this.#edits.write(...revoked.map((key) => ({ kind: TOKEN_KIND, key, value: null, author })));
     return true;
+  }
+
+  /** The tokens that were created with this one, directly or through others. */
+  createdWith(id: string): readonly PersonalToken[] {
+    return this.all().filter(({ issuer }) => this.#chain(issuer).some((token) => token.id === id));
   }
 
   /** All tokens, including expired ones, newest first. */
