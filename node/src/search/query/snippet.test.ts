@@ -25,10 +25,10 @@ test("wherever the query words are in a long text, the snippet contains one and 
 
 test.each([
   ["The lake", "The lake\nIt froze.", "It froze."],
-  ["The Lake | Courier", "Courier\nMonday\nThe lake\nOur lake froze.", "Our <mark>lake</mark> froze."],
-  ["Courier: Winter", "Winter\nIt froze.", "It froze."],
+  ["The Lake | Courier", "Courier\nMonday\nThe lake\nOur lake froze.", "Monday Our <mark>lake</mark> froze."],
+  ["Courier: Winter", "Winter¶\nIt froze.", "It froze."],
   ["The lake", "The lake froze.\nAgain.", "The <mark>lake</mark> froze. Again."],
-  ["Winter", "At the lake\nWinter\nIt froze.", "At the <mark>lake</mark> Winter It froze."],
+  ["Winter", "At the lake\nWinter\nIt froze.", "At the <mark>lake</mark> It froze."],
   ["The lake", "The lake", "The <mark>lake</mark>"],
   ["The lake", "The lake\nIt froze.\nMenu lake", "It froze."],
   ["The lake", "The lake\nMenu lake", "The <mark>lake</mark>"],

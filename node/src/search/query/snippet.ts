@@ -15,6 +15,8 @@ const SHOWN_WORDS = 32;
 const PIECE_CHARS = 512;
 /** Maximum matches considered; more would not improve the snippet. */
 const MAX_MATCHES = 400;
+/** Lines with the title that are left out: a description, a breadcrumb and a heading. */
+const MAX_REPEATS = 3;
 
 const ESCAPES: Readonly<Record<string, string>> = {
   "&": "&amp;",
@@ -102,19 +104,28 @@ function findMatches({ text, word: first, mainWords }: ShownPassage, marks: read
   return { start, matches, menus };
 }
 
-/** Where the text begins below a heading that repeats the title; `undefined` if nothing can be left out. */
-function belowTitle({ text, word, title, mainWords }: ShownPassage, marks: readonly Occurrence[]) {
-  const lines = word === 0 && title ? titleLines(text, title) : [];
-  const offset = lines.at(-1)?.end;
-  if (offset === undefined || offset === text.length) return undefined;
+function countWords(text: string): number {
   let words = 0;
-  let hasOtherMatch = false;
-  visitSpans(text.slice(0, offset), (begin) => {
-    const isTitle = lines.some(({ start, end }) => begin >= start && begin < end);
-    hasOtherMatch ||= !isTitle && marks.some(({ position }) => position === words);
+  visitSpans(text, () => {
     words += 1;
   });
-  return hasOtherMatch || words >= (mainWords ?? Number.POSITIVE_INFINITY) ? undefined : { offset, words };
+  return words;
+}
+
+type Marked = readonly [ShownPassage, readonly Occurrence[]];
+
+/** Cuts a line out of the first passage, unless it is in the menus or is the whole main text. */
+function withoutLine([passage, marks]: Marked, { start, end }: Match): Marked {
+  const { text, mainWords = Number.POSITIVE_INFINITY } = passage;
+  const [first, words] = [countWords(text.slice(0, start)), countWords(text.slice(start, end))];
+  if (first >= mainWords || words >= mainWords) return [passage, marks];
+  // A match in that line is one in the main text, so those in the menus still do not count.
+  const limit = (marks[0]?.position ?? 0) < mainWords ? mainWords : Number.POSITIVE_INFINITY;
+  const kept = marks.filter(({ position }) => position < first || (position >= first + words && position < limit));
+  return [
+    { ...passage, text: text.slice(0, start) + text.slice(end), mainWords: mainWords - words },
+    kept.map(({ position, unit }) => ({ position: position < first ? position : position - words, unit })),
+  ];
 }
 
 /** Moves a cut to the next space nearby, so that words stay whole; scripts without spaces are cut where they are. */
@@ -145,17 +156,9 @@ function render(text: string, from: number, to: number, matches: readonly Match[
  * @returns HTML in which the only markup is `<mark>`
  */
 export function makeSnippet(passage: ShownPassage, marks: readonly Occurrence[]): string {
-  const below = belowTitle(passage, marks);
-  if (below === undefined) return snippetOf(passage, marks);
-  const { offset, words } = below;
-  const { mainWords = Number.POSITIVE_INFINITY } = passage;
-  // A match in the heading is one in the main text, so those in the menus do not count.
-  const isInMain = (marks[0]?.position ?? 0) < mainWords;
-  const rest = marks.filter(({ position }) => position >= words && (position < mainWords || !isInMain));
-  return snippetOf(
-    { ...passage, text: passage.text.slice(offset), mainWords: mainWords - words },
-    rest.map(({ position, unit }) => ({ position: position - words, unit })),
-  );
+  const { text, word, title } = passage;
+  const repeats = word === 0 && title ? titleLines(text, title).slice(0, MAX_REPEATS) : [];
+  return snippetOf(...repeats.reduceRight<Marked>(withoutLine, [passage, marks]));
 }
 
 /** If the best match is in a later passage, the snippet is the beginning of this one. */
