@@ -1,5 +1,5 @@
 /**
- * Bench `large-index`: a node whose full-text index has `BENCH_INDEX_DOCUMENTS` documents, 10 million by default. That takes
+ * Bench `large-index`: a node whose full-text index has `BENCH_INDEX_DOCUMENTS` documents, in whole millions. Ten take
  * 9 GB of disk. `BENCH_INDEX_DIR` keeps the index for other runs, and `BENCH_INDEX_STEPS` selects steps.
  */
 import { existsSync } from "node:fs";

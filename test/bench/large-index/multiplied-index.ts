@@ -29,7 +29,8 @@ const PAGES = 2_500;
 const IMAGES = [1, 2, 3];
 const DOCS_PER_COPY = PAGES * (1 + IMAGES.length);
 const TEXT_CHARS = 800;
-const COPIES_PER_SEGMENT = 10;
+/** Enough for segments that are not merged again, as in a grown index. */
+const COPIES_PER_SEGMENT = 100;
 /** Above the sequence numbers of the files that a bench uploads. */
 const FIRST_BLOB = 1_000_000;
 
@@ -57,7 +58,7 @@ export async function writeMultipliedIndex(file: string, documents: number): Pro
     using database = openWriter(partial);
     // Marks the empty index as one of this version.
     new IndexWriter(database).flush();
-    database.exec("PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF");
+    database.exec("PRAGMA synchronous = OFF");
     database.prepare("ATTACH ? AS seed").run(seed);
     for (let copy = 0; copy * DOCS_PER_COPY < documents; copy += COPIES_PER_SEGMENT) {
       database.exec("BEGIN");
@@ -65,7 +66,6 @@ export async function writeMultipliedIndex(file: string, documents: number): Pro
       addSegment(database, terms, copy);
       database.exec("COMMIT");
     }
-    database.exec("PRAGMA main.journal_mode = WAL");
   }
   removeDatabase(seed);
   await rename(partial, file);
