@@ -141,3 +141,15 @@ test.each(
   const { code, text } = await send({ token: node.token }, "POST", `/api/v1/operations/${name}`, input);
   expect(code, text).toBe("local-only");
 });
+
+test.each(
+  // That import creates its collection.
+  ALL.filter(
+    ([name, { input, audit }]) =>
+      name !== "unknown-files-import" && audit !== "read-only" && "collection" in (input as TObject).properties,
+  ),
+)("%s does not accept a mistyped collection", async (name, operation) => {
+  const input = { ...inputOf(operation), collection: "mistyped" };
+  const { status, text } = await send({ token: node.token }, "POST", `/api/v1/operations/${name}`, input);
+  expect(Math.floor(status / 100), text).toBe(4);
+});

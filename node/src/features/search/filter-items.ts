@@ -8,7 +8,7 @@ import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { type SearchLink, searchPath } from "../../web/ui/paths.ts";
-import { typeName } from "./type-names.ts";
+import { typeName } from "./type-items.ts";
 
 export const TEXTS = catalog("search");
 
