@@ -87,7 +87,9 @@ export const COMMANDS: Commands = {
       const { entry } = await call("mirror-show", { name });
       if (entry === undefined)
         throw badUsage(`the mirror ${name} was removed; add it again with archive-node mirror add`);
-      await call("mirror-set", changed(entry.value, givenFields(options)));
+      // The node derives these from its groups and campaigns.
+      const { placed: _placed, participation: _participation, ...setting } = entry.value;
+      await call("mirror-set", changed(setting, givenFields(options)));
       return say(`mirror ${name} changed`);
     },
   }),
