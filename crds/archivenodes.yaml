@@ -2460,6 +2460,21 @@ spec:
                       minLength: 1
                       maxLength: 2000
                       description: "The introduction on German pages. Absent: Administrators of the archive decide."
+                    languages:
+                      type: array
+                      minItems: 1
+                      maxItems: 16
+                      x-kubernetes-list-type: atomic
+                      description: "The languages of the pages. The first is the default. Absent: Administrators of the archive decide."
+                      items:
+                        type: string
+                        maxLength: 12
+                        pattern: ^[a-z]{2,3}(-[A-Z][a-z]{3})?(-[A-Z]{2}|-[0-9]{3})?$
+                        description: Such as `fr` or `pt-BR`.
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^[a-z]{2,3}(-[A-Z][a-z]{3})?(-[A-Z]{2}|-[0-9]{3})?$')
+                            message: must be a language such as fr or pt-BR
+                            reason: FieldValueInvalid
                     logo:
                       type: string
                       minLength: 1
@@ -2565,6 +2580,56 @@ spec:
                       minimum: 1
                       maximum: 1000000
                       description: "Searches, comparisons and other expensive requests that anonymous readers may send a minute from one IP address. Absent: Administrators of the archive decide. It is 3000 until then."
+                translations:
+                  type: array
+                  maxItems: 16
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - language
+                  description: "Further languages of the pages. A change applies immediately. Absent: Those that administrators add."
+                  items:
+                    type: object
+                    required:
+                      - language
+                    description: One language.
+                    properties:
+                      language:
+                        type: string
+                        maxLength: 12
+                        pattern: ^[a-z]{2,3}(-[A-Z][a-z]{3})?(-[A-Z]{2}|-[0-9]{3})?$
+                        description: Such as `fr` or `pt-BR`.
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^[a-z]{2,3}(-[A-Z][a-z]{3})?(-[A-Z]{2}|-[0-9]{3})?$')
+                            message: must be a language such as fr or pt-BR
+                            reason: FieldValueInvalid
+                      catalogRef:
+                        type: object
+                        required:
+                          - name
+                        x-kubernetes-map-type: atomic
+                        description: "ConfigMap with the texts under the key `LANGUAGE.arb`, such as `fr.arb`. Absent: No texts."
+                        properties:
+                          name:
+                            type: string
+                            minLength: 1
+                            maxLength: 253
+                            pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                            description: Name of the object, in this namespace.
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                                message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                                reason: FieldValueInvalid
+                      name:
+                        type: string
+                        minLength: 1
+                        maxLength: 100
+                        pattern: ^[^\x00-\x1f\x7f-\x9f]*$
+                        description: "The name of the archive in this language. Absent: `appearance.name`."
+                      introduction:
+                        type: string
+                        minLength: 1
+                        maxLength: 2000
+                        description: "The introduction in this language. Absent: `appearance.introduction`."
                 watches:
                   type: array
                   maxItems: 64

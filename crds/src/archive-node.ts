@@ -7,7 +7,7 @@ import type { Static } from "typebox";
 import { allowInBrowser } from "./archive-node/allow-in-browser.ts";
 import { allowInCollections } from "./archive-node/allow-in-collections.ts";
 import { allowInCrawls } from "./archive-node/allow-in-crawls.ts";
-import { appearance } from "./archive-node/appearance.ts";
+import { appearance, translations } from "./archive-node/appearance.ts";
 import { collections, crawl, ingest } from "./archive-node/content.ts";
 import { ignoreDefaults } from "./archive-node/defaults.ts";
 import { endpoint } from "./archive-node/endpoint.ts";
@@ -155,6 +155,7 @@ export const ArchiveNodeSpecSchema = object(
       login,
       notifications,
       appearance,
+      translations,
       watches,
       allowInBrowser,
       allowInCollections,

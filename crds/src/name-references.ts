@@ -23,7 +23,7 @@ const TARGETS: readonly Target[] = [
     paths:
       /\/(((secret|secretKey|credentials|ca|caBundle|url|allowList|destination|backup|invitation)Refs?|pullSecrets|additionalCAs)\/name|secretName)$/,
   },
-  { kind: "ConfigMap", paths: /\/(seedsRefs?|caBundleRefs|additionalCAs|configMap|configMapKeyRef)\/name$/ },
+  { kind: "ConfigMap", paths: /\/(seedsRefs?|catalogRef|caBundleRefs|additionalCAs|configMap|configMapKeyRef)\/name$/ },
   { kind: "PersistentVolumeClaim", paths: /\/claimNames?$/ },
   { kind: "ServiceAccount", paths: /\/serviceAccountName$/ },
   { group: GROUP, kind: "ArchiveNode", paths: /\/((nodeRef|nodes|invitedBy)\/name|nodeName|assign\/node)$/ },

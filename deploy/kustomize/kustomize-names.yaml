@@ -116,6 +116,9 @@ nameReference:
         path: spec/additionalCAs/name
       - group: archivestream.io
         kind: ArchiveNode
+        path: spec/translations/catalogRef/name
+      - group: archivestream.io
+        kind: ArchiveNode
         path: spec/podTemplate/env/valueFrom/configMapKeyRef/name
       - group: archivestream.io
         kind: ArchiveNode

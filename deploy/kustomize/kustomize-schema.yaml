@@ -66,6 +66,11 @@ definitions:
                     x-kubernetes-patch-strategy: merge
                     x-kubernetes-patch-merge-key: name
                     items: {}
+          translations:
+            type: array
+            x-kubernetes-patch-strategy: merge
+            x-kubernetes-patch-merge-key: language
+            items: {}
           watches:
             type: array
             x-kubernetes-patch-strategy: merge

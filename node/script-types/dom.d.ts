@@ -26,5 +26,4 @@ interface Navigator {
 
 /** What `notices.ts` gives to `in-page-notice.js`, by language. */
 type NoticeTexts = Readonly<Record<"label" | "hide" | "otherPicture" | "otherData", string>>;
-declare const NOTICE_TEXTS: Readonly<Record<string, NoticeTexts>>;
 type PageNotice = { readonly lines: Readonly<Record<string, readonly string[]>>; readonly archive?: string };

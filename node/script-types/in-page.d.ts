@@ -15,6 +15,7 @@ interface RewrittenPage {
   readonly flash: { readonly path: string; readonly hasPlugin: boolean };
   /** The time of the capture that this one stands in for. */
   readonly askedAt?: string;
+  readonly texts: Readonly<Record<string, NoticeTexts>>;
   readonly notice?: PageNotice;
   /** Set in workers and frames that a script has created. */
   readonly archiveOrigin?: string;

@@ -86,6 +86,11 @@ describe.skipIf(!canMount())("with real nodes (needs root)", { timeout: TEST_MS 
     };
   }
 
+  function applyCatalog(catalog: string) {
+    const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "library-translations" } };
+    return kubectl(JSON.stringify({ ...object, data: { "fr.arb": catalog } }), "apply", "-f", "-");
+  }
+
   beforeAll(async () => {
     const file: SiteHandler = ({ method }, response) => {
       if (method === "GET") downloads += 1;
@@ -168,6 +173,8 @@ describe.skipIf(!canMount())("with real nodes (needs root)", { timeout: TEST_MS 
     await library.call("notification-save", { name: "default", webhook: `${site.url}/${SECRET}` });
     await library.call("watch-save", { name: "ferns", query: "fern", destinations: ["default"] });
     await library.call("appearance-set", { fields: { name: "Off", termsUrl: "https://example.org/terms" } });
+    await library.call("translation-set", { language: "fr", catalog: '{"layout.search": "Chercher"}' });
+    await library.call("appearance-set", { fields: { languages: "en,fr" } });
     await library.call("relay-on", {});
 
     await east.eventually("the files", async () => {
@@ -199,6 +206,7 @@ describe.skipIf(!canMount())("with real nodes (needs root)", { timeout: TEST_MS 
 
   test("the objects become ready, and nothing is duplicated, fetched again or wider", async () => {
     const [{ stdout: manifests }, { stdout: patch }] = await Promise.all([plugin(), plugin("--patch")]);
+    await applyCatalog((await library.call("translation-export", { language: "fr", readers: true })).catalog);
     await east.secret("library-webhook", { url: `${site.url}/${SECRET}` });
     const archive = { apiVersion: "archivestream.io/v1alpha1", kind: "ArchiveNode", metadata: { name: "library" } };
     const patches = [{ patch, target: { kind: "ArchiveNode", name: "library" } }];
@@ -243,5 +251,20 @@ describe.skipIf(!canMount())("with real nodes (needs root)", { timeout: TEST_MS 
     expect(objectsIn(stdout)).toEqual([]);
     expect(parse(patch.stdout)).toEqual({ kind: "ArchiveNode", metadata: { name: "library" } });
     expect(stderr.match(/Left out: \w+/g)).toEqual(["Left out: crawl", "Left out: description", "Left out: source"]);
+  });
+
+  test("a translation follows its ConfigMap, and a broken one is reported and keeps its texts", async () => {
+    const has = async (translated: number) =>
+      (await library.call("translation-list", {})).some(
+        (one) => one.owner === "operator" && one.translated === translated,
+      );
+    expect(await has(1)).toBe(true);
+    await applyCatalog('{"layout.search": "Chercher", "layout.copy": "Copier"}');
+    await east.eventually("the second text", () => has(2));
+    await applyCatalog('{"layout.search" "Chercher"}');
+    await east.eventually("the cause in the status", async () =>
+      /fr in translations is invalid.*line 1/.test(JSON.stringify((await east.node("library"))?.status)),
+    );
+    expect(await has(2)).toBe(true);
   });
 });

@@ -1,9 +1,44 @@
-/** `spec.appearance`: how the archive presents itself to readers and search engines. */
-import { displayName, url } from "../schema/formats.ts";
-import { enumOf, integer, object, string } from "../schema/structure.ts";
+/** `spec.appearance` and `spec.translations`: how the archive presents itself to readers and search engines. */
+import { displayName, reference, url } from "../schema/formats.ts";
+import { atomicList, enumOf, integer, mapList, object, string } from "../schema/structure.ts";
 
 const absent = "Administrators of the archive decide.";
 const paragraphs = (description: string) => string({ description, absent }, { minLength: 1, maxLength: 2000 });
+
+const language = string(
+  { description: "Such as `fr` or `pt-BR`." },
+  {
+    maxLength: 12,
+    pattern: "^[a-z]{2,3}(-[A-Z][a-z]{3})?(-[A-Z]{2}|-[0-9]{3})?$",
+    expected: "a language such as fr or pt-BR",
+  },
+);
+
+export const translations = mapList(
+  {
+    description: "Further languages of the pages. A change applies immediately.",
+    absent: "Those that administrators add.",
+  },
+  "language",
+  object(
+    { description: "One language." },
+    {
+      required: { language },
+      optional: {
+        catalogRef: reference({
+          description: "ConfigMap with the texts under the key `LANGUAGE.arb`, such as `fr.arb`.",
+          absent: "No texts.",
+        }),
+        name: displayName({ description: "The name of the archive in this language.", absent: "`appearance.name`." }),
+        introduction: string(
+          { description: "The introduction in this language.", absent: "`appearance.introduction`." },
+          { minLength: 1, maxLength: 2000 },
+        ),
+      },
+    },
+  ),
+  { maxItems: 16 },
+);
 
 export const appearance = object(
   {
@@ -17,6 +52,11 @@ export const appearance = object(
       germanName: displayName({ description: "The name on German pages.", absent }),
       introduction: paragraphs("Plain text for the home page. An empty line starts a paragraph."),
       germanIntroduction: paragraphs("The introduction on German pages."),
+      languages: atomicList(
+        { description: "The languages of the pages. The first is the default.", absent },
+        language,
+        { minItems: 1, maxItems: 16 },
+      ),
       logo: string(
         { description: "A PNG, JPEG or WebP image of at most 120 kB, in base64 without line breaks.", absent },
         { minLength: 1, maxLength: 160_000, pattern: "^[A-Za-z0-9+/]+={0,2}$" },

@@ -26,7 +26,7 @@ function relayOf({ enabled, maxBytesPerSecond, ...others }: Valued<"relay">["val
 }
 
 function exportListItems(draft: Draft): void {
-  const append = (setting: Valued<"watches" | "roles">, path: string, item: object) =>
+  const append = (setting: Valued<"watches" | "roles" | "translations">, path: string, item: object) =>
     draft.change(setting, path, [...((draft.at("spec", ...path.split(".")) ?? []) as readonly object[]), item]);
   for (const setting of draft.open("watches")) {
     const { url, collections, destinations } = setting.value;
@@ -34,11 +34,21 @@ function exportListItems(draft: Draft): void {
     if (url !== undefined && looksSecret(url)) draft.omit(setting, "its URL may have a secret");
     else append(setting, "watches", watch);
   }
+  for (const setting of draft.open("translations")) append(setting, "translations", translationOf(draft, setting));
   for (const setting of draft.open("roles")) {
     const { issuer: _issuer, ...rule } = setting.value;
     if (draft.archive.spec.login === undefined) draft.omit(setting, "the ArchiveNode has no spec.login of its own");
     else append(setting, "login.roles", rule);
   }
+}
+
+function translationOf(draft: Draft, { key, value: { catalog, ...entry } }: Valued<"translations">): object {
+  if (catalog === undefined) return entry;
+  const name = objectName(draft.name, "translations");
+  draft.patchNotes.add(
+    `First create the ConfigMap ${name}. Its key ${key}.arb holds the output of "translation export ${key}".`,
+  );
+  return { ...entry, catalogRef: { name } };
 }
 
 /** Under another name, it would notify twice, and watches would not find it. */

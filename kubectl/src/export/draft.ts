@@ -47,6 +47,7 @@ const NOUNS: { readonly [K in keyof UserValues]: string } = {
   allowInBrowser: "allowInBrowser",
   relay: "relay",
   appearance: "appearance",
+  translations: "translation",
   self: "the archive's own",
 };
 

@@ -28,6 +28,7 @@ const GROUPS: Readonly<Record<string, () => Promise<{ readonly COMMANDS: Command
   copies: () => import("./commands/copies.ts"),
   relay: () => import("./commands/relay.ts"),
   appearance: () => import("./commands/appearance.ts"),
+  translation: () => import("./commands/translation.ts"),
   watch: () => import("./commands/watch.ts"),
   cite: () => import("./commands/cite.ts"),
   export: () => import("./commands/export.ts"),

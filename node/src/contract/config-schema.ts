@@ -20,7 +20,7 @@ import {
 import { OpenSearchConfigSchema } from "./opensearch.ts";
 import { OutgoingConfigSchema } from "./outgoing-proxy.ts";
 import { AllowanceSchema } from "./settings/allowances.ts";
-import { AppearanceSchema } from "./settings/appearance.ts";
+import { APPEARANCE_LIMITS, AppearanceSchema } from "./settings/appearance.ts";
 import { CollectionConfigSchema } from "./settings/collections.ts";
 import { CrawlConfigSchema } from "./settings/crawls.ts";
 import { PATH, SCHEDULE } from "./settings/fields.ts";
@@ -35,6 +35,7 @@ import { RelaySchema } from "./settings/relay.ts";
 import { RoleRuleSchema } from "./settings/roles.ts";
 import { MAX_DECLARED_SITES, SiteSettingSchema } from "./settings/sites.ts";
 import { MAX_DECLARED_SOURCES, SourceConfigSchema } from "./settings/sources.ts";
+import { TranslationSchema } from "./settings/translations.ts";
 import { MAX_WATCHES, WatchSchema } from "./settings/watches.ts";
 import { ScheduleZoneSchema } from "./time-zone.ts";
 
@@ -461,6 +462,13 @@ export const NodeConfigSchema = Type.Object({
   allowInBrowser: Type.Optional(AllowanceSchema),
   relay: Type.Optional(RelaySchema),
   appearance: Type.Optional(AppearanceSchema),
+  translations: Type.Optional(
+    Type.Array(TranslationSchema, {
+      maxItems: APPEARANCE_LIMITS.languages,
+      description: "Further [languages of the pages](../curate/languages.md).",
+      "x-absent": "those that administrators add",
+    }),
+  ),
   notifications: Type.Optional(
     Type.Union([ConfiguredDestinationSchema, Type.Array(ConfiguredDestinationSchema, { maxItems: 16 })], {
       description:

@@ -68,6 +68,7 @@ export { copyCountsOf } from "./settings/policies.ts";
 export * from "./settings/relay.ts";
 export type { SiteSetting } from "./settings/sites.ts";
 export * from "./settings/sources.ts";
+export * from "./settings/translations.ts";
 export * from "./settings-document.ts";
 export * from "./settings-files.ts";
 export * from "./signature.ts";

@@ -44,6 +44,7 @@ export const SettingsDocumentSchema = Type.Object({
     relay: Type.Optional(Entries),
     /** One for each field. Administrators decide on the other fields. */
     appearance: Type.Optional(Entries),
+    translations: Type.Optional(Entries),
   }),
   logLevel: Type.Optional(NodeConfigSchema.properties.logLevel),
   backup: Type.Optional(BackupPolicySchema),

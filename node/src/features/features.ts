@@ -54,6 +54,7 @@ import { siteListPageRoutes } from "./site-list/routes.ts";
 import { statePageRoutes } from "./status/routes.ts";
 import { tagPageRoutes } from "./tags/routes.ts";
 import { tokenPageRoutes } from "./tokens/routes.ts";
+import { translationRoutes } from "./translations/routes.ts";
 import { trashRoutes } from "./trash/routes.ts";
 import { unknownFileRoutes } from "./unknown-files/routes.ts";
 import { uploadRoutes } from "./uploads/api.ts";
@@ -93,6 +94,7 @@ const pageRoutes = async (): Promise<readonly Routes[]> => [
   withdrawnPagesRoutes,
   withdrawalRequestPageRoutes,
   appearancePageRoutes,
+  translationRoutes,
   logoRoutes,
   ...(await outerRoutes("pages")),
   changePageRoutes,

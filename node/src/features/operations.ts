@@ -38,6 +38,7 @@ import { SOURCE_OPERATIONS } from "./sources/operations.ts";
 import { STATUS_OPERATIONS } from "./status/operations.ts";
 import { TAG_OPERATIONS } from "./tags/operations.ts";
 import { TOKEN_OPERATIONS } from "./tokens/operations.ts";
+import { TRANSLATION_OPERATIONS } from "./translations/operations.ts";
 import { TRASH_OPERATIONS } from "./trash/operations.ts";
 import { UNKNOWN_FILE_OPERATIONS } from "./unknown-files/operations.ts";
 import { USER_SETTING_OPERATIONS } from "./user-settings/operations.ts";
@@ -47,6 +48,7 @@ import { WITHDRAWN_PAGE_OPERATIONS } from "./withdrawn-pages/operations.ts";
 
 export const OPERATIONS = {
   ...APPEARANCE_OPERATIONS,
+  ...TRANSLATION_OPERATIONS,
   ...ARCHIVE_COPY_OPERATIONS,
   ...AUDIT_LOG_OPERATIONS,
   ...BACKUP_OPERATIONS,

@@ -22,6 +22,7 @@ import type { ProblemSource } from "./status/problems.ts";
 import { readDamage, readState } from "./status/read-state.ts";
 import { settingProblems, trashProblems, withdrawalProblems } from "./status/restriction-items.ts";
 import { tokenProblems } from "./tokens/problems.ts";
+import { translationProblems } from "./translations/problems.ts";
 
 const SOURCES: Readonly<Record<string, ProblemSource<FeatureOptions>>> = {
   volume: (_needs, { state, language }) => volumeItems(state(), language),
@@ -38,6 +39,7 @@ const SOURCES: Readonly<Record<string, ProblemSource<FeatureOptions>>> = {
   tokens: tokenProblems,
   crawls: crawlProblems,
   settings: settingProblems,
+  translations: translationProblems,
   trash: trashProblems,
   withdrawals: withdrawalProblems,
   "other-archives": otherArchiveProblems,

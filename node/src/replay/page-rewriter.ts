@@ -66,6 +66,7 @@ interface RewriteRequest {
   readonly pathPrefix?: string;
   readonly site?: SiteView;
   readonly requested?: BodyToRewrite["requested"];
+  readonly texts?: BodyToRewrite["texts"];
   readonly toolbar?: SiteToolbar | undefined;
   readonly coding?: CodingChoice | undefined;
 }
@@ -200,7 +201,7 @@ export class PageRewriter {
 /** All that decides the result of rewriting, apart from the body. */
 function taskOf(
   { url, timestamp, headers, insteadOf, variant, echoes, missingStreams }: RawCapture,
-  { collection, purpose, site, requested, toolbar, coding, pathPrefix = "" }: RewriteRequest,
+  { collection, purpose, site, requested, toolbar, texts, coding, pathPrefix = "" }: RewriteRequest,
 ): Task {
   return {
     contentType: fieldOf(headers, "content-type"),
@@ -211,6 +212,7 @@ function taskOf(
     requested,
     compression: coding?.compression,
     toolbar,
+    texts,
     browser: browserSettingsOf(headers),
     isTruncated: isTruncated({ headers }),
     substitution: insteadOf === undefined && variant !== "other" ? undefined : { insteadOf, variant },

@@ -48,8 +48,8 @@ export class ShownBodies {
   }
 }
 
-function keyWithoutTime(content: string, { requested, site, ...task }: Task): string {
-  return JSON.stringify([content, task, requested?.url, site && { ...site, timestamp: undefined }]);
+function keyWithoutTime(content: string, { requested, site, texts, ...task }: Task): string {
+  return JSON.stringify([content, task, texts?.digest, requested?.url, site && { ...site, timestamp: undefined }]);
 }
 
 function timeOf({ requested, site }: Task): string {

@@ -27,7 +27,7 @@ interface Described {
   }[];
 }
 
-const TEXTS = ["default", "a".repeat(64), "a".repeat(16), "sample.example"];
+const TEXTS = ["default", "a".repeat(64), "a".repeat(16), "sample.example", "fr"];
 
 let node: TestNode;
 beforeAll(async () => {

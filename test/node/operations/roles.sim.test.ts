@@ -25,7 +25,15 @@ const USERS: readonly User[] = [
   ...ROLES.flatMap((role) => [{ role, collection: OTHER }, { role, collection: TARGET }, { role }]),
 ];
 /** None of them names anything that exists. Nothing listens at port 1. */
-const TEXTS = ["sample", "a".repeat(64), "a".repeat(16), "https://127.0.0.1:1/", "20200101000000", "sample.example"];
+const TEXTS = [
+  "sample",
+  "a".repeat(64),
+  "a".repeat(16),
+  "https://127.0.0.1:1/",
+  "20200101000000",
+  "sample.example",
+  "fr",
+];
 /** The removal of the target comes last. */
 const ALL = Object.entries<AnyOperation>(OPERATIONS).toSorted(
   ([a], [b]) => Number(a === "collection-remove") - Number(b === "collection-remove"),

@@ -163,6 +163,12 @@ test("the folders that sources may use change without a restart", async () => {
   expect((await client.call("/source?type=folder", { headers: { cookie } })).text).toContain("/allowed/scans");
 });
 
+test("a replica shows the language that an administrator has added", async () => {
+  await runCommandInProcess("translation", "set", "cy", "--name", "Archif", "--data", primary.place.dataDir);
+  const home = () => fetch(`${replica.webUrl}/`, { headers: { accept: "text/html", "accept-language": "cy" } });
+  await waitUntil("the Welsh page", async () => (await (await home()).text()).includes("<title>Archif<"), WAIT);
+});
+
 test("a mirror of the federation document is reported, and the report is constant while nothing changes", async () => {
   const entry = { name: "theirs", peer: "a".repeat(64), collection: "news" };
   await operated.publish({ mirrors: [{ uid: "policy", entry }] });

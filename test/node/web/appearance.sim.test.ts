@@ -126,6 +126,63 @@ test("a logo is served so that nothing in it runs, and is the icon if it is squa
   expect((await web.call(path)).status).toBe(404);
 });
 
+const FRENCH = { "accept-language": "fr-CA" };
+const translation = (...args: string[]) => runCommandInProcess("translation", ...args, "--data", node.dataDir);
+
+test("a partial translation is added, named, replaced and removed", async () => {
+  const file = join(folder, "fr.arb");
+  const { stdout: template } = await translation("export", "fr", "--readers");
+  await writeFile(
+    file,
+    `\ufeff${template.replace('"layout.search": "Search"', '"layout.search": "Chercher", "old": "a"')}`,
+  );
+  const { stdout, stderr } = await translation("set", "fr", "--catalog", file);
+  expect(stdout + stderr).toMatch(/^saved fr: 1 of .*no effect: old/s);
+  expect(await home(FRENCH)).toMatch(/<html lang="fr" .*Skip to content.*<button>Chercher/s);
+  expect(await home()).toContain('href="/language?to=fr" lang="fr" rel="nofollow">Français');
+  expect([await save({ "name.fr": "Archives" }), await save({ "name.fr": "a\nb" })]).toEqual([303, 400]);
+  expect(await home({ cookie: "archive-language=fr" })).toMatch(/<title>Archives<.*Chercher/s);
+
+  await writeFile(file, '{"layout.search": "{mot}"}');
+  expect((await translation("set", "fr", "--catalog", file)).stderr).toContain("layout.search: {mot} is unknown");
+  const upload = (text: string) => person.send(FORM, "/_languages", { language: "fr", catalog: new Blob([text]) });
+  for (const text of ["", "{", '{"old": "a"}']) expect(await upload(text), text).toBe(400);
+  expect((await person.get("/_languages/catalog?tag=fr")).text).toContain("Chercher");
+
+  const archived = () => replay.call(`/news/2030if_/${PAGE}`);
+  const before = await archived();
+  expect(await upload('{"toolbar.hide": "Masquer"}')).toBe(303);
+  const after = await archived();
+  expect([after.text.includes("Masquer"), after.headers["etag"] === before.headers["etag"]]).toEqual([true, false]);
+  expect(await home(FRENCH)).toMatch(/<title>Archives<.*<button>Search/s);
+  await translation("remove", "fr");
+  expect(await home({ cookie: "archive-language=fr" })).toContain('<html lang="en"');
+});
+
+test("the archive chooses its languages, and the form asks only for those", async () => {
+  expect((await command("set", "--languages", "cy,en")).stderr).toContain('add a translation for "cy" first');
+  await save({ languages: "en" });
+  expect(await home({ "accept-language": "de" })).not.toMatch(/lang="de"|class="languages"/);
+  expect((await person.get(FORM)).text).not.toContain("germanName");
+  await save({ languages: "de, en" });
+  expect(await home(FRENCH)).toContain("<title>Stadtarchiv</title>");
+  expect((await person.get(FORM)).text).toContain("germanName");
+  await save({ languages: "" });
+});
+
+test("a catalog of the configuration applies without its mistakes, which the status names", async () => {
+  await writeFile(join(folder, "cy.arb"), '{"layout.search": "Chwilio", "layout.skip": "{"}');
+  const translations = ["cy", "ga"].map((language) => ({ language, catalogFile: `${language}.arb` }));
+  await configure({ translations, appearance: { languages: ["cy", "gd"] } });
+  await homeShows("Chwilio");
+  const { text } = await person.get("/state");
+  for (const part of ["Skip to content", "layout.skip: invalid ICU", "ga.arb cannot be read", "Language gd"])
+    expect(text).toContain(part);
+  expect((await translation("remove", "cy")).stderr).toContain("configuration");
+  await configure({});
+  await homeShows('<html lang="en"');
+});
+
 test("a field of the file applies without a restart, is read-only elsewhere, and survives a mistake", async () => {
   await configure({ appearance: { name: "From the file", termsURL: "https://library.example/terms" } });
   await homeShows("https://library.example/terms");

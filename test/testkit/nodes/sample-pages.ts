@@ -85,6 +85,7 @@ export const SAMPLE_PAGES: readonly string[] = [
   "/roles",
   "/relay",
   "/_appearance",
+  "/_languages",
   "/other-archives",
   "/archive-copies",
   "/identity",

@@ -111,6 +111,8 @@ export type ChangeAction =
   | "add-role"
   | "remove-role"
   | "change-appearance"
+  | "save-translation"
+  | "remove-translation"
   | "enable-relay"
   | "disable-relay"
   | "create-token"

@@ -118,6 +118,7 @@ export const EDIT_STATES: readonly EditState[] = [
     liveRestore: "skipped",
     contents: "the appearance of the archive",
   }),
+  defineState({ kind: "translation", merge: latestWins, liveRestore: "skipped", contents: "added languages" }),
 
   // Users.
   defineState({

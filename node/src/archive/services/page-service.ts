@@ -10,6 +10,25 @@ export interface PageRequest {
   readonly body: Uint8Array | undefined;
 }
 
+type Notice =
+  | "label"
+  | "hide"
+  | "otherPicture"
+  | "otherData"
+  | "otherUrl"
+  | "otherRequest"
+  | "truncated"
+  | "unreadable"
+  | "variant";
+export type NoticeTexts = Readonly<Record<Notice, string>>;
+
+/** The texts of toolbars and notices. Caches share archived pages, so each has all languages, and its script chooses. */
+export interface ReplayTexts {
+  /** The first language is the default. */
+  readonly byTag: Readonly<Record<string, NoticeTexts>>;
+  readonly digest: string;
+}
+
 /** What the toolbar of a page on its own host shows. The page's scripts can read it. */
 export interface SiteToolbar {
   /** Of this archive, by language. */
@@ -65,6 +84,7 @@ export interface PageService {
       readonly requested?: { readonly timestamp: string; readonly url: string };
       /** Set for a page on its own host; absent: all URLs are rewritten to paths of the archive. */
       readonly site?: SiteView;
+      readonly texts: ReplayTexts;
       readonly toolbar?: SiteToolbar | undefined;
       readonly coding?: CodingChoice | undefined;
     },

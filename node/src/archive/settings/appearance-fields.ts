@@ -1,6 +1,6 @@
 /** Reads and changes the fields of the archive's appearance, for commands and for its page. */
 import { entryProblem } from "../../contract/settings/accept-entries.ts";
-import { APPEARANCE_FIELDS, type AppearanceField } from "../../contract/settings/appearance.ts";
+import { APPEARANCE_FIELDS, type AppearanceField, BUILT_IN_LANGUAGES } from "../../contract/settings/appearance.ts";
 import type { SettingOwner } from "../../contract/settings/kinds.ts";
 import { SettingsError } from "../errors.ts";
 import type { Settings } from "./settings.ts";
@@ -40,7 +40,21 @@ function appearanceRows(settings: Pick<Settings, "get">): readonly AppearanceRow
 }
 
 function entryOf(field: AppearanceField, typed: string) {
+  if (field === "languages") return { languages: tagsIn(typed) };
   return { [field]: field === "rateLimit" && /^\d+$/.test(typed) ? Number(typed) : typed };
+}
+
+const tagsIn = (typed: string): string[] => typed.split(/[\s,]+/).filter((tag) => tag !== "");
+
+/** Those of the tags that are neither built in nor added. */
+export function unknownLanguages(settings: Pick<Settings, "get">, tags: readonly string[]): readonly string[] {
+  return tags.filter((tag) => !BUILT_IN_LANGUAGES.some((one) => one === tag) && !settings.get("translations", tag));
+}
+
+function problemOf(settings: AppearanceSettings, field: AppearanceField, typed: string) {
+  const [unknown] = field === "languages" ? unknownLanguages(settings, tagsIn(typed)) : [];
+  if (unknown !== undefined) return { path: "/languages", problem: `add a translation for "${unknown}" first` };
+  return entryProblem("appearance", entryOf(field, typed));
 }
 
 async function changeAppearance(
@@ -54,7 +68,7 @@ async function changeAppearance(
   });
   for (const { field, value, owner } of changes) {
     if (owner !== "user") throw new SettingsError("OTHER_OWNER", { kind: "appearance", key: field, owner });
-    const found = value === "" ? undefined : entryProblem("appearance", entryOf(field, value));
+    const found = value === "" ? undefined : problemOf(settings, field, value);
     if (found !== undefined) throw new SettingsError("INVALID", { kind: "appearance", ...found });
   }
   for (const { field, value } of changes) {

@@ -22,6 +22,7 @@ export const COMMANDS: Commands = {
       "--german-name TEXT": "The name on German pages.",
       "--introduction TEXT": "Plain text for the home page.",
       "--german-introduction TEXT": "The introduction on German pages.",
+      "--languages LIST": "The languages of the pages, such as `cy,en`. The first is the default.",
       "--logo FILE": "A PNG, JPEG or WebP image of at most 120 kB.",
       "--accent-color COLOR": "Such as `'#8a1538'`.",
       "--website-url URL": "The website of the institution.",

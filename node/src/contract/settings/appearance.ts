@@ -16,7 +16,19 @@ export const APPEARANCE_DEFAULTS = {
 } as const;
 /** As base64 it fits into a journal line, and into the annotation in which kubectl keeps an applied object. */
 export const LOGO_BYTES = 120_000;
-export const APPEARANCE_LIMITS = { name: 100, introduction: 2_000, url: 2_048, rateLimit: 1_000_000 } as const;
+export const APPEARANCE_LIMITS = {
+  name: 100,
+  introduction: 2_000,
+  url: 2_048,
+  rateLimit: 1_000_000,
+  languages: 16,
+} as const;
+export const BUILT_IN_LANGUAGES = ["en", "de"] as const;
+/** BCP 47: a language, with an optional script and region. */
+export const LANGUAGE_TAG = {
+  pattern: "^[a-z]{2,3}(-[A-Z][a-z]{3})?(-[A-Z]{2}|-[0-9]{3})?$",
+  examples: ["fr", "pt-BR"],
+};
 export const SEARCH_ENGINE_MODES = ["None", "Descriptions", "All"] as const;
 export const THUMBNAIL_MODES = ["Automatic", "Always", "Never"] as const;
 export type SearchEngineMode = (typeof SEARCH_ENGINE_MODES)[number];
@@ -46,6 +58,14 @@ export const AppearanceSchema = Type.Object(
       "a general sentence",
     ),
     germanIntroduction: text(APPEARANCE_LIMITS.introduction, "The introduction on German pages.", "`introduction`"),
+    languages: Type.Optional(
+      Type.Array(Type.String(LANGUAGE_TAG), {
+        minItems: 1,
+        maxItems: APPEARANCE_LIMITS.languages,
+        description: "The languages of the pages, such as `[cy, en]`. The first is the default.",
+        "x-absent": "English, German and all `translations`",
+      }),
+    ),
     logo: Type.Optional(
       Type.String({ description: "A PNG, JPEG or WebP image of at most 120 kB, in base64.", "x-absent": "no logo" }),
     ),
@@ -133,13 +153,16 @@ export function archiveNodeField(field: string): string {
 function problemOf(entry: AppearanceSetting): FieldProblem | undefined {
   const [[field, value] = ["", ""], ...others] = Object.entries(entry);
   if (others.length > 0) return { path: "", problem: "write one field in each entry" };
-  if (typeof value === "number") return undefined;
+  if (typeof value !== "string") return undefined;
   const path = `/${field}`;
   if (field === "logo") return logoProblem(value);
   if (field === "contactUrl" && /^mailto:[^\s@]+@[^\s@]+$/.test(value)) return undefined;
   if (field.endsWith("Url")) return linkProblem(path, value);
-  const isName = field === "name" || field === "germanName";
-  const isInvalid = isName && (/[\p{Cc}\u202a-\u202e\u2066-\u2069]/u.test(value) || value.trim() === "");
+  return field === "name" || field === "germanName" ? nameProblem(path, value) : undefined;
+}
+
+export function nameProblem(path: string, value: string): FieldProblem | undefined {
+  const isInvalid = /[\p{Cc}\u202a-\u202e\u2066-\u2069]/u.test(value) || value.trim() === "";
   return isInvalid ? { path, problem: "write one line of visible text" } : undefined;
 }
 

@@ -1,4 +1,5 @@
 /** The kinds of entries of the settings model. To add one, add a file to this folder and list it here. */
+
 import { ALLOWANCES } from "./allowances.ts";
 import { APPEARANCE } from "./appearance.ts";
 import { COLLECTIONS } from "./collections.ts";
@@ -15,6 +16,7 @@ import { RELAY } from "./relay.ts";
 import { ROLES } from "./roles.ts";
 import { SITES } from "./sites.ts";
 import { SOURCES } from "./sources.ts";
+import { TRANSLATIONS } from "./translations.ts";
 import { WATCHES } from "./watches.ts";
 
 const KINDS = {
@@ -34,6 +36,7 @@ const KINDS = {
   allowInBrowser: ALLOWANCES,
   relay: RELAY,
   appearance: APPEARANCE,
+  translations: TRANSLATIONS,
 };
 
 export type SettingKind = keyof typeof KINDS;

@@ -15,8 +15,9 @@ import type { Logo } from "../../web/ui/appearance.ts";
 import { catalog, type Texts } from "../../web/ui/catalog.ts";
 import { errorNotice, formTokenField, successNotice } from "../../web/ui/elements.ts";
 import { ownerNote } from "../../web/ui/entries.ts";
+import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";
-import type { Language } from "../../web/ui/language.ts";
+import { LANGUAGE_ATTRIBUTES, LANGUAGE_NAMES, type Language, tagOf } from "../../web/ui/language.ts";
 import { LAYOUT_TEXTS, pageOf } from "../../web/ui/layout.ts";
 import { ROBOTS_PATH } from "../../web/ui/paths.ts";
 import { checkboxField, inputField } from "../crawls/forms.ts";
@@ -28,7 +29,19 @@ export const TYPED_DEFAULTS: TypedAppearance = {
   rateLimit: String(APPEARANCE_DEFAULTS.rateLimit),
 };
 
+const NAME_ATTRIBUTES = html`maxlength="${APPEARANCE_LIMITS.name}" autocomplete="off"`;
+
+/** The name and the introduction in an added language. Their controls are `name.fr` and `introduction.fr`. */
+export interface TranslatedTexts {
+  readonly language: string;
+  readonly name: string;
+  readonly introduction: string;
+  readonly owner: AppearanceRow["owner"];
+}
+
 export interface AppearancePage {
+  readonly languages: readonly Language[];
+  readonly translated: readonly TranslatedTexts[];
   readonly rows: readonly AppearanceRow[];
   readonly logo: Logo | undefined;
   readonly formToken: string;
@@ -38,7 +51,7 @@ export interface AppearancePage {
 }
 
 interface Control {
-  readonly name: AppearanceField;
+  readonly name: string;
   readonly label: string;
   readonly value: string;
   readonly hint: Part;
@@ -50,17 +63,19 @@ type ControlOf = (field: AppearanceField, hint?: Part) => Control;
 export function appearancePage(page: AppearancePage, language: Language): string {
   const t = TEXTS[language];
   const control: ControlOf = (field, hint) => controlOf(page, field, hint, language);
-  const nameAttributes = html`maxlength="${APPEARANCE_LIMITS.name}" autocomplete="off"`;
   const links = LINK_FIELDS.map((field) =>
     linkField(control(field, field === "contactUrl" ? t.hints.contact : undefined)),
   );
   const main = html`<h1>${t.card.title}</h1>${notice(page, language)}
 <form class="appearance" method="post" action="${APPEARANCE_PATH}" enctype="multipart/form-data">${formTokenField(page.formToken)}
 ${section("texts", t.sections.texts, [
-  input(control("name", t.hints.name), nameAttributes),
+  input(control("name", t.hints.name), NAME_ATTRIBUTES),
   paragraphs(control("introduction", t.hints.introduction)),
-  input(control("germanName", t.hints.german), html`${nameAttributes} lang="de"`),
-  paragraphs(control("germanIntroduction", t.hints.german), html`lang="de"`),
+  input(
+    control("languages", t.hints.languages),
+    html`autocomplete="off" placeholder="${page.languages.map(tagOf).join()}"`,
+  ),
+  page.languages.map((offered) => translatedFields(page, offered, language)),
 ])}
 ${section("design", t.sections.design, [
   logoField(control("logo", t.hints.logo), page.logo, language),
@@ -73,6 +88,35 @@ ${section("caching", t.sections.caching, input(control("cacheLifetime", t.hints.
 ${section("limits", t.sections.limits, input(control("rateLimit", t.hints.rateLimit), html`inputmode="numeric" maxlength="7" autocomplete="off"`))}
 ${page.rows.some(({ owner }) => owner === "user") ? html`<p class="save"><button>${t.save}</button></p>` : undefined}</form>`;
   return pageOf({ language, title: t.card.title, main, query: "" });
+}
+
+/** The name and the introduction in one of the archive's languages. They are folded away while both are empty. */
+function translatedFields(page: AppearancePage, offered: Language, language: Language): Html | undefined {
+  const [name, introduction] = translatedControls(page, tagOf(offered), language);
+  if (name === undefined || introduction === undefined) return undefined;
+  const lang = LANGUAGE_ATTRIBUTES[offered];
+  return html`<details class="how"${name.value || introduction.value ? html` open` : undefined}><summary lang="${tagOf(offered)}">${LANGUAGE_NAMES[offered]}</summary>
+<div class="fields">${input(name, html`${NAME_ATTRIBUTES} ${lang}`)}${paragraphs(introduction, lang)}</div></details>`;
+}
+
+function translatedControls(page: AppearancePage, tag: string, language: Language): readonly Control[] {
+  const t = TEXTS[language];
+  const added = page.translated.find((one) => one.language === tag);
+  const isSet = Boolean(added?.name || added?.introduction);
+  if (tag === "de" && !isSet)
+    return (["germanName", "germanIntroduction"] as const).map((field) =>
+      controlOf(page, field, t.hints.german, language),
+    );
+  if (added === undefined || (tag === "en" && !isSet)) return [];
+  const note = ownerNote(added.owner, { file: "translations", operator: "spec.translations" }, language);
+  return (["name", "introduction"] as const).map((field) => ({
+    name: `${field}.${tag}`,
+    label: `${t.labels[field]} (${FORMATS[language].language(tag)})`,
+    value: added[field],
+    hint: note ?? t.hints.translated,
+    isOwn: note === undefined,
+    state: note === undefined ? html`` : html`disabled`,
+  }));
 }
 
 function notice({ isSaved, refused }: AppearancePage, language: Language): Html | undefined {

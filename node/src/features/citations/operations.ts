@@ -71,7 +71,7 @@ async function citationOf({ services }: Needs, webUrl: string, found: Resolution
   const { shownAppearance } = await import("../../web/ui/appearance.ts");
   const { url, timestamp, digest, heldBy, isRestricted } = found.copy;
   const fields = services.settings.list("appearance");
-  const { name, isNamed } = shownAppearance(fields.reduce((all, one) => Object.assign(all, one), {}));
+  const { name, isNamed } = shownAppearance(fields, services.settings.list("translations"));
   const cited = { ...found.copy, archive: isNamed ? name.en : undefined, link: webUrl + citationPath(found.copy) };
   return { url, timestamp, digest, heldBy, isRestricted, ...plainReferences(referencesOf(cited, "en")) };
 }

@@ -4,7 +4,7 @@ import type { CopyMap, FileCopiesPage } from "../../contract/copy-map.ts";
 import { STYLE } from "../../web/ui/assets.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { html, type Part } from "../../web/ui/html.ts";
-import type { Language } from "../../web/ui/language.ts";
+import { LANGUAGE_ATTRIBUTES, type Language } from "../../web/ui/language.ts";
 import {
   banner,
   COPY_TEXTS,
@@ -42,7 +42,7 @@ export function reportPage(
   const files = html`<h2>${ofFiles.heading}</h2>${fileTable(map, atRisk.files, language)}
 ${atRisk.next === undefined ? undefined : html`<p>${t.moreFiles}</p>`}`;
   return html`<!doctype html>
-<html lang="${language}" class="copy-report">
+<html ${LANGUAGE_ATTRIBUTES[language]} class="copy-report">
 <head>
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width">

@@ -2,13 +2,13 @@
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
+import { LANGUAGE_TAG } from "../../contract/settings/appearance.ts";
 import { withoutPrefix } from "../../web/links.ts";
 import { PUBLIC } from "../../web/requests/declarations.ts";
 import { languageCookie } from "../../web/requests/language.ts";
 import { pageRoute } from "../../web/requests/page-routes.ts";
-import { LANGUAGES } from "../../web/ui/language.ts";
 
-const Query = Type.Object({ to: Type.Enum([...LANGUAGES]) });
+const Query = Type.Object({ to: Type.String(LANGUAGE_TAG) });
 
 export const languageRoutes: FastifyPluginAsyncTypebox = async (app) => {
   app.get("/language", pageRoute(PUBLIC, { querystring: Query }), (request, reply) =>

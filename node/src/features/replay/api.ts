@@ -30,6 +30,7 @@ import { takeSlot } from "../../web/limits/caller-slots.ts";
 import type { UntrustedLimits } from "../../web/limits/untrusted-slots.ts";
 import { keepLocation } from "../../web/links.ts";
 import type { Logins } from "../../web/login/logins.ts";
+import { appearanceOf } from "../../web/requests/appearance.ts";
 import { archivedUrl } from "../../web/requests/archived-url.ts";
 import { PUBLIC, PUBLIC_VIEW } from "../../web/requests/declarations.ts";
 import { deadlineSignal, requestSignal } from "../../web/requests/request-signal.ts";
@@ -48,6 +49,7 @@ import { requireStillShown, sendCaptureBody, whileCaptureAllowed } from "../../w
 import { needsRefreshPage, sendRedirect } from "../../web/responses/send-redirect.ts";
 import { wholeCapture } from "../../web/responses/whole-capture.ts";
 import { CAPTURE_PATH, pagePath, TICKET_PATH } from "../../web/ui/paths.ts";
+import { replayTexts } from "../../web/ui/replay-texts.ts";
 import type { Lookup } from "../checks/failed-requests.ts";
 import { redirectToNearest } from "../memento/api.ts";
 import { memoryDatabaseRoutes } from "./memory-database.ts";
@@ -228,12 +230,13 @@ async function sendCapture(
     const response = await findResponse(pages, view, { url, timestamp, use, accept, sent: sentIn(request) }, signal);
     return response && wholeCapture(response);
   };
+  const texts = replayTexts(appearanceOf(request));
   const show = async (one: RawCapture, signal: AbortSignal): Promise<RawCapture> => {
     // Only a read replica that asks on behalf of a browser gets a recorded capture with echoes.
     if (purpose === "id" && one.echoes === undefined) return one;
     const shown = { collection: view.name, pathPrefix, requested: { url, timestamp } };
     const coding = chooseCoding(one, purpose, request);
-    return pages.browsable(one, { ...shown, coding, purpose: purpose === "id" ? "xhr" : purpose }, signal);
+    return pages.browsable(one, { ...shown, texts, coding, purpose: purpose === "id" ? "xhr" : purpose }, signal);
   };
   const open = async (): Promise<RawCapture | undefined> => {
     const signal = deadlineSignal(request, deadlineMs);
@@ -259,7 +262,7 @@ async function sendCapture(
   describeChoice(reply, found, { view, vary, isPage: use === "page", isExact: found.timestamp === timestamp }, options);
   const coding = chooseCoding(found, purpose, request);
   if (coding !== undefined) varyByCoding(reply);
-  if (validate(reply, found, [pages.build, shownAs, replayPolicy(shownAs), coding]))
+  if (validate(reply, found, [pages.build, texts.digest, shownAs, replayPolicy(shownAs), coding]))
     return sendNotModified(reply, found);
   return sendShown(reply, { capture: await show(found, deadline), shownAs, use, open }, options);
 }

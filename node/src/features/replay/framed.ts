@@ -16,6 +16,8 @@ import { neighboursOf } from "../../web/responses/neighbour-captures.ts";
 import { needsPeerView } from "../../web/responses/restricted-page.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { sendRedirect } from "../../web/responses/send-redirect.ts";
+import { catalog } from "../../web/ui/catalog.ts";
+import { perLanguage } from "../../web/ui/language.ts";
 import { pagePath } from "../../web/ui/paths.ts";
 import type { CalendarRequest } from "../calendar/routes.ts";
 import type { ConsoleRoutesOptions } from "../options.ts";
@@ -55,7 +57,7 @@ export async function sendFramed(
     isOtherUrl: isOtherUrl(address, capture.url),
     timestamp,
     askedAt,
-    notes: substituteNotes(capture),
+    notes: notesOn(capture),
     holder,
     isIncomplete,
     isTruncated: isTruncated(capture),
@@ -106,7 +108,7 @@ export async function frameOf(
   const restricted = await restrictedCollection(view, capture, options, signal);
   const place = restricted === undefined ? view.name : options.logins.ticketFor(restricted);
   const isRestricted = restricted !== undefined || (capture.heldBy !== undefined && view.audience === "member");
-  const notices = { isTruncated: isTruncated(capture), notes: substituteNotes(capture) };
+  const notices = { isTruncated: isTruncated(capture), notes: notesOn(capture) };
   return { place: place ?? view.name, timestamp, address: capture.url, isRestricted, ...notices };
 }
 
@@ -164,4 +166,8 @@ function withCode(
   const login = hasRole(callerOf(request), "reader", collection) ? logins.loginOf(request, collection) : undefined;
   const code = logins.sites.newCode(host.label, login === undefined ? { readingRoom: true } : { login });
   return code === undefined ? undefined : { ...host, code };
+}
+
+function notesOn(capture: Parameters<typeof substituteNotes>[0]) {
+  return perLanguage((language) => substituteNotes(capture, catalog("toolbar")[language]));
 }

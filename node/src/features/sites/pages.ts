@@ -4,14 +4,20 @@ import { readFileSync } from "node:fs";
 import { withoutComments } from "../../contract/script-text.ts";
 import { archiveUrl, type SiteSpace } from "../../contract/site-host.ts";
 import type { ShownSite } from "../../web/requests/site-request.ts";
+import type { Appearance } from "../../web/ui/appearance.ts";
 import { digestOf } from "../../web/ui/assets.ts";
 import { catalog } from "../../web/ui/catalog.ts";
 import { Html, html } from "../../web/ui/html.ts";
-import type { Language } from "../../web/ui/language.ts";
+import { LANGUAGE_ATTRIBUTES, type Language, perLanguage } from "../../web/ui/language.ts";
+import { byTag } from "../../web/ui/replay-texts.ts";
 import { REPLAY_TEXTS } from "../replay/pages.ts";
 
 const scriptOf = (file: URL) => withoutComments(readFileSync(file, "utf8"));
 const TEXTS = catalog("sites");
+/** Escaped, because the worker puts them into markup. */
+const WORKER_TEXTS = perLanguage((language) =>
+  Object.fromEntries(Object.entries(TEXTS[language]).map(([key, text]) => [key, html`${text}`.text])),
+);
 const START_SCRIPT = scriptOf(new URL("./site-start.js", import.meta.url));
 const RESUME_SCRIPT = scriptOf(new URL("./site-resume.js", import.meta.url));
 const WORKER_SCRIPT = [
@@ -24,9 +30,9 @@ const WORKER_SCRIPT = [
   .join("");
 export const SITE_START_POLICY = `default-src 'none'; script-src ${digestOf(START_SCRIPT)} ${digestOf(RESUME_SCRIPT)}; worker-src 'self'; connect-src 'self'`;
 
-export function siteWorkerScript(space: SiteSpace, language: Language): string {
+export function siteWorkerScript(space: SiteSpace, appearance: Appearance, language: Language): string {
   const shared = space.isShared && { resumePage: siteResumePage(space, language), archive: space.archive };
-  return `Object.assign(self, ${JSON.stringify({ texts: TEXTS, shared })});\n${WORKER_SCRIPT}`;
+  return `Object.assign(self, ${JSON.stringify({ texts: byTag(appearance, WORKER_TEXTS), shared })});\n${WORKER_SCRIPT}`;
 }
 
 /**
@@ -44,7 +50,7 @@ export function siteStartPage(
   const t = REPLAY_TEXTS[language];
   const archive = archiveUrl(space, `/${site.collection}/${site.timestamp}`);
   return html`<!doctype html>
-<html lang="${language}">
+<html ${LANGUAGE_ATTRIBUTES[language]}>
 <meta charset="utf-8">
 <meta name="color-scheme" content="light dark">
 <title>${t.frame}</title>
@@ -58,7 +64,7 @@ export function siteStartPage(
 export function siteResumePage(space: SiteSpace, language: Language): string {
   const t = TEXTS[language];
   return html`<!doctype html>
-<html lang="${language}">
+<html ${LANGUAGE_ATTRIBUTES[language]}>
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width">
 <title>${REPLAY_TEXTS[language].frame}</title>

@@ -16,6 +16,7 @@ import { ThreadError } from "../../platform/threads/errors.ts";
 import { chooseCoding } from "../../replay/accepted-coding.ts";
 import { findRequestedCapture, findResponse, outcomeOf, sentIn } from "../../replay/lookup/find-requested-capture.ts";
 import { COSTLY } from "../../web/limits/limit-untrusted.ts";
+import { appearanceOf } from "../../web/requests/appearance.ts";
 import { PUBLIC } from "../../web/requests/declarations.ts";
 import { languageOf } from "../../web/requests/language.ts";
 import { deadlineSignal } from "../../web/requests/request-signal.ts";
@@ -34,6 +35,7 @@ import { requireStillShown, sendCaptureBody, whileCaptureAllowed } from "../../w
 import { siteHeaders, sitePolicy, siteTarget } from "../../web/responses/site-headers.ts";
 import { wholeCapture } from "../../web/responses/whole-capture.ts";
 import { checkPath } from "../../web/ui/paths.ts";
+import { replayTexts } from "../../web/ui/replay-texts.ts";
 import { type CaptureRoutesOptions, takeCaptureSlots } from "../replay/api.ts";
 import {
   needsCode,
@@ -123,7 +125,7 @@ export const siteRoutes: FastifyPluginAsyncTypebox<SiteRoutesOptions> = async (a
   });
 
   app.get(`${SITE_PATH}worker.js`, { config: PUBLIC }, async (request, reply) => {
-    const script = siteWorkerScript(spaceOf(request), languageOf(request));
+    const script = siteWorkerScript(spaceOf(request), appearanceOf(request), languageOf(request));
     return reply
       .type("text/javascript; charset=utf-8")
       .headers({ "cache-control": "no-cache", "service-worker-allowed": "/" })
@@ -279,8 +281,9 @@ async function sendPart(
   );
   const toolbar = isPage ? await siteToolbar(request, { view, capture: found, isFramed }, deadline) : undefined;
   const purpose = purposeOf({ isPage, isScript, isMedia });
+  const texts = replayTexts(appearanceOf(request));
   const show = (one: RawCapture, signal: AbortSignal): Promise<RawCapture> =>
-    pages.browsable(one, { ...shownAs, toolbar, purpose, coding: chooseCoding(one, purpose, request) }, signal);
+    pages.browsable(one, { ...shownAs, toolbar, texts, purpose, coding: chooseCoding(one, purpose, request) }, signal);
   const open = async (): Promise<RawCapture | undefined> => {
     const signal = deadlineSignal(request, deadlineMs);
     const again = await find(signal);
@@ -290,7 +293,7 @@ async function sendPart(
   describeChoice(reply, found, { view, vary: CAPTURE_VARY, isPage, isExact: found.timestamp === timestamp }, options);
   const coding = chooseCoding(found, purpose, request);
   if (coding !== undefined) varyByCoding(reply);
-  if (validate(reply, found, [pages.build, shownAs, toolbar, isScript, sitePolicy(space), coding]))
+  if (validate(reply, found, [pages.build, texts.digest, shownAs, toolbar, isScript, sitePolicy(space), coding]))
     return sendNotModified(reply, found);
   const capture = await show(found, deadline);
   await requireStillShown(request, capture);

@@ -61,9 +61,10 @@ const originalOf = (address, site) => {
 };
 /** @param {string} text */
 const escaped = (text) => text.replace(/[&<>"]/g, (sign) => `&#${sign.charCodeAt(0)};`);
-const LANGUAGE =
-  navigator.languages.map((tag) => /** @type {string} */ (tag.split("-")[0])).find((code) => code in self.texts) ??
-  "en";
+const OFFERED = Object.keys(self.texts);
+const [LANGUAGE = "en"] = navigator.languages
+  .flatMap((tag) => (OFFERED.includes(tag) ? tag : OFFERED.filter((one) => one.split("-")[0] === tag.split("-")[0])))
+  .concat(OFFERED);
 /**
  * @param {string} title
  * @param {string} body

@@ -69,6 +69,7 @@ const SHOW: { readonly [K in SettingKind]: Show<K> } = {
   allowInBrowser: ineffective,
   relay: asStored,
   appearance: asStored,
+  translations: asStored,
 };
 
 function entriesOf<K extends SettingKind>(needs: FeatureOptions, kind: K): readonly Promise<UserSetting>[] {

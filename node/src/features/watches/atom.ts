@@ -2,7 +2,7 @@
 import { hash } from "node:crypto";
 import type { Finding, Findings } from "../../archive/services/watch-service.ts";
 import { type Html, html } from "../../web/ui/html.ts";
-import type { Language } from "../../web/ui/language.ts";
+import { type Language, tagOf } from "../../web/ui/language.ts";
 import { findingBody, findingTitle, limitsOf } from "./finding-items.ts";
 import { capturePathOf, comparePathOf, feedPath, type Subject, subjectQuery, watchPath } from "./paths.ts";
 import { feedOf, TEXTS } from "./watch-items.ts";
@@ -25,7 +25,7 @@ export function atomFeed(feed: Feed, language: Language): string {
   const { path, title } = feedOf(subject, language);
   const updated = findings.map(({ availableAt }) => availableAt).sort();
   return html`<?xml version="1.0" encoding="utf-8"?>
-<feed xmlns="http://www.w3.org/2005/Atom" xml:lang="${language}">
+<feed xmlns="http://www.w3.org/2005/Atom" xml:lang="${tagOf(language)}">
 <id>${idOf([origin, feedPath(subject, "en")])}</id>
 <title>${title}</title>
 <subtitle>${[archiveName, ...limitsOf(feed, language)].join(" · ")}</subtitle>

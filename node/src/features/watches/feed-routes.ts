@@ -6,10 +6,12 @@ import type { FastifyRequest } from "fastify";
 import Type, { type Static } from "typebox";
 import { hasRole } from "../../archive/caller.ts";
 import type { Findings } from "../../archive/services/watch-service.ts";
+import { LANGUAGE_TAG } from "../../contract/settings/appearance.ts";
 import { COSTLY } from "../../web/limits/limit-untrusted.ts";
 import { originOf } from "../../web/links.ts";
 import { appearanceOf } from "../../web/requests/appearance.ts";
 import { PUBLIC } from "../../web/requests/declarations.ts";
+import { matchLanguage } from "../../web/requests/language.ts";
 import { pageRoute } from "../../web/requests/page-routes.ts";
 import { deadlineSignal } from "../../web/requests/request-signal.ts";
 import { requestedView } from "../../web/requests/requested-view.ts";
@@ -19,7 +21,6 @@ import { periodIn } from "../../web/requests/typed-date.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
-import { LANGUAGES } from "../../web/ui/language.ts";
 import type { FeatureOptions } from "../options.ts";
 import { atomFeed } from "./atom.ts";
 import { feedPage } from "./feed-page.ts";
@@ -32,7 +33,7 @@ const querystring = Type.Object({
   collection: Type.Optional(Type.Array(CollectionName, { maxItems: 64 })),
   from,
   to,
-  lang: Type.Optional(Type.Enum([...LANGUAGES])),
+  lang: Type.Optional(Type.String(LANGUAGE_TAG)),
 });
 
 /** For reading the texts of a page. What was read is cached, so the next request gets further. */
@@ -47,7 +48,8 @@ export const feedRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app,
   const route = pageRoute({ ...PUBLIC, ...COSTLY }, { querystring });
 
   app.get(FEED_PATH, route, async (request, reply) => {
-    const { lang: language = "en" } = request.query;
+    // A subscription outlives the removal of its language.
+    const language = matchLanguage(request.query.lang ?? "en", appearanceOf(request).languages) ?? "en";
     const { subject, isPending, ...found } = await find(request, request.query, TEXTS_MS.feed, options);
     // A feed reader would take a part for the whole, and report the older changes as news when they follow.
     if (isPending) throw new HttpProblem("overloaded", "the captures of this page are still being compared; try again");

@@ -1,7 +1,7 @@
 /** The paths of feeds and watches. Pure. */
 import type { Finding } from "../../archive/services/watch-service.ts";
 import { ALL_ARCHIVES } from "../../contract/replay-path.ts";
-import type { Language } from "../../web/ui/language.ts";
+import { type Language, tagOf } from "../../web/ui/language.ts";
 import { comparePath, pagePath } from "../../web/ui/paths.ts";
 
 /** Feed readers store this path, so it never changes. */
@@ -29,7 +29,7 @@ export function subjectQuery({ collection = [], ...subject }: Subject): string {
 
 /** Feed readers do not say which language their user reads. */
 export function feedPath(subject: Subject, language: Language): string {
-  return `${FEED_PATH}?${subjectQuery(subject)}${language === "en" ? "" : `&lang=${language}`}`;
+  return `${FEED_PATH}?${subjectQuery(subject)}${tagOf(language) === "en" ? "" : `&lang=${tagOf(language)}`}`;
 }
 
 export function watchPath(subject: Subject): string {

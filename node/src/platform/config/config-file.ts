@@ -2,6 +2,7 @@
 
 import { readFile } from "node:fs/promises";
 import { hostname } from "node:os";
+import { dirname, resolve } from "node:path";
 import { messageOf } from "../../contract/coded-error.ts";
 import { DEFAULT_LIMITS, type NodeConfig, NodeConfigSchema } from "../../contract/config-schema.ts";
 import { publicUrlProblem } from "../../contract/public-url.ts";
@@ -10,6 +11,7 @@ import { schemaProblemOf } from "../../contract/schema-problem.ts";
 import { membersOf } from "../../contract/settings/accept-entries.ts";
 import type { FieldProblem, Members } from "../../contract/settings/entry-kind.ts";
 import type { WrittenEntries } from "../../contract/settings/kinds.ts";
+import { packCatalog } from "../../contract/settings/translations.ts";
 import { withoutEntries } from "../../contract/settings-document.ts";
 import { withFileNames } from "./archive-node-names.ts";
 import {
@@ -71,7 +73,9 @@ export async function readConfigFile(file: string, dataDir: string | undefined):
   // An empty file is usually one that is being written. It must not lift the restrictions of the previous one.
   if (parsed !== membersOf(parsed)) throw bad("/: write an object with settings, or {} for the defaults");
   const certain = isUnicode(bytes) ? parsed : withoutGuessedRules(parsed, bytes.toString());
-  const { config: translated, problems: unconverted } = withFileNames(certain);
+  const { config: translated, problems: unconverted } = withFileNames(
+    await withCatalogs(membersOf(certain), dirname(file)),
+  );
   const { written, problems: unknown } = closeUnknownRestrictions(
     membersOf(coerceToSchema(NodeConfigSchema, withSeedCredentials(withCampaignLimits(translated)))),
   );
@@ -103,6 +107,19 @@ function withoutGuessedRules(value: unknown, asUtf8: string, path = ""): unknown
   const convert = (member: unknown, key: string | number) => withoutGuessedRules(member, asUtf8, `${path}/${key}`);
   if (Array.isArray(value)) return value.map(convert);
   return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, convert(member, name)]));
+}
+
+/** Replaces each `catalogFile` by its content. One that cannot be read stays, and makes its entry invalid. */
+async function withCatalogs(config: Members, folder: string): Promise<Members> {
+  const { translations } = config;
+  if (!Array.isArray(translations)) return config;
+  const read = async (entry: unknown): Promise<unknown> => {
+    const { catalogFile, ...others } = membersOf(entry);
+    if (typeof catalogFile !== "string") return entry;
+    const bytes = await readFile(resolve(folder, catalogFile)).catch(() => undefined);
+    return bytes === undefined ? entry : { ...others, catalog: packCatalog(bytes) };
+  };
+  return { ...config, translations: await Promise.all(translations.map(read)) };
 }
 
 /** A file that lists its capabilities without `crawl` turns its crawls off. */

@@ -9,11 +9,11 @@ const NOTICE_STYLE = `
   span { max-height: 4.2em; overflow: auto; overflow-wrap: anywhere; white-space: pre-line; }
   button { padding: 0 0.4em; border: 0; background: none; color: inherit; font: inherit; cursor: pointer; }
 `;
-const noticeLanguage =
-  (navigator.readerLanguages ?? navigator.languages)
-    .map((tag) => tag.slice(0, 2))
-    .find((code) => code in NOTICE_TEXTS) ?? "en";
-const noticeTexts = /** @type {NoticeTexts} */ (NOTICE_TEXTS[noticeLanguage]);
+const offeredTags = Object.keys(page.texts);
+const [noticeLanguage = "en"] = (navigator.readerLanguages ?? navigator.languages)
+  .flatMap((tag) => (tag in page.texts ? tag : offeredTags.filter((one) => one.split("-")[0] === tag.split("-")[0])))
+  .concat(offeredTags);
+const noticeTexts = /** @type {NoticeTexts} */ (page.texts[noticeLanguage]);
 /** @type {Set<string>} */
 const noticeLines = new Set();
 /** @type {HTMLElement | undefined} */

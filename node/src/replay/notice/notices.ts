@@ -1,23 +1,29 @@
 /** Words what a reader must know of a page that is not quite what was asked for. Pure. */
+
 import { spelledLike } from "../../archive/captures/capture-choice.ts";
 import { withoutSession } from "../../archive/captures/session-ids.ts";
+import type { NoticeTexts, ReplayTexts } from "../../archive/services/page-service.ts";
 import type { SiteView } from "../../contract/site-host.ts";
 import type { Substitution } from "../../contract/substitution.ts";
-import { de } from "../sites/toolbar.de.ts";
-import { en } from "../sites/toolbar.en.ts";
 
 const timeOf = (timestamp: string): string => timestamp.replace(/(....)(..)(..)(..)(..)(..)/, "$1-$2-$3 $4:$5:$6 UTC");
 
-/** @returns the sentences by language */
-export function substituteNotes(shown: Substitution & { readonly timestamp: string }) {
+export function inEachLanguage<T>(
+  texts: ReplayTexts | undefined,
+  create: (texts: NoticeTexts) => T,
+): Record<string, T> {
+  return Object.fromEntries(Object.entries(texts?.byTag ?? {}).map(([tag, ofTag]) => [tag, create(ofTag)]));
+}
+
+export function substituteNotes(
+  shown: Substitution & { readonly timestamp: string },
+  texts: NoticeTexts,
+): readonly string[] {
   const { insteadOf, variant, timestamp } = shown;
-  const notesIn = (texts: typeof en): readonly string[] => {
-    const replaced =
-      insteadOf &&
-      texts[insteadOf.reason].replace("{asked}", timeOf(insteadOf.timestamp)).replace("{shown}", timeOf(timestamp));
-    return [replaced ?? [], variant === "other" ? texts.otherRequest : []].flat();
-  };
-  return { en: notesIn(en), de: notesIn(de) };
+  const replaced =
+    insteadOf &&
+    texts[insteadOf.reason].replace("{asked}", timeOf(insteadOf.timestamp)).replace("{shown}", timeOf(timestamp));
+  return [replaced ?? [], variant === "other" ? texts.otherRequest : []].flat();
 }
 
 export function isOtherUrl(requested: string, captured: string): boolean {
@@ -25,6 +31,7 @@ export function isOtherUrl(requested: string, captured: string): boolean {
 }
 
 interface ShownPage {
+  readonly texts?: ReplayTexts | undefined;
   readonly place: { readonly url: string; readonly timestamp: string };
   readonly requested?: { readonly url: string } | undefined;
   readonly isTruncated?: boolean;
@@ -37,22 +44,25 @@ interface ShownPage {
  *
  * @returns `undefined` for a complete capture of the requested URL and time
  */
-export function noticeOf({ place, requested = place, isTruncated = false, substitution, site }: ShownPage) {
+export function noticeOf({ place, requested = place, isTruncated = false, substitution, site, texts }: ShownPage) {
   const isOther = isOtherUrl(requested.url, place.url);
   if (!isOther && !isTruncated && substitution === undefined) return undefined;
-  const notes = substituteNotes({ ...substitution, timestamp: place.timestamp });
-  const linesIn = ({ otherUrl, truncated }: typeof en) =>
-    [isOther ? otherUrl.split("{url}").join(place.url) : [], isTruncated ? truncated : []].flat();
-  return {
-    lines: { en: [...linesIn(en), ...notes.en], de: [...linesIn(de), ...notes.de] },
-    archive: site?.space.archive,
-  };
+  const lines = inEachLanguage(texts, (t) =>
+    [
+      isOther ? t.otherUrl.split("{url}").join(place.url) : [],
+      isTruncated ? t.truncated : [],
+      substituteNotes({ ...substitution, timestamp: place.timestamp }, t),
+    ].flat(),
+  );
+  return { lines, archive: site?.space.archive };
 }
 
-/** The texts of `in-page-notice.js` that are the same in every page, as code in ASCII. */
-export function noticeTextsCode(): string {
-  const textsIn = ({ label, hide, otherPicture, otherData }: typeof en) => ({ label, hide, otherPicture, otherData });
-  const json = JSON.stringify({ en: textsIn(en), de: textsIn(de) });
-  const escaped = (char: string) => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`;
-  return `const NOTICE_TEXTS = ${json.replace(/[^ -~]/g, escaped)};\n`;
+/** All that `in-page-notice.js` needs in a page without a toolbar. */
+export function noticeTextsOf(texts: ReplayTexts | undefined) {
+  return inEachLanguage(texts, ({ label, hide, otherPicture, otherData }) => ({
+    label,
+    hide,
+    otherPicture,
+    otherData,
+  }));
 }

@@ -4,7 +4,6 @@ import type { BrowserSettings } from "../../contract/browser-settings.ts";
 import { MEMORY_DATABASE_PATH, type Purpose } from "../../contract/replay-path.ts";
 import { withoutComments } from "../../contract/script-text.ts";
 import type { FlashSettings } from "../flash/flash-settings.ts";
-import { noticeTextsCode } from "../notice/notices.ts";
 import type { PageLocation } from "./archived-addresses.ts";
 import { quoted } from "./markup.ts";
 import { PLACE_MEMBERS } from "./script.ts";
@@ -14,14 +13,12 @@ const sourceOf = (files: readonly URL[]): string =>
 const PATCHES = ["patches", "browser"].map((part) => new URL(`../in-page-${part}.js`, import.meta.url));
 const VARIANTS = new URL("../variants/in-page-variants.js", import.meta.url);
 /** Pages have these in every replay mode. */
-const LAST_PARTS =
-  noticeTextsCode() +
-  sourceOf([
-    new URL("../notice/in-page-notice.js", import.meta.url),
-    new URL("../variants/in-page-pictures.js", import.meta.url),
-    new URL("../variants/in-page-video.js", import.meta.url),
-    new URL("../flash/in-page-flash.js", import.meta.url),
-  ]);
+const LAST_PARTS = sourceOf([
+  new URL("../notice/in-page-notice.js", import.meta.url),
+  new URL("../variants/in-page-pictures.js", import.meta.url),
+  new URL("../variants/in-page-video.js", import.meta.url),
+  new URL("../flash/in-page-flash.js", import.meta.url),
+]);
 const partsOf = (names: string): string =>
   sourceOf(names.split(" ").map((part) => new URL(`./in-page-${part}.js`, import.meta.url)));
 

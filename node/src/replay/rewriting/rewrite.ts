@@ -5,7 +5,7 @@
 
 import iconv from "iconv-lite";
 import { rewritePlaylist, withoutStreams } from "../../archive/captures/playlist.ts";
-import type { Compression, SiteToolbar } from "../../archive/services/page-service.ts";
+import type { Compression, ReplayTexts, SiteToolbar } from "../../archive/services/page-service.ts";
 import type { Echo } from "../../archive/services/raw-capture-service.ts";
 import type { BrowserSettings } from "../../contract/browser-settings.ts";
 import type { Purpose } from "../../contract/replay-path.ts";
@@ -14,7 +14,7 @@ import type { Substitution } from "../../contract/substitution.ts";
 import { declaredCharset, decodeAs, shownCharset } from "../../search/text/charset.ts";
 import { type CodedBody, compressParts } from "../compression.ts";
 import { type FlashSettings, flashSettings } from "../flash/flash-settings.ts";
-import { noticeOf, substituteNotes } from "../notice/notices.ts";
+import { inEachLanguage, noticeOf, noticeTextsOf, substituteNotes } from "../notice/notices.ts";
 import { SharedHostAddresses, SiteAddresses } from "../sites/site-addresses.ts";
 import { policyMarkup, siteMarkup } from "../sites/site-markup.ts";
 import { rewriteSiteScript } from "../sites/site-script.ts";
@@ -45,6 +45,7 @@ export interface BodyToRewrite {
   readonly substitution?: Substitution | undefined;
   readonly echoes?: readonly Echo[] | undefined;
   readonly missingStreams?: readonly string[] | undefined;
+  readonly texts?: ReplayTexts | undefined;
   readonly toolbar?: SiteToolbar | undefined;
   /** Set for a page that is shown on its own host. */
   readonly site?: SiteView | undefined;
@@ -121,15 +122,16 @@ const bounded = (addresses: PageAddresses, { place, bytes }: BodyToRewrite): Pag
 
 function archivedRules(body: BodyToRewrite, addresses: PageAddresses, decode: Decode): PageRules {
   const flash = flashOf(body, body.place.pathPrefix);
+  const texts = noticeTextsOf(body.texts);
   const page = { ...body.place, browser: body.browser };
   return {
     addresses,
     decode,
     script:
       body.kind === "page"
-        ? firstMarkup(page, body.purpose, { flash, cookies: body.cookies, ...noticesOf(body) })
+        ? firstMarkup(page, body.purpose, { flash, texts, cookies: body.cookies, ...noticesOf(body) })
         : undefined,
-    firstWithin: (html) => (HAS_SCRIPT.test(html) ? markupOf(firstMarkup(page, "if", { flash })) : ""),
+    firstWithin: (html) => (HAS_SCRIPT.test(html) ? markupOf(firstMarkup(page, "if", { flash, texts })) : ""),
     changeScript: (script) => rewriteScript(script, addresses),
     changeImportMap: (json) => rewriteImportMap(decode(json), addresses),
     keepsOriginals: body.kind === "page",
@@ -146,11 +148,14 @@ function siteRules(body: BodyToRewrite, site: SiteView, decode: Decode): PageRul
   const script = siteMarkup(place, site, {
     cookies,
     toolbar: body.toolbar,
+    texts: body.texts?.byTag ?? {},
     browser: body.browser,
     isTruncated: body.isTruncated === true,
     flash: flashOf(body),
     ...noticesOf(body),
-    notes: body.substitution && substituteNotes({ ...body.substitution, timestamp: place.timestamp }),
+    notes:
+      body.substitution &&
+      inEachLanguage(body.texts, (t) => substituteNotes({ ...body.substitution, timestamp: place.timestamp }, t)),
   });
   return {
     addresses,

@@ -26,7 +26,7 @@
  * @property {string} [site] - on the replay host: `COLLECTION/TIME/ORIGIN`
  * @property {string} [referringOrigin] - on the replay host: of the site that led to this page
  */
-/** @typedef {typeof import("./toolbar.en.ts").en} ToolbarTexts */
+/** @typedef {import("../../web/ui/texts/texts.generated.ts").Texts["toolbar"]} ToolbarTexts */
 /** @typedef {{ label?: string, origin?: string }} Site */
 
 const element = /** @type {ScriptWith<{ page: string }>} */ (document.currentScript);

@@ -147,10 +147,7 @@ const pointLinks = (links, targets) => {
 const newToolbar = () => {
   const host = document.createElement("archive-toolbar");
   const root = host.attachShadow({ mode: "closed" });
-  const lang =
-    (navigator.readerLanguages ?? navigator.languages)
-      .map((tag) => tag.slice(0, 2))
-      .find((code) => code in page.texts) ?? "en";
+  const lang = noticeLanguage;
   const texts = /** @type {ToolbarTexts} */ (page.texts[lang]);
   addPart(root, "style", { textContent: STYLE });
   keepClear(host, addPart(root, "style", {}));

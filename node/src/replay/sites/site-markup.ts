@@ -5,8 +5,6 @@ import { policySource, type SiteSpace, type SiteView, siteLabel } from "../../co
 import type { FlashSettings } from "../flash/flash-settings.ts";
 import type { PageLocation } from "../rewriting/archived-addresses.ts";
 import { type PageScript, patchingScript } from "../rewriting/first-markup.ts";
-import { de } from "./toolbar.de.ts";
-import { en } from "./toolbar.en.ts";
 
 /** In the order in which they run. */
 const PARTS = [
@@ -41,14 +39,14 @@ export function siteMarkup(
     readonly toolbar: SiteToolbar | undefined;
     readonly browser: BrowserSettings | undefined;
     readonly flash: FlashSettings;
+    readonly texts: object;
     readonly notes: object | undefined;
   },
 ): PageScript {
   // Browsers do not shorten names themselves, so the page gets that of its own site.
   const own = { origin, label: siteLabel({ collection, timestamp, origin }) };
-  const texts = { en, de };
   const siteScript = space.isShared ? replayHostScript : ownHostScript;
-  return siteScript({ collection, timestamp, capturedAt, url, own, space, ...more, texts, policy: framePolicy(space) });
+  return siteScript({ collection, timestamp, capturedAt, url, own, space, ...more, policy: framePolicy(space) });
 }
 
 /**

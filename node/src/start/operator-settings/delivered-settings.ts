@@ -176,6 +176,7 @@ export class DeliveredSettings {
       roles,
       relay,
       appearance: entries.appearance,
+      translations: entries.translations,
     };
     settings.declare("operator", declared, document.uid);
     this.#crawlVersions = versions;

@@ -1,7 +1,9 @@
 /** Gives each request the current appearance of the archive that it was sent to. */
+
 import type { FastifyInstance, FastifyRequest } from "fastify";
 import type { SettingsView } from "../../archive/settings/settings.ts";
 import type { AppearanceSetting } from "../../contract/settings/appearance.ts";
+import type { TranslationSetting } from "../../contract/settings/translations.ts";
 import { type Appearance, shownAppearance } from "../ui/appearance.ts";
 
 declare module "fastify" {
@@ -11,16 +13,18 @@ declare module "fastify" {
   }
 }
 
-const DEFAULT_APPEARANCE = shownAppearance({});
+const DEFAULT_APPEARANCE = shownAppearance([], []);
 
 export function addAppearance(app: FastifyInstance, settings: Pick<SettingsView, "list">): void {
   let entries: readonly AppearanceSetting[] = [];
+  let translations: readonly TranslationSetting[] = [];
   let shown = DEFAULT_APPEARANCE;
   app.decorateRequest("appearance", {
     getter: () => {
-      if (entries !== settings.list("appearance")) {
+      if (entries !== settings.list("appearance") || translations !== settings.list("translations")) {
         entries = settings.list("appearance");
-        shown = shownAppearance(Object.assign({}, ...entries) as AppearanceSetting);
+        translations = settings.list("translations");
+        shown = shownAppearance(entries, translations);
       }
       return shown;
     },

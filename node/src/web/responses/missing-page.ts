@@ -5,7 +5,7 @@ import { archivedPath, isViewOfArchives, PEER_ARCHIVES } from "../../contract/re
 import { linkTo } from "../links.ts";
 import { languageOf } from "../requests/language.ts";
 import { Html, html } from "../ui/html.ts";
-import type { Language } from "../ui/language.ts";
+import { LANGUAGE_ATTRIBUTES, type Language } from "../ui/language.ts";
 import { calendarPath } from "../ui/paths.ts";
 import { PROBLEM_TEXTS, searchOffer } from "../ui/problem-page.ts";
 
@@ -45,7 +45,7 @@ export function missingPage(page: MissingPage, language: Language): string {
   // After a restricted redirect, the toolbar is still in the view of all archives, and would look the address up there.
   const report = collection === PEER_ARCHIVES ? undefined : new Html(`<script>${REPORT_SCRIPT}</script>`);
   return html`<!doctype html>
-<html lang="${language}">
+<html ${LANGUAGE_ATTRIBUTES[language]}>
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width">
 <meta name="color-scheme" content="light dark">

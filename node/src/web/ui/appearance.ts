@@ -6,15 +6,18 @@ import { checkImage, type ImageType } from "../../contract/raster-image.ts";
 import {
   APPEARANCE_DEFAULTS,
   type AppearanceSetting,
+  BUILT_IN_LANGUAGES,
   LINK_FIELDS,
   type LinkField,
   type SearchEngineMode,
 } from "../../contract/settings/appearance.ts";
+import type { TranslationSetting } from "../../contract/settings/translations.ts";
 import { digestOf } from "./assets.ts";
 import { catalog } from "./catalog.ts";
 import { Html } from "./html.ts";
-import type { Catalog } from "./language.ts";
+import { baseOf, type Catalog, type Language, perLanguage, tagOf } from "./language.ts";
 import { paletteStyle, solidShade } from "./palette.ts";
+import { translationOf } from "./texts/translation.ts";
 
 export const LOGO_PATH = "/_logo";
 /** A wider or taller logo cannot be recognised in a browser's tab. */
@@ -31,6 +34,8 @@ export interface Logo {
 }
 
 export interface Appearance {
+  /** Those that readers can choose. The first is the default. */
+  readonly languages: readonly Language[];
   /** "Web archive" until the archive has a name. */
   readonly name: Catalog<string>;
   readonly isNamed: boolean;
@@ -52,7 +57,11 @@ export interface Appearance {
   readonly rateLimit: number;
 }
 
-export function shownAppearance(setting: AppearanceSetting): Appearance {
+export function shownAppearance(
+  fields: readonly AppearanceSetting[],
+  translations: readonly TranslationSetting[],
+): Appearance {
+  const setting = Object.assign({}, ...fields) as AppearanceSetting;
   const { name, germanName, introduction, germanIntroduction, accentColor, searchEngines, cacheLifetime } = {
     ...APPEARANCE_DEFAULTS,
     ...setting,
@@ -60,10 +69,16 @@ export function shownAppearance(setting: AppearanceSetting): Appearance {
   const logo = setting.logo === undefined ? undefined : logoOf(Buffer.from(setting.logo, "base64"));
   const style = paletteStyle(accentColor);
   const color = solidShade(accentColor);
+  const german = { name: germanName, introduction: germanIntroduction };
+  const translated = (language: Language, field: "name" | "introduction") =>
+    translations.find((one) => one.language === tagOf(language))?.[field] ??
+    (baseOf(language) === "de" ? german[field] : undefined);
+  const anyName = name ?? germanName ?? translations.find((one) => one.name !== undefined)?.name;
   return {
-    name: { en: name ?? germanName ?? catalog("layout").en.name, de: germanName ?? name ?? catalog("layout").de.name },
-    isNamed: (name ?? germanName) !== undefined,
-    introduction: { en: paragraphsOf(introduction), de: paragraphsOf(germanIntroduction ?? introduction) },
+    languages: offeredLanguages(setting.languages ?? [], translations),
+    name: perLanguage((language) => translated(language, "name") ?? anyName ?? catalog("layout")[language].name),
+    isNamed: anyName !== undefined,
+    introduction: perLanguage((language) => paragraphsOf(translated(language, "introduction") ?? introduction)),
     logo,
     color,
     icon: iconOf(logo, color),
@@ -77,6 +92,13 @@ export function shownAppearance(setting: AppearanceSetting): Appearance {
     cacheSeconds: (parseDurationMs(cacheLifetime) ?? 0) / 1000,
     rateLimit: setting.rateLimit ?? APPEARANCE_DEFAULTS.rateLimit,
   };
+}
+
+function offeredLanguages(chosen: readonly string[], translations: readonly TranslationSetting[]): readonly Language[] {
+  const known = new Map<string, Language>(BUILT_IN_LANGUAGES.map((tag) => [tag, tag]));
+  for (const entry of translations) known.set(entry.language, translationOf(entry).added.language);
+  const offered = [...new Set(chosen)].flatMap((tag) => known.get(tag) ?? []);
+  return offered.length > 0 ? offered : [...known.values()];
 }
 
 function paragraphsOf(text = ""): readonly string[] {

@@ -1,6 +1,6 @@
 /** Numbers, sizes and dates in the conventions of a language. All times are UTC. Pure. */
 import { type Html, html } from "./html.ts";
-import { type Catalog, type Language, messageIn, perLanguage } from "./language.ts";
+import { type Catalog, type Language, messageIn, perLanguage, tagOf } from "./language.ts";
 
 export interface Formats {
   /** `2,000`, `1.5`. */
@@ -30,14 +30,14 @@ export const FORMATS: Catalog<Formats> = perLanguage(formatsOf);
 const UNITS = ["bytes", "KB", "MB", "GB", "TB", "PB"];
 
 function formatsOf(language: Language): Formats {
-  const locale = language === "en" ? "en-GB" : language;
+  const locale = tagOf(language) === "en" ? "en-GB" : tagOf(language);
   const word = (name = "") => messageIn(language, `formats.${name}`).message;
   const numbers = lazy(() => new Intl.NumberFormat(locale));
   const tenths = lazy(() => new Intl.NumberFormat(locale, { minimumFractionDigits: 1, maximumFractionDigits: 1 }));
   const percents = lazy(() => new Intl.NumberFormat(locale, { style: "percent" }));
   const plurals = lazy(() => new Intl.PluralRules(locale));
   const lists = lazy(() => new Intl.ListFormat(locale));
-  const languages = lazy(() => new Intl.DisplayNames(locale.slice(0, 2), { type: "language" }));
+  const languages = lazy(() => new Intl.DisplayNames(tagOf(language), { type: "language" }));
   const months = lazy(() => new Intl.DateTimeFormat(locale, { month: "long", timeZone: "UTC" }));
   const weekdays = lazy(() => new Intl.DateTimeFormat(locale, { weekday: "short", timeZone: "UTC" }));
   const days = lazy(() => new Intl.DateTimeFormat(locale, { dateStyle: "long", timeZone: "UTC" }));

@@ -4,7 +4,7 @@ import type { Appearance } from "./appearance.ts";
 import { FRAMING_STYLE, pageScript, STYLE } from "./assets.ts";
 import { catalog } from "./catalog.ts";
 import { type Html, html, type Part } from "./html.ts";
-import { LANGUAGE_NAMES, LANGUAGES, type Language } from "./language.ts";
+import { LANGUAGE_ATTRIBUTES, LANGUAGE_NAMES, type Language, tagOf } from "./language.ts";
 import { accountLink, staffNavigation, type Viewer } from "./navigation.ts";
 import { slot, withSlots } from "./slots.ts";
 
@@ -38,6 +38,7 @@ export function completePage(page: string, { language, appearance, viewer }: Pag
     brand: () => brand(appearance, language),
     account: () => accountLink(viewer, language),
     navigation: () => staffNavigation(viewer, language),
+    languages: () => languageSwitch(appearance, language),
     links: () => footerLinks(appearance, language),
   });
 }
@@ -78,18 +79,19 @@ export function pageOf({ language = "en", title, main, query, collections = [], 
     title,
     html`<header class="top"><a class="skip" href="#main">${t.skip}</a>${BRAND}${search}${slot("account")}</header>${slot("navigation")}
 <main id="main">${main}</main>
-<footer><p class="owner">${ARCHIVE_NAME}</p>${slot("links")}<p class="about">${t.about("/api/v1/openapi.json")}</p>${languageSwitch(language)}</footer>`,
+<footer><p class="owner">${ARCHIVE_NAME}</p>${slot("links")}<p class="about">${t.about("/api/v1/openapi.json")}</p>${slot("languages")}</footer>`,
     "page",
     language,
     feed && html`<link rel="alternate" type="application/atom+xml" href="${feed.path}" title="${feed.title}">`,
   );
 }
 
-function languageSwitch(current: Language): Html {
-  const links = LANGUAGES.map((language) =>
+function languageSwitch({ languages }: Appearance, current: Language): Html | undefined {
+  if (languages.length < 2) return undefined;
+  const links = languages.map((language) =>
     language === current
       ? html`<b aria-current="true">${LANGUAGE_NAMES[language]}</b>`
-      : html`<a href="/language?to=${language}" lang="${language}" rel="nofollow">${LANGUAGE_NAMES[language]}</a>`,
+      : html`<a href="/language?to=${tagOf(language)}" ${LANGUAGE_ATTRIBUTES[language]} rel="nofollow">${LANGUAGE_NAMES[language]}</a>`,
   );
   return html`<nav class="languages" aria-label="${LAYOUT_TEXTS[current].language}">${links}</nav>`;
 }
@@ -106,7 +108,7 @@ export function documentOf(
   head?: Html,
 ): string {
   return html`<!doctype html>
-<html lang="${language}" class="${kind}">
+<html ${LANGUAGE_ATTRIBUTES[language]} class="${kind}">
 <head>
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width">

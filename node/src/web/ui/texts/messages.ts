@@ -4,8 +4,6 @@
  */
 import { readBuiltIn } from "./built-in.ts";
 
-export type Messages = Readonly<Record<string, string>>;
-
 export interface Placeholder {
   /** A `size` is given in bytes. A `link` or a `download` is a path, which the message uses as a tag. */
   readonly type: "string" | "number" | "boolean" | "size" | "html" | "link" | "download";

@@ -61,6 +61,7 @@ export interface Texts {
       readonly germanName: string;
       readonly introduction: string;
       readonly germanIntroduction: string;
+      readonly languages: string;
       readonly logo: string;
       readonly accentColor: string;
       readonly searchEngines: string;
@@ -72,6 +73,8 @@ export interface Texts {
       readonly name: string;
       readonly introduction: string;
       readonly german: string;
+      readonly languages: Html;
+      readonly translated: string;
       readonly logo: string;
       readonly accentColor: string;
       readonly contact: string;
@@ -115,6 +118,7 @@ export interface Texts {
     readonly problems: {
       readonly name: string;
       readonly germanName: string;
+      readonly languages: string;
       readonly logo: string;
       readonly cacheLifetime: string;
       readonly rateLimit: string;
@@ -283,6 +287,8 @@ export interface Texts {
       readonly "revoke-invitation": string;
       readonly "use-invitation": string;
       readonly "accept-invitation": string;
+      readonly "save-translation": string;
+      readonly "remove-translation": string;
       readonly "change-appearance": string;
       readonly "enable-relay": string;
       readonly "disable-relay": string;
@@ -3991,6 +3997,32 @@ export interface Texts {
     readonly bytes: (done: string, total: string) => string;
     readonly left: (time: string) => string;
     readonly timeUnknown: string;
+  };
+  readonly translations: {
+    readonly card: {
+      readonly title: string;
+      readonly text: string;
+    };
+    readonly introduction: Html;
+    readonly empty: string;
+    readonly saved: string;
+    readonly offered: string;
+    readonly notOffered: string;
+    readonly progress: (translated: number, total: number) => string;
+    readonly mistakes: (list: Part) => Html;
+    readonly unknownKeys: (list: Part) => Html;
+    readonly tag: string;
+    readonly tagHint: string;
+    readonly downloadHeading: string;
+    readonly readersOnly: string;
+    readonly download: string;
+    readonly uploadHeading: string;
+    readonly file: string;
+    readonly fileHint: string;
+    readonly upload: string;
+    readonly named: (tag: string) => string;
+    readonly missing: string;
+    readonly step: string;
   };
   readonly trash: {
     readonly card: {

@@ -7,6 +7,7 @@
 import { createHash } from "node:crypto";
 import { type ArchiveNode, INVITATION_KEY } from "@archivestream/crds";
 import type { ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
+import { packCatalog } from "@archivestream/node/contract";
 import type { NamedWatch } from "../../../cluster/named-watch.ts";
 import type { SourceProblem } from "../../../model/authorities.ts";
 import { type DefaultedNode, fieldOrigin } from "../defaults.ts";
@@ -27,6 +28,8 @@ import { SecretFindings } from "./secret-findings.ts";
 
 type Spec = ArchiveNode["spec"];
 const KINDS = ["Secret", "ConfigMap"] as const;
+/** For all packed catalogs of an archive: its settings have to fit into a Secret. */
+const MAX_CATALOG_CHARS = 400_000;
 type Kind = (typeof KINDS)[number];
 
 export interface KeyedObject {
@@ -54,6 +57,8 @@ interface Need {
   readonly delivered?: readonly string[];
   /** The only delivered key holds the additional CAs. */
   readonly isCaBundle?: true;
+  /** The only delivered key holds the catalog of this language. */
+  readonly language?: string;
 }
 
 type Reference = Need & { readonly name: string };
@@ -65,6 +70,8 @@ interface Finding {
   readonly contents: Readonly<Record<string, string>>;
   /** Of a seed list. */
   readonly sha256?: string;
+  /** Packed. */
+  readonly catalog?: string;
 }
 
 export interface PodFindings {
@@ -99,7 +106,9 @@ export class PodReferences {
       const read = () => Promise.all(references.map(check));
       findings.push(...(await this.#findings[kind].of(metadata, about, read)));
     }
-    return { unresolved: findings.flatMap(({ problem }) => problem ?? []), files: filesOf(findings) };
+    const { catalogs, problems } = catalogsOf(findings);
+    const unresolved = [...findings.flatMap(({ problem }) => problem ?? []), ...problems];
+    return { unresolved, files: { ...filesOf(findings), ...(catalogs.size > 0 && { catalogs }) } };
   }
 
   /** Drops the state of a deleted node. */
@@ -123,6 +132,7 @@ function findingOf(reference: Reference, found: KeyedObject | undefined): Findin
     }),
   );
   if (reference.isCaBundle) return caFinding(reference, problemOf(reference, found), Object.values(contents)[0]);
+  if (reference.language) return catalogFinding(reference, problemOf(reference, found), Object.values(contents)[0]);
   const seeds = contents[SEEDS_FILE];
   const hash = seeds !== undefined && { sha256: createHash("sha256").update(seeds, "base64").digest("hex") };
   const problem = reference.isReportedElsewhere ? undefined : problemOf(reference, found);
@@ -135,6 +145,28 @@ function caFinding(reference: Reference, problem: SourceProblem | undefined, bas
     return { reference, problem, contents: { [CA_FILE]: base64 } };
   const message = `${reference.kind} ${reference.name}, which ${reference.field} names, is larger than 512 KiB; remove the public CAs from it`;
   return { reference, problem: { reason: "SecretInvalid", message }, contents: {} };
+}
+
+function catalogFinding(reference: Reference, problem: SourceProblem | undefined, base64 = ""): Finding {
+  const finding = { reference, problem, contents: {} };
+  return problem === undefined ? { ...finding, catalog: packCatalog(Buffer.from(base64, "base64")) } : finding;
+}
+
+function catalogsOf(findings: readonly Finding[]) {
+  const catalogs = new Map<string, string>();
+  const problems: SourceProblem[] = [];
+  let freeChars = MAX_CATALOG_CHARS;
+  for (const { reference, catalog } of findings) {
+    if (catalog === undefined) continue;
+    if (catalog.length <= freeChars) {
+      catalogs.set(reference.language ?? "", catalog);
+      freeChars -= catalog.length;
+    } else {
+      const message = `ConfigMap ${reference.name}, which ${reference.field} names, does not fit: all catalogs together may have 300 kB when compressed; add this language in the browser instead`;
+      problems.push({ reason: "SecretInvalid", message });
+    }
+  }
+  return { catalogs, problems };
 }
 
 function filesOf(findings: readonly Finding[]): EntryFiles {
@@ -226,6 +258,10 @@ function referencesOf(spec: Spec): readonly Reference[] {
     ...(spec.allowInCollections?.credentials ?? []).flatMap(({ secretRef }) =>
       at(secretRef, { field: "spec.allowInCollections.credentials", keys: [["host"]], delivered: SOURCE_KEYS }),
     ),
+    ...(spec.translations ?? []).flatMap(({ language, catalogRef }) => {
+      const [field, delivered] = [`spec.translations[${language}].catalogRef`, [`${language}.arb`]];
+      return at(catalogRef, { kind: "ConfigMap", field, keys: [delivered], delivered, language });
+    }),
     ...outgoingReferences(spec),
     ...environmentReferences(spec),
   ];

@@ -13,6 +13,8 @@ import { MOUNTS, NOTIFICATION_FILE, SEEDS_FILE } from "../resources/mounts.ts";
 export interface EntryFiles extends Pick<SettingsDocument, "credentials" | "seedLists"> {
   /** Base64, by SHA-256. */
   readonly seedContents: ReadonlyMap<string, string>;
+  /** Those of `spec.translations`, packed, by language. */
+  readonly catalogs?: ReadonlyMap<string, string>;
   /** The entries of Crawl objects, with their lists. */
   readonly crawlObjects?: readonly DeliveredCrawl[];
   /** The entries of FederationGroups. */

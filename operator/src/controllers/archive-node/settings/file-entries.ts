@@ -70,6 +70,7 @@ export function fileEntries(node: EffectiveNode) {
       ...storage,
       ...folderClaims(node.spec).map(({ field }) => `it cannot start with ${field}`),
       ...(node.spec.appearance === undefined ? [] : ["spec.appearance has no effect"]),
+      ...(node.spec.translations === undefined ? [] : ["spec.translations has no effect"]),
       ...(node.spec.watches === undefined ? [] : ["spec.watches has no effect"]),
       ...stricter,
       ...custody,

@@ -98,6 +98,7 @@ function contentOf(node: EffectiveNode, files: EntryFiles): Omit<SettingsDocumen
     uid,
     entries: {
       ...entries,
+      ...translationsOf(node, files),
       crawls: [...entries.crawls, ...ofCrawls.filter((entry) => !("peer" in entry))],
       ...(participations.length > 0 && { participations }),
       ...(objects !== undefined && objects.sources.length > 0 && { confinedSources: [...objects.sources] }),
@@ -118,4 +119,13 @@ function contentOf(node: EffectiveNode, files: EntryFiles): Omit<SettingsDocumen
     credentials: files.credentials,
     acceptedSpec: { ...acceptedSpecOf(spec), ...objects?.remembered },
   };
+}
+
+/** The pods check the catalogs, because the keys depend on their version. */
+function translationsOf({ spec }: EffectiveNode, { catalogs }: EntryFiles) {
+  const translations = spec.translations?.map(({ catalogRef: _reference, ...entry }) => {
+    const catalog = catalogs?.get(entry.language);
+    return { ...entry, ...(catalog !== undefined && { catalog }) };
+  });
+  return translations && { translations };
 }
