@@ -4,10 +4,12 @@ import { expect, test } from "vitest";
 import { createDocumentPool } from "./document-pool.ts";
 import { unreadText } from "./document-text.ts";
 
-function openPool(spareMib: number) {
-  const state = { spareMib, threads: 0, reading: 0, most: 0 };
-  const pool = createDocumentPool({ maxThreads: 3, spareMemoryBytes: () => state.spareMib * 1_024 ** 2 }, () => {
+function openPool(spareMib: number, threadMib = 0) {
+  const state = { spareMib, threads: 0, reading: 0, most: 0, starts: 0 };
+  const spareMemoryBytes = () => (state.spareMib - state.threads * threadMib) * 1_024 ** 2;
+  const pool = createDocumentPool({ maxThreads: 3, spareMemoryBytes }, () => {
     state.threads += 1;
+    state.starts += 1;
     return {
       read: async (document, signal) => {
         signal.throwIfAborted();
@@ -34,6 +36,12 @@ test.each([
   expect(await read(names)).toBe(names);
   await pool.end();
   expect(state).toMatchObject({ most, threads: 0 });
+});
+
+test("a thread that just fits is not started again for each document", async () => {
+  const { state, read } = openPool(1_000, 80);
+  await read("abcdefghij");
+  expect(state.starts).toBe(2);
 });
 
 test("extra threads end when memory runs short, and aborted documents hold up no others", async () => {

@@ -19,9 +19,9 @@ export function createDocumentPool(
   const idle: DocumentReader[] = [];
   const busy = new Set<DocumentReader>();
   const waiting: ((reader: DocumentReader) => void)[] = [];
-  const hasRoomFor = (threads: number): boolean =>
-    threads === 1 ||
-    (threads <= maxThreads && spareMemoryBytes() >= RESERVE_BYTES + threads * DOCUMENT_LIMITS.memoryBytes);
+  const hasMemoryFor = (threads: number): boolean =>
+    spareMemoryBytes() >= RESERVE_BYTES + threads * DOCUMENT_LIMITS.memoryBytes;
+  const hasRoomFor = (threads: number): boolean => threads === 1 || (threads <= maxThreads && hasMemoryFor(threads));
   const dispatch = (): void => {
     while (waiting.length >= (idle.length > 0 || busy.size === 0 ? 1 : MIN_BACKLOG) && hasRoomFor(busy.size + 1)) {
       const reader = idle.pop() ?? createReader();
@@ -37,8 +37,9 @@ export function createDocumentPool(
     try {
       return await reader.read(document, signal);
     } finally {
-      const isKept = hasRoomFor(busy.size + idle.length);
-      if (isKept) idle.push(reader);
+      // Less than a start needs: otherwise its own memory would end a thread after each document.
+      const others = busy.size + idle.length - 1;
+      if (others === 0 || hasMemoryFor(others)) idle.push(reader);
       else await reader.end();
       busy.delete(reader);
       dispatch();
