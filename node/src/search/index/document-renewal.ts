@@ -29,7 +29,7 @@ const statements = (database: DatabaseSync) => ({
   lastDoc: database.prepare("SELECT coalesce(max(id), 0) AS doc FROM docs"),
   former: database.prepare(
     `SELECT length, title_words, first, last, blob, status, reason, coalesce(retries, 0) AS retries, coalesce(arrival, id) AS arrival,
-       mime, reader, text_hash
+       title, mime, reader, text_hash
      FROM docs LEFT JOIN omissions o ON o.doc = id LEFT JOIN arrivals a ON a.doc = id WHERE id = ?`,
   ),
   types: database.prepare(
@@ -39,7 +39,9 @@ const statements = (database: DatabaseSync) => ({
   borrowed: database.prepare(
     `SELECT d.id AS doc, page, p.collection, p.urlkey, digest, mime, reader, coalesce(arrival, d.id) AS arrival
      FROM borrowed b JOIN docs d ON d.id = b.doc JOIN pages p ON p.id = page LEFT JOIN arrivals a ON a.doc = d.id
-     WHERE b.doc > ? ORDER BY b.doc`,
+     WHERE b.doc > ? AND NOT EXISTS (SELECT 1 FROM pages lender CROSS JOIN docs kept ON kept.page = lender.id
+       WHERE lender.collection = b.collection AND lender.urlkey = b.urlkey AND kept.digest = d.digest AND kept.id < d.id)
+     ORDER BY b.doc`,
   ),
   docOf: database.prepare(
     `SELECT d.id FROM pages p JOIN docs d ON d.page = p.id
@@ -66,6 +68,23 @@ export interface RenewedDocument {
 
 const keyOf = ({ collection, urlkey, digest }: TextKey): string => JSON.stringify([collection, urlkey, digest]);
 
+const hasFailed = (omission: unknown): boolean =>
+  typeof omission === "string" && omission !== "too-long" && omission !== "no-text";
+
+/** A reading that failed in whole or in part never replaces a longer text. */
+function isBetter({ title, bodyWords, omission }: PackedDocument, former: Readonly<Record<string, unknown>>): boolean {
+  const formerWords = Number(former["length"]) - Number(former["title_words"]);
+  if (bodyWords === 0) {
+    // The title is all that a scan has.
+    const losesTitle = hasFailed(omission) && !hasFailed(former["reason"]) && !title.includes(String(former["title"]));
+    return formerWords === 0 && !losesTitle && (former["reason"] ?? undefined) !== omission;
+  }
+  if (isTransient(omission)) return bodyWords > formerWords;
+  // All pages were read, but a reader may have taken most of them for pictures.
+  if (omission === "no-text") return 2 * bodyWords > formerWords;
+  return !hasFailed(omission) || bodyWords >= formerWords;
+}
+
 export class DocumentRenewal {
   readonly #database: DatabaseSync;
   readonly #sql: ReturnType<typeof statements>;
@@ -75,7 +94,7 @@ export class DocumentRenewal {
   readonly #arrivals = new Map<string, number>();
   readonly #versions: ReaderVersions;
   #lastDoc = 0;
-  /** Borrowers up to this id are up to date. */
+  /** Borrowers up to this id have been checked. */
   #lastBorrower = 0;
 
   constructor(database: DatabaseSync, documents: DocumentWriter, nextRev: () => number, versions: ReaderVersions) {
@@ -142,12 +161,12 @@ export class DocumentRenewal {
       .some(({ mime, reader }) => Math.max(since, Number(reader)) < requiredVersion(this.#versions, String(mime)));
   }
 
-  /** Documents of an earlier version that have the text of another URL. The caller removes them. */
+  /** Documents of an earlier version whose original at another URL was replaced. The caller removes them. */
   outdatedBorrowers(limit: number): readonly { readonly doc: number; readonly page: number }[] {
     const rows = [];
     for (const row of this.#sql.borrowed.iterate(this.#lastBorrower)) {
-      if (this.#isOutdated(Number(row["doc"]), row) && rows.push(row) >= limit) break;
-      if (rows.length === 0) this.#lastBorrower = Number(row["doc"]);
+      this.#lastBorrower = Number(row["doc"]);
+      if (this.#isOutdated(this.#lastBorrower, row) && rows.push(row) >= limit) break;
     }
     // The columns include those of the type.
     for (const row of rows) this.#arrivals.set(keyOf(row as unknown as TextKey), Number(row["arrival"]));
@@ -175,14 +194,8 @@ export class DocumentRenewal {
   offer({ doc, page, urlkey, digest, document }: RenewedDocument): void {
     const former = this.#sql.former.get(doc);
     if (former === undefined || !this.isRenewable(doc)) return;
-    const formerWords = Number(former["length"]) - Number(former["title_words"]);
-    const { bodyWords, omission } = document;
-    const isBetter =
-      bodyWords === 0
-        ? formerWords === 0 && (former["reason"] ?? undefined) !== omission
-        : bodyWords > formerWords || !isTransient(omission);
-    if (!isBetter || former["text_hash"] === document.textHash) {
-      if (!isTransient(omission)) this.#sql.confirm.run({ doc, version: newestVersion(this.#versions) });
+    if (!isBetter(document, former) || former["text_hash"] === document.textHash) {
+      if (!isTransient(document.omission)) this.#sql.confirm.run({ doc, version: newestVersion(this.#versions) });
       return;
     }
     const first = Number(former["first"]);

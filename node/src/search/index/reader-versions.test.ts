@@ -14,6 +14,7 @@ import type { IndexSource } from "./source.ts";
 const NEVER = new AbortController().signal;
 const FILES = [["a.html", "b.pdf"], ["c.html"], ["d.pdf", "b.pdf"]];
 const BLOBS = FILES.map((_names, at) => ({ sequence: at + 1, hash: String(at).repeat(64), collection: "web" }));
+const OTHER_URL = { url: "https://a.example/e.pdf", urlkey: "example,a)/e.pdf" };
 const RELEASED = `ALTER TABLE docs DROP COLUMN reader; ALTER TABLE docs DROP COLUMN text_hash;
   UPDATE meta SET value = '7 0 0 0 0' WHERE key = 'documents'`;
 
@@ -21,12 +22,14 @@ interface Start {
   readonly readers?: Partial<ReaderVersions>;
   /** What the reader makes of `d.pdf`. */
   readonly text?: Partial<DocumentText>;
+  /** Whether another URL has a revisit of `d.pdf`. */
+  readonly hasRevisit?: boolean;
   readonly isInterrupted?: boolean;
   readonly sqlAfter?: string;
 }
 
 /** @returns the files and payloads that were read, and the documents that were written */
-async function start(folder: string, { readers, text, isInterrupted, sqlAfter = "" }: Start) {
+async function start(folder: string, { readers, text, hasRevisit, isInterrupted, sqlAfter = "" }: Start) {
   const read: (string | number)[] = [];
   const source: IndexSource = {
     blobsAfter: async (after, limit) => BLOBS.slice(after, after + limit),
@@ -39,7 +42,9 @@ async function start(folder: string, { readers, text, isInterrupted, sqlAfter = 
           return { contentType: mime, body: Buffer.from(head + name) };
         };
         const key = { url: `https://a.example/${name}`, urlkey: `example,a)/${name}`, timestamp: "20200101000000" };
-        yield { ...key, mime, digest: name, revisit: false, payload };
+        const capture = { ...key, mime, digest: name, revisit: false, payload };
+        yield capture;
+        if (hasRevisit && name === "d.pdf") yield { ...capture, ...OTHER_URL, revisit: true, refersTo: key.urlkey };
       }
     },
     withdrawnAfter: async () => [],
@@ -68,6 +73,7 @@ async function start(folder: string, { readers, text, isInterrupted, sqlAfter = 
 const pdf = { readers: { pdf: 8 } };
 const PDFS = "1 b.pdf 3 d.pdf";
 const EVERYTHING = "1 a.html b.pdf 2 c.html 3 d.pdf";
+const failing = { ...pdf, text: unreadText("damaged") };
 const slow = { body: "fern", omission: "too-slow" } as const;
 
 test.each<[string, Start[], string, string]>([
@@ -75,7 +81,13 @@ test.each<[string, Start[], string, string]>([
   ["the same texts", [{}, { readers: { all: 8 } }], EVERYTHING, ""],
   ["another body", [{}, { ...pdf, text: { body: "fern and ivy" } }], PDFS, "d.pdf"],
   ["another hidden text", [{}, { ...pdf, text: { concealed: "ivy" } }], PDFS, "d.pdf"],
-  ["a reader that fails", [{}, { ...pdf, text: unreadText("damaged") }], PDFS, ""],
+  ["a reader that fails", [{}, failing], PDFS, ""],
+  ["one that fails in part", [{}, { ...pdf, text: { body: "fern and", omission: "damaged" } }], PDFS, ""],
+  ["one that finds only a stamp", [{}, { ...pdf, text: { body: "copy", omission: "no-text" } }], PDFS, ""],
+  ["one that notices damage", [{}, { ...pdf, text: { omission: "damaged" } }], PDFS, "d.pdf"],
+  ["one that fails at a scan", [{ text: { ...unreadText("no-text"), title: "Ferns" } }, failing], PDFS, ""],
+  ["one that fails at a revisit", [{ hasRevisit: true }, failing], PDFS, ""],
+  ["a changed revisit", [{ hasRevisit: true }, { ...pdf, text: { body: "ivy" } }], `${PDFS} 3 d.pdf`, "d.pdf d.pdf"],
   ["a reader that runs out of time", [{}, { ...pdf, text: slow }], PDFS, ""],
   ["a finished upgrade before", [{}, pdf, { readers: { pdf: 8, html: 9 } }], "1 a.html 2 c.html", ""],
   ["an unfinished one", [{}, { ...pdf, isInterrupted: true }, { readers: { pdf: 8, html: 9 } }], EVERYTHING, ""],

@@ -22,7 +22,7 @@ import { makeDocument } from "./document.ts";
 import { followBlobs } from "./follow-blobs.ts";
 import { IndexWriter } from "./index-writer.ts";
 import { Ledger } from "./ledger.ts";
-import { renewDocuments } from "./renew-documents.ts";
+import { renewDocuments, retryOmissions } from "./renew-documents.ts";
 import { openWriter } from "./schema.ts";
 import type { IndexSource } from "./source.ts";
 
@@ -260,6 +260,21 @@ test.each([
     NEVER,
   );
   expect(looks).toContainEqual({ read: files, unpurged: 1 });
+});
+
+test("further attempts purge after the last file, not after each", async () => {
+  using database = openWriter(":memory:");
+  const { deps, hooks } = await beforeRenewal(database);
+  const { writer } = deps;
+  writer.renewal.end();
+  for (const blob of await deps.source.blobsAfter(0, 2))
+    for (const body of ["a", "a b"]) writer.commit(blob, [entryOf(`s${blob.sequence}`, body)], writer.cursor);
+  database.exec("UPDATE omissions SET due_ms = 0");
+  const unpurged = () => database.prepare("SELECT sum(in_postings) AS n FROM removed_docs").get()?.["n"];
+  const before: unknown[] = [];
+  hooks.read = () => void before.push(unpurged());
+  await retryOmissions(deps, NEVER);
+  expect([before, unpurged()]).toEqual([[2, 2], 0]);
 });
 
 test("a full volume sets no file aside during a renewal", async () => {

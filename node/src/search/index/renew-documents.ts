@@ -64,11 +64,15 @@ export async function classifyDocuments(deps: FollowDeps, signal: AbortSignal): 
 
 export async function retryOmissions(deps: FollowDeps, signal: AbortSignal): Promise<void> {
   const claim = () => (signal.aborted ? undefined : deps.writer.omissions.claim(Date.now()));
-  for (let sequence = claim(); sequence !== undefined; sequence = claim()) {
+  let sequence = claim();
+  if (sequence === undefined) return;
+  for (; sequence !== undefined; sequence = claim()) {
     await renewBlob(deps, sequence, 0, signal);
-    // A renewal purges when it ends.
-    if ((await yieldToNewFiles(deps, signal)) && deps.writer.renewal.isDone) await purge(deps, signal);
+    await purgeIfDue(deps, signal);
+    await yieldToNewFiles(deps, signal);
   }
+  // Not after each file, because it rewrites whole segments. A renewal purges when it ends.
+  if (deps.writer.renewal.isDone) await purge(deps, signal);
 }
 
 /**
