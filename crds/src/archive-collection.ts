@@ -32,7 +32,7 @@ export const ArchiveCollectionSpecSchema = object(
         ...collectionName(
           "object-collection",
           "collectionName",
-          "Name of the collection in the archive, also the first part of its URLs. Immutable.",
+          "Name of the collection in the archive, also the first part of its URLs unless it has a public name. Immutable.",
         ),
         "x-absent": "`metadata.name`.",
       },

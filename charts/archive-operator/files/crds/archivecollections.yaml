@@ -115,7 +115,7 @@ spec:
                   type: string
                   minLength: 1
                   maxLength: 63
-                  description: "Name of the collection in the archive, also the first part of its URLs. Immutable. Absent: `metadata.name`."
+                  description: "Name of the collection in the archive, also the first part of its URLs unless it has a public name. Immutable. Absent: `metadata.name`."
                   x-kubernetes-validations:
                     - rule: self.matches('^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$')
                       message: collectionName must consist of lower-case letters, digits, - and _, and begin and end with a letter or digit
