@@ -1,3 +1,4 @@
+import type { ServerResponse } from "node:http";
 import { PassThrough } from "node:stream";
 import fastify from "fastify";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -15,6 +16,7 @@ async function busyApp() {
   onTestFinished(() => app.close());
   const { promise, resolve } = Promise.withResolvers<string>();
   const seen = { arrived: 0, started: 0, refused: 0 };
+  const held: ServerResponse[] = [];
   let nowMs = 0;
   app.addHook("onRequest", async (request, reply) => {
     seen.arrived += 1;
@@ -26,14 +28,15 @@ async function busyApp() {
   });
   const limits = createUntrustedLimits(() => (nowMs += 1_000));
   await limitUntrusted(app, ({ headers }) => (headers.authorization ? { kind: "token" } : ANONYMOUS), limits);
-  app.get("/held", { config: COSTLY }, () => {
+  app.get("/held", { config: COSTLY }, (_request, { raw }) => {
     seen.started += 1;
+    held.push(raw);
     return promise;
   });
   app.get("/endless", { config: COSTLY }, () => new PassThrough());
   app.all("/costly", { config: COSTLY }, () => "served");
   app.all("/cheap", () => "served");
-  return { app, seen, finish: () => resolve("served") };
+  return { app, seen, held, limits, finish: () => resolve("served") };
 }
 
 test("a swarm fills one queue, which staff and cheap requests pass", async () => {
@@ -47,6 +50,22 @@ test("a swarm fills one queue, which staff and cheap requests pass", async () =>
   finish();
   await swarm;
   expect(seen).toMatchObject({ started: 132, refused: 68 });
+});
+
+test("clients that hang up do not free their places at once", async () => {
+  const { app, seen, held, limits, finish } = await busyApp();
+  for (let sent = 0; sent < 4; sent += 1) app.inject("/held", () => {});
+  await expect.poll(() => seen.started, SOON).toBe(4);
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  for (const response of held) response.emit("close");
+  finish();
+  const start = vi.fn();
+  void limits.queues.costly.take("10.1.0.1", new AbortController().signal).then(start);
+  await vi.advanceTimersByTimeAsync(900);
+  expect(start).not.toHaveBeenCalled();
+  await vi.advanceTimersByTimeAsync(100);
+  expect(start).toHaveBeenCalledWith(expect.any(Function));
 });
 
 test("clients that send or read slowly keep no reader waiting", async () => {

@@ -33,6 +33,8 @@ export const COSTLY = { isCostly: () => true, queues: "untrusted" } as const;
 const WINDOW_MS = 60_000;
 /** A flood delays a request that has a slot by at most this many turns of the event loop. */
 const MAX_TURNS = 256;
+/** An expensive request keeps its slot this long after its client has left, because a thread cannot drop a running call. */
+const ABANDONED_MS = 1_000;
 
 const releases = requestState<ServerResponse, () => void>();
 
@@ -88,9 +90,16 @@ async function takeShare({ request, raw }: FastifyReply, queue: FairShare): Prom
   const release = await queue.take(request.ip, requestSignal(request));
   if (release === undefined)
     throw new HttpProblem("overloaded", "too many requests are already waiting; try again soon");
-  releases.set(raw, release);
+  let isReleased = false;
+  const end = (): void => {
+    if (isReleased) return;
+    isReleased = true;
+    if (requestSignal(request).aborted && isCostly(request)) setTimeout(release, ABANDONED_MS).unref();
+    else release();
+  };
+  releases.set(raw, end);
   if (raw.destroyed) release();
-  else raw.once("close", release);
+  else raw.once("close", end);
 }
 
 /**
