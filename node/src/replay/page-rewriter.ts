@@ -5,12 +5,9 @@
 
 import { basename } from "node:path";
 import packageJson from "../../package.json" with { type: "json" };
-import { isPlaylist } from "../archive/captures/playlist.ts";
 import { appendRequest } from "../archive/captures/post-append.ts";
 import type { CodingChoice, PageDescription, PageRequest, SiteToolbar } from "../archive/services/page-service.ts";
 import type { RawCapture } from "../archive/services/raw-capture-service.ts";
-import { WarcError } from "../archive/warc/errors.ts";
-import { decodeContent } from "../archive/warc/payload.ts";
 import { browserSettingsOf } from "../contract/browser-settings.ts";
 import { fieldOf } from "../contract/header-field.ts";
 import type { Purpose } from "../contract/replay-path.ts";
@@ -22,9 +19,11 @@ import { ThreadError } from "../platform/threads/errors.ts";
 import { ThreadPool } from "../platform/threads/thread-pool.ts";
 import { beginsAsHtml } from "../search/text/sniff-html.ts";
 import { withoutCoding } from "./accepted-coding.ts";
+import { answerKind, kindToRewrite } from "./body-kind.ts";
 import { gzipBytes, gzipStream, lengthOf } from "./compression.ts";
+import { decodedBody } from "./decoded-body.ts";
 import { withoutPadding } from "./padded-body.ts";
-import type { BodyKind, BodyToRewrite, RewrittenBody } from "./rewriting/rewrite.ts";
+import type { BodyToRewrite, RewrittenBody } from "./rewriting/rewrite.ts";
 import { contentOfBytes, contentOfRecord, ShownBodies, type ShownBody } from "./shown-bodies.ts";
 
 const WORKER = new URL("./rewrite.worker.ts", import.meta.url);
@@ -149,7 +148,7 @@ export class PageRewriter {
   }
 
   async #readAndPrepare(capture: RawCapture, job: Job, signal: AbortSignal): Promise<RawCapture> {
-    const chunks = (isCoded(capture) ? decoded(capture) : capture.body)[Symbol.asyncIterator]();
+    const chunks = (isCoded(capture) ? decodedBody(capture) : capture.body)[Symbol.asyncIterator]();
     const end = async (): Promise<void> => {
       await chunks.return?.();
       await capture[Symbol.asyncDispose]();
@@ -277,21 +276,6 @@ function scriptCookies(headers: RawCapture["headers"]): string[] {
   return set.filter((cookie) => cookie.length <= MAX_COOKIE && !/;\s*httponly/i.test(cookie)).slice(0, MAX_COOKIES);
 }
 
-/** A site on its own host needs only its pages and scripts rewritten. */
-function kindToRewrite(mediaType: string, purpose: Purpose, site: SiteView | undefined): BodyKind | undefined {
-  const kind = bodyKind(mediaType, purpose);
-  return site === undefined || kind === "page" || kind === "script" ? kind : undefined;
-}
-
-/** For a body that must change to answer the request. */
-function answerKind(capture: RawCapture, purpose: Purpose, mediaType: string): BodyKind | undefined {
-  const { echoes, missingStreams } = capture;
-  if (missingStreams !== undefined || (purpose === "oe" && isPlaylist(capture))) return "playlist";
-  if (echoes === undefined || !/^$|^text\/|json|script/.test(mediaType)) return undefined;
-  if (purpose === "js" && echoes.some(({ kind }) => kind === "callback")) return "script";
-  return purpose === "xhr" ? "data" : undefined;
-}
-
 /** Lower case, without parameters. */
 function mediaTypeOf({ headers }: RawCapture): string {
   return (fieldOf(headers, "content-type") ?? "").split(";", 1)[0]?.trim().toLowerCase() ?? "";
@@ -305,16 +289,6 @@ function withScriptType(capture: RawCapture, purpose: Purpose, mediaType: string
   if (purpose !== "wkr" || SCRIPT_TYPE.test(mediaType)) return capture;
   const headers = capture.headers.filter(([name]) => name.toLowerCase() !== "content-type");
   return { ...capture, headers: [...headers, ["Content-Type", "text/javascript"]] };
-}
-
-/** The body without its content codings. A damaged tail is dropped, as browsers do. */
-async function* decoded({ status, headers, body, length }: RawCapture): AsyncGenerator<Uint8Array, void> {
-  const http = { startLine: "", status, method: undefined, headers, length: 0 };
-  try {
-    yield* decodeContent({ http, body, length }, Number.POSITIVE_INFINITY);
-  } catch (error) {
-    if (!(error instanceof WarcError && error.code === "CODING_DAMAGED")) throw error;
-  }
 }
 
 /** Appends chunks to `into` until it holds `maxBytes`. @returns whether the body has ended */
@@ -332,29 +306,4 @@ async function read(
     length += next.value.length;
   }
   return false;
-}
-
-const BY_TYPE: Readonly<Record<string, BodyKind>> = {
-  "application/vnd.wap.xhtml+xml": "page",
-  "application/xhtml+xml": "page",
-  "image/svg+xml": "picture",
-  "text/css": "style",
-  "text/html": "page",
-};
-
-const DATA = /json|wasm/;
-
-/**
- * How a body must be rewritten for replay.
- *
- * @param mediaType - lower case, without parameters; empty when none was recorded
- * @returns `undefined` if no rewriting is needed
- */
-function bodyKind(mediaType: string, purpose: Purpose): BodyKind | undefined {
-  // Browsers treat a style sheet or script as what they requested, regardless of its media type.
-  if (purpose === "cs") return "style";
-  if (purpose === "js") return DATA.test(mediaType) ? undefined : "script";
-  if (purpose === "wkr" || purpose === "xhr") return undefined;
-  const kind = Object.hasOwn(BY_TYPE, mediaType) ? BY_TYPE[mediaType] : undefined;
-  return purpose === "im" && kind !== "picture" ? undefined : kind;
 }
