@@ -393,6 +393,15 @@ test("in a restore, that also holds for a longer file that was added beside the 
   expect(edits).toMatchObject([{ kind: "trash-review", key: `web/${id("2")}`, value: true }]);
 });
 
+test("a file that was trashed after the backup is restored into the trash", async () => {
+  const moved = files("1").replace('"web"', '"trash.web"') + withdrawn("1");
+  const reader = await bucketWith(["a", files("1"), L], ["a", files("1") + moved, L]);
+  const chosen = (await selectBackup(reader, { ...as("a"), at: time(1) }, "bucket")) ?? expect.unreachable();
+  const { withdrawals } = await laterRestrictions(reader, chosen);
+  const restored = await finalState(streamOf(files("1") + withdrawals));
+  expect([...restored.files.values()]).toMatchObject([{ collection: "trash.web" }]);
+});
+
 test("a file that a later backup has in the trash as unreviewed is restored with that mark", async () => {
   const mark = { kind: "trash-review", key: `web/${id("1")}`, value: true, collection: "web", author: "" };
   const moved = line({ ...mark, editedAt: time(2) }) + files("1").replace('"web"', '"trash.web"') + withdrawn("1");
