@@ -18,3 +18,10 @@ test.each([
   const opening = downloads.open(`${server.url}/a.warc`, { from: 0 }, AbortSignal.timeout(60_000));
   await expect(opening).rejects.toThrow(`responded with status 403 ("${said}")`);
 });
+
+test("a request for a login over HTTP says why the credentials were not sent", async () => {
+  await using server = await startWebsite(() => (_request, response) => void response.writeHead(401).end());
+  await using downloads = new Downloads([server.url], { authorization: async () => "Token secret" });
+  const opening = downloads.open(`${server.url}/a.warc`, { from: 0 }, AbortSignal.timeout(60_000));
+  await expect(opening).rejects.toThrow("the credentials are sent only over HTTPS");
+});

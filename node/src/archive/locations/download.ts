@@ -92,8 +92,7 @@ export class Downloads implements AsyncDisposable {
       const response = await this.#servers.ask(at, () => this.#client.request(method, at, sent, signal));
       const headers = headersOf(response);
       if (response.status < 300) return { headers, body: response.body };
-      if (response.status >= 400)
-        throw new SourceError("REFUSED", { url, status: response.status, said: await explanationOf(response) });
+      if (response.status >= 400) throw await this.#refusal(url, response, "authorization" in sent);
       await response.body.dump();
       const location = URL.parse(asciiLocation(fieldOf(headers, "location") ?? ""), at);
       if (location === null) throw new SourceError("REFUSED", { url, status: response.status });
@@ -104,6 +103,13 @@ export class Downloads implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#client.close();
+  }
+
+  async #refusal(url: string, response: WebResponse, hasSentLogin: boolean): Promise<Error> {
+    const { status } = response;
+    const said = await explanationOf(response);
+    const isWithheld = status === 401 && !hasSentLogin && (await this.#authorization()) !== undefined;
+    return new SourceError("REFUSED", { url, status, said, isWithheld });
   }
 
   async #headers(url: string): Promise<Record<string, string>> {

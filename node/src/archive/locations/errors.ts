@@ -2,8 +2,18 @@
 import { errorKind } from "../../contract/coded-error.ts";
 
 export const SourceError = errorKind("SourceError", {
-  REFUSED: ({ url, status, said }: { url: string; status: number; said?: string | undefined }) =>
-    `${url} responded with status ${status}${said ? ` ("${said}")` : ""}: check the URL and the credentials`,
+  REFUSED: ({
+    url,
+    status,
+    said,
+    isWithheld,
+  }: {
+    url: string;
+    status: number;
+    said?: string | undefined;
+    isWithheld?: boolean;
+  }) =>
+    `${url} responded with status ${status}${said ? ` ("${said}")` : ""}: ${isWithheld ? "the credentials are sent only over HTTPS, and only to the domain of the source" : "check the URL and the credentials"}`,
   BAD_LIST: ({ url, reason }: { url: string; reason: string }) =>
     `${url} did not return a file list (${reason}): check that it is the service's webdata endpoint`,
   EMPTY_LIST: ({ url, hasCredentials }: { url: string; hasCredentials: boolean }) =>

@@ -55,7 +55,8 @@ export const COMMANDS: Commands = {
         ...(how && { featured: how === "featured", unlisted: how === "unlisted" }),
       };
       const isListed = await call("site-set", { collection, host, note });
-      return say(`${printable(host)} saved${isListed ? "" : `; it is not among the listed sites of ${collection}`}`);
+      const site = URL.parse(host)?.host || host;
+      return say(`${printable(site)} saved${isListed ? "" : `; it is not among the listed sites of ${collection}`}`);
     },
   }),
   "site reset": archiveCommand({
