@@ -77,7 +77,11 @@ test("calls use certificates where the port is reachable, and none fails where i
   await Promise.all([isFound(b, ofA.word), isFound(a, ofB.word)]);
   await b.command("policy", "add", "copies", "--peer", a.node.nodeId, "--interval", "1s");
   await untilCopied(b, 1);
-  expect(await requests(a, "/search")).toBeGreaterThan(0);
+  await waitUntil(
+    "a search by certificate",
+    () => isFound(b, ofA.word).then(async () => (await requests(a, "/search")) > 0),
+    MEET,
+  );
   // A request is counted after its response was sent, and the file arrives before that.
   await waitUntil("the file to be counted", async () => (await requests(a, "/blob/")) > 0, MEET);
   expect(await requests(b, "/")).toBe(0);

@@ -3,7 +3,9 @@
  *
  * @module-tag system
  */
+
 import { randomBytes } from "node:crypto";
+import { readFileSync } from "node:fs";
 import { open, readFile, stat, truncate, writeFile } from "node:fs/promises";
 import { afterEach, expect, test } from "vitest";
 import { sampleFile } from "../../testkit/clients/uploads.ts";
@@ -35,7 +37,8 @@ onFailingDisk("unreadable sectors are fetched from a peer, into a new file", asy
   const path = b.archive.services.stored.pathOf(hash);
   const before = await stat(path);
   volume.breakFile(path, 2 * MIB);
-  await expect(readFile(path)).rejects.toThrow("EIO");
+  // Synchronous, so that the repair cannot come first.
+  expect(() => readFileSync(path)).toThrow("EIO");
   await eventually("a new file", async () => (await stat(path)).ino !== before.ino);
   expect((await readFile(path)).equals(bytes)).toBe(true);
   expect(b.calls.made).not.toContain(`GET /blob/${hash} bytes=0-${MIB - 1}`);
