@@ -28,7 +28,9 @@ function tool(program, args, env = {}) {
 /** How code names a page of the manual. */
 const PAGE_IN_CODE = "docs/[a-z]+/[a-z/-]+[.]md";
 /** Pages whose code spans name files and folders. */
-const MAPS = ["architecture", "main-paths", "find-code", "add-a-feature"].map((page) => `docs/internals/${page}.md`);
+const MAPS = ["architecture", "main-paths", "histories", "find-code", "add-a-feature"].map(
+  (page) => `docs/internals/${page}.md`,
+);
 
 async function documentationIsRight() {
   const read = (path) => readFileSync(join(ROOT, path), "utf8");

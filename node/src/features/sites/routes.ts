@@ -250,6 +250,10 @@ function isInnerFrame({ query }: FastifyRequest, { isShared }: SiteSpace): boole
   return isShared !== true && (query as { readonly parent?: string }).parent !== undefined;
 }
 
+function isOuterPage(request: FastifyRequest, space: SiteSpace, isPage: boolean): boolean {
+  return isPage && !isInnerFrame(request, space);
+}
+
 async function sendPart(
   request: FastifyRequest,
   reply: FastifyReply,
@@ -274,11 +278,7 @@ async function sendPart(
     return sendMissing(reply, { site, space, url, isPage }, missing);
   }
   const isFramed = space.isShared === true || isInnerFrame(request, space);
-  countPageView(
-    request,
-    { collection, status: found.status, isPage: isPage && !isInnerFrame(request, space) },
-    options,
-  );
+  countPageView(request, { collection, status: found.status, isPage: isOuterPage(request, space, isPage) }, options);
   const toolbar = isPage ? await siteToolbar(request, { view, capture: found, isFramed }, deadline) : undefined;
   const purpose = purposeOf({ isPage, isScript, isMedia });
   const texts = replayTexts(appearanceOf(request));
