@@ -7,7 +7,7 @@ export interface View {
   readonly collections: readonly string[];
   /** On whose behalf peers are also queried; absent: peers are not queried. */
   readonly audience: Audience | undefined;
-  /** Narrows the peers that are queried to the trusted ones or the other members of groups, or to one of these. */
+  /** Narrows the peers that are queried to the trusted ones or the other members of groups, or to one, whose failure is then an error. */
   readonly peers?: { readonly kind: "trusted" | "unapproved-members"; readonly nodeId?: string };
   /**
    * Whether the other holders of divided collections are queried: those of mirrors, or for replay in a browser also

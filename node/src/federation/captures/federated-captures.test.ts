@@ -27,6 +27,8 @@ interface Peer extends Partial<KnownPeer> {
   /** Default: the peer serves the captures that it has. */
   readonly isSilent?: boolean;
   readonly bytes?: number;
+  /** The status that it sends in place of a listed capture. */
+  readonly refusal?: number;
 }
 
 /** @param own - the capture that this archive has */
@@ -46,8 +48,10 @@ function setUp(
       return { status: 200, headers: {}, body: { captures: has === undefined ? [] : [has] } };
     },
     stream: async (nodeId: string) => ({
-      status: 200,
-      headers: { "memento-datetime": "Wed, 01 Jan 2020 00:00:00 GMT", "x-archive-orig-status": "999" },
+      status: peers[nodeId]?.refusal ?? 200,
+      headers: peers[nodeId]?.refusal
+        ? {}
+        : { "memento-datetime": "Wed, 01 Jan 2020 00:00:00 GMT", "x-archive-orig-status": "999" },
       body: (async function* () {
         yield Buffer.alloc(peers[nodeId]?.bytes ?? 1);
       })(),
@@ -101,6 +105,21 @@ test.each([
   const { open } = setUp({ a: { has: listed("20190101000000") } }, undefined, undefined, withheld);
   await using opened = await open();
   expect(opened?.timestamp).toBe(expected);
+});
+
+test("the failure of a peer is an error only if it was asked by its id", async () => {
+  const has = listed("20200101000000");
+  const { open, service } = setUp({
+    hides: { has, refusal: 404 },
+    fails: { has, refusal: 503 },
+    silent: { isSilent: true },
+  });
+  const openAt = (nodeId: string) =>
+    service.nearest({ ...VIEW, peers: { kind: "trusted", nodeId } }, "2020", URL, signal);
+  expect(await openAt("hides")).toBeUndefined();
+  await expect(openAt("fails")).rejects.toThrow("503");
+  await expect(openAt("silent")).rejects.toThrow("stopped responding");
+  expect(await open()).toBeUndefined();
 });
 
 /** A capture with this digest refers to content that is missing. */

@@ -33,6 +33,7 @@ import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { captureOf, keeping } from "./cached-capture.ts";
 import { dividedIn, isFinal } from "./divided-view.ts";
+import { MementoError } from "./errors.ts";
 import { mergeLists, withUntrusted } from "./merge-lists.ts";
 import type { PeerCaptures } from "./peer-capture.ts";
 import {
@@ -68,8 +69,12 @@ export function createFederatedCaptures(deps: FederatedCapturesDeps): CaptureSea
   return {
     nearest: async (view, timestamp, url, signal, use = "page") => {
       const others = othersFor(deps, view);
-      if (others === undefined) return deps.captures.nearest(view, timestamp, url, signal, use);
       const { accept, requestedUrl } = view;
+      if (view.peers?.nodeId !== undefined) {
+        if (others === undefined) throw new MementoError("HOLDER_FAILED", {});
+        return nearestAtPeer(deps, { timestamp, url, use, accept, ...others }, signal);
+      }
+      if (others === undefined) return deps.captures.nearest(view, timestamp, url, signal, use);
       return nearestOfAll(deps, view, { timestamp, url, use, accept, requestedUrl, ...others }, signal);
     },
     listAll: (...requested) => listAll(deps, ...requested),
@@ -120,6 +125,14 @@ export async function nearestOfTrustedPeers(
   const found = await candidates(deps, wanted, TIMEOUTS_MS.withoutLocal, signal);
   const trusted = found.filter(({ isTrusted }) => isTrusted);
   return openFirst(deps, trusted, wanted, signal);
+}
+
+/** No other archive stands in for a peer that is asked by its id, so its failure must not look like an absent capture. */
+async function nearestAtPeer(deps: PeerDeps, wanted: Wanted, signal: AbortSignal): Promise<RawCapture | undefined> {
+  const [from] = await nearestLists(deps, wanted, TIMEOUTS_MS.withoutLocal, signal);
+  if (from?.hasAnswered !== true) throw new MementoError("HOLDER_FAILED", {});
+  const [listed] = from.captures;
+  return listed && openAtPeer(deps, from, listed, wanted, signal);
 }
 
 async function openFirst(
@@ -258,12 +271,12 @@ function timeoutMsFor({ divided }: Others, own: ListedCapture | undefined): numb
   return own === undefined ? TIMEOUTS_MS.withoutLocal : TIMEOUTS_MS.withLocal;
 }
 
-async function candidates(
+async function nearestLists(
   deps: Pick<FederatedCapturesDeps, "peers">,
   { timestamp, use, accept: _accept, ...wanted }: Wanted,
   timeoutMs: number,
   signal: AbortSignal,
-): Promise<Candidate[]> {
+): Promise<readonly PeerCaptureList[]> {
   const { url, requestedUrl } = wanted;
   // A peer would refuse a longer request, and then be skipped as unavailable.
   if (requestedUrl && new URLSearchParams({ url, requestedUrl }).toString().length > MAX_URLS_CHARS) return [];
@@ -272,7 +285,11 @@ async function candidates(
     ...(use === "resource" && { use }),
     ...(requestedUrl && { requested_url: requestedUrl }),
   };
-  const responses = await queryPeers(deps, { ...wanted, asked, limit: 1 }, timeoutMs, signal);
+  return queryPeers(deps, { ...wanted, asked, limit: 1 }, timeoutMs, signal);
+}
+
+async function candidates(...query: Parameters<typeof nearestLists>): Promise<Candidate[]> {
+  const responses = await nearestLists(...query);
   // Of equal captures, one whose content is already on its way is taken.
   return responses
     .toSorted((a, b) => Number(b.content !== undefined) - Number(a.content !== undefined))

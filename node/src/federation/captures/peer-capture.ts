@@ -5,7 +5,7 @@ import { CAPTURE_REPLAY_HEADER, CAPTURE_USE_HEADER } from "../../contract/member
 import { replayPath } from "../../contract/replay-path.ts";
 import { substitutionIn } from "../../contract/substitution.ts";
 import { CAPTURES_PATH } from "../../protocol/search-messages.ts";
-import type { PeerCall, PeerCalls } from "../peers/peer-calls.ts";
+import type { PeerCall, PeerCalls, PeerResponse } from "../peers/peer-calls.ts";
 import { MementoError } from "./errors.ts";
 import { contentIdOf, recordedResponse } from "./recorded-response.ts";
 
@@ -28,6 +28,14 @@ interface BrowserRequest {
 
 function headersFor({ accept, use = "page" }: BrowserRequest): Pick<PeerCall, "headers"> {
   return accept === undefined ? {} : { headers: { accept, [CAPTURE_REPLAY_HEADER]: "1", [CAPTURE_USE_HEADER]: use } };
+}
+
+/** The error has no code, so readers are not shown it. */
+function captureIn(response: Pick<PeerResponse, "status" | "headers">): ReturnType<typeof recordedResponse> {
+  const recorded = recordedResponse(response);
+  const { status } = response;
+  if (recorded === undefined && (status >= 500 || status === 429)) throw new Error(`the peer responded with ${status}`);
+  return recorded;
 }
 
 export class PeerCaptures {
@@ -69,7 +77,7 @@ export class PeerCaptures {
       signal.throwIfAborted();
       const path = `${CAPTURES_PATH}${replayPath(wanted.collection, wanted.timestamp, wanted.url)}`;
       const response = await this.#calls.stream(nodeId, { method: "GET", path, ...headersFor(browser) }, ended.signal);
-      const recorded = recordedResponse(response);
+      const recorded = captureIn(response);
       if ((recorded?.length ?? 0) > bytes) throw new MementoError("TOO_LARGE", { maxBytes: bytes });
       if (recorded === undefined) end();
       const substitution = substitutionIn(response.headers);
