@@ -17,6 +17,13 @@ test("a report is only for the caller who opened it, with the same roles", async
   expect([await readers.read({ ...ann }, id), await readers.read(ann, id)]).toEqual(["part", null]);
 });
 
+test("a report continues from another address, and is told of it", async () => {
+  const [readers, seen] = [new ReportReaders(), [] as unknown[]];
+  const id = readers.open({ ...ann, address: "192.0.2.1" }, parts(), (caller) => seen.push(caller));
+  const moved = { ...ann, address: "192.0.2.2", forwardedFor: ["192.0.2.3"] };
+  expect([await readers.read(moved, id), seen]).toEqual(["part", [moved]]);
+});
+
 test("abandoned reports end only those of the same user", async () => {
   const readers = new ReportReaders();
   const id = readers.open(ann, parts());

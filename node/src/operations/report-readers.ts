@@ -9,16 +9,21 @@ const MAX_OPEN = 32;
 interface Report {
   readonly caller: Caller;
   readonly parts: AsyncIterator<string, void>;
+  /** Gets the caller before each part. Its address may have changed, and with it the access to reading rooms. */
+  readonly onRead: ((caller: Caller) => void) | undefined;
 }
+
+/** Behind several proxies or a pool of addresses, each request of one command can come from another address. */
+const withoutAddress = (caller: Caller) => ({ ...caller, address: undefined, forwardedFor: undefined });
 
 export class ReportReaders {
   /** The one that was read longest ago comes first. */
   readonly #open = new Map<string, Report>();
 
   /** @param parts - holds no resources between two parts @returns the id for `read` */
-  open(caller: Caller, parts: Report["parts"]): string {
+  open(caller: Caller, parts: Report["parts"], onRead?: Report["onRead"]): string {
     const id = randomUUID();
-    this.#keep(id, { caller, parts });
+    this.#keep(id, { caller, parts, onRead });
     return id;
   }
 
@@ -29,9 +34,10 @@ export class ReportReaders {
    */
   async read(caller: Caller, id: string): Promise<string | null> {
     const report = this.#open.get(id);
-    if (report === undefined || !isDeepStrictEqual(report.caller, caller))
+    if (report === undefined || !isDeepStrictEqual(withoutAddress(report.caller), withoutAddress(caller)))
       throw new OperationError("REFUSED", { message: "the report was interrupted; export it again" });
     this.#open.delete(id);
+    report.onRead?.(caller);
     const next = await report.parts.next();
     if (next.done === true) return null;
     this.#keep(id, report);

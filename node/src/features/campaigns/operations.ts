@@ -126,7 +126,6 @@ export const CAMPAIGN_OPERATIONS = {
     },
     http: "GET /api/v1/campaigns/:name/omissions",
   }),
-  // Open lists are only for administrators, because `readers` holds those of other features too.
   "campaign-seeds": download({
     ...OF_CONTRIBUTORS,
     summary: "Open the list of a campaign's seeds",

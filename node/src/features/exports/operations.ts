@@ -36,7 +36,8 @@ export const EXPORT_OPERATIONS = {
         const own = access.byPublicName.get(name);
         return own !== undefined && access.isReadable(caller, own) ? own : name;
       });
-      const source = { services, reader: needs.readerFor(caller), signal };
+      let current = caller;
+      const source = { services, reader: needs.readerFor(caller), signal, currentCaller: () => current };
       const { toProblem } = await import("../../web/responses/error-mapping.ts");
       const { collections, batches, shortfalls } =
         q === undefined
@@ -50,8 +51,10 @@ export const EXPORT_OPERATIONS = {
         describe: (error) => messageOf(isLocal ? error : toProblem(error)),
         breakOff: () => {},
       });
-      const isAllowed = () => !hasNewRestriction() && collections.every((name) => access.isReadable(caller, name));
-      return readers.open(caller, partsOf(lines, isAllowed));
+      const isAllowed = () => !hasNewRestriction() && collections.every((name) => access.isReadable(current, name));
+      return readers.open(caller, partsOf(lines, isAllowed), (reading) => {
+        current = reading;
+      });
     },
   }),
   "export-read": readReport,
