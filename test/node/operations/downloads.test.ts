@@ -137,7 +137,9 @@ test("after a page is withdrawn, pages offer only downloads that work, and expor
 
 test("a browser that opens a refused download is offered the login, and other clients get JSON", async () => {
   const path = "/api/v1/collections/default/copies/report";
-  const opened = await get(path, undefined, { accept: "text/html", "sec-fetch-dest": "document" });
-  expect([opened.status, opened.text.includes(`/login?next=${encodeURIComponent(path)}`)]).toEqual([401, true]);
+  for (const sign of [{ "sec-fetch-dest": "document" }, { "upgrade-insecure-requests": "1" }]) {
+    const opened = await get(path, undefined, { accept: "text/html", ...sign });
+    expect([opened.status, opened.text.includes(`/login?next=${encodeURIComponent(path)}`)]).toEqual([401, true]);
+  }
   expect(JSON.parse((await get(path, undefined, { accept: "text/html" })).text)).toMatchObject({ status: 401 });
 });

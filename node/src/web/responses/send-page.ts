@@ -58,6 +58,7 @@ export function wantsPage({ routeOptions, method, headers }: FastifyRequest): bo
 
 /** A person has opened a link to the API, such as a download, without the login for it. Some libraries also accept HTML. */
 export function isRefusedLink({ url, method, headers }: FastifyRequest, status: number): boolean {
-  const isOpened = method === "GET" && headers["sec-fetch-dest"] === "document";
-  return isOpened && url.startsWith("/api/v1/") && (status === 401 || status === 403);
+  // Over plain HTTP, browsers send only the second header.
+  const isOpened = headers["sec-fetch-dest"] === "document" || headers["upgrade-insecure-requests"] === "1";
+  return method === "GET" && isOpened && url.startsWith("/api/v1/") && (status === 401 || status === 403);
 }
