@@ -123,9 +123,11 @@ export const FILE_OPERATIONS = {
       await withdrawals.checkLongest(collection, hash, !trash);
       const keptAt = trash ? await trashTime(needs, { collection, hash }, file) : undefined;
       const stillIn = await stillHeldIn(needs, collection, hash, call);
-      // The catalog forgets the digests with the file.
-      const others = await withdrawals.otherFiles({ collection, hash }, collectionsFor(needs, call), signal);
-      const lost = await lostRevisits(needs.withdrawnPages.previewLoss(collection, { file: hash }, signal));
+      // The catalog forgets the digests with the file. The takedown waits for both, so their time limits must not add up.
+      const [others, lost] = await Promise.all([
+        withdrawals.otherFiles({ collection, hash }, collectionsFor(needs, call), signal),
+        lostRevisits(needs.withdrawnPages.previewLoss(collection, { file: hash }, signal)),
+      ]);
       const withdrawn = await withdrawals.withdraw(collection, hash, signal, {
         ...decisionOf(keptAt, peers !== undefined),
         withVersions: "requested",
