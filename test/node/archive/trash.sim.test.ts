@@ -306,12 +306,14 @@ test("a file that no user has put into the trash is kept and reported until one 
   await library.upload("news", second);
   await trash(library.api, second, "news");
   expect((await (await library.user()).get("/_trash")).text).toContain("kept until you decide");
+  const [waiting] = (await library.place.ask("decision-list", {})).decisions;
+  const restoring = { id: waiting?.id ?? "", choice: "restore" };
+  expect(await (await library.user()).send("/manage", "/_decisions/review", restoring)).toBe(200);
   for (let days = 0; days < 32; days += 2) await world.skip("2d");
   await waitUntil("the erasure", async () => !(await library.stores(second)), SOON);
   await world.pass("1s");
   expect(await listed(library.api)).toEqual([first.sha256]);
   expect((await library.place.ask("status", {})).problems.map(({ code }) => code)).toContain("trash-unreviewed");
-  const [waiting] = (await library.place.ask("decision-list", {})).decisions;
   await library.place.command("decision", "make", waiting?.id ?? "", "erase");
   expect(await listed(library.api)).toEqual([]);
 });

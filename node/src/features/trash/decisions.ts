@@ -22,7 +22,7 @@ export const trashDecisions: DecisionSource<FeatureOptions> = async ({ trash }, 
           question: "remove",
           isDestructive: true,
         },
-        { name: "restore", label: t.restore, operation: "trash-restore-file", input },
+        { name: "restore", label: t.restore, operation: "trash-restore-file", input, question: "restore" },
       ],
       replaces: ({ code }) => code === "trash-unreviewed",
     };
