@@ -50,8 +50,10 @@ export function withMaskedQueries(source: SourceConfig): SourceConfig {
 /** @param before - the entry that is replaced @throws {SettingsError} if a mask is not one of its own */
 export function withUnmaskedQueries(source: SourceConfig, before: SourceConfig | undefined): SourceConfig {
   const known = before === undefined ? [] : urlsOf(before);
+  const saved = before === undefined ? [] : savedQueryIds(before);
   return withUrls(source, (url) => {
-    const original = url.includes(MASK) ? known.find((one) => masked(one, known) === url) : url;
+    const isMasked = url.includes(MASK) || saved.includes(REFERENCE.exec(url)?.[2] ?? "");
+    const original = isMasked ? known.find((one) => masked(one, known) === url) : url;
     if (original !== undefined) return original;
     const problem = "a masked query stays only with its URL: read the source again, or enter the query";
     throw new SettingsError("INVALID", { kind: "sources", path: "/from", problem });

@@ -1,9 +1,12 @@
 /** Describes a source for the API and the command line. Pure. */
 import type { Entry } from "../../archive/settings/settings.ts";
-import { locationText, type SourceConfig } from "../../contract/settings/sources.ts";
+import { locationText, type SourceConfig, SourceConfigSchema } from "../../contract/settings/sources.ts";
 import type { SourceView } from "../../contract/source-view.ts";
 import { withMaskedQueries } from "./saved-queries.ts";
 import type { SourceStatus } from "./source-service.ts";
+
+/** An entry may have others, such as a password that was written there by mistake. */
+const LOCATION_FIELDS = SourceConfigSchema.properties.from.anyOf.flatMap(({ properties }) => Object.keys(properties));
 
 const NOTHING_READ = {
   files: 0,
@@ -22,7 +25,7 @@ export function viewOf({ value, owner }: Entry<SourceConfig>, status: SourceStat
   return {
     name: value.name,
     collection: value.collection,
-    from,
+    from: Object.fromEntries(Object.entries(from).filter(([name]) => LOCATION_FIELDS.includes(name))),
     ...(schedule !== undefined && { schedule }),
     ...(timeZone !== undefined && { timeZone }),
     ...(copy !== undefined && { copy }),
