@@ -110,9 +110,13 @@ test("a collection that is restored without its key stays closed until every hol
   await world.pass("90s");
   expect(await problemsAt(town)).toMatch(/it is closed.*wait for \S+ to confirm the adoption/);
 
+  // It has given its record, so it is not awaited again.
+  await city.stop();
   await confirm(museum, former, town);
-  await untilCopies(town, "news", 3);
+  await world.pass("90s");
   expect(await problemsAt(town)).not.toContain("it is closed");
+  await city.start();
+  await untilCopies(town, "news", 3);
   expect(JSON.stringify(await town.place.ask("withdrawn-page-list", { collection: "news" }))).toContain(second);
 }, 300_000);
 

@@ -155,12 +155,12 @@ export class Gathering implements MirrorSource {
     return members.flatMap(({ nodeId, isBlocked }) => (!isBlocked && keeps(nodeId) === true ? nodeId : []));
   }
 
-  /** The members that have a restored collection under its former identity, or cannot be asked. None once all have given their records. */
+  /** The members that have a restored collection under its former identity, or cannot be asked, until they give their records. */
   #possibleHolders(group: HeldGroup, name: string, ref: CollectionRef): readonly string[] {
     const { statuses, presentId } = this.#parts;
-    const { isRestored, members = [], awaited } = this.#stateOf(name) ?? {};
-    if (isRestored !== true || awaited?.length === 0) return [];
-    const [placed, keepers] = [members.map(presentId), this.#keepersOf(group, ref)];
+    const { isRestored, members = [], awaited = members } = this.#stateOf(name) ?? {};
+    if (isRestored !== true) return [];
+    const [placed, keepers] = [awaited.map(presentId), this.#keepersOf(group, ref)];
     return group.members
       .flatMap(({ nodeId, isBlocked }) => (!isBlocked && placed.includes(nodeId) ? nodeId : []))
       .filter((id) => keepers.includes(id) || statuses.of(group.setting.name, id) === undefined);
@@ -225,8 +225,14 @@ export class Gathering implements MirrorSource {
     }
     const { placement } = successionOf(this.#parts, { group, record, consented: [], staying: [] });
     const edits = before.isPending && isUsableIn(group.id, record) ? [placementEdit(name, placement)] : [];
-    const members = [...new Set([...before.members, ...placedMembers(record.placement)])];
-    await this.#update(name, { version: record.version, members }, signal, edits);
+    await this.#update(name, { version: record.version, ...this.#withMembersOf(name, record) }, signal, edits);
+  }
+
+  /** A later record may name further holders. */
+  #withMembersOf(name: string, { placement }: CollectionRecord) {
+    const { members = [], awaited = [] } = this.#stateOf(name) ?? {};
+    const added = [...new Set(placedMembers(placement))].filter((id) => !members.includes(id));
+    return { members: [...members, ...added], ...(awaited.length > 0 && { awaited: [...awaited, ...added] }) };
   }
 
   async #restrict(required: CollectionConfig): Promise<void> {

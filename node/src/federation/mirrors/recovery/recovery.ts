@@ -174,7 +174,7 @@ export class Recovery implements Component {
     if (!this.#isClosed(collection)) return false;
     const isLost = services.collectionList.overrides.awaitedVersion(collection) !== undefined;
     await services.collectionList.overrides.settle(collection);
-    await services.collectionList.overrides.stopAwaitingHolders(collection);
+    await this.#parts.rollback.giveUp(collection);
     const subject = `${collection}: reopened without its latest record`;
     await changes.record(author, { action: "change-collection", collection, subject });
     // A needless version would replace a later record at a holder that has not responded yet.

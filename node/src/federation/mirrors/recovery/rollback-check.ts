@@ -7,6 +7,7 @@ import { existsSync } from "node:fs";
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { PeerCaller } from "../../../archive/caller.ts";
 import { journalIdentity } from "../../../archive/catalog/journal-identity.ts";
+import { handoverEdit } from "../../../archive/collections/collection-handovers.ts";
 import type { RollbackCause } from "../../../archive/collections/collection-overrides.ts";
 import { internalEdit } from "../../../archive/edits/edits.ts";
 import type { PrimaryAssignment } from "../../../contract/primary-assignment.ts";
@@ -110,6 +111,15 @@ export class RollbackCheck implements Component {
   unconfirmed(collection: string): readonly string[] {
     const { services, peers } = this.#parts;
     return services.collectionList.handovers.of(collection).gathering?.awaited?.map(peers.current) ?? [];
+  }
+
+  /** Goes on without the awaited holders. A later restore does not wait for the former identity's record again. */
+  async giveUp(collection: string): Promise<void> {
+    const { edits, collectionList } = this.#parts.services;
+    const { gathering, ...state } = collectionList.handovers.of(collection);
+    if (gathering !== undefined && this.unconfirmed(collection).length > 0)
+      await edits.write(handoverEdit(collection, { ...state, gathering: { ...gathering, awaited: [] } }));
+    await collectionList.overrides.stopAwaitingHolders(collection);
   }
 
   /**
