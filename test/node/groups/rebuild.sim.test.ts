@@ -180,6 +180,20 @@ test("a declared member does not approve again whom its records do not show", as
   expect(await city.place.ask("mirror-list", {})).toEqual([]);
 });
 
+test("a declared member learns from another member that it returns, if the coordinator has forgotten it", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { library, museum, city } = await MirrorArchive.startApart(cleanUp, ["library", "museum", "city"]);
+  await library.configure({ groups: [{ name: GROUP, space, members: [museum, city].map(named) }] });
+  for (const one of [museum, city])
+    await one.configure({ groups: [{ name: GROUP, space, joins: { ...named(library), group: GROUP } }] });
+  await untilMember(city, museum, { health: "connected", isApproved: true });
+  await library.restart(async () => {
+    await rm(dataFiles(library.place.dataDir).groupStatuses);
+    await loseDisk(museum);
+  });
+  for (const one of [library, city]) await untilMember(museum, one, { awaitsApproval: true });
+});
+
 test("a member with an invitation file asks for its approvals again, and signs nothing over a public copy", async () => {
   await using cleanUp = new AsyncDisposableStack();
   const { library, museum } = await MirrorArchive.startApart(cleanUp, ["library", "museum"]);

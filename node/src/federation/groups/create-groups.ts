@@ -16,7 +16,7 @@ import { Placer, type PlacerParts } from "./placement/placer.ts";
 
 export interface GroupsParts
   extends Pick<ExchangeParts, "config" | "documents" | "presentId">,
-    Omit<MembershipParts, "lists" | "fetchList" | "fetchMemberships" | "statuses" | "hasOrphans"> {
+    Omit<MembershipParts, "lists" | "fetchList" | "fetchMemberships" | "fetchStatus" | "statuses" | "hasOrphans"> {
   readonly state: Pick<NodeState, "reporter" | "check">;
   readonly mirrors: {
     readonly service: KeepingParts["mirrors"] & AdoptionParts["mirrors"];
@@ -41,10 +41,18 @@ const DEPARTURES: Readonly<Partial<Record<string, MemberStatus["departure"]>>> =
 
 export function createGroups(parts: GroupsParts) {
   const exchange = createExchange(parts);
-  const { lists, fetchList, fetchMemberships, statuses, server } = exchange;
+  const { lists, fetchList, fetchMemberships, fetchStatus, statuses, server } = exchange;
   const hasOrphans = (group: string, member: string): boolean =>
     !keeping.isReady(group) || adoptions.list(group).some(({ owner }) => owner === member);
-  const membership = createMembership({ ...parts, lists, fetchList, fetchMemberships, statuses, hasOrphans });
+  const membership = createMembership({
+    ...parts,
+    lists,
+    fetchList,
+    fetchMemberships,
+    fetchStatus,
+    statuses,
+    hasOrphans,
+  });
   const { memberships, editor, rejoining } = membership;
   const keeping = new GroupKeeping({
     ...{ ...parts, memberships, statuses },
@@ -52,7 +60,7 @@ export function createGroups(parts: GroupsParts) {
     presentId: membership.presentId,
     mirrors: parts.mirrors.service,
     placed: parts.mirrors.placed,
-    fetchStatus: exchange.fetchStatus,
+    fetchStatus,
     filesOf: parts.mirrorFiles,
     compare: parts.sync.mirrors.compare,
     copyMap: parts.copyMap.service,

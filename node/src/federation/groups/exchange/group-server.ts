@@ -41,7 +41,7 @@ export class GroupServer {
       named.find(({ list }) => presentId(list.founder) === nodeId()) ??
       named.find(({ list }) => presentId(coordinatorOf(list)) === nodeId());
     if (signed !== undefined) {
-      const returning = id === undefined && this.#isReturning(caller, signed.list.id);
+      const returning = have === undefined && this.#isReturning(caller, signed.list.id);
       return {
         tag: this.tags.tagOf(signed.sig),
         ...(signed.sig !== have && { signed }),

@@ -11,7 +11,14 @@ import type { NodeIdentity } from "../../identity/node-identity.ts";
 import type { Invitations } from "../../invitations/invitations.ts";
 import type { CollectionRecords } from "../../mirrors/records/interfaces.ts";
 import type { FederationSettings } from "../../settings/federation-settings.ts";
-import type { FetchList, FetchMemberships, GroupEditor, GroupLists, MemberStatuses } from "../interfaces.ts";
+import type {
+  FetchList,
+  FetchMemberships,
+  FetchStatus,
+  GroupEditor,
+  GroupLists,
+  MemberStatuses,
+} from "../interfaces.ts";
 import { Coordinator } from "./coordinator.ts";
 import { Editor } from "./group-editor.ts";
 import { HeldGroups } from "./held-groups.ts";
@@ -35,6 +42,7 @@ export interface MembershipParts {
   readonly lists: GroupLists;
   readonly fetchList: FetchList;
   readonly fetchMemberships: FetchMemberships;
+  readonly fetchStatus: FetchStatus;
   readonly statuses: MemberStatuses;
   /** Whether collections of a member may still wait for a new owner here. */
   readonly hasOrphans: (group: string, member: string) => boolean;

@@ -5,7 +5,7 @@ import { coordinatorOf } from "../../../protocol/group-list.ts";
 import type { Peering } from "../../create-peering.ts";
 import type { FederationSettings } from "../../settings/federation-settings.ts";
 import type { HeldGroup, Keeping, Memberships } from "../interfaces.ts";
-import { type DerivedPeers, graceSecondsOf, peersOf, type Roster } from "./roster.ts";
+import { type DerivedPeers, graceSecondsOf, peersOf, type Roster, type RosterMember } from "./roster.ts";
 import type { Rosters } from "./rosters.ts";
 
 interface HeldGroupsParts {
@@ -31,6 +31,7 @@ export class HeldGroups implements Memberships {
   readonly #listeners = new Set<() => void>();
   readonly #setbacks = new Map<string, Setback>();
   readonly #withoutSuccessor = new Set<string>();
+  readonly #contacted = new Set<readonly RosterMember[]>();
   #keeping: Pick<Keeping, "leaving"> | undefined;
   #declared: DerivedPeers = { members: [], formerMembers: [], peers: [] };
   #all: readonly HeldGroup[] = [];
@@ -73,6 +74,18 @@ export class HeldGroups implements Memberships {
     this.refresh();
   }
 
+  /** Lets this archive call the members of a group that it is about to join. */
+  contact(members: readonly RosterMember[]): Disposable {
+    this.#contacted.add(members);
+    this.refresh();
+    return {
+      [Symbol.dispose]: () => {
+        this.#contacted.delete(members);
+        this.refresh();
+      },
+    };
+  }
+
   /** A coordinator leaves without a handover if no member stays. */
   setHasNoSuccessor(group: string, hasNone: boolean): void {
     if (hasNone === this.#withoutSuccessor.has(group)) return;
@@ -90,7 +103,7 @@ export class HeldGroups implements Memberships {
       while (this.#isOutdated) {
         this.#isOutdated = false;
         const rosters = this.#parts.rosters.all();
-        this.#declare(peersOf(rosters));
+        this.#declare(peersOf(rosters, [...this.#contacted].flat()));
         this.#publish(rosters);
       }
     } finally {

@@ -1,10 +1,11 @@
 /** Gets the first list of a group: with an invitation, or from the coordinator that an entry names. */
+import { isDeepStrictEqual } from "node:util";
 import Value from "typebox/value";
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
 import { type Invitation, invitationId } from "../../../contract/invitation.ts";
-import { isAmong, type PresentNodeId } from "../../../contract/present-id.ts";
+import { isAmong } from "../../../contract/present-id.ts";
 import { isPeerError } from "../../../platform/outgoing/errors.ts";
 import { backoffMs } from "../../../platform/scheduling/backoff.ts";
 import { isListed, listFlaw, type SignedGroupList, SignedGroupListSchema } from "../../../protocol/group-list.ts";
@@ -14,23 +15,22 @@ import { readInvitationFile } from "../../invitations/invitation-files.ts";
 import { addressesOf, type Invitations } from "../../invitations/invitations.ts";
 import type { CollectionRecords } from "../../mirrors/records/interfaces.ts";
 import { GroupError } from "../errors.ts";
-import type { FetchList, GivenList, ReceiveList } from "../interfaces.ts";
+import type { GivenList, ReceiveList } from "../interfaces.ts";
+import { type EarlierMembershipParts, wasMember } from "./earlier-membership.ts";
 import type { HeldGroups, Setback } from "./held-groups.ts";
 import { type MemberRecord, SELF } from "./member-records.ts";
-import { joinsMark, type Roster } from "./roster.ts";
+import { joinsMark, type Roster, type RosterMember } from "./roster.ts";
 import type { RosterChange, Rosters } from "./rosters.ts";
 
-interface JoiningParts {
+interface JoiningParts extends EarlierMembershipParts {
   readonly services: Pick<ArchiveServices, "collectionList">;
   readonly records: Pick<CollectionRecords, "own">;
   readonly rosters: Rosters;
-  readonly groups: Pick<HeldGroups, "report">;
+  readonly groups: Pick<HeldGroups, "report" | "contact">;
   readonly peers: Pick<Peering, "trust" | "links">;
   readonly invitations: Pick<Invitations, "present">;
   readonly changes: Pick<AuditLogService, "record">;
-  readonly fetchList: FetchList;
   readonly receive: ReceiveList;
-  readonly nodeId: () => PresentNodeId;
 }
 
 export type GroupInvitationText = Invitation & Required<Pick<Invitation, "group">>;
@@ -171,7 +171,7 @@ export class Joining {
     const given = await this.present(invitation, false, signal);
     // Joining again with the same invitation approves nobody, because the inviter could make that happen at any time.
     if (isUsed) await receive(name, invitation.node_id, given);
-    else await this.#enterNow(name, given, { invitation });
+    else await this.#enterNow(roster.setting, given, { invitation }, signal);
     return rosters.get(name)?.isListed === false ? NOT_LISTED : undefined;
   }
 
@@ -185,7 +185,7 @@ export class Joining {
     if (received === undefined || "notice" in received) return NOT_LISTED;
     const { signed } = received;
     if (!isListed(signed.list, nodeId(), rosters.presentId)) return NOT_LISTED;
-    if (signed.list.id !== list?.id) return this.#enterNow(name, received, {}).then(() => undefined);
+    if (signed.list.id !== list?.id) return this.#enterNow(setting, received, {}, signal).then(() => undefined);
     // Only a changed entry leads into another group and approves members, so a stolen key cannot bring that about.
     await receive(name, awaited.nodeId, { signed });
     using _permit = await rosters.lock();
@@ -195,13 +195,13 @@ export class Joining {
   }
 
   /**
-   * An entry approves the listed members only the first time. A coordinator may fail to say that this archive returns, so
+   * An entry approves the listed members only the first time. Those who know that this archive returns may be away, so
    * `Rejoining` also checks that against the restored records.
    */
   #unattended({ signed: { list }, returning }: GivenList): (nodeId: string) => MemberRecord {
     const { services, records, rosters } = this.#parts;
     // It was invited again, and has lost none of its decisions.
-    if (rosters.all().some((one) => one.list?.id === list.id)) return () => ({ approved: true });
+    if (this.#holds(list.id)) return () => ({ approved: true });
     const placements = services.collectionList.own().flatMap(({ name }) => records.own(name)?.placement ?? []);
     const earlier = placements.filter(({ group }) => group === list.id);
     if (earlier.length === 0 && !returning) return () => ({ approved: true, presumedAtMs: Date.now() });
@@ -212,12 +212,37 @@ export class Joining {
     return (nodeId) => (wasApproved(nodeId) ? { approved: true } : {});
   }
 
-  async #enterNow(group: string, given: GivenList, entering: Entering): Promise<void> {
-    const { rosters, changes } = this.#parts;
+  #holds(id: string): boolean {
+    return this.#parts.rosters.all().some(({ list }) => list?.id === id);
+  }
+
+  #othersIn({ list }: SignedGroupList, invitation: Invitation | undefined): readonly RosterMember[] {
+    const { rosters, nodeId: self } = this.#parts;
+    return list.members.flatMap(({ node_id, addresses }) => {
+      const nodeId = rosters.presentId(node_id);
+      if (nodeId === self() || rosters.isBlocked(nodeId)) return [];
+      const endpoints = invitation && rosters.presentId(invitation.node_id) === nodeId ? addressesOf(invitation) : [];
+      return { nodeId, addresses: addressesOf({ addresses }), endpoints, isChosen: false, isRemoved: false };
+    });
+  }
+
+  async #enterNow(
+    setting: Roster["setting"],
+    given: GivenList,
+    entering: Entering,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { rosters, groups, changes } = this.#parts;
+    const { signed } = given;
+    const asked = given.returning || this.#holds(signed.list.id) ? [] : this.#othersIn(signed, entering.invitation);
+    using _contact = groups.contact(asked);
+    const ids = asked.map(({ nodeId }) => nodeId);
+    const returning = given.returning || (await wasMember(this.#parts, signed.list.id, ids, signal));
     using _permit = await rosters.lock();
-    const { signed, returning } = given;
-    await this.enter(rosters.named(group), signed, { ...entering, returning, undecided: this.#unattended(given) });
-    await changes.record("", { action: "join-group", subject: group });
+    const roster = rosters.named(setting.name);
+    if (!isDeepStrictEqual(roster.setting.joins, setting.joins)) throw new Error("its entry has changed meanwhile");
+    await this.enter(roster, signed, { ...entering, returning, undecided: this.#unattended({ signed, returning }) });
+    await changes.record("", { action: "join-group", subject: setting.name });
   }
 }
 

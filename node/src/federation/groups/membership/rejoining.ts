@@ -39,12 +39,13 @@ const ASK_MS = 5_000;
 const placedIn = (id: string, { records }: Rebuilt) => records.filter(({ placement }) => placement?.group === id);
 
 /** A record from before an entry joined by itself shows that it was not the first time. @returns the records that change */
-function withoutPresumed({ records }: Roster, placed: Rebuilt["records"]): ReadonlyMap<string, MemberRecord> {
+function withoutPresumed({ records, recordOf }: Roster, placed: Rebuilt["records"]): ReadonlyMap<string, MemberRecord> {
   const reset = new Map<string, MemberRecord>();
   for (const [nodeId, { record }] of records) {
     const { approved, presumedAtMs = 0, ...rest } = record;
     if (approved === true && placed.some(({ version }) => version < presumedAtMs)) reset.set(nodeId, rest);
   }
+  if (reset.size > 0) reset.set(SELF, { ...recordOf(SELF), returning: true });
   return reset;
 }
 

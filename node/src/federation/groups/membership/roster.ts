@@ -117,11 +117,12 @@ function formerMembersOf({ list, hasLeft, records, members }: Roster): readonly 
 }
 
 /** An approved member is a trusted peer. The others have no role but `search`, so that no policy matches them. */
-export function peersOf(rosters: readonly Roster[]): DerivedPeers {
+export function peersOf(rosters: readonly Roster[], contacted: readonly RosterMember[] = []): DerivedPeers {
   const all = rosters.flatMap(({ setting, members, awaited }) => [
     ...members.map((member) => ({ ...member, groups: [setting.name] })),
     ...(awaited === undefined ? [] : [{ ...awaited, groups: [] }]),
   ]);
+  all.push(...contacted.map((member) => ({ ...member, groups: [] })));
   const nodes = [...Map.groupBy(all, ({ nodeId }) => nodeId)];
   return {
     formerMembers: rosters.flatMap(formerMembersOf),
