@@ -317,7 +317,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
   },
   FilesDamaged: {
     meaning:
-      "Present and True only while stored files are missing or damaged, until the bucket, a peer or another member has repaired them. Does not gate Ready: everything else is served.",
+      "Present and True only while stored files are missing or damaged, until the bucket, a peer or another pod has repaired them. Does not gate Ready: everything else is served.",
     reasons: {
       NotRepaired:
         "Upload the files again, or restore them from a backup; the message has the command that lists them. The archive tries to repair them at least every hour.",

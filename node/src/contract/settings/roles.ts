@@ -13,7 +13,7 @@ export const RoleRuleSchema = Type.Object({
     }),
   ),
   role: Type.Union([Type.Literal("reader"), Type.Literal("contributor"), Type.Literal("administrator")], {
-    description: "Role of its members: see [Roles](../operate/login.md#roles).",
+    description: "Role of its users: see [Roles](../operate/login.md#roles).",
   }),
   collection: Type.Optional(
     Type.String({ ...NAME, description: "Only in this collection.", "x-absent": "in the whole archive" }),
