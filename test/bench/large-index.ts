@@ -13,16 +13,29 @@ import { renewalStateIn } from "../../node/src/search/index/renewal-state.ts";
 import { openReader, openWriter } from "../../node/src/search/index/schema.ts";
 import { sampleFile } from "../testkit/clients/uploads.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
-import { addReplacedDocuments, writeMultipliedIndex } from "./large-index/multiplied-index.ts";
+import { addReplacedDocuments, renewPages, writeMultipliedIndex } from "./large-index/multiplied-index.ts";
+import { measureTantivy } from "./large-index/multiplied-tantivy.ts";
 import { anonymousBytes, processorMs } from "./processes.ts";
-import { type BenchArchive, startBenchArchive } from "./scale/bench-archive.ts";
+import { type BenchArchive, type SearchResult, startBenchArchive } from "./scale/bench-archive.ts";
 import { selected } from "./selected.ts";
 import { table } from "./table.ts";
 
 const DOCUMENTS = Number(process.env["BENCH_INDEX_DOCUMENTS"] ?? 10_000_000);
 const REPLACED_SHARE = 0.8;
 const NAME = "archive";
-const QUERIES = ["create index", "transaction isolation", "the", '"data type"', "vacuum type:html", "python module"];
+/** It uses all the memory that a query may have. */
+const SENTENCE =
+  "This is a list of acronyms commonly used in the PostgreSQL documentation and in discussions about PostgreSQL";
+const QUERIES = [
+  "create index",
+  "transaction isolation",
+  "the",
+  '"data type"',
+  "vacuum type:html",
+  "python module",
+  SENTENCE,
+  SENTENCE,
+];
 const PAUSE_MS = 2_000;
 const STEP_MS = 3_600_000;
 
@@ -35,6 +48,7 @@ interface Step {
 }
 
 const isPacked = (database: DatabaseSync): boolean => missingBlocks(database, 1).length === 0;
+const isPurged = (database: DatabaseSync): boolean => renewalStateIn(database)?.last === 0;
 
 const STEPS = {
   migration: {
@@ -45,9 +59,13 @@ const STEPS = {
     isDone: isPacked,
   },
   start: { isDone: isPacked },
+  renewal: {
+    prepare: (file) => renewPages(file, DOCUMENTS),
+    isDone: (database) => isPurged(database) && isPacked(database),
+  },
   cleanup: {
     prepare: (file) => addReplacedDocuments(file, REPLACED_SHARE * DOCUMENTS),
-    isDone: (database) => renewalStateIn(database)?.last === 0,
+    isDone: isPurged,
   },
 } satisfies Record<string, Step>;
 
@@ -57,16 +75,20 @@ export async function run(): Promise<void> {
   const file = dataFiles(join(folder, NAME)).fullText;
   await mkdir(dirname(file), { recursive: true });
   if (!existsSync(file)) await writeMultipliedIndex(file, DOCUMENTS);
-  const names = selected("BENCH_INDEX_STEPS", Object.keys(STEPS) as (keyof typeof STEPS)[]);
+  const names = selected("BENCH_INDEX_STEPS", ["tantivy", ...(Object.keys(STEPS) as (keyof typeof STEPS)[])] as const);
   const columns: Figures[] = [];
   for (const name of names) {
+    if (name === "tantivy") {
+      columns.push(await measureTantivy(join(folder, name), DOCUMENTS, QUERIES));
+      continue;
+    }
     const { prepare, isDone }: Step = STEPS[name];
     await prepare?.(file);
     await using archive = await startBenchArchive(folder, NAME);
     using database = openReader(file);
     columns.push(await measure(archive, () => isDone(database)));
   }
-  const rows = [...(columns[0]?.keys() ?? [])].map((name) => [name, ...columns.map((one) => one.get(name) ?? 0)]);
+  const rows = [...(columns.at(-1)?.keys() ?? [])].map((name) => [name, ...columns.map((one) => one.get(name) ?? "")]);
   console.log(table(["", ...names], rows));
 }
 
@@ -99,24 +121,26 @@ async function measure(archive: BenchArchive, isDone: () => boolean): Promise<Fi
   const uploadedMs = performance.now();
   await archive.load(() => sampleFile({ name: `n${Date.now()}`, pages: 1 }).bytes, 0, 1);
   figures.set("upload searchable, s", (performance.now() - uploadedMs) / 1_000);
-  const times: number[] = [];
+  const results: SearchResult[] = [];
   const signal = AbortSignal.timeout(STEP_MS);
-  while (times.length < 2 * QUERIES.length || !isDone()) {
+  while (results.length < 2 * QUERIES.length || !isDone()) {
     // Two at once, so that both threads hold the index.
-    times.push(...(await Promise.all([search(archive, times.length), search(archive, times.length + 1)])));
+    results.push(...(await Promise.all([search(archive, results.length), search(archive, results.length + 1)])));
     await delay(PAUSE_MS, undefined, { signal });
   }
   return figures
-    .set("searches until the indexer is done", times.length)
-    .set("slowest of them, s", Math.max(...times) / 1_000)
+    .set("searches until the indexer is done", results.length)
+    .set("slowest of them, s", Math.max(...results.map(({ ms }) => ms)) / 1_000)
+    .set("cut short by time", results.filter(({ isCut }) => isCut).length)
+    .set("of those, without hits", results.filter(({ urls }) => urls === "").length)
     .set("all, CPU s", (await processorMs(node.pid)) / 1_000)
     .set("peak memory, MB", peakBytes / 1e6);
 }
 
-/** A search that fails or finds nothing ends the bench. @returns its milliseconds */
-async function search(archive: BenchArchive, nth: number): Promise<number> {
+/** A search that fails ends the bench, as does a complete one that finds nothing. */
+async function search(archive: BenchArchive, nth: number): Promise<SearchResult> {
   const query = QUERIES[nth % QUERIES.length] ?? "";
-  const { ms, urls } = await archive.search(query);
-  if (urls === "") throw new Error(`no hits for ${query}`);
-  return ms;
+  const result = await archive.search(query);
+  if (result.urls === "" && !result.isCut) throw new Error(`no hits for ${query}`);
+  return result;
 }

@@ -85,6 +85,10 @@ export async function openKeptTantivy(folder: string, { documents, texts }: Sear
   const meta = await readFile(join(folder, "meta.json"), "utf8").catch(() => "{}");
   const { segments = [] } = JSON.parse(meta) as { readonly segments?: readonly { readonly max_doc: number }[] };
   if (segments.reduce((sum, segment) => sum + segment.max_doc, 0) !== documents) return openTantivy(folder, texts());
+  return reopenTantivy(folder);
+}
+
+export async function reopenTantivy(folder: string): Promise<Tantivy> {
   const binding = await loadBinding();
   const schema = schemaOf(binding);
   return { search: searchOf(binding, schema, new binding.Index(schema, folder, true)) };

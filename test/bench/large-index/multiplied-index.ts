@@ -13,7 +13,7 @@ import { PASSAGE_IDS } from "../../../node/src/search/index/passages.ts";
 import { readChunks } from "../../../node/src/search/index/position-chunks.ts";
 import { appendDocs } from "../../../node/src/search/index/postings.ts";
 import { renewalStateIn, storeRenewalState } from "../../../node/src/search/index/renewal-state.ts";
-import { lastRevOf, openWriter, removeDatabase } from "../../../node/src/search/index/schema.ts";
+import { BLOCK_DOCS, lastRevOf, openWriter, removeDatabase } from "../../../node/src/search/index/schema.ts";
 import { SegmentWriter } from "../../../node/src/search/index/segments.ts";
 import {
   compareTerms,
@@ -24,6 +24,7 @@ import {
 import { DEFAULT_CAPS } from "../../../node/src/search/text/extraction-caps.ts";
 import { extractText } from "../../../node/src/search/text/text-extractor.ts";
 import { ALL_BOOKS, openCorpus } from "../../testkit/search/documentation-corpus.ts";
+import type { PlainText } from "../corpus/texts.ts";
 
 const PAGES = 2_500;
 const IMAGES = [1, 2, 3];
@@ -48,6 +49,20 @@ const COPY_ROWS = [
   `INSERT INTO passages SELECT id + :base * ${PASSAGE_IDS}, word, bytes, text FROM seed.passages`,
   `INSERT INTO blob_stats(blob, hash, docs, total_len)
    SELECT ${FIRST_BLOB} + :copy, lower(hex(randomblob(32))), docs, total_len FROM seed.blob_stats`,
+];
+
+/** What `DocumentRenewal` does to the pages among the ids `:from` to `:to`. Their new ids follow `:base`. */
+const newId = (id: string): string => `(:base + 1 + (${id} - :from) / ${1 + IMAGES.length})`;
+const isRenewed = (id: string): string => `${id} BETWEEN :from AND :to AND (${id} - :from) % ${1 + IMAGES.length} = 0`;
+const RENEW_ROWS = [
+  `INSERT INTO removed_docs(rev, doc) SELECT :rev + 1 + id - :from, id FROM docs WHERE ${isRenewed("id")}`,
+  `INSERT INTO arrivals SELECT ${newId("doc")}, doc FROM removed_docs WHERE rev > :rev`,
+  `DELETE FROM attribute_blocks WHERE block BETWEEN :from / ${BLOCK_DOCS} AND :to / ${BLOCK_DOCS}`,
+  `UPDATE docs SET id = ${newId("id")}, rev = :rev + 2 + id - :from WHERE ${isRenewed("id")}`,
+  `UPDATE sightings SET doc = ${newId("doc")} WHERE page BETWEEN :from AND :to AND ${isRenewed("doc")}`,
+  `UPDATE passages SET id = ${newId(`id / ${PASSAGE_IDS}`)} * ${PASSAGE_IDS} + id % ${PASSAGE_IDS}
+   WHERE id BETWEEN :from * ${PASSAGE_IDS} AND :to * ${PASSAGE_IDS} AND ${isRenewed(`id / ${PASSAGE_IDS}`)}`,
+  `UPDATE sqlite_sequence SET seq = ${newId(":to")} WHERE name = 'docs'`,
 ];
 
 export async function writeMultipliedIndex(file: string, documents: number): Promise<void> {
@@ -77,8 +92,7 @@ export async function addReplacedDocuments(file: string, documents: number): Pro
   const terms = await writeSeed(seed);
   removeDatabase(seed);
   using database = openWriter(file);
-  const lastId = Number(database.prepare("SELECT seq FROM sqlite_sequence WHERE name = 'docs'").get()?.["seq"]);
-  const firstCopy = Math.ceil(lastId / DOCS_PER_COPY);
+  const firstCopy = Math.ceil(lastIdOf(database) / DOCS_PER_COPY);
   const size = COPIES_PER_SEGMENT * DOCS_PER_COPY;
   for (let copy = firstCopy; (copy - firstCopy) * DOCS_PER_COPY < documents; copy += COPIES_PER_SEGMENT) {
     const base = copy * DOCS_PER_COPY;
@@ -88,31 +102,88 @@ export async function addReplacedDocuments(file: string, documents: number): Pro
     addSegment(database, terms, copy);
     database.exec("COMMIT");
   }
+  beginCleanup(database);
+}
+
+/** Gives every page a new id and new postings, as the upgrade from 0.1 does. The images between them keep theirs. */
+export async function renewPages(file: string, documents: number): Promise<void> {
+  using database = openWriter(file);
+  // An interrupted run has left it ready.
+  if (renewalStateIn(database)?.last === 1) return;
+  if (database.prepare("SELECT 1 FROM arrivals").get() !== undefined) throw new Error(`${file} is renewed: delete it`);
+  const seed = `${file}.seed`;
+  const terms = await writeSeed(seed, []);
+  removeDatabase(seed);
+  database.exec("PRAGMA synchronous = OFF");
+  const size = COPIES_PER_SEGMENT * DOCS_PER_COPY;
+  for (let done = 0; done < documents; done += size) {
+    const copy = Math.ceil(lastIdOf(database) / PAGES);
+    const range = { from: done + 1, to: done + size, base: copy * PAGES, rev: lastRevOf(database) };
+    database.exec("BEGIN");
+    for (const sql of RENEW_ROWS) runWith(database, sql, range);
+    addSegment(database, terms, copy, PAGES);
+    database.exec("COMMIT");
+  }
+  beginCleanup(database);
+}
+
+/** The documents of one segment, for another engine. */
+export async function segmentTexts(): Promise<Iterable<PlainText>> {
+  const texts = (await seedPages(IMAGES)).flat();
+  return copiesFrom(0).flatMap((copy) =>
+    texts.map((text) => ({ ...text, url: text.url.replace(".example.", `.site${copy}.`) })),
+  );
+}
+
+function lastIdOf(database: DatabaseSync): number {
+  return Number(database.prepare("SELECT seq FROM sqlite_sequence WHERE name = 'docs'").get()?.["seq"]);
+}
+
+function runWith(database: DatabaseSync, sql: string, integers: Readonly<Record<string, number>>): void {
+  const statement = database.prepare(sql);
+  statement.setAllowUnknownNamedParameters(true);
+  statement.run(Object.fromEntries(Object.entries(integers).map(([name, value]) => [name, BigInt(value)])));
+}
+
+function beginCleanup(database: DatabaseSync): void {
   const state = renewalStateIn(database);
-  if (state === undefined) throw new Error(`${file} is from another version: delete it`);
+  if (state === undefined) throw new Error(`${database.location()} is from another version: delete it`);
   storeRenewalState(database, { ...state, done: 1, last: 1 });
 }
 
-/** Every tenth page has a revisit in a later year, and every twentieth is a further text of another page. */
-async function writeSeed(file: string): Promise<readonly TermPostings[]> {
+/** Each page, followed by its images. Every twentieth is a further text of another page. */
+async function seedPages(images: readonly number[]): Promise<readonly (readonly PlainText[])[]> {
   const pages = (await openCorpus(ALL_BOOKS)).pages.slice(0, PAGES);
-  const entries: BatchEntry[] = [];
+  const texts: PlainText[][] = [];
   for (const [at, page] of pages.entries()) {
     const { url } = (at % 20 === 19 && pages[at - 1]) || page;
     const input = { url, mime: "text/html", contentType: "text/html", body: await readFile(page.file) };
     const { title, body } = extractText(input, DEFAULT_CAPS, () => 0);
-    const entryOf = (url: string, mime: string, text: { title: string; body: string }): BatchEntry => ({
-      urlkey: surt(url),
-      digest: hash("sha1", `${at} ${url}`).slice(0, 32),
-      timestamp: `${2015 + (at % 9)}0601120000`,
-      bringsText: true,
-      document: makeDocument({ url, mime }, { ...text, headings: "", declaredLanguage: "en" }),
-    });
-    const images = IMAGES.map((n) => new URL(`/i/${hash("sha1", `${at} ${n}`).slice(0, 10)}.jpg`, url).href);
-    const added = [
-      entryOf(url, "text/html", { title, body: body.slice(0, TEXT_CHARS) }),
-      ...images.map((image) => entryOf(image, "image/jpeg", { title: "", body: "" })),
-    ];
+    const empty = { title: "", body: "", language: "en", timestamp: `${2015 + (at % 9)}0601120000` };
+    texts.push([
+      { ...empty, url, title, body: body.slice(0, TEXT_CHARS) },
+      ...images.map((n) => ({ ...empty, url: new URL(`/i/${hash("sha1", `${at} ${n}`).slice(0, 10)}.jpg`, url).href })),
+    ]);
+  }
+  return texts;
+}
+
+/** Every tenth page has a revisit in a later year. */
+async function writeSeed(file: string, images = IMAGES): Promise<readonly TermPostings[]> {
+  const entries: BatchEntry[] = [];
+  for (const [at, texts] of (await seedPages(images)).entries()) {
+    const added = texts.map(
+      ({ url, title, body, timestamp }, nth): BatchEntry => ({
+        urlkey: surt(url),
+        digest: hash("sha1", `${at} ${url}`).slice(0, 32),
+        timestamp,
+        bringsText: true,
+        document: makeDocument(
+          { url, mime: nth === 0 ? "text/html" : "image/jpeg" },
+          { title, body, headings: "", declaredLanguage: "en" },
+        ),
+      }),
+    );
     const revisit = { timestamp: "20250601120000", bringsText: false, document: undefined };
     entries.push(...added, ...(at % 10 === 0 ? added.map((entry) => ({ ...entry, ...revisit })) : []));
   }
@@ -134,32 +205,34 @@ async function writeSeed(file: string): Promise<readonly TermPostings[]> {
 const copiesFrom = (first: number) => Array.from({ length: COPIES_PER_SEGMENT }, (_none, at) => first + at);
 
 function addRows(database: DatabaseSync, firstCopy: number): void {
-  const copies = copiesFrom(firstCopy);
   for (const sql of COPY_ROWS) {
-    const statement = database.prepare(sql);
-    statement.setAllowUnknownNamedParameters(true);
-    for (const copy of copies) statement.run({ copy: BigInt(copy), base: BigInt(copy * DOCS_PER_COPY) });
+    for (const copy of copiesFrom(firstCopy)) runWith(database, sql, { copy, base: copy * DOCS_PER_COPY });
   }
 }
 
-function addSegment(database: DatabaseSync, terms: readonly TermPostings[], firstCopy: number): void {
+function addSegment(
+  database: DatabaseSync,
+  terms: readonly TermPostings[],
+  firstCopy: number,
+  perCopy = DOCS_PER_COPY,
+): void {
   // Each segment has its own rare words, so that the vocabulary grows.
   const renamed = terms
     .map((one) => (one.count === 1 ? { ...one, term: `${one.term}x${firstCopy}` } : one))
     .sort((a, b) => compareTerms(a.term, b.term));
-  const base = firstCopy * DOCS_PER_COPY;
-  const batch = { entries: () => multiplied(renamed, copiesFrom(firstCopy)) };
-  new SegmentWriter(database).add(batch, base + 1, base + COPIES_PER_SEGMENT * DOCS_PER_COPY);
+  const base = firstCopy * perCopy;
+  const batch = { entries: () => multiplied(renamed, copiesFrom(firstCopy), perCopy) };
+  new SegmentWriter(database).add(batch, base + 1, base + COPIES_PER_SEGMENT * perCopy);
 }
 
-function* multiplied(terms: readonly TermPostings[], copies: readonly number[]) {
+function* multiplied(terms: readonly TermPostings[], copies: readonly number[], perCopy: number) {
   const [docs, positions] = [new ByteWriter(), new ByteWriter()];
   for (const one of terms) {
     docs.clear();
     positions.clear();
     let last = 0;
     for (const copy of copies) {
-      const base = copy * DOCS_PER_COPY;
+      const base = copy * perCopy;
       last = base + appendDocs(one.docs, 0, one.docs.length, last - base, docs);
       positions.append(one.positions);
     }

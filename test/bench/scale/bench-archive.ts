@@ -19,6 +19,8 @@ export interface SearchResult {
   readonly ms: number;
   /** Of the first ten hits. */
   readonly urls: string;
+  /** Whether its time ran out. */
+  readonly isCut: boolean;
 }
 
 export interface BenchArchive extends AsyncDisposable {
@@ -85,7 +87,8 @@ export async function startBenchArchive(
       );
       if (status !== 200) throw new Error(`a search got status ${status}: ${text}`);
       const hits = (json as { hits: readonly { url: string }[] }).hits.slice(0, 10);
-      return { ms: performance.now() - sentMs, urls: hits.map(({ url }) => url).join(" ") };
+      const isCut = (json as { coverage: { local: { status: string } } }).coverage.local.status !== "ok";
+      return { ms: performance.now() - sentMs, isCut, urls: hits.map(({ url }) => url).join(" ") };
     },
     warmUp: async (nextQuery, ms) => {
       const endMs = performance.now() + ms;

@@ -15,9 +15,9 @@ export const FullTextError = errorKind("FullTextError", {
   /** The pool's queue is full; the caller should retry later. */
   OVERLOADED: ({ waiting }: { waiting: number }) =>
     `${waiting} searches are already waiting: try again in a few seconds`,
-  /** Every word of the query is so common that reading any of their posting lists would need too much memory. */
+  /** A part that the query cannot do without needs too much memory. That may be a long phrase of rare words. */
   TOO_COMMON: ({ words }: { words: readonly string[] }) =>
-    `${words.join(", ")}: on too many pages to be searched for; use fewer or rarer words`,
+    `${words.join(", ")}: too long or too common for an index of this size; use fewer or rarer words`,
   /** OpenSearch is unavailable, and there is no embedded index. Details are in the status, not for visitors. */
   ENGINE_UNAVAILABLE: ({ reason }: { reason: string }) =>
     `the search engine is unavailable (${reason}): try again later`,

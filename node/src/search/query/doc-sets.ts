@@ -16,6 +16,10 @@ export function grownSet(set: DocSet, maxDoc: number): DocSet {
   return larger;
 }
 
+export function hasDoc(set: DocSet, doc: number): boolean {
+  return ((set[doc >>> 5] ?? 0) & (1 << doc)) !== 0;
+}
+
 export function addDoc(set: DocSet, doc: number): void {
   set[doc >>> 5] = (set[doc >>> 5] ?? 0) | (1 << doc);
 }

@@ -9,7 +9,7 @@ import type { Level } from "./index-query.ts";
 import { levelsOf, MIN_MATCHES } from "./relaxation.ts";
 import type { ResolvedClause, ResolvedGroup, ResolvedQuery } from "./resolve.ts";
 import { asNumbers, withScratchBytes } from "./scratch-bytes.ts";
-import { sequenceMatches } from "./sequences.ts";
+import { type SequenceSource, sequenceMatches } from "./sequences.ts";
 import type { TermLists } from "./term-lists.ts";
 import type { Visibility } from "./visibility.ts";
 
@@ -46,8 +46,9 @@ interface GroupDocs {
  * Finds the documents of each group. After the deadline, all remaining groups but the first are dropped. Exclusions are
  * read first, so that no excluded page is shown.
  */
-function groupDocs({ groups, excluded }: ResolvedQuery, { lists, isLate }: Pick<MatchingParts, "lists" | "isLate">) {
-  const listsOf = (group: ResolvedGroup) => groupMatches(group, lists, isLate);
+function groupDocs({ groups, excluded }: ResolvedQuery, source: SequenceSource) {
+  const { isLate } = source;
+  const listsOf = (group: ResolvedGroup) => groupMatches(group, source);
   const unwanted = excluded.flatMap((group, at) => (at > 0 && isLate() ? [] : listsOf(group)));
   const wanted: GroupDocs[] = [];
   for (const group of groups) {
@@ -176,23 +177,15 @@ function passesAll(filters: readonly DocFilter[], doc: number): boolean {
 // Clauses
 
 /** The documents that match any clause of a group, as lists; a document may be in several. */
-export function groupMatches(group: ResolvedGroup, lists: TermLists, isLate: () => boolean): readonly Uint32Array[] {
-  return group.clauses.flatMap((clause) => clauseMatches(clause, lists, isLate));
+export function groupMatches(group: ResolvedGroup, source: SequenceSource): readonly Uint32Array[] {
+  return group.clauses.flatMap((clause) => clauseMatches(clause, source));
 }
 
-/**
- * The documents that match a word or phrase, as lists with ascending ids; a document may be in several.
- *
- * @param isLate - whether the deadline has passed; what was found so far is returned
- */
-function clauseMatches(
-  { field, forms }: ResolvedClause,
-  lists: TermLists,
-  isLate: () => boolean,
-): readonly Uint32Array[] {
+/** The documents that match a word or phrase, as lists with ascending ids; a document may be in several. */
+function clauseMatches({ field, forms }: ResolvedClause, source: SequenceSource): readonly Uint32Array[] {
   const isInTitle = field === "title";
   const isWord = (form: readonly unknown[]): boolean => form.length === 1 && !isInTitle;
   const words = forms.filter(isWord).flatMap((form) => form.map(({ docs }) => docs));
   const sequences = forms.filter((form) => !isWord(form));
-  return sequences.length === 0 ? words : [sequenceMatches(sequences, isInTitle, { lists, isLate }), ...words];
+  return sequences.length === 0 ? words : [sequenceMatches(sequences, isInTitle, source), ...words];
 }

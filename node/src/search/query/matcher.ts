@@ -48,7 +48,7 @@ import {
   WINDOW,
   weightsOf,
 } from "./ranking.ts";
-import { type LoadedQuery, loadQuery, QUERY_MEMORY_BYTES, type Unit } from "./resolve.ts";
+import { type LoadedQuery, loadQuery, queryBudgetBytes, type Unit } from "./resolve.ts";
 import { type SeenDocuments, seenDocuments } from "./seen-documents.ts";
 import { chooseShown, diversify, matchesVisibleText } from "./shown-hits.ts";
 import { hasSeparateSites } from "./site-overlap.ts";
@@ -108,14 +108,14 @@ export class Matcher {
   readonly #statistics: VisibleStatistics;
   readonly #excluded: ExcludedPages;
   readonly #nowMs: () => number;
-  readonly #budgetBytes: number;
+  readonly #budgetBytes: number | undefined;
   readonly #presenter: Presenter;
   readonly columns = new DocColumns();
   readonly #lists: TermLists;
   #dataVersion = -1;
 
-  /** @param budgetBytes - memory limit for the lists of one query */
-  constructor(database: DatabaseSync, nowMs: () => number, budgetBytes = QUERY_MEMORY_BYTES) {
+  /** @param budgetBytes - memory limit for the lists of one query; by default it follows the size of the index */
+  constructor(database: DatabaseSync, nowMs: () => number, budgetBytes?: number) {
     this.#database = database;
     this.#nowMs = nowMs;
     this.#budgetBytes = budgetBytes;
@@ -295,7 +295,7 @@ export class Matcher {
       documents: this.columns.maxDoc,
       seen: this.#seen(query),
       isLate,
-      budgetBytes: this.#budgetBytes,
+      budgetBytes: this.#budgetBytes ?? queryBudgetBytes(this.columns.count),
     });
   }
 
@@ -322,7 +322,7 @@ export class Matcher {
         maxDoc: columns.maxDoc,
         docsOf: (clause) => {
           const group = resolved.tested.get(clause);
-          return group === undefined ? [] : groupMatches(group, lists, isLate);
+          return group === undefined ? [] : groupMatches(group, { lists, columns, isLate });
         },
         filterOf: (requested) => anyFilter(requested, columns, pagesOf),
         isLate,

@@ -10,6 +10,7 @@ import { IndexWriter } from "../index/index-writer.ts";
 import { openReader, openWriter } from "../index/schema.ts";
 import { parseQuery } from "../query-parser.ts";
 import { Matcher } from "./matcher.ts";
+import { loadQuery, queryBudgetBytes } from "./resolve.ts";
 import { TermLists, termStatements } from "./term-lists.ts";
 
 const PAGES = 1_500;
@@ -31,6 +32,44 @@ function entry(n: number, body = `${common.join(" ")} ${n === 7 ? "zebra" : ""}`
   const document = makeDocument(capture, { title: "", headings: "", body, declaredLanguage: "xx" });
   return { urlkey: url, timestamp: capture.timestamp, digest: url, bringsText: true, document };
 }
+
+test("a sentence keeps its long words when time is up, and is refused as a phrase that does not fit", () => {
+  using database = openWriter(":memory:");
+  const sentence = "it is one of the few okapis in a zoological garden";
+  const entries = [entry(0, sentence), entry(1, "it is one of the few")];
+  new IndexWriter(database).commit({ sequence: 1, hash: "", collection: "web" }, entries, { sequence: 1, ordinal: 0 });
+  const ask = (q: string, deadlineMs: number, budgetBytes?: number) => {
+    const query = parseQuery(q, {}, [{ name: "web", cutoff: undefined }]);
+    return new Matcher(database, () => 0, budgetBytes).match(query, { offset: 0, limit: 10 }, deadlineMs);
+  };
+  const { hits, leftOut } = ask(sentence, -1);
+  expect(leftOut).toContain("it");
+  expect(leftOut).not.toContain("zoological");
+  expect(hits[0]?.url).toBe("https://example.org/0");
+  expect(() => ask(`"${sentence}"`, 1, 20)).toThrow("too long or too common for an index of this size");
+});
+
+test("removed documents whose words are not purged yet do not use up the time of a phrase", () => {
+  using database = openWriter(":memory:");
+  const entries = Array.from({ length: PAGES }, (_none, n) => entry(n, "grey heron"));
+  new IndexWriter(database).commit({ sequence: 1, hash: "", collection: "web" }, entries, { sequence: 1, ordinal: 0 });
+  database.exec(`DELETE FROM docs WHERE id <> ${PAGES - 1}`);
+  const query = parseQuery('"grey heron"', {}, [{ name: "web", cutoff: undefined }]);
+  expect(new Matcher(database, () => 0).match(query, { offset: 0, limit: 10 }, -1).total).toBe(1);
+});
+
+test.each([10e6, 40e6, 170e6])("13 rare words fit in an index of %i documents", (documents) => {
+  using database = openWriter(":memory:");
+  const query = parseQuery(common.slice(0, 14).join(" "), {}, []);
+  const options = {
+    languages: [],
+    documents,
+    seen: undefined,
+    isLate: () => false,
+    budgetBytes: queryBudgetBytes(documents),
+  };
+  expect(loadQuery(query, new TermLists(termStatements(database)), options).leftOut).toHaveLength(1);
+});
 
 test("the commonest words of a query that is too large are dropped and reported", async () => {
   await using dir = await tempDir("resolve");

@@ -124,11 +124,21 @@ export function countUnits(groups: IndexQuery["groups"]): number {
  * @param unread - dropped clauses; those for which there was no time are added
  */
 export function resolveQuery(query: IndexQuery, lookup: TermLookup, unread: Set<Clause>): ResolvedQuery {
+  // Time may run out, and long words tend to be the rare ones. An order by real frequencies would reveal hidden pages.
+  const longestFirst = [...query.groups.entries()].sort(([, a], [, b]) => shortestWord(b) - shortestWord(a));
+  const groups: ResolvedGroup[] = [];
+  for (const [at, clauses] of longestFirst) groups[at] = resolveGroup(clauses, lookup, unread);
   return {
-    groups: query.groups.map((clauses) => resolveGroup(clauses, lookup, unread)),
+    groups,
     excluded: query.excluded.map((clause) => resolveGroup([clause], lookup, unread)),
     tested: new Map(testedClauses(query).map((clause) => [clause, resolveGroup([clause], lookup, unread)])),
   };
+}
+
+/** Its length. A prefix counts as 0, because it stands for many words. */
+function shortestWord(clauses: readonly Clause[]): number {
+  const words = clauses.flatMap(({ kind, text }) => (kind === "prefix" ? [""] : text.split(" ")));
+  return Math.min(...words.map(({ length }) => length));
 }
 
 function testedClauses({ condition }: IndexQuery): readonly Clause[] {
@@ -145,11 +155,17 @@ function clausesOf(query: IndexQuery): readonly Clause[] {
  * Memory for the lists of one query; each reader runs one at a time. In an index of a million pages of 500 words, the
  * list of the commonest word takes about 20 MB, and the lists of the hundred commonest words take 400 MB.
  */
-export const QUERY_MEMORY_BYTES = 128 * 1024 * 1024;
+const QUERY_MEMORY_BYTES = 128 * 1024 * 1024;
+/** A larger index gets more in proportion. Each word takes a byte for each document, so at last none would fit. */
+const DOCUMENTS_PER_BUDGET = 10_000_000;
 /** Lists take this much more in memory than in the index, where document ids are packed. */
 const UNPACKED_FACTOR = 1.5;
 /** Lists that are read even after the deadline: enough for a word's forms in several languages. */
 const ALWAYS_READ = 4;
+
+export function queryBudgetBytes(documents: number): number {
+  return QUERY_MEMORY_BYTES * Math.max(1, documents / DOCUMENTS_PER_BUDGET);
+}
 
 export interface LoadedQuery {
   readonly resolved: ResolvedQuery;

@@ -1,5 +1,6 @@
 /** Finds the documents in which words follow each other: phrases, and words in titles. */
 import { POSITIONS, PositionBuffer } from "../index/postings.ts";
+import { type DocSet, hasDoc } from "./doc-sets.ts";
 import { lowerBound } from "./list-search.ts";
 import type { PositionReader, TermList, TermLists } from "./term-lists.ts";
 
@@ -8,6 +9,13 @@ const TITLE_END = POSITIONS.title.from + POSITIONS.title.words;
 const END = 2 ** 30 - 1;
 /** Documents between deadline checks. */
 const DEADLINE_CHECK_INTERVAL = 1_024;
+
+export interface SequenceSource {
+  readonly lists: TermLists;
+  readonly columns: { readonly present: DocSet };
+  /** Whether the deadline has passed. What was found so far is then returned. */
+  readonly isLate: () => boolean;
+}
 
 /** A word of a sequence. */
 interface Step {
@@ -25,29 +33,33 @@ class Sequence {
   readonly #others: readonly Step[];
   /** The sequence must start before this position. */
   readonly #end: number;
+  readonly #present: DocSet;
   readonly #starts = new PositionBuffer();
   /** The current document; `END` after the last. */
-  doc: number;
+  doc = END;
 
-  constructor(rarest: Step, others: readonly Step[], isInTitle: boolean) {
+  constructor(rarest: Step, others: readonly Step[], isInTitle: boolean, present: DocSet) {
     this.#rarest = rarest;
     this.#others = others;
     this.#end = isInTitle ? TITLE_END - others.length : END;
-    this.doc = rarest.docs[0] ?? END;
-  }
-
-  /** Documents that may have the sequence. */
-  get size(): number {
-    return this.#rarest.docs.length;
+    this.#present = present;
+    this.#moveTo(0);
   }
 
   /** Tests the current document, and moves on to the next. */
   takeDoc(): boolean {
-    const rarest = this.#rarest;
     const isFound = this.#hasWords() && this.#isAdjacent();
-    rarest.index += 1;
-    this.doc = rarest.index < rarest.docs.length ? (rarest.docs[rarest.index] ?? END) : END;
+    this.#moveTo(this.#rarest.index + 1);
     return isFound;
+  }
+
+  /** Skips removed documents. During an upgrade they come first, and could use up the time. */
+  #moveTo(index: number): void {
+    const { docs } = this.#rarest;
+    let at = index;
+    while (at < docs.length && !hasDoc(this.#present, docs[at] ?? 0)) at += 1;
+    this.#rarest.index = at;
+    this.doc = at < docs.length ? (docs[at] ?? END) : END;
   }
 
   #hasWords(): boolean {
@@ -97,25 +109,22 @@ function keepFollowed(starts: PositionBuffer, { all: positions, count }: Positio
 /**
  * The documents with any of some sequences, ids ascending; a document may be listed repeatedly. All sequences advance
  * together, so that the positions of a word that they share are read once.
- *
- * @param isLate - whether the deadline has passed; what was found so far is returned
  */
 export function sequenceMatches(
   forms: readonly (readonly TermList[])[],
   isInTitle: boolean,
-  { lists, isLate }: { readonly lists: TermLists; readonly isLate: () => boolean },
+  { lists, columns, isLate }: SequenceSource,
 ): Uint32Array {
   const sequences = forms.flatMap((form) => {
     const [rarest, ...others] = form
       .map((list, offset): Step => ({ docs: list.docs, positions: lists.positions(list), offset, index: 0 }))
       .toSorted((a, b) => a.docs.length - b.docs.length);
-    return rarest === undefined ? [] : [new Sequence(rarest, others, isInTitle)];
+    return rarest === undefined ? [] : [new Sequence(rarest, others, isInTitle, columns.present)];
   });
-  const size = sequences.reduce((sum, sequence) => sum + sequence.size, 0);
   const found: number[] = [];
-  for (let tested = 0; tested < size && (tested === 0 || !isLate()); tested += DEADLINE_CHECK_INTERVAL) {
-    testDocs(sequences, Math.min(size - tested, DEADLINE_CHECK_INTERVAL), found);
-  }
+  do {
+    testDocs(sequences, DEADLINE_CHECK_INTERVAL, found);
+  } while (sequences.some(({ doc }) => doc !== END) && !isLate());
   return new Uint32Array(found);
 }
 
@@ -126,6 +135,7 @@ function testDocs(sequences: readonly Sequence[], count: number, found: number[]
     if (next === undefined) return;
     for (const sequence of sequences) if (sequence.doc < next.doc) next = sequence;
     const { doc } = next;
+    if (doc === END) return;
     if (next.takeDoc()) found.push(doc);
   }
 }
