@@ -99,7 +99,7 @@ async function measureTantivy(folder: string, corpus: SearchCorpus, queries: rea
   const search = async (query: string): Promise<SearchResult> => {
     const startedMs = performance.now();
     tantivy.search(query);
-    return { ms: performance.now() - startedMs, urls: "" };
+    return { ms: performance.now() - startedMs, isCut: false, urls: "" };
   };
   return searches({ search, warmUp: async () => {} }, queries, 0, () => processorMs(process.pid));
 }
