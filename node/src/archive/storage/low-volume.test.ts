@@ -5,9 +5,9 @@ import { lowBelowBytes, lowVolume } from "./low-volume.ts";
 
 test("the size of the volume is reported when little is free beside the reserve", () => {
   const config = embeddedConfig(import.meta.dirname);
-  const { bavail, blocks, bsize } = statfsSync(config.dataDir);
+  const { bavail, bfree, blocks, bsize } = statfsSync(config.dataDir);
   const leaving = (share: number) => {
-    const reserveBytes = (bavail - share * blocks) * bsize;
+    const reserveBytes = (bavail - share * (blocks - bfree + bavail)) * bsize;
     return lowVolume({ ...config, limits: { ...config.limits, reserveBytes } });
   };
   expect(leaving(0.1)).toEqual({ lowVolumeBytes: blocks * bsize });

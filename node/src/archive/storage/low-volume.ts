@@ -10,9 +10,11 @@ const KEPT_FREE_SHARE = 0.2;
 
 export function lowVolume({ dataDir, limits, objectStore }: NodeConfig): Pick<AdminStatus, "lowVolumeBytes"> {
   try {
-    const { bavail, blocks, bsize } = statfsSync(dataDir);
+    const { bavail, bfree, blocks, bsize } = statfsSync(dataDir);
     const sizeBytes = blocks * bsize;
-    const thresholdBytes = lowBelowBytes(sizeBytes, limits.reserveBytes, objectStore !== undefined);
+    // As in `df`, blocks that the file system reserves count neither as used nor as free.
+    const usableBytes = (blocks - bfree + bavail) * bsize;
+    const thresholdBytes = lowBelowBytes(usableBytes, limits.reserveBytes, objectStore !== undefined);
     return bavail * bsize < thresholdBytes ? { lowVolumeBytes: sizeBytes } : {};
   } catch {
     return {};
