@@ -62,7 +62,7 @@ test("a token is shown once, and ends with the token that created it", async () 
   expect(own.text).not.toMatch(/archivenode_|hash|owner/);
   expect((await call("GET", "tokens", undefined, guest.token)).json).toEqual({ tokens: [] });
   expect((await call("DELETE", `tokens/${manager.id}`)).status).toBe(204);
-  expect(await logged(1)).toEqual(["revoke-token administrator"]);
+  expect(await logged(1)).toEqual(["revoke-token administrator, and 1 created with it"]);
   expect((await call("GET", "tokens", undefined, guest.token)).status).toBe(401);
   expect((await call("GET", `tokens/${guest.id}`)).status).toBe(404);
 });
