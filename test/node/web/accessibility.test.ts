@@ -27,7 +27,7 @@ const AXE = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.mi
 const PHONE = { width: 320, height: 640 };
 const DESKTOP = { width: 1280, height: 720 };
 /** The markup is the same in all languages, and the pseudo-language has the longest words. */
-const LANGUAGES = process.env["ARCHIVE_TEST_FULL"] === undefined ? [PSEUDO_TAG] : [PSEUDO_TAG, "de"];
+const LANGUAGES = process.env["ARCHIVE_TEST_FULL"] === undefined ? [PSEUDO_TAG] : [PSEUDO_TAG, "de", "en"];
 /** Wider than the fonts of common systems, with the spacing of WCAG 1.4.12. The layout must not depend on the installed fonts. */
 const WIDE_TEXT =
   "* { font-family: monospace !important; letter-spacing: 0.12em !important; word-spacing: 0.16em !important }";
