@@ -146,7 +146,7 @@ test("a partial translation is added, named, replaced and removed", async () => 
   await writeFile(file, '{"layout.search": "{mot}"}');
   expect((await translation("set", "fr", "--catalog", file)).stderr).toContain("layout.search: {mot} is unknown");
   const upload = (text: string) => person.send(FORM, "/_languages", { language: "fr", catalog: new Blob([text]) });
-  for (const text of ["", "{", '{"old": "a"}']) expect(await upload(text), text).toBe(400);
+  for (const text of ["", "{", '{"old": "a"}', '{"@@locale": "cy"}']) expect(await upload(text), text).toBe(400);
   expect((await person.get("/_languages/catalog?tag=fr")).text).toContain("Chercher");
 
   const archived = () => replay.call(`/news/2030if_/${PAGE}`);
@@ -155,7 +155,9 @@ test("a partial translation is added, named, replaced and removed", async () => 
   const after = await archived();
   expect([after.text.includes("Masquer"), after.headers["etag"] === before.headers["etag"]]).toEqual([true, false]);
   expect(await home(FRENCH)).toMatch(/<title>Archives<.*<button>Search/s);
+  await save({ languages: "fr,en,de" });
   await translation("remove", "fr");
+  expect((await command("show")).stdout).toMatch(/^languages +user +en,de$/m);
   expect(await home({ cookie: "archive-language=fr" })).toContain('<html lang="en"');
 });
 

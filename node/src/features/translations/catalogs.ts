@@ -7,7 +7,7 @@ import {
   readCatalog,
   type TranslationSetting,
 } from "../../contract/settings/translations.ts";
-import { fallbackOf } from "../../web/ui/language.ts";
+import { baseOf, fallbackOf } from "../../web/ui/language.ts";
 import { declarationOf, messageKeys } from "../../web/ui/texts/messages.ts";
 import { changedMessages, translationOf } from "../../web/ui/texts/translation.ts";
 import { firstOf } from "./pages.ts";
@@ -35,6 +35,10 @@ export function storedCatalog(language: string, catalog: string): string {
   const entry = { language, catalog };
   const found = entryProblem("translations", entry);
   if (found !== undefined) throw invalid(found.problem);
+  // A wrong code would replace the texts of another language. Any translation may start from the English file.
+  const [, declared = "en"] = /"@@locale"\s*:\s*"([a-z]{2,3})/.exec(catalog) ?? [];
+  if (declared !== "en" && declared !== baseOf(language))
+    throw invalid(`the file is for ${declared}, not ${language}: correct the language code or its line "@@locale"`);
   const { added, problems, unknownKeys } = translationOf(entry);
   if (problems.length > 0) throw invalid(firstOf(problems));
   if (added.messages.size === 0 && unknownKeys.length > 0)

@@ -1,6 +1,7 @@
 /** The operations on the languages that an archive adds to its pages. */
 import Type from "typebox";
 import { SettingsError } from "../../archive/errors.ts";
+import { unknownLanguages } from "../../archive/settings/appearance-fields.ts";
 import type { ValueOf } from "../../contract/schema-fields.ts";
 import { APPEARANCE_LIMITS } from "../../contract/settings/appearance.ts";
 import { CATALOG_LIMITS, TranslationSchema } from "../../contract/settings/translations.ts";
@@ -36,6 +37,16 @@ function viewOf(needs: FeatureOptions, language: string): ValueOf<typeof ViewSch
   const { languages } = shownAppearance(needs.settings.list("appearance"), needs.settings.list("translations"));
   const counts = { translated: added.messages.size, total: messageKeys().length };
   return { ...texts, owner, isOffered: languages.includes(added.language), ...counts, problems, unknownKeys };
+}
+
+/** A chosen language without a translation would be reported as a problem. */
+async function dropFromChosen({ settings }: FeatureOptions, removed: string, author: string): Promise<void> {
+  const entry = settings.get("appearance", "languages");
+  const chosen = entry?.value.languages ?? [];
+  if (entry?.owner !== "user" || !unknownLanguages(settings, chosen).includes(removed)) return;
+  const languages = chosen.filter((tag) => tag !== removed);
+  if (languages.length === 0) await settings.remove("appearance", "languages", author);
+  else await settings.save("appearance", { languages }, author);
 }
 
 export const TRANSLATION_OPERATIONS = {
@@ -89,6 +100,7 @@ export const TRANSLATION_OPERATIONS = {
     input: Tagged,
     run: async (needs, { language }, { author }) => {
       await needs.settings.remove("translations", entryOf(needs, KIND, language).key, author);
+      await dropFromChosen(needs, language, author);
       return null;
     },
     preview: async (needs, { language }) => {

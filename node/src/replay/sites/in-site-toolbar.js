@@ -100,7 +100,11 @@ const addCaptureLinks = (row, link, lang) => {
   const texts = /** @type {ToolbarTexts} */ (page.texts[lang]);
   const exact = page.capturedAt.replace(/(....)(..)(..)(..)(..)(..)/, "$1-$2-$3T$4:$5:$6Z");
   const moment = Date.parse(exact);
-  const days = new Intl.DateTimeFormat(lang === "en" ? "en-GB" : lang, { dateStyle: "medium", timeZone: "UTC" });
+  const days = new Intl.DateTimeFormat(lang === "en" ? "en-GB" : lang, {
+    dateStyle: "medium",
+    calendar: "gregory",
+    timeZone: "UTC",
+  });
   const day = Number.isNaN(moment) ? exact.slice(0, 10) : days.format(moment);
   link(row, "previous", { className: "step", ...signed("\u2039", texts.previous) });
   const date = link(row, "calendar", { className: "date", textContent: day, title: texts.allCaptures });

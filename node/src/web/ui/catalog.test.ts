@@ -5,6 +5,7 @@ import { OMISSIONS } from "../../contract/text-omissions.ts";
 import { languageOf } from "../requests/language.ts";
 import { shownAppearance } from "./appearance.ts";
 import { catalog } from "./catalog.ts";
+import { FORMATS } from "./formats.ts";
 import { LANGUAGE_ATTRIBUTES, tagOf } from "./language.ts";
 import { readBuiltIn } from "./texts/built-in.ts";
 import { messageProblem } from "./texts/message-problem.ts";
@@ -49,6 +50,11 @@ test("two archives have their own texts for one language, and those are escaped"
   ]);
 });
 
+test("months and years are Gregorian in every language", () => {
+  expect(FORMATS[added("fa", {})].month(1)).toBe("ژانویه");
+  expect(FORMATS[added("th", {})].day("20140125")).toContain("2014");
+});
+
 test("Arabic runs from right to left", () => {
   expect(LANGUAGE_ATTRIBUTES[added("ar", {})].text).toBe('lang="ar" dir="rtl"');
 });
@@ -57,6 +63,8 @@ test.each([
   ["copies.files", "{nombre}", "{nombre} is unknown; this text has {count}"],
   ["copies.files", "{constructor}", "is unknown"],
   ["copies.files", "{count, plural, one {#}}", "missing other clause"],
+  ["copies.files", "{count, plural, =0 {aucun} un {#} other {#}}", '"un" is not a plural form'],
+  ["copies.files", "d'{ count }", "apostrophe"],
   ["copies.files", "{count, date}", "cannot be used as a date"],
   ["copies.files", "{count, number, currency}", "only the styles"],
   ["copies.files", "<b>{count}</b>", "<b> is unknown"],

@@ -27,6 +27,8 @@ export interface Formats {
 }
 
 export const FORMATS: Catalog<Formats> = perLanguage(formatsOf);
+/** Calendars and charts have Gregorian months and years, also where a language such as Persian defaults to others. */
+const CALENDAR = { calendar: "gregory", timeZone: "UTC" };
 const UNITS = ["bytes", "KB", "MB", "GB", "TB", "PB"];
 
 function formatsOf(language: Language): Formats {
@@ -38,9 +40,9 @@ function formatsOf(language: Language): Formats {
   const plurals = lazy(() => new Intl.PluralRules(locale));
   const lists = lazy(() => new Intl.ListFormat(locale));
   const languages = lazy(() => new Intl.DisplayNames(tagOf(language), { type: "language" }));
-  const months = lazy(() => new Intl.DateTimeFormat(locale, { month: "long", timeZone: "UTC" }));
-  const weekdays = lazy(() => new Intl.DateTimeFormat(locale, { weekday: "short", timeZone: "UTC" }));
-  const days = lazy(() => new Intl.DateTimeFormat(locale, { dateStyle: "long", timeZone: "UTC" }));
+  const months = lazy(() => new Intl.DateTimeFormat(locale, { month: "long", ...CALENDAR }));
+  const weekdays = lazy(() => new Intl.DateTimeFormat(locale, { weekday: "short", ...CALENDAR }));
+  const days = lazy(() => new Intl.DateTimeFormat(locale, { dateStyle: "long", ...CALENDAR }));
 
   const day = (time: string): string => {
     const moment = momentOf(time);

@@ -14,6 +14,7 @@ const ALLOWED_USES: Readonly<Record<string, readonly string[]>> = {
   boolean: ["select"],
   function: ["tag"],
 };
+const PLURAL_FORMS = ["zero", "one", "two", "few", "many", "other"];
 const NUMBER_STYLES: readonly unknown[] = [undefined, null, "integer", "percent"];
 
 interface Element {
@@ -31,7 +32,7 @@ export function messageProblem(message: string, declaration: Declaration): strin
   const { placeholders = {}, "x-kind": kind } = declaration;
   if (kind === "script") return scriptProblem(message, Object.keys(placeholders));
   // In ICU it starts a quotation, which swallows the placeholder of "l'{name}".
-  if (/(?<!')'(?:\{|<\/?)\w/.test(message)) return "before { or <, write an apostrophe as ’ or ''";
+  if (/(?<!')'(?:\{\s*|<\/?)\w/.test(message)) return "before { or <, write an apostrophe as ’ or ''";
   const samples = Object.values(placeholders).map(({ type }) => SAMPLES[type]);
   const values = valuesOf(declaration, samples, String);
   try {
@@ -48,6 +49,12 @@ function scriptProblem(message: string, names: readonly string[]): string | unde
   return /[{}]/.test(rest) ? `this text can have only ${allowed.join(", ")}, once and without plurals` : undefined;
 }
 
+/** The library accepts any word as a form, and never chooses it. */
+function pluralProblem(forms: readonly string[]): string | undefined {
+  const unknown = forms.find((form) => !form.startsWith("=") && !PLURAL_FORMS.includes(form));
+  return unknown && `"${unknown}" is not a plural form; use ${PLURAL_FORMS.join(", ")}`;
+}
+
 function flattened(elements: readonly Element[]): readonly Element[] {
   return elements.flatMap((element) => {
     const inner = element.children ?? Object.values(element.options ?? {}).flatMap(({ value }) => value);
@@ -56,7 +63,7 @@ function flattened(elements: readonly Element[]): readonly Element[] {
 }
 
 function elementProblem(
-  { type, value: name = "", style }: Element,
+  { type, value: name = "", style, options = {} }: Element,
   values: Record<string, unknown>,
 ): string | undefined {
   const use = USES[type] ?? "";
@@ -67,5 +74,6 @@ function elementProblem(
     return `${written(name, use === "tag")} is unknown; this text has ${known.join(", ") || "no placeholders or tags"}`;
   }
   if (!ALLOWED_USES[typeof values[name]]?.includes(use)) return `${written(name)} cannot be used as a ${use}`;
+  if (use === "plural") return pluralProblem(Object.keys(options));
   return NUMBER_STYLES.includes(style) ? undefined : `${written(name)} can have only the styles integer and percent`;
 }
