@@ -5,9 +5,13 @@ interface Ages {
   readonly visibilityRules?: readonly string[] | undefined;
 }
 
-/** An embargo arrives as seconds, so whole hours cannot be told from `60m`. A rule keeps its text. */
+/** Ten years. */
+const MAX_MONTHS = 120;
+
+/** An embargo arrives as seconds, so `1h` counts as `60m`. A rule keeps its text. */
 export function doubtfulMinutes({ embargoSeconds = 0, visibilityRules = [] }: Ages): number | undefined {
-  if (embargoSeconds > 0 && embargoSeconds < 3_600 && embargoSeconds % 60 === 0) return embargoSeconds / 60;
+  const minutes = embargoSeconds / 60;
+  if (minutes > 0 && minutes <= MAX_MONTHS && Number.isInteger(minutes)) return minutes;
   const typed = /\s(?:newer|older)=(\d+)m(?:\s|$)/.exec(visibilityRules.join("\n"))?.[1];
   return typed === undefined ? undefined : Number(typed);
 }
