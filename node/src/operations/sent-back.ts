@@ -1,4 +1,5 @@
 /** Turns what `GET` returns for a resource into the input of its `PUT`. */
+import { isDeepStrictEqual } from "node:util";
 import Type, { type TObject, type TSchema } from "typebox";
 import Value from "typebox/value";
 import { OperationError } from "./errors.ts";
@@ -44,15 +45,17 @@ export function sentBackText(resource: Resource): string {
 
 /**
  * @param params - of the path
+ * @param present - what `GET` returns to the caller now; no members if the resource does not exist
  * @returns the body itself, unless it has the shape of `GET`
  * @throws {OperationError} `BAD_PARAMETERS`
  */
-export function inputOfSentBack<Needs>(
+export async function inputOfSentBack<Needs>(
   resource: Resource<Needs>,
   body: unknown,
   needs: Needs,
   params: Fields,
-): unknown {
+  present: () => Promise<Fields>,
+): Promise<unknown> {
   const { save, show } = resource;
   const { at = [], toInput } = save.sentBack ?? {};
   const marks = at.length > 0 ? at.slice(0, 1) : readOnlyMembers(resource);
@@ -65,7 +68,26 @@ export function inputOfSentBack<Needs>(
   );
   const unknown = unknownField(save.input as TObject, input);
   if (unknown !== undefined) throw invalid(["", ...at].join("/") + unknown, "is unknown");
+  if (at.length === 0) return input;
+  const changed = await changedDuplicate(resource, body, { ...params, ...input }, present);
+  if (changed !== undefined) throw invalid(`/${changed}`, `is read-only; make changes in /${at.join("/")}`);
   return input;
+}
+
+/** A member that repeats a setting, as a crawl's `collection` does, may have its present value or the new one. */
+async function changedDuplicate(
+  { save }: Resource,
+  body: Fields,
+  input: Fields,
+  present: () => Promise<Fields>,
+): Promise<string | undefined> {
+  const differing = Object.keys(membersOf(save.input as TObject)).filter(
+    // An object is a status, such as a group's `space`, and changes by itself.
+    (name) => body[name] !== undefined && !isObject(body[name]) && !isDeepStrictEqual(body[name], input[name]),
+  );
+  if (differing.length === 0) return undefined;
+  const stored = await present();
+  return differing.find((name) => !isDeepStrictEqual(body[name], stored[name]));
 }
 
 /** A read-only member may have the name of a setting, as a group's `space` does. Another type shows that the setting was meant. */

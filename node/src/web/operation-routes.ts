@@ -14,7 +14,7 @@ import { requireRoleInAnyCollection } from "../archive/access.ts";
 import { COMMAND_BYTES } from "../contract/member-api.ts";
 import { OPERATIONS_PATH } from "../contract/operation-calls.ts";
 import { OperationError } from "../operations/errors.ts";
-import { invalidInput } from "../operations/invoke.ts";
+import { invalidInput, invoke } from "../operations/invoke.ts";
 import { type AnyOperation, bindingOf, type Fields, type HttpBinding } from "../operations/operation.ts";
 import { operationIn } from "../operations/preview.ts";
 import { inputOfSentBack, type Resource, resourceOf, sentBackText, withQueryInBody } from "../operations/sent-back.ts";
@@ -24,8 +24,9 @@ import { HTTP_LIMITS } from "./app.ts";
 import type { RouteDeclaration } from "./requests/declarations.ts";
 import { refuseIgnoredOptions } from "./requests/ignored-options.ts";
 import { type PerformServices, perform } from "./requests/perform.ts";
+import { toProblem } from "./responses/error-mapping.ts";
 import { NEXT, PAGING, pageOf, RELEASED_PAGING } from "./responses/paging.ts";
-import { HttpProblem } from "./responses/problem.ts";
+import { HttpProblem, PROBLEMS } from "./responses/problem.ts";
 import { ProblemReplies } from "./responses/schemas.ts";
 
 type Binding = HttpBinding<readonly unknown[]>;
@@ -77,7 +78,7 @@ export function addOperationRoutes<Needs>(
         ...described(name, operation, binding, status),
         ...(resource && { description: `${operation.description ?? ""} ${sentBackText(resource)}`.trim() }),
       },
-      ...(resource && { preValidation: acceptSentBack(resource, services) }),
+      ...(resource && { preValidation: acceptSentBack(resource, binding, services) }),
       serializerCompiler,
       ...(binding.isReleased !== true && { validatorCompiler }),
       ...(operation.maxInputBytes !== undefined && { bodyLimit: operation.maxInputBytes }),
@@ -126,9 +127,18 @@ export function addOperationRoutes<Needs>(
 }
 
 /** A hook, because Fastify validates the bodies of released routes. */
-function acceptSentBack<Needs>(resource: Resource<Needs>, needs: Needs) {
+function acceptSentBack<Needs>(resource: Resource<Needs>, binding: Binding, needs: Needs & PerformServices) {
   return async (request: FastifyRequest): Promise<void> => {
-    const body = inputOfSentBack(resource, request.body, needs, request.params as Fields);
+    const present = async (): Promise<Fields> => {
+      const invocation = { caller: needs.callerOf(request), isLocal: false };
+      try {
+        return await invoke(resource.show as AnyOperation<Needs>, needs, pathInput(binding, request), invocation);
+      } catch (error) {
+        if (PROBLEMS[toProblem(error).code].status === 404) return {};
+        throw error;
+      }
+    };
+    const body = await inputOfSentBack(resource, request.body, needs, request.params as Fields, present);
     Object.assign(request, withQueryInBody(resource, body, request.query as Fields));
   };
 }
@@ -198,6 +208,9 @@ function inputOf(operation: AnyOperation, binding: Binding, request: FastifyRequ
     refuseUnknown(given, operation.input as TObject);
     refuseUnknown(hasBody ? query : request.body, NoInput);
   }
-  const params = request.params as Fields;
-  return { ...given, ...Object.fromEntries(pathFields(binding).map(([param, field]) => [field, params[param]])) };
+  return { ...given, ...pathInput(binding, request) };
+}
+
+function pathInput(binding: Binding, { params }: FastifyRequest): Fields {
+  return Object.fromEntries(pathFields(binding).map(([param, field]) => [field, (params as Fields)[param]]));
 }

@@ -140,6 +140,7 @@ test.each(RESOURCES)("%s accepts what GET returns", async (name, { sentBack: { a
 
 test.each([
   ["groups/south", { settings: { space: 1e9 }, space: 2e9 }, "/space"],
+  ["groups/south", { settings: { space: 1e9 }, name: "west" }, "/name"],
   ["policies/some", { policy: {}, suspend: true }, "/suspend"],
   ["policies/some", { policy: null }, "/policy"],
   ["policies/some", { owner: "user" }, "/owner"],
@@ -156,6 +157,20 @@ test("a crawl does not get more networks or less delay by being sent back", asyn
   const put = async (change: Json) => (await call("PUT", path, changedAt(json, ["settings"], change))).json;
   expect(await put({ networks: undefined })).toMatchObject({ settings: { networks: "public" } });
   expect(await put({ delayMs: 0 })).toMatchObject({ code: "local-only" });
+});
+
+test("a member that repeats a setting has the stored value or the sent one", async () => {
+  const [path] = await crawl({});
+  const { json } = await call("GET", path);
+  const [collection, seed] = ["moved", `${site.url}/other`];
+  await call("PUT", `collections/${collection}`, { access: "Public" });
+  for (const [name, value] of Object.entries({ collection, seed }))
+    expect((await call("PUT", path, { ...json, [name]: value })).json).toMatchObject({
+      status: 400,
+      field: `/${name}`,
+    });
+  const both = { ...changedAt(json, ["settings"], { seeds: [seed] }), seed };
+  expect((await call("PUT", path, both)).json).toMatchObject({ seed, collection: "default" });
 });
 
 test("a new source is returned with the number of its files", async () => {
