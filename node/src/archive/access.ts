@@ -37,6 +37,8 @@ export class AccessPolicy {
   readonly #list: () => readonly CollectionConfig[];
   readonly #withdrawalsIn: (collection: string) => unknown;
   readonly #presentId: PresentId;
+  /** Whether a public name is also the name of a declared collection, which therefore has no effect. */
+  readonly isDisplaced: (name: string) => boolean;
   #known: KnownCollections = knownOf([]);
 
   /**
@@ -47,7 +49,9 @@ export class AccessPolicy {
     collections: readonly CollectionConfig[] | (() => readonly CollectionConfig[]),
     withdrawalsIn: (collection: string) => unknown = () => 0,
     presentId: PresentId = sameId,
+    isDisplaced: (name: string) => boolean = () => false,
   ) {
+    this.isDisplaced = isDisplaced;
     this.#presentId = presentId;
     this.#withdrawalsIn = withdrawalsIn;
     this.#list = typeof collections === "function" ? collections : () => collections;

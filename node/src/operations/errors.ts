@@ -34,6 +34,9 @@ export const OperationError = errorKind("OperationError", {
     `collection "${collection}" holds no file ${hash}; GET /api/v1/collections/${collection}/warcs lists its ` +
     "files",
   COLLECTION_UNKNOWN: ({ collection }: { collection: string }) => `this archive has no collection "${collection}"`,
+  NAME_AMBIGUOUS: ({ name, own }: { name: string; own: string }) =>
+    `the declared collection "${name}" has no effect, because its name is or was the public name of "${own}"; ` +
+    `write "${own}" if you mean that one, or rename the declared one`,
   /** `problem` is a whole sentence. */
   BAD_COLLECTION_CHANGE: ({ problem }: { problem: string }) => `nothing was changed: ${problem}`,
   HOLDER_NOT_ADMITTED: ({ message }: { problem: AdmissionProblem; message: string }) => message,

@@ -4,6 +4,7 @@ import type { TObject } from "typebox";
 import Value from "typebox/value";
 import { type AccessPolicy, requireRole, requireRoleInAnyCollection } from "../archive/access.ts";
 import { authorOf, type Caller, hasRole } from "../archive/caller.ts";
+import type { PublicNames } from "../archive/collections/public-names.ts";
 import type { AuditLogService } from "../archive/edits/audit-log.ts";
 import { anySignal } from "../platform/lifecycle/any-signal.ts";
 import { type Permit, Semaphore } from "../platform/limits/semaphore.ts";
@@ -13,9 +14,9 @@ import { refuseDryRun } from "./unknown-fields.ts";
 
 export interface InvokeServices {
   /** Absent for a stopped archive, whose collections are not all known. */
-  readonly access?: Pick<AccessPolicy, "requireRoleIn" | "has" | "byPublicName">;
+  readonly access?: Pick<AccessPolicy, "requireRoleIn" | "has" | "byPublicName" | "isDisplaced">;
   /** Only for a stopped archive. */
-  readonly collectionOfPublicName?: (name: string) => string | undefined;
+  readonly publicNames?: Pick<PublicNames, "collectionOf" | "isDisplaced">;
   readonly changes: Pick<AuditLogService, "record">;
 }
 
@@ -99,10 +100,9 @@ function admittedInput(
   return named;
 }
 
-/** Replaces a public name. To a caller without the role in its collection, it stays a name that no collection has. */
 function withOwnName(
   { role, in: where = "", allowsUnknown }: AnyOperation,
-  { access, collectionOfPublicName }: InvokeServices,
+  services: InvokeServices,
   input: Readonly<Record<string, unknown>>,
   caller: Caller,
 ): Readonly<Record<string, unknown>> {
@@ -110,8 +110,23 @@ function withOwnName(
   const name = input[field];
   // An attempt to create a collection must not change another one.
   if (typeof name !== "string" || allowsUnknown === "new") return input;
-  const own = access?.byPublicName.get(name) ?? collectionOfPublicName?.(name);
-  return own !== undefined && hasRole(caller, role, own) ? { ...input, [field]: own } : input;
+  return { ...input, [field]: ownNameOf(services, name, (own) => hasRole(caller, role, own)) };
+}
+
+/**
+ * Replaces a public name. To a caller who is not admitted to its collection, it stays a name that no collection has.
+ *
+ * @throws {OperationError} `NAME_AMBIGUOUS`
+ */
+export function ownNameOf(
+  { access, publicNames }: InvokeServices,
+  name: string,
+  isAdmitted: (own: string) => boolean,
+): string {
+  const own = access?.byPublicName.get(name) ?? publicNames?.collectionOf(name);
+  if (own === undefined || !isAdmitted(own)) return name;
+  if ((access ?? publicNames)?.isDisplaced(name)) throw new OperationError("NAME_AMBIGUOUS", { name, own });
+  return own;
 }
 
 function checkCollection(

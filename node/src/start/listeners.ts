@@ -56,7 +56,12 @@ export function admission(
   counter?: SharedCounter,
 ): Pick<PublicAppOptions, "access" | "slots" | "untrusted" | "body"> {
   return {
-    access: new AccessPolicy(collectionList.all, withdrawals.countsIn, presentId),
+    access: new AccessPolicy(
+      collectionList.all,
+      withdrawals.countsIn,
+      presentId,
+      collectionList.publicNames.isDisplaced,
+    ),
     slots: new UploadSlots(limits.concurrentUploads, work),
     untrusted: createUntrustedLimits(() => performance.now(), counter),
     body: { ...UPLOAD_PACE, maxBytes: limits.uploadBytes },

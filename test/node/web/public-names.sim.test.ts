@@ -95,6 +95,14 @@ describe("a public name", { shuffle: false }, () => {
     await expect.poll(() => show("news"), POLL).toMatchObject({ publicName: "city", formerNames: ["town"] });
     await untilProblem("the public name town of the collection maps has no effect");
     await untilProblem("the collection town has no effect");
+    for (const ambiguous of [
+      () => show("town"),
+      () => sendNodeCommand(node.dataDir, "withdraw-page", { collection: "town", address: PAGE, reason: "asked" }),
+      () => sendNodeCommand(node.dataDir, "tag-save", { collection: "town", url: PAGE, tags: ["a"] }),
+      () => sendNodeCommand(node.dataDir, "export-start", { collections: ["town"], rows: "captures" }),
+    ])
+      await expect(ambiguous()).rejects.toThrow('write "news" if you mean that one');
+    expect(await show("city")).toMatchObject({ name: "news" });
     expect([await node.shows("town", PAGE), await node.shows("city", PAGE)]).toEqual([true, true]);
     expect((await run("add", "city")).stderr).toContain("has or had this name");
     await run("add", "made");

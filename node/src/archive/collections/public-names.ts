@@ -60,6 +60,10 @@ export class PublicNames {
     return isClaim(value) && this.#settings.get("collections", name) === undefined ? value.collection : undefined;
   }
 
+  /** Whether a declared collection with this name has no effect, because the name is a public name. */
+  readonly isDisplaced = (name: string): boolean =>
+    this.collectionOf(name) !== undefined && this.#displaced.includes(name);
+
   /** @returns `undefined` if the collection can get this public name */
   async refusalOf(collection: string, name: string, hasFiles: HasFiles): Promise<PublicNameRefusal | undefined> {
     if (name === collection || this.collectionOf(name) === collection) return undefined;

@@ -13,13 +13,12 @@ import { withSlowChunks } from "../../web/requests/idle-limit.ts";
 import { isClientGone, requestSignal } from "../../web/requests/request-signal.ts";
 import { SearchQuery } from "../../web/requests/search-request.ts";
 import { toProblem } from "../../web/responses/error-mapping.ts";
-import { isStillAllowed, whileAllowed } from "../../web/responses/running-permission.ts";
+import { isStillAllowed, whilePassing } from "../../web/responses/running-permission.ts";
 import { CollectionName, ProblemReplies, textReply } from "../../web/responses/schemas.ts";
 import { sendBytes, sendHeadOnly } from "../../web/responses/stream-reply.ts";
 import type { FeatureOptions } from "../options.ts";
-import { type Exported, exportedCollection, exportedSearch } from "./exported.ts";
-import { jsonLines } from "./json-lines.ts";
-import { ANONYMOUS_ROWS, rowLimitOf } from "./row-limit.ts";
+import { openExport, type WantedExport } from "./exported.ts";
+import { ANONYMOUS_ROWS } from "./row-limit.ts";
 
 const JSON_LINES = "application/jsonl";
 /** For each trusted peer. */
@@ -53,43 +52,27 @@ const description =
 const config = { ...PUBLIC, ...COSTLY };
 
 export const exportRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
-  const { access, callerOf, readerFor, services } = options;
+  const { callerOf } = options;
   const slots = { peers: new Semaphore(CONCURRENT_EXPORTS), untrusted: options.untrusted.packages };
 
-  const sourceOf = (request: FastifyRequest) => ({
-    services,
-    reader: readerFor(callerOf(request)),
-    signal: requestSignal(request),
-    currentCaller: () => currentCaller(request, callerOf),
-  });
-
-  const send = async (
-    reply: FastifyReply,
-    query: { readonly rows: ExportContent; readonly limit?: number },
-    exported: Exported,
-  ): Promise<FastifyReply> => {
+  const send = async (reply: FastifyReply, wanted: WantedExport): Promise<FastifyReply> => {
     const { request } = reply;
-    const { name, collections, batches, shortfalls } = exported;
     const caller = callerOf(request);
-    whileAllowed(request, { access, callerOf, collections });
-    takeSlot(request, reply, caller, slots);
-    const { limit: requestedRows = Number.POSITIVE_INFINITY } = query;
-    const allowedRows = rowLimitOf(caller) ?? Number.POSITIVE_INFINITY;
-    const maxRows = Math.min(requestedRows, allowedRows);
-    const file = `${name}-${query.rows}${Number.isFinite(maxRows) ? `-at-most-${maxRows}` : ""}.jsonl`;
-    const lines = jsonLines(batches, {
-      requestedRows,
-      allowedRows,
-      shortfalls,
+    const { fileName, lines, isAllowed } = await openExport(options, wanted, {
+      caller,
+      currentCaller: () => currentCaller(request, callerOf),
+      signal: requestSignal(request),
       describe: (error) => {
         if (!isClientGone(request, error)) request.log.error({ err: error }, "an export failed");
         return toProblem(error).message;
       },
       breakOff: () => reply.raw.destroy(),
     });
+    whilePassing(request, isAllowed);
+    takeSlot(request, reply, caller, slots);
     reply.headers({
       "content-type": JSON_LINES,
-      "content-disposition": `attachment; filename="${file}"`,
+      "content-disposition": `attachment; filename="${fileName}"`,
       "cache-control": "private, no-store",
     });
     return request.method === "HEAD" ? sendHeadOnly(reply) : sendBytes(reply, guarded(request, reply, lines));
@@ -107,10 +90,7 @@ export const exportRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (ap
         response,
       },
     },
-    async (request, reply) => {
-      const { query } = request;
-      return send(reply, query, await exportedCollection(sourceOf(request), request.params.name, query.rows));
-    },
+    ({ params, query }, reply) => send(reply, { ...query, of: params.name }),
   );
 
   app.get(
@@ -124,10 +104,7 @@ export const exportRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (ap
         response,
       },
     },
-    async (request, reply) => {
-      const { query } = request;
-      return send(reply, query, await exportedSearch(sourceOf(request), query, query.rows));
-    },
+    ({ query: { rows, limit, ...of } }, reply) => send(reply, { of, rows, limit }),
   );
 };
 

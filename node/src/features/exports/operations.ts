@@ -4,10 +4,10 @@ import { setTimeout as delay } from "node:timers/promises";
 import Type from "typebox";
 import { messageOf } from "../../contract/coded-error.ts";
 import { OperationError } from "../../operations/errors.ts";
+import { ownNameOf } from "../../operations/invoke.ts";
 import { operation } from "../declare.ts";
 import { ReportId, readReport } from "../downloads.ts";
-import { exportedCollection, exportedSearch } from "./exported.ts";
-import { jsonLines } from "./json-lines.ts";
+import { openExport } from "./exported.ts";
 
 const text = (description: string) => Type.Optional(Type.String({ maxLength: 1_024, description }));
 
@@ -31,27 +31,15 @@ export const EXPORT_OPERATIONS = {
     role: "reader",
     in: "any-collection",
     run: async (needs, { rows, collections: typed, q, ...search }, { caller, isLocal }) => {
-      const { access, services, readers, draining: signal } = needs;
-      const named = typed.map((name) => {
-        const own = access.byPublicName.get(name);
-        return own !== undefined && access.isReadable(caller, own) ? own : name;
-      });
-      let current = caller;
-      const source = { services, reader: needs.readerFor(caller), signal, currentCaller: () => current };
+      const { access, readers, draining: signal } = needs;
+      const named = typed.map((name) => ownNameOf(needs, name, (own) => access.isReadable(caller, own)));
+      const of =
+        q === undefined ? (named[0] ?? "default") : { q, ...search, ...(named.length > 0 && { collection: named }) };
       const { toProblem } = await import("../../web/responses/error-mapping.ts");
-      const { collections, batches, shortfalls } =
-        q === undefined
-          ? await exportedCollection(source, named[0] ?? "default", rows)
-          : await exportedSearch(source, { q, ...search, ...(named.length > 0 && { collection: named }) }, rows);
-      const hasNewRestriction = access.watchRestrictions(collections);
-      const lines = jsonLines(batches, {
-        requestedRows: Number.POSITIVE_INFINITY,
-        allowedRows: Number.POSITIVE_INFINITY,
-        shortfalls,
-        describe: (error) => messageOf(isLocal ? error : toProblem(error)),
-        breakOff: () => {},
-      });
-      const isAllowed = () => !hasNewRestriction() && collections.every((name) => access.isReadable(current, name));
+      const describe = (error: unknown) => messageOf(isLocal ? error : toProblem(error));
+      let current = caller;
+      const recipient = { caller, currentCaller: () => current, signal, describe, breakOff: () => {} };
+      const { lines, isAllowed } = await openExport(needs, { of, rows }, recipient);
       return readers.open(caller, partsOf(lines, isAllowed), (reading) => {
         current = reading;
       });
@@ -62,7 +50,7 @@ export const EXPORT_OPERATIONS = {
 
 async function* partsOf(
   lines: AsyncIterator<Uint8Array, void>,
-  isAllowed: () => boolean,
+  isAllowed: () => Promise<boolean>,
 ): AsyncGenerator<string, void> {
   let pending: ReturnType<typeof lines.next> | undefined;
   for (let isDone = false; !isDone; ) {
@@ -76,7 +64,7 @@ async function* partsOf(
       isDone = next.done === true;
       text += Buffer.from(next.value ?? []).toString();
     }
-    if (!isAllowed())
+    if (!(await isAllowed()))
       throw new OperationError("REFUSED", {
         message: "a withdrawal or a stricter rule has ended the export; start it again",
       });

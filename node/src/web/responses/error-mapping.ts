@@ -74,6 +74,7 @@ const PROBLEM_CODES: { readonly [Kind in keyof Codes]: Readonly<Record<Codes[Kin
     FILE_UNKNOWN: "blob-unknown",
     HOLDER_NOT_ADMITTED: "holder-not-admitted",
     LOCAL_ONLY: "local-only",
+    NAME_AMBIGUOUS: "operation-refused",
     NEEDS_NODE: "internal",
     OPTION_UNSUPPORTED: "operation-refused",
     NO_PREVIEW: "operation-refused",

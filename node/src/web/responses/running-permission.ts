@@ -33,11 +33,27 @@ const checks = requestState<
 
 /** Call it as soon as the request is authorised, and before its content is read. */
 export function whileAllowed(request: FastifyRequest, permission: Permission): void {
-  const { access, callerOf, collections, isWholeFiles = false } = permission;
+  const { callerOf, confirm } = permission;
+  const run = permissionCheck(permission, callerOf(request), () => currentCaller(request, callerOf));
+  checks.set(request, { confirm, run });
+}
+
+/** For content that comes with its own `permissionCheck`. */
+export function whilePassing(request: FastifyRequest, run: () => Promise<boolean>): void {
+  checks.set(request, { confirm: undefined, run });
+}
+
+/** The rule itself, also for content that is read in several requests. */
+export function permissionCheck(
+  permission: Omit<Permission, "callerOf" | "confirm">,
+  first: Caller,
+  current: () => Caller | undefined,
+): (confirm?: Confirm) => Promise<boolean> {
+  const { access, collections, isWholeFiles = false } = permission;
   const { hasNewRestriction = access.watchRestrictions(collections) } = permission;
-  let { kind } = callerOf(request);
-  const run = async (confirm: Confirm): Promise<boolean> => {
-    const caller = currentCaller(request, callerOf);
+  let { kind } = first;
+  return async (confirm) => {
+    const caller = current();
     if (caller === undefined) return false;
     const isOpen = (name: string) => (isWholeFiles ? access.isCopyable(caller, name) : access.isReadable(caller, name));
     if (!collections.every(isOpen)) return false;
@@ -46,7 +62,6 @@ export function whileAllowed(request: FastifyRequest, permission: Permission): v
     if (confirm === undefined) return !hasNewRestriction();
     return hasNewRestriction() || hasLoggedOut ? confirm(caller) : true;
   };
-  checks.set(request, { confirm: permission.confirm, run });
 }
 
 /** Sets `confirm` of the permission that the request has. */
