@@ -4,7 +4,6 @@ import type { TObject } from "typebox";
 import Value from "typebox/value";
 import { type AccessPolicy, requireRole, requireRoleInAnyCollection } from "../archive/access.ts";
 import { authorOf, type Caller, hasRole } from "../archive/caller.ts";
-import type { PublicNames } from "../archive/collections/public-names.ts";
 import type { AuditLogService } from "../archive/edits/audit-log.ts";
 import { anySignal } from "../platform/lifecycle/any-signal.ts";
 import { type Permit, Semaphore } from "../platform/limits/semaphore.ts";
@@ -16,7 +15,7 @@ export interface InvokeServices {
   /** Absent for a stopped archive, whose collections are not all known. */
   readonly access?: Pick<AccessPolicy, "requireRoleIn" | "has" | "byPublicName" | "isDisplaced">;
   /** Only for a stopped archive. */
-  readonly publicNames?: Pick<PublicNames, "collectionOf" | "isDisplaced">;
+  readonly collectionOfPublicName?: (name: string) => string | undefined;
   readonly changes: Pick<AuditLogService, "record">;
 }
 
@@ -119,13 +118,13 @@ function withOwnName(
  * @throws {OperationError} `NAME_AMBIGUOUS`
  */
 export function ownNameOf(
-  { access, publicNames }: InvokeServices,
+  { access, collectionOfPublicName }: InvokeServices,
   name: string,
   isAdmitted: (own: string) => boolean,
 ): string {
-  const own = access?.byPublicName.get(name) ?? publicNames?.collectionOf(name);
+  const own = access?.byPublicName.get(name) ?? collectionOfPublicName?.(name);
   if (own === undefined || !isAdmitted(own)) return name;
-  if ((access ?? publicNames)?.isDisplaced(name)) throw new OperationError("NAME_AMBIGUOUS", { name, own });
+  if (access?.isDisplaced(name)) throw new OperationError("NAME_AMBIGUOUS", { name, own });
   return own;
 }
 

@@ -20,6 +20,12 @@ async function startAdministrators(cleanUp: AsyncDisposableStack, count: number)
   return { founder, others };
 }
 
+async function keepInGroup(member: Administrator, collection: string, access: string): Promise<void> {
+  await member.open(PAGE);
+  await member.press("Keep in the group", { collection });
+  if (access === "Private") await member.press("Confirm");
+}
+
 async function countForms(size: number, collections: readonly string[]): Promise<void> {
   await using cleanUp = new AsyncDisposableStack();
   const { founder, others } = await startAdministrators(cleanUp, size + 1);
@@ -28,13 +34,10 @@ async function countForms(size: number, collections: readonly string[]): Promise
   for (const member of members) await member.approve(members);
   for (const [at, member] of members.entries()) {
     for (const [number, name] of collections.entries()) {
-      await member.archive.place.ask("collection-add", {
-        name,
-        access: (at + number) % 3 === 0 ? "Private" : "Public",
-      });
+      const access = (at + number) % 3 === 0 ? "Private" : "Public";
+      await member.archive.place.ask("collection-add", { name, access });
       await member.archive.upload(name, sampleFile({ name: `${name}${at}`, pages: 1 }));
-      await member.open(PAGE);
-      await member.press("Keep in the group", { collection: name });
+      await keepInGroup(member, name, access);
     }
   }
   const safe = `All ${size * collections.length} collections have their copies.`;

@@ -65,6 +65,7 @@ test("a removal names what closes and offers adoption, which is still possible a
   expect(holder.page).toContain("An adoption waits for your decision.");
   expect(holder.page).not.toContain("Confirm removal");
   await holder.press("Confirm and remove the lost member");
+  await holder.press("Confirm");
   for (const archive of [library, museum]) {
     await untilOwned(archive, library);
     await untilNoMember(archive, town);
@@ -101,7 +102,7 @@ test("an owner that returns is told, and the confirmation of its removal lapses"
   const { library, museum, town } = await startGroup(cleanUp);
   await town.stop();
   await press(museum, /Without an owner/, "Adopt and remove the lost member", "Confirm");
-  await press(library, /has adopted/, "Confirm adoption");
+  await press(library, /has adopted/, "Confirm adoption", "Confirm");
   await untilOwned(library, museum);
   await untilMember(museum, town, { isGivenUp: true });
   expect(await new Administrator(museum).open("/state")).toContain("You have agreed to remove it.");
@@ -129,7 +130,8 @@ test("an archive that is restored without its key is led to join and to adopt", 
   await restored.press("Join group", { space: "1 GB" });
   await press(museum, /waits for your approval/, "Approve");
   await press(town, /former identity of this archive/, "Adopt and remove the lost member", "Confirm");
-  for (const holder of [library, museum]) await press(holder, /has adopted/, "Confirm and remove the lost member");
+  for (const holder of [library, museum])
+    await press(holder, /has adopted/, "Confirm and remove the lost member", "Confirm");
   for (const archive of [library, museum, town]) {
     await untilOwned(archive, town);
     await untilNoMember(archive, former);

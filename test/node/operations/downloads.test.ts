@@ -4,6 +4,7 @@
  *
  * @module-tag system
  */
+import { randomUUID } from "node:crypto";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -17,7 +18,11 @@ import type { TestNode } from "../../testkit/nodes/test-node.ts";
 import { startWebsite } from "../../testkit/servers/website.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 
-/** Each route that reads without deriving from an operation, and its command. `*` is a collection or its campaign. */
+const CHECK_STATUS = 'call check-status {"collection":"*","url":"PAGE","timestamp":"20300101000000"}';
+/**
+ * Each route that reads without deriving from an operation, and its command. `*` is a collection or its campaign, and
+ * `filled` replaces the words in capitals. The command `check` also starts a check, which readers may not.
+ */
 const COMMANDS: Readonly<Record<string, string>> = {
   collections: "collection list",
   "collections/*/warcs": "collection files *",
@@ -31,16 +36,24 @@ const COMMANDS: Readonly<Record<string, string>> = {
   "campaigns/*/sites.csv": "campaign sites *",
   "campaigns/*/seeds": "campaign seeds *",
   "archive-copies": "copy list",
+  "campaign-offers/PEER/OFFER/seeds": "campaign seeds OFFER --peer PEER",
+  "coverage/CHECK": "coverage LIST --ask local",
+  "coverage/CHECK/sites": "coverage LIST --ask local --json",
+  "coverage/CHECK/sites.csv": "coverage LIST --ask local --csv",
+  "coverage/CHECK/sites.txt": "coverage LIST --ask local --seeds",
+  "collections/*/check?url=PAGE": CHECK_STATUS,
+  "collections/*/checks": CHECK_STATUS,
 };
-/** These need a peer or a running check, or have no command. */
+/** These are for peers, or have no command. */
 const OTHERS =
-  /^(campaign-offers|coverage|damaged-files|federation)\b|^collections\/\*\/(wacz|checks?|missing|compare|text-changes)$|^collections\/\*\/(warcs|uploads|sites|withdrawn-pages)\//;
+  /^(damaged-files|federation)\b|^collections\/\*\/(wacz|missing|compare|text-changes)$|^collections\/\*\/(warcs|uploads|sites|withdrawn-pages)\//;
 
 const COLLECTIONS = ["default", "closed"];
 const [kept, hidden] = [sampleFile({ name: "kept", pages: 1 }), sampleFile({ name: "hidden", pages: 1 })];
 const users: { readonly name: string; readonly token: string; readonly file: string }[] = [];
 const stack = new AsyncDisposableStack();
 let node: TestNode;
+let words: Readonly<Record<string, string>>;
 
 beforeAll(async () => {
   const [folder, site] = [stack.use(await tempDir("tokens")), stack.use(await startWebsite({}))];
@@ -54,6 +67,18 @@ beforeAll(async () => {
   }
   await archive.upload(hidden.bytes);
   await archive.searchable(hidden.sha256);
+  const peer = stack.use(await startTestNode());
+  for (const [one, { url, nodeId }] of [
+    [node, peer],
+    [peer, node],
+  ] as const)
+    await sendNodeCommand(one.dataDir, "peer-add", { endpoint: `${url}/api/v1/federation`, nodeId });
+  const creation = { name: "offered", collection: "default", capacity: 0, invite: [node.nodeId] };
+  await sendNodeCommand(peer.dataDir, "campaign-create", { creation, seeds: [site.url] });
+  await expect.poll(async () => (await sendNodeCommand(node.dataDir, "campaign-offers", {})).offers).toHaveLength(1);
+  const list = join(folder.path, "sites.txt");
+  await writeFile(list, site.url);
+  words = { PEER: peer.nodeId, OFFER: creation.name, PAGE: kept.urls[0]!, LIST: list };
   for (const role of ROLES) {
     for (const collection of [...COLLECTIONS, undefined]) {
       const name = `${role} of ${collection ?? "all"}`;
@@ -77,6 +102,20 @@ async function get(path: string, token?: string, headers = {}) {
   return { status: response.status, text: await response.text() };
 }
 
+async function startCheck(token: string): Promise<string> {
+  const request = { method: "POST", headers: { authorization: `Bearer ${token}` }, body: kept.urls[0]! };
+  const { id } = (await (await fetch(`${node.webUrl}/api/v1/coverage?scope=local`, request)).json()) as { id?: string };
+  if (id === undefined) return randomUUID();
+  await expect.poll(async () => (await get(`/api/v1/coverage/${id}/sites`, token)).status).toBe(200);
+  return id;
+}
+
+/** Only the token that has started a coverage check can read it. */
+async function filled(text: string, collection: string, token: string): Promise<string> {
+  const check = text.includes("CHECK") ? await startCheck(token) : "";
+  return text.replace("*", collection).replaceAll(/[A-Z]+/g, (word) => words[word] ?? check);
+}
+
 const run = (command: string, file: string) =>
   runCommandInProcess(...command.split(" "), "--server", `${node.webUrl}`, "--token-file", file);
 
@@ -87,15 +126,15 @@ test("the table has every route that reads without deriving from an operation", 
   const routes = Object.entries(paths)
     .filter(([path, { get }]) => path.startsWith("/api/v1/") && get && !operationNamed(get.operationId ?? ""))
     .map(([path]) => path.slice("/api/v1/".length).replaceAll(/\{\w+\}/g, "*"));
-  const listed = Object.keys(COMMANDS).map((route) => route.split("?")[0]);
+  const listed = Object.keys(COMMANDS).map((route) => route.split("?")[0]?.replaceAll(/[A-Z]+/g, "*"));
   expect(new Set(routes.filter((route) => !OTHERS.test(route)))).toEqual(new Set(listed));
 });
 
 test.each(Object.entries(COMMANDS))("%s admits the same tokens as `%s`", async (route, command) => {
   for (const collection of route.includes("*") ? COLLECTIONS : [""]) {
     for (const { name, token, file } of users) {
-      const { status } = await get(`/api/v1/${route.replace("*", collection)}`, token);
-      const { stderr, exitCode } = await run(command.replace("*", collection), file);
+      const { status } = await get(`/api/v1/${await filled(route, collection, token)}`, token);
+      const { stderr, exitCode } = await run(await filled(command, collection, token), file);
       expect(exitCode === 0, `${name} in ${collection}: ${status} ${stderr}`).toBe(status === 200);
       if (name === "administrator of all") expect(status).toBe(200);
     }

@@ -6,7 +6,7 @@
 import type { TObject, TSchema } from "typebox";
 import Value from "typebox/value";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { OPERATIONS, operationNamed } from "../../../node/src/features/operations.ts";
+import { OPERATIONS, type OperationName, operationNamed } from "../../../node/src/features/operations.ts";
 import type { AnyOperation } from "../../../node/src/operations/operation.ts";
 import { ignoredField } from "../../../node/src/start/control/released-fields.ts";
 import { callStrictly } from "../../../node/src/start/control/strict-call.ts";
@@ -81,15 +81,69 @@ test("every DELETE refuses an option that is misspelt or in the body", async () 
   }
 });
 
-test.each([
-  [
-    "collections/default/withdrawn-pages",
-    { address: "example.org", reason: "asked", tellReaders: true, until: "2020" },
-  ],
-  ["campaigns/sample/seeds/removal?keep=true", { seeds: ["sample.invalid"] }],
-  ["campaigns/sample/commands?keep=true", { action: "pause" }],
-])("POST %s refuses an unknown option", async (path, body) => {
-  expect(await send("POST", `/api/v1/${path}`, JSON.stringify(body))).toMatch(/^400 .*is unknown/);
+/** A valid body for each hand-written route that can take something away. */
+const DESTRUCTIVE: Readonly<Record<string, object>> = {
+  "POST collections/*/withdrawn-pages": { address: "example.org", reason: "asked", tellReaders: true },
+  "POST campaigns/*/seeds/removal": { seeds: ["sample.invalid"] },
+  "POST campaigns/*/commands": { action: "pause" },
+};
+/** The operations that the other ones call, or `null` for those that only store or read the file in their body. */
+const HARMLESS: Readonly<Record<string, OperationName | null>> = {
+  "POST archive-copies": "copy-start",
+  "POST campaign-offers/*/*/acceptance": "campaign-accept",
+  "POST campaigns": "campaign-create",
+  "PATCH campaigns/*": "campaign-set",
+  "POST campaigns/*/approval": "campaign-approve",
+  "POST campaigns/*/seeds": "campaign-add-seeds",
+  "PUT campaigns/*/terms": "campaign-set-terms",
+  "POST collections/*/copies/files/*/fetch": "copies-fetch",
+  "POST coverage": "coverage-start",
+  "POST collections/*/uploads": null,
+  "PATCH collections/*/uploads/*": null,
+  "POST collections/*/wacz": null,
+  "POST collections/*/warcs": null,
+  "POST url-lists": null,
+};
+
+async function routesWithBody() {
+  const { paths } = (await (await fetch(`${node.webUrl}/api/v1/openapi.json`)).json()) as {
+    paths: Record<string, Record<string, Described>>;
+  };
+  return Object.entries(paths)
+    .filter(([path]) => /^\/api\/v1\/(?!federation\/|operations\/)/.test(path))
+    .flatMap(([path, routes]) =>
+      ["POST", "PUT", "PATCH"].flatMap((method) => {
+        const route = routes[method.toLowerCase()];
+        const key = `${method} ${path.slice("/api/v1/".length).replaceAll(/\{\w+\}/g, "*")}`;
+        return route ? { key, method, path, route, operation: operationNamed(route.operationId ?? "") } : [];
+      }),
+    );
+}
+
+test("the tables have every hand-written POST, PUT and PATCH", async () => {
+  const keys = (await routesWithBody()).flatMap(({ key, operation }) => (operation ? [] : key));
+  expect(keys.sort()).toEqual(Object.keys({ ...DESTRUCTIVE, ...HARMLESS }).sort());
+  expect(Object.values(HARMLESS).filter((name) => name && OPERATIONS[name].preview)).toEqual([]);
+});
+
+test("every destructive POST and PUT refuses an option that is unknown or in the wrong place", async () => {
+  const routes = (await routesWithBody()).filter(({ key, operation }) => key in DESTRUCTIVE || operation?.preview);
+  expect(routes.length).toBeGreaterThan(12);
+  for (const { key, method, path, route } of routes) {
+    const [url, body = {}] = [sampleUrl(path, route), DESTRUCTIVE[key]];
+    const inQuery = (route.parameters ?? []).flatMap((one) => (one.in === "query" ? one.name : []));
+    for (const name of ["keep", ...Object.keys(body)])
+      expect
+        .soft(await send(method, `${url}${name}=true`, JSON.stringify(body)), key)
+        .toMatch(new RegExp(`^400 .*${name}`));
+    for (const name of ["keep", ...inQuery])
+      expect
+        .soft(await send(method, url, JSON.stringify({ ...body, [name]: true })), key)
+        .toMatch(new RegExp(`^400 .*${name}`));
+    expect
+      .soft(await send(method, url, JSON.stringify({ ...body, keep: true }), "text/plain"), key)
+      .toMatch(/^(400|415) /);
+  }
 });
 
 test.each(["9619e632", "39c6209b"] as const)("a node of %s is sent exactly the fields that it knows", (release) => {

@@ -3,8 +3,10 @@
  *
  * @module-tag system
  */
+
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { Administrator } from "../../testkit/federation/group-administrator.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 
 const LIST = "/_decisions";
@@ -54,6 +56,7 @@ test("a consent is listed once, and only the change that was shown can be decide
   await expect(holder.place.command("decision", "make", outdated.id, "accept")).rejects.toThrow("no waiting decision");
   await expect(holder.place.command("decision", "make", id, "adopt")).rejects.toThrow("accept, decline");
   await holder.place.command("decision", "make", id, "accept", "--dry-run");
+  expect(await press(id, "accept")).toBe(200);
   expect(await stored()).toEqual([true, true, true]);
   await holder.place.command("decision", "make", id, "accept");
   expect(await stored()).toEqual([false, false, true]);
@@ -62,4 +65,10 @@ test("a consent is listed once, and only the change that was shown can be decide
   expect(await press((await untilListed("1 file,")).id, "decline")).toBe(303);
   expect(await words(LIST)).toContain("Nothing waits");
   expect(await words("/mirror?name=kept")).toContain("Declined changes");
+  const user = new Administrator(holder);
+  await user.open("/mirror?name=kept");
+  expect(await user.press("Delete the files")).toContain('id="preview"');
+  expect(await stored()).toEqual([false, false, true]);
+  await user.press("Confirm");
+  expect(await stored()).toEqual([false, false, false]);
 });

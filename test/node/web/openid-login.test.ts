@@ -129,7 +129,8 @@ describe.skipIf(!hasBrowser())("in Chromium", () => {
     await remove.waitFor();
     expect((await bob.goto(`${node.webUrl}/secret/`))?.status()).toBe(200);
     await remove.click();
-    await remove.waitFor({ state: "detached" });
+    await ada.getByRole("button", { name: "Confirm" }).click();
+    await ada.getByRole("button", { name: "Add a rule" }).waitFor();
     expect((await bob.goto(`${node.webUrl}/secret/`))?.status()).toBe(403);
   });
 

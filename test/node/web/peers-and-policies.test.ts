@@ -162,6 +162,7 @@ test.skipIf(!hasBrowser())("an invitation connects two archives, which then sear
   };
   const revoked = await invite("Nobody");
   await atTown.press(/^Revoke: Nobody/);
+  await atTown.press("Confirm");
   await paste(revoked);
   await atLibrary.press("Accept invitation");
   expect(await textOf(atLibrary.page)).toContain("has been revoked");

@@ -12,7 +12,9 @@ import { NEVER, openStoppedArchive } from "./stopped-archive.ts";
 export async function openStoppedWithdrawals(
   dataDir: string,
   opened: AsyncDisposableStack,
-): Promise<Omit<FileWithdrawalNeeds & PageWithdrawalNeeds & Pick<InvokeServices, "publicNames">, "changes">> {
+): Promise<
+  Omit<FileWithdrawalNeeds & PageWithdrawalNeeds & Pick<InvokeServices, "collectionOfPublicName">, "changes">
+> {
   const archive = opened.use(await openStoppedArchive(dataDir));
   const { blobs, collections, collectionList, withdrawals, withdrawnPages } = archive.services;
   const known = new Map(collectionList.all().map((collection) => [collection.name, collection]));
@@ -22,7 +24,7 @@ export async function openStoppedWithdrawals(
   );
   return {
     blobs,
-    publicNames: collectionList.publicNames,
+    collectionOfPublicName: (name) => collectionList.publicNames.collectionOf(name),
     trash: archive.services.trash,
     withdrawnPages,
     // `withFiles` has the collections in the trash, too.

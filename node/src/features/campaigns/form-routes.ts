@@ -11,12 +11,14 @@ import { sendPage } from "../../web/responses/send-page.ts";
 import { shownOwner } from "../../web/ui/entries.ts";
 import { CAMPAIGN_PATHS, campaignPath } from "../../web/ui/paths.ts";
 import { filled, type TypedValues } from "../../web/ui/typed-values.ts";
-import { call } from "../calls.ts";
+import { call, previewCall } from "../calls.ts";
 import { gapsOf } from "../coverage/downloads.ts";
 import type { FormValues } from "../crawls/forms.ts";
 import { CRAWLING, linesOf } from "../crawls/options.ts";
 import type { Routes } from "../feature.ts";
 import type { FeatureOptions } from "../options.ts";
+import { REVIEW } from "../previews/pages.ts";
+import { sendReview } from "../previews/send-review.ts";
 import type { SeedChange } from "./campaign-service.ts";
 import { INVITE_PREFIX } from "./forms.ts";
 import { newCampaignPage } from "./new-forms.ts";
@@ -38,6 +40,8 @@ const SETTINGS_PATH = "/campaigns/settings";
 const SENDING = { ...CRAWLING, isCheckedFirst: true };
 /** With room for the other fields. */
 const bodyLimit = SEED_LIST_BYTES + 1024 ** 2;
+
+const QUESTIONS = { leave: "leave", delete: "remove" } as const;
 
 const Named = Type.Object({
   name: Type.String({ maxLength: 63 }),
@@ -95,6 +99,22 @@ export const campaignFormRoutes: Routes = async (app, options) => {
   app.get(SETTINGS_PATH, pageRoute(CRAWLING, { querystring: Named }), ({ query: { name, sites } }, reply) =>
     showSettings(reply, name, { values: { sites } }),
   );
+
+  app.post(`${SETTINGS_PATH}${REVIEW}`, formRoute(SENDING, { querystring: Named }), async (request, reply) => {
+    const { name } = request.query;
+    const fields = fieldsOf(request.body);
+    const { action } = fields;
+    const isEnding = action === "leave" || action === "delete";
+    try {
+      const effects = await (isEnding
+        ? previewCall(options, request, `campaign-${action}`, { name })
+        : previewCall(options, request, "campaign-change", { name, command: typedCommand(fields) }));
+      const question = isEnding ? QUESTIONS[action] : "change";
+      return await sendReview(reply, { effects, question, subject: name, back: campaignPath(name) });
+    } catch (error) {
+      return showSettings(reply.code(400), name, { refusal: reasonOf(error, request) });
+    }
+  });
 
   app.post(SETTINGS_PATH, { ...formRoute(SENDING, { querystring: Named }), bodyLimit }, async (request, reply) => {
     const { name } = request.query;

@@ -9,6 +9,7 @@ import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf, unsavedInputGuard } from "../../web/ui/layout.ts";
 import { campaignPath } from "../../web/ui/paths.ts";
 import { checkboxField, linesField, refusalNotice, selectField } from "../crawls/forms.ts";
+import { REVIEW } from "../previews/pages.ts";
 import { CAMPAIGN_TEXTS, partPath } from "./campaign-items.ts";
 import type { SeedChange } from "./campaign-service.ts";
 import { type CampaignForm, MULTIPART, optionFields, ownTermFields, seedFields } from "./forms.ts";
@@ -44,10 +45,12 @@ function form({ status, formToken }: SettingsPage, fields: Part): Html {
   return html`<form class="fields" ${MULTIPART} action="${partPath("settings", status.name)}">${formTokenField(formToken)}${fields}</form>`;
 }
 
+const reviewPath = ({ status }: SettingsPage) => partPath("settings", status.name).replace("?", `${REVIEW}?`);
+
 function ending(page: SettingsPage, action: "delete" | "leave", language: Language): Html {
   const t = CAMPAIGN_TEXTS[language].settings;
-  const confirmation = html`<label class="tick"><input type="checkbox" required> ${t[`${action}Confirm`]}</label>`;
-  return html`<h2>${t[action]}</h2>${form(page, [confirmation, button(action, t[action])])}`;
+  return html`<h2>${t[action]}</h2><form class="fields" method="post" action="${reviewPath(page)}">${formTokenField(page.formToken)}
+<p class="hint">${t[`${action}Confirm`]}</p>${button(action, t[action])}</form>`;
 }
 
 function ownerForms(page: SettingsPage, language: Language): Html {
@@ -75,7 +78,7 @@ function invitations(page: SettingsPage, language: Language): Html {
   const item = (nodeId: string) => {
     const name = nameIn(status, nodeId);
     const end = html`<button class="minor" name="action" value="uninvite" aria-label="${t.uninvite}: ${name}">${t.uninvite}</button>`;
-    return html`<li><form class="entry-actions" method="post" action="${partPath("settings", status.name)}">${formTokenField(formToken)}<input type="hidden" name="peer" value="${nodeId}"><b>${name}</b>${isAdministrator ? end : undefined}</form></li>`;
+    return html`<li><form class="entry-actions" method="post" action="${reviewPath(page)}">${formTokenField(formToken)}<input type="hidden" name="peer" value="${nodeId}"><b>${name}</b>${isAdministrator ? end : undefined}</form></li>`;
   };
   const list =
     invited.length === 0 ? html`<p class="empty">${t.nobody}</p>` : html`<ul class="plain">${invited.map(item)}</ul>`;

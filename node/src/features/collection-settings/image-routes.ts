@@ -9,8 +9,11 @@ import { requestSignal } from "../../web/requests/request-signal.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
 import { COLLECTION_IMAGE_PATH } from "../../web/ui/paths.ts";
-import { call } from "../calls.ts";
+import { call, previewCall } from "../calls.ts";
 import type { Routes } from "../feature.ts";
+import { REVIEW } from "../previews/pages.ts";
+import { sendReview } from "../previews/send-review.ts";
+import { collectionSettingsPath } from "./pages.ts";
 import { savedPath, sendSettings } from "./routes.ts";
 
 const Query = Type.Object({ name: CollectionName });
@@ -53,6 +56,17 @@ export const collectionImageFormRoutes: Routes = async (app, options) => {
     }
     await call(options, request, "collection-image-save", { name, image: bytes.toString("base64") });
     return reply.redirect(savedPath(name, "image"), 303);
+  });
+
+  app.post(`${COLLECTION_IMAGE_PATH}/remove${REVIEW}`, form, async (request, reply) => {
+    const { name } = request.query;
+    const effects = await previewCall(options, request, "collection-image-remove", { name });
+    return sendReview(reply, {
+      effects,
+      question: "change",
+      subject: { collection: name },
+      back: collectionSettingsPath(name),
+    });
   });
 
   app.post(`${COLLECTION_IMAGE_PATH}/remove`, form, async (request, reply) => {

@@ -227,7 +227,7 @@ function imageForm({ name, imageHash, formToken }: CollectionSettingsPage, langu
   const current =
     imageHash === undefined
       ? undefined
-      : html`<form class="fields" method="post" action="${COLLECTION_IMAGE_PATH}/remove?name=${name}">${formTokenField(formToken)}
+      : html`<form class="fields" method="post" action="${COLLECTION_IMAGE_PATH}/remove${REVIEW}?name=${name}">${formTokenField(formToken)}
 <img class="cover" src="${collectionImagePath(name, imageHash)}" alt="${t.current}"><button class="minor danger">${t.remove}</button></form>`;
   return html`<section aria-labelledby="image-heading"><h2 id="image-heading">${t.heading}</h2>${current}
 <form class="fields" method="post" action="${COLLECTION_IMAGE_PATH}?name=${name}" enctype="multipart/form-data">${formTokenField(formToken)}

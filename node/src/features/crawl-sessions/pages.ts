@@ -8,6 +8,7 @@ import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { refusalNotice } from "../crawls/forms.ts";
+import { REVIEW } from "../previews/pages.ts";
 
 const TEXTS = catalog("crawlSessions");
 
@@ -41,6 +42,6 @@ ${items.length === 0 ? undefined : html`<ul class="transfers">${items}</ul>`}
 
 function item({ name, savedAt, hosts, condition }: SavedSession, formToken: string, language: Language): Html {
   const t = TEXTS[language];
-  return html`<li><b>${name}</b><form method="post" action="/crawls/sessions">${formTokenField(formToken)}<input type="hidden" name="remove" value="${name}"><button class="minor danger">${t.delete}</button></form>
+  return html`<li><b>${name}</b><form method="post" action="/crawls/sessions${REVIEW}">${formTokenField(formToken)}<input type="hidden" name="remove" value="${name}"><button class="minor danger">${t.delete}</button></form>
 <p class="facts">${t.conditions[condition]} · ${t.saved(FORMATS[language].date(savedAt))}${hosts.length === 0 ? "" : ` · ${hosts.join(", ")}`}</p></li>`;
 }

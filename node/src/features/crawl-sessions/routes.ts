@@ -5,18 +5,22 @@ import Type from "typebox";
 import { CrawlError } from "../../collect/crawl/errors.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
-import { call } from "../calls.ts";
-import { type CrawlPagesOptions, crawlRefusal } from "../crawls/options.ts";
+import { call, previewCall } from "../calls.ts";
+import { crawlRefusal } from "../crawls/options.ts";
 import { LOGIN_ROLE } from "../crawls/permissions.ts";
+import type { FeatureOptions } from "../options.ts";
+import { REVIEW } from "../previews/pages.ts";
+import { sendReview } from "../previews/send-review.ts";
 import { sessionsPage } from "./pages.ts";
 
 const PATH = "/crawls/sessions";
+const Removal = Type.Object({ remove: Type.String() });
 const Wanted = Type.Union([
-  Type.Object({ remove: Type.String() }),
+  Removal,
   Type.Object({ name: Type.String(), login: Type.String(), site: Type.Optional(Type.String({ maxLength: 2048 })) }),
 ]);
 
-export const sessionPageRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = async (app, options) => {
+export const sessionPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
   const { sessions } = options.crawls;
 
   app.get(PATH, pageRoute({ role: LOGIN_ROLE, runsOn: "primary" }), async (request, reply) => {
@@ -24,6 +28,16 @@ export const sessionPageRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = a
     const page = { sessions: await sessions.list(), formToken };
     return sendPage(reply, (language) => sessionsPage(page, language));
   });
+
+  app.post(
+    `${PATH}${REVIEW}`,
+    formRoute({ role: LOGIN_ROLE, runsOn: "primary" }, { body: Removal }),
+    async (request, reply) => {
+      const { remove: name } = request.body;
+      const effects = await previewCall(options, request, "session-remove", { name });
+      return sendReview(reply, { effects, question: "remove", subject: name, back: PATH });
+    },
+  );
 
   app.post(PATH, formRoute({ role: LOGIN_ROLE, runsOn: "primary" }, { body: Wanted }), async (request, reply) => {
     const { body, formToken } = request;

@@ -11,17 +11,18 @@ import { crawlReportCsv } from "../../web/responses/crawl-report-csv.ts";
 import { csvStart } from "../../web/responses/csv.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { sendText } from "../../web/responses/stream-reply.ts";
-import { call } from "../calls.ts";
+import { call, previewCall } from "../calls.ts";
 import { campaignsSection } from "../campaigns/list-page.ts";
 import { listedFor } from "../campaigns/listed.ts";
+import type { FeatureOptions } from "../options.ts";
+import { REVIEW } from "../previews/pages.ts";
+import { sendReview } from "../previews/send-review.ts";
 import { type CrawlPage, crawlPage, type ShownList } from "./crawl-page.ts";
 import { newCrawlRoutes } from "./new-crawl-routes.ts";
-import { CRAWLING, type CrawlPagesOptions, crawlRefusal, linesOf, ScheduleFields, scheduleOf } from "./options.ts";
+import { CRAWLING, crawlRefusal, linesOf, ScheduleFields, scheduleOf } from "./options.ts";
 import { CRAWL_TEXTS, crawlPath, crawlsPage } from "./pages.ts";
 import { LOGIN_ROLE, roleFor, visibleCrawl, visibleCrawls } from "./permissions.ts";
 import { asCsvDownload, crawlResultRoutes } from "./results-routes.ts";
-
-export type { CrawlPagesOptions };
 
 /** URLs of each list in the overview, and on a page of one list. */
 const SHOWN = { overview: 8, page: 100 } as const;
@@ -52,7 +53,7 @@ const Change = Type.Object({
   ...ScheduleFields,
 });
 
-export const crawlPageRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = async (app, options) => {
+export const crawlPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
   const { callerOf, crawls, owner } = options;
   await app.register(newCrawlRoutes, options);
   await app.register(crawlResultRoutes, options);
@@ -116,6 +117,17 @@ export const crawlPageRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = asy
     if (action === "schedule") return call(options, request, "crawl-schedule", { id, ...scheduleOf(when) });
     return call(options, request, `crawl-${action}`, { id });
   };
+
+  app.post(`/crawl${REVIEW}`, formRoute(CRAWLING, { querystring: OfCrawl, body: Change }), async (request, reply) => {
+    const { id } = request.query;
+    const effects = await previewCall(options, request, "crawl-delete", { id });
+    return sendReview(reply, {
+      effects,
+      question: "remove",
+      subject: effects.notes[0]?.subject ?? id,
+      back: crawlPath(id),
+    });
+  });
 
   app.post("/crawl", formRoute(CRAWLING, { querystring: OfCrawl, body: Change }), async (request, reply) => {
     const { query, body } = request;

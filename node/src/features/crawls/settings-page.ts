@@ -1,6 +1,7 @@
 /**
  * The settings of a crawl: forms for one that a user created, and the YAML of one that the configuration defines. Pure.
  */
+
 import type { CrawlChange, CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import type { CrawlConfig } from "../../contract/settings/crawls.ts";
 import { stepName } from "../../contract/step-texts.ts";
@@ -10,6 +11,7 @@ import type { Language } from "../../web/ui/language.ts";
 import { collectionPath } from "../../web/ui/paths.ts";
 import { shownName } from "../../web/ui/slots.ts";
 import type { CollectionOwner } from "../collection-settings/pages.ts";
+import { REVIEW } from "../previews/pages.ts";
 import { exclusionsField, type FormValues, scheduleFields, scheduleValues } from "./forms.ts";
 import { CRAWL_TEXTS, crawlPath, editCrawlPath } from "./pages.ts";
 
@@ -67,8 +69,9 @@ function forms(crawl: CrawlStatus, { formToken, entered }: CrawlSettingsPart, la
   const t = CRAWL_TEXTS[language].crawl;
   const { exclude = [] } = crawl.settings;
   const values = { exclude: exclude.join("\n"), ...scheduleValues(crawl.settings), ...entered };
+  const path = crawlPath(crawl.id);
   const form = (action: CrawlChange["action"], fields: Part, button: string, hint?: string) =>
-    html`<div><form class="fields" method="post" action="${crawlPath(crawl.id)}">${formTokenField(formToken)}${fields}
+    html`<div><form class="fields" method="post" action="${action === "delete" ? path.replace("?", `${REVIEW}?`) : path}">${formTokenField(formToken)}${fields}
 <button class="${minorButtonClass(action)}" name="action" value="${action}">${button}</button>${hint && html`<p class="hint">${hint}</p>`}</form></div>`;
   return html`<p><a href="${editCrawlPath(crawl.id)}">${CRAWL_TEXTS[language].edit.title}</a></p>
 <div class="crawl-columns">${form("exclude", exclusionsField(values, language), t.saveExclusions, t.exclusionsHint)}

@@ -11,7 +11,7 @@ export interface Choice {
   /** The name of the operation that carries it out. */
   readonly operation: string;
   readonly input: Readonly<Record<string, unknown>>;
-  /** The browser asks this first, with the operation's preview, if that removes or reveals something. */
+  /** The browser asks this first if the operation's preview removes or reveals something. Default: `change`. */
   readonly question?: Review["question"] | undefined;
   readonly isDestructive?: boolean;
 }

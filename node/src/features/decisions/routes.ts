@@ -43,8 +43,8 @@ export const decisionRoutes: Routes = async (app, options) => {
     if (!(decision && choice && operation)) return sendList(reply.code(409), "outdated");
     const input = inputOf(decision, choice, note);
     const back = { list: DECISIONS_PATH, overview: "/manage", subject: decision.path }[from];
-    const { question } = choice;
-    if (question !== undefined && !isConfirmed) {
+    const { question = "change" } = choice;
+    if (operation.preview !== undefined && !isConfirmed) {
       const effects = await perform(options, request, previewOf(operation), input);
       if (hasEffects(effects)) return sendReview(reply, { effects, question, subject: decision.subject, back });
     }

@@ -183,7 +183,7 @@ function placeForm(page: GroupPage, language: Language): Html | undefined {
   const options = placeable.map((name) => [name, shownName(name)] as const);
   const inputs = html`<div>${selectField({ name: "collection", label: t.collection }, options, { collection: typed?.["collection"] ?? "" })}</div>
 <div><label for="copies">${t.copies}</label><input id="copies" name="copies" type="number" min="2" max="100" required value="${typed?.["copies"] ?? DEFAULT_COPIES}"></div><button>${t.place}</button>`;
-  return html`${form(`${GROUP_PATH}/place`, page, { name: group.name }, inputs, "inline-fields")}<p class="hint">${t.placeHint}</p>`;
+  return html`${form(`${GROUP_PATH}/place${REVIEW}`, page, { name: group.name }, inputs, "inline-fields")}<p class="hint">${t.placeHint}</p>`;
 }
 
 const possibleOwners = (members: GroupView["members"]) =>

@@ -151,14 +151,20 @@ export const groupRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app
     }),
   );
 
-  app.post(`${GROUP_PATH}/place`, route, ({ body }, reply) =>
-    onGroup(reply, body, async (group) => {
-      const { collection: name = "", copies: minCopies = "" } = body;
-      const fields = { group, minCopies, targetCopies: "", maxCopies: "" };
-      await perform(options, reply.request, COLLECTION_OPERATIONS["collection-set"], { name, fields });
-      return reply.redirect(`${groupPath(group)}#own`, 303);
-    }),
-  );
+  for (const path of [`${GROUP_PATH}/place`, `${GROUP_PATH}/place${REVIEW}`])
+    app.post(path, route, ({ body }, reply) =>
+      onGroup(reply, body, async (group) => {
+        const { collection: name = "", copies: minCopies = "" } = body;
+        const fields = { group, minCopies, targetCopies: "", maxCopies: "" };
+        const [change, back] = [COLLECTION_OPERATIONS["collection-set"], `${groupPath(group)}#own`];
+        const effects =
+          path.endsWith(REVIEW) && (await perform(options, reply.request, previewOf(change), { name, fields }));
+        if (effects && hasEffects(effects))
+          return sendReview(reply, { effects, question: "change", subject: { collection: name }, back });
+        await perform(options, reply.request, change, { name, fields });
+        return reply.redirect(back, 303);
+      }),
+    );
 
   app.post(`${GROUP_PATH}/leave${REVIEW}`, route, ({ body }, reply) =>
     onGroup(reply, body, async (name) => {

@@ -17,6 +17,7 @@ import { naming, shownName } from "../../web/ui/slots.ts";
 import { selectField } from "../crawls/forms.ts";
 import { checkbox, textField } from "../peers/forms.ts";
 import { live } from "../peers/pages.ts";
+import { REVIEW } from "../previews/pages.ts";
 
 export const INVITATION_TEXTS = catalog("invitations");
 
@@ -125,7 +126,7 @@ function item(row: InvitationRow, formToken: string, language: Language): Html {
     html`<code>${id}</code>`,
   ]);
   const title = usedBy === undefined ? label : html`<a href="${connectedPath(usedBy.node_id)}">${label}</a>`;
-  const revoke = html`<form method="post" action="/invitations/revoke">${formTokenField(formToken)}<input type="hidden" name="id" value="${id}">
+  const revoke = html`<form method="post" action="/invitations/revoke${REVIEW}">${formTokenField(formToken)}<input type="hidden" name="id" value="${id}">
 <p class="actions"><button class="minor danger" aria-label="${t.revoke}: ${label} ${id}">${t.revoke}</button></p></form>`;
   return html`<li class="item"><div><b>${title}</b> <span class="mark">${t.states[state]}</span><span class="facts">${facts}</span></div>${state === "open" ? revoke : undefined}</li>`;
 }

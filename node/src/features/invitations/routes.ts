@@ -7,8 +7,10 @@ import { InvitationError, readPeerInvitation } from "../../federation/invitation
 import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
-import { call } from "../calls.ts";
+import { call, previewCall } from "../calls.ts";
 import type { Routes } from "../feature.ts";
+import { REVIEW } from "../previews/pages.ts";
+import { sendReview } from "../previews/send-review.ts";
 import {
   connectedPath,
   INVITATION_TEXTS,
@@ -74,6 +76,12 @@ export const invitationPageRoutes: Routes = async (app, options) => {
     } catch (error) {
       return sendList(reply.code(400), { refusal: refusalOf(error), typed });
     }
+  });
+
+  app.post(`/invitations/revoke${REVIEW}`, formRoute(ADMINISTRATION, { body: Id }), async (request, reply) => {
+    const { id } = request.body;
+    const effects = await previewCall(options, request, "peer-revoke", { id });
+    return sendReview(reply, { effects, question: "revoke", subject: id, back: "/invitations" });
   });
 
   app.post("/invitations/revoke", formRoute(ADMINISTRATION, { body: Id }), async ({ body }, reply) => {

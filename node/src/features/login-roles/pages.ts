@@ -19,6 +19,7 @@ import { pageOf } from "../../web/ui/layout.ts";
 import { naming, shownName } from "../../web/ui/slots.ts";
 import type { TypedValues } from "../../web/ui/typed-values.ts";
 import { checkboxField, inputField, selectField } from "../crawls/forms.ts";
+import { REVIEW } from "../previews/pages.ts";
 import { TEXTS as TOKEN_TEXTS } from "../tokens/pages.ts";
 
 export const TEXTS = catalog("loginRoles");
@@ -58,7 +59,7 @@ function listed({ key, value, owner, isInEffect }: ListedRule, formToken: string
       html`<option value="${role}"${role === value.role ? html` selected` : undefined}>${text}</option>`,
   );
   const controls = html`<select name="role" aria-label="${label}: ${title}">${options}</select>
-${entryButton("change", t.change, title)}${entryButton("remove", ENTRY_TEXTS[language].remove, title)}`;
+${entryButton("change", t.change, title)}${entryButton("remove", ENTRY_TEXTS[language].remove, title, `/roles/change${REVIEW}`)}`;
   return {
     title,
     facts: [

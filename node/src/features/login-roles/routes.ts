@@ -12,8 +12,10 @@ import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { shownOwner } from "../../web/ui/entries.ts";
 import { filled, withoutUndefined } from "../../web/ui/typed-values.ts";
-import { call } from "../calls.ts";
+import { call, previewCall } from "../calls.ts";
 import type { Routes } from "../feature.ts";
+import { REVIEW } from "../previews/pages.ts";
+import { sendReview } from "../previews/send-review.ts";
 import { ruleId } from "./operations.ts";
 import { type RolesPage, rolesPage, TEXTS } from "./pages.ts";
 
@@ -68,6 +70,12 @@ export const loginRolePageRoutes: Routes = async (app, options) => {
     return refusal === undefined
       ? reply.redirect("/roles", 303)
       : show(reply.code(400), { values: request.body, refusal });
+  });
+
+  app.post(`/roles/change${REVIEW}`, formRoute(ADMINISTRATION, { body: Change }), async (request, reply) => {
+    const { key, value } = knownEntry(settings, "roles", request.body.key);
+    const effects = await previewCall(options, request, "login-role-remove", { id: ruleId(key) });
+    return sendReview(reply, { effects, question: "remove", subject: value.group ?? value.role, back: "/roles" });
   });
 
   app.post("/roles/change", formRoute(ADMINISTRATION, { body: Change }), async (request, reply) => {

@@ -42,7 +42,7 @@ export function consentDecision(
         operation: "mirror-consent",
         input,
         isDestructive,
-        ...(kind === "opening" && { question: "change" }),
+        ...(isDestructive && { question: "erase" }),
       },
       { name: "decline", label: t.decline, operation: "mirror-decline", input },
     ],

@@ -185,7 +185,7 @@ function declinedSection(page: MirrorPage, language: Language): Html | undefined
   const { status, formToken } = page;
   const items = (status.declined ?? []).map((change) => {
     const decision = consentDecision(status, change, page, language);
-    return html`<li class="item">${decisionText(decision)}<form class="entry-actions" method="post" action="/mirror/consent">${formTokenField(formToken)}
+    return html`<li class="item">${decisionText(decision)}<form class="entry-actions" method="post" action="/mirror/consent${REVIEW}">${formTokenField(formToken)}
 <input type="hidden" name="name" value="${status.name}"><input type="hidden" name="id" value="${change.id}"><button class="minor">${decision.choices[0]?.label}</button></form></li>`;
   });
   if (items.length === 0) return undefined;

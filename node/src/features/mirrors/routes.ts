@@ -105,13 +105,28 @@ export const mirrorRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (ap
     });
   }
 
-  for (const decision of ["consent", "decline"] as const) {
-    app.post(`/mirror/${decision}`, formRoute(ADMINISTRATION, { body: Consent }), (request, reply) => {
+  for (const path of ["/mirror/consent", `/mirror/consent${REVIEW}`]) {
+    app.post(path, formRoute(ADMINISTRATION, { body: Consent }), async (request, reply) => {
       const { name, id } = request.body;
-      const decide = () => perform(options, request, MIRROR_OPERATIONS[`mirror-${decision}`], { name, id });
-      return act(reply, name, mirrorPath(name), decide);
+      const consent = MIRROR_OPERATIONS["mirror-consent"];
+      const back = mirrorPath(name);
+      let review: Review | undefined;
+      const refusal = await mirrorRefusalOf(async () => {
+        const effects = path.endsWith(REVIEW) && (await perform(options, request, previewOf(consent), { name, id }));
+        if (effects && hasEffects(effects))
+          review = { effects, question: "change", subject: { collection: name }, back };
+        else await perform(options, request, consent, { name, id });
+      });
+      if (refusal !== undefined) return sendMirror(reply.code(400), name, { refusal });
+      return review === undefined ? reply.redirect(back, 303) : sendReview(reply, review);
     });
   }
+
+  app.post("/mirror/decline", formRoute(ADMINISTRATION, { body: Consent }), (request, reply) => {
+    const { name, id } = request.body;
+    const decline = () => perform(options, request, MIRROR_OPERATIONS["mirror-decline"], { name, id });
+    return act(reply, name, mirrorPath(name), decline);
+  });
 
   app.post("/mirror/adopt", formRoute(ADMINISTRATION, { body: Adoption }), (request, reply) => {
     const { name } = request.body;

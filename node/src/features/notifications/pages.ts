@@ -20,6 +20,7 @@ import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import type { TypedValues } from "../../web/ui/typed-values.ts";
 import { inputField, linesField, selectField } from "../crawls/forms.ts";
+import { REVIEW } from "../previews/pages.ts";
 import { DESTINATION_TYPES, type DestinationType } from "./forms.ts";
 import type { DestinationStatus } from "./service.ts";
 
@@ -60,7 +61,7 @@ function listed(destination: ListedDestination, formToken: string, language: Lan
   const hasWebhook = (value.webhookFile ?? value.webhookSecret) !== undefined;
   const change =
     ownerNote(owner, { file: "notifications", operator: "spec.notifications" }, language) ??
-    html`${entryButton("remove", remove, key)} <a href="/notification?name=${key}" aria-label="${edit}: ${key}">${edit}</a>`;
+    html`${entryButton("remove", remove, key, `/notifications${REVIEW}`)} <a href="/notification?name=${key}" aria-label="${edit}: ${key}">${edit}</a>`;
   return {
     title: key,
     state: stateOf(destination, language),

@@ -7,8 +7,10 @@ import { checkNewEntry, knownEntry, refusalOf, TypedFields } from "../../web/req
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { shownOwner } from "../../web/ui/entries.ts";
-import { call } from "../calls.ts";
+import { call, previewCall } from "../calls.ts";
 import type { Routes } from "../feature.ts";
+import { REVIEW } from "../previews/pages.ts";
+import { sendReview } from "../previews/send-review.ts";
 import { DESTINATION_TYPES, destinationOf, valuesOf } from "./forms.ts";
 import { destinationPage, type NotificationsPage, notificationsPage, TEXTS } from "./pages.ts";
 
@@ -35,6 +37,12 @@ export const notificationPageRoutes: Routes = async (app, options) => {
     pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS, section: "monitoring", related: ["/notification"] } }),
     async (_request, reply) => sendList(reply),
   );
+
+  app.post(`/notifications${REVIEW}`, formRoute(ADMINISTRATION, { body: Action }), async (request, reply) => {
+    const { key: name } = request.body;
+    const effects = await previewCall(options, request, "notification-remove", { name });
+    return sendReview(reply, { effects, question: "remove", subject: name, back: "/notifications" });
+  });
 
   app.post("/notifications", formRoute(ADMINISTRATION, { body: Action }), async (request, reply) => {
     const { key: name, do: action } = request.body;

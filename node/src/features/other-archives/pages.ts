@@ -10,6 +10,7 @@ import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { inputField, selectField, withoutCredentials } from "../crawls/forms.ts";
 import { type Refusal, refusalNotice } from "../peers/forms.ts";
+import { REVIEW } from "../previews/pages.ts";
 
 export const TEXTS = catalog("otherArchives");
 export const PATHS = { list: "/other-archives", action: "/other-archives/action" } as const;
@@ -57,7 +58,9 @@ function entryOf(row: OtherArchiveRow, { formToken }: OtherArchivesPage, languag
   const { entry, name, state, problem, owner } = row;
   const own = state === "suspended" ? (["resume", "remove"] as const) : (["suspend", "remove"] as const);
   const actions = [...(state === "suspended" ? [] : (["check"] as const)), ...(owner === "user" ? own : [])];
-  const buttons = actions.map((action) => entryButton(action, t.actions[action], name));
+  const buttons = actions.map((action) =>
+    entryButton(action, t.actions[action], name, action === "remove" ? PATHS.action + REVIEW : undefined),
+  );
   const note = ownerNote(owner, { file: "otherArchives", operator: `FederationPeer ${entry.id}` }, language);
   return {
     title: name,

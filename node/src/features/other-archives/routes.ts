@@ -6,9 +6,11 @@ import { ADMINISTRATION } from "../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { shownOwner } from "../../web/ui/entries.ts";
-import { call } from "../calls.ts";
+import { call, previewCall } from "../calls.ts";
 import type { Routes } from "../feature.ts";
 import { refusalOf } from "../peers/refusals.ts";
+import { REVIEW } from "../previews/pages.ts";
+import { sendReview } from "../previews/send-review.ts";
 import { type OtherArchivesPage, otherArchivesPage, PATHS, TEXTS } from "./pages.ts";
 
 const Text = Type.String({ maxLength: 4096 });
@@ -50,6 +52,12 @@ export const otherArchivePageRoutes: Routes = async (app, options) => {
   app.post(PATHS.list, formRoute(ADMINISTRATION, { body: Added }), (request, reply) => {
     const { url, ...fields } = request.body;
     return apply(reply, () => call(options, request, "other-archive-add", { url, fields }), request.body);
+  });
+
+  app.post(`${PATHS.action}${REVIEW}`, formRoute(ADMINISTRATION, { body: Action }), async (request, reply) => {
+    const { key: id } = request.body;
+    const effects = await previewCall(options, request, "other-archive-remove", { id });
+    return sendReview(reply, { effects, question: "remove", subject: id, back: PATHS.list });
   });
 
   app.post(PATHS.action, formRoute(ADMINISTRATION, { body: Action }), async (request, reply) => {

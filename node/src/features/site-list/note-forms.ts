@@ -1,4 +1,5 @@
 /** The pages on which curators describe and feature sites. Pure. */
+
 import type { Entry } from "../../archive/settings/settings.ts";
 import type { SettingOwner } from "../../contract/settings/kinds.ts";
 import { SITE_LIMITS, type SiteNote, type SiteSetting } from "../../contract/settings/sites.ts";
@@ -7,6 +8,7 @@ import { entryList, notSavedNotice, ownerNote } from "../../web/ui/entries.ts";
 import { html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
+import { REVIEW } from "../previews/pages.ts";
 import { NOTES_PATH, notesPath } from "./paths.ts";
 import { SITE_TEXTS, shownHost } from "./site-items.ts";
 import { type SitePlace, trail } from "./site-page.ts";
@@ -59,7 +61,7 @@ export function noteFormPage(page: NoteForm, language: Language): string {
 <label for="description">${t.description}</label><textarea id="description" name="description" rows="6" maxlength="${SITE_LIMITS.description.maxLength}">${note.description}</textarea>
 <label for="show">${t.show}</label><select id="show" name="show" aria-describedby="show-hint">${options}</select>
 <p class="hint" id="show-hint">${t.showHint}</p>
-<p class="actions"><button name="do" value="save">${t.save}</button>${owner && html`<button class="minor" name="do" value="reset">${t.reset}</button>`}</p></form>`;
+<p class="actions"><button name="do" value="save">${t.save}</button>${owner && html`<button class="minor" name="do" value="reset" formaction="${NOTES_PATH}${REVIEW}">${t.reset}</button>`}</p></form>`;
   const declared = ownerNote(owner ?? "user", FIELDS, language);
   const main = html`${trail(page, language)}<h1>${title}</h1>${notSavedNotice(page.refusal, language)}
 ${declared === undefined ? form : html`<p>${declared}</p>`}`;

@@ -11,8 +11,10 @@ import { CollectionName } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { sendRedirect } from "../../web/responses/send-redirect.ts";
 import { searchPath } from "../../web/ui/paths.ts";
-import { call } from "../calls.ts";
+import { call, previewCall } from "../calls.ts";
 import type { Routes } from "../feature.ts";
+import { REVIEW } from "../previews/pages.ts";
+import { sendReview } from "../previews/send-review.ts";
 import { noteFormPage, notesPage, SHOWN } from "./note-forms.ts";
 import { NOTES_PATH, notesPath, SITE_PATH, sitePath } from "./paths.ts";
 import { sitePage, unknownSitePage } from "./site-page.ts";
@@ -67,6 +69,16 @@ export const siteListPageRoutes: Routes = async (app, options) => {
     const entries = settings.entries("sites").filter(({ value }) => value.collection === collection);
     return sendPage(reply, (language) => notesPage({ collection }, entries, language));
   });
+
+  app.post(
+    `${NOTES_PATH}${REVIEW}`,
+    formRoute(contributorIn("body.collection"), { body: Form }),
+    async (request, reply) => {
+      const { collection, host } = request.body;
+      const effects = await previewCall(options, request, "site-reset", { collection, host });
+      return sendReview(reply, { effects, question: "change", subject: host, back: notesPath(collection) });
+    },
+  );
 
   app.post(NOTES_PATH, formRoute(contributorIn("body.collection"), { body: Form }), async (request, reply) => {
     const { collection, show } = request.body;

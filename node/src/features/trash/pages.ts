@@ -9,6 +9,7 @@ import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { naming, shownName } from "../../web/ui/slots.ts";
+import { effectsSection, type ShownEffects } from "../previews/effect-items.ts";
 import { REVIEW } from "../previews/pages.ts";
 
 export const TEXTS = catalog("trash");
@@ -54,10 +55,10 @@ function entryOf(item: ListedItem, formToken: string, language: Language): Liste
   };
 }
 
-export function erasurePage(item: TrashItem, formToken: string, language: Language): string {
+export function erasurePage(item: TrashItem, effects: ShownEffects, formToken: string, language: Language): string {
   const t = TEXTS[language];
   const main = html`<h1>${t.confirm(urlText(nameOf(item)))}</h1><p class="facts">${factsOf(item, language)}</p>
-<p>${t.erasure}</p>
+<p>${t.erasure}</p>${effectsSection(effects, language)}
 <form class="fields" method="post" action="${TRASH_PATH}">${itemFields(item, formToken)}
 <button class="danger" name="action" value="erase">${t.erase}</button></form>
 <p><a href="${TRASH_PATH}">${t.back}</a></p>`;

@@ -40,7 +40,10 @@ export const trashRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app
     const items = await perform(options, request, TRASH_OPERATIONS["trash-list"], {});
     const item = items.find((one) => one.collection === collection && one.hash === hash);
     if (item === undefined) return reply.redirect(TRASH_PATH, 303);
-    return sendPage(reply, (language) => erasurePage(item, request.formToken, language));
+    const effects = await (hash === undefined
+      ? previewCall(options, request, "trash-erase-collection", { collection })
+      : previewCall(options, request, "trash-erase-file", { collection, hash }));
+    return sendPage(reply, (language) => erasurePage(item, effects, request.formToken, language));
   });
 
   const Restore = Type.Object({ ...Item.properties, action: Type.Literal("restore") });

@@ -1,4 +1,5 @@
 /** The list of watches, and the form for one. Pure. */
+
 import type { Entry } from "../../archive/settings/settings.ts";
 import { DEFAULT_PAUSE_MINUTES, type WatchEntry } from "../../contract/settings/watches.ts";
 import { formTokenField, joined, urlText } from "../../web/ui/elements.ts";
@@ -19,6 +20,7 @@ import { pageOf } from "../../web/ui/layout.ts";
 import { shownName } from "../../web/ui/slots.ts";
 import type { TypedValues } from "../../web/ui/typed-values.ts";
 import { checkboxField, inputField, selectField } from "../crawls/forms.ts";
+import { REVIEW } from "../previews/pages.ts";
 import { TICKED, type WatchKind } from "./forms.ts";
 import { WATCH_FORM_PATH, WATCHES_PATH, watchPath } from "./paths.ts";
 import type { WatchStatus } from "./service.ts";
@@ -63,7 +65,7 @@ function listed(watch: ListedWatch, formToken: string, language: Language): List
   const at = (ms: number) => dateTime(new Date(ms).toISOString());
   const change =
     ownerNote(owner, { file: "watches", operator: "spec.watches" }, language) ??
-    html`${entryButton("remove", remove, key)} <a href="${WATCH_FORM_PATH}?name=${key}" aria-label="${edit}: ${key}">${edit}</a>`;
+    html`${entryButton("remove", remove, key, WATCHES_PATH + REVIEW)} <a href="${WATCH_FORM_PATH}?name=${key}" aria-label="${edit}: ${key}">${edit}</a>`;
   const subject = html`<a href="${watchPath({ url, q: query, collection: collections })}">${url === undefined ? query : urlText(url)}</a>`;
   return {
     title: key,

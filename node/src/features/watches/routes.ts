@@ -8,8 +8,10 @@ import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { shownOwner } from "../../web/ui/entries.ts";
 import { withoutUndefined } from "../../web/ui/typed-values.ts";
-import { call } from "../calls.ts";
+import { call, previewCall } from "../calls.ts";
 import type { Routes } from "../feature.ts";
+import { REVIEW } from "../previews/pages.ts";
+import { sendReview } from "../previews/send-review.ts";
 import { valuesOf, watchOf } from "./forms.ts";
 import { type WatchForm, watchesPage, watchFormPage } from "./pages.ts";
 import { WATCH_FORM_PATH, WATCHES_PATH } from "./paths.ts";
@@ -49,6 +51,12 @@ export const watchPageRoutes: Routes = async (app, options) => {
       return sendPage(reply, (language) => watchesPage({ watches, hasDestinations, formToken }, language));
     },
   );
+
+  app.post(`${WATCHES_PATH}${REVIEW}`, formRoute(ADMINISTRATION, { body: Action }), async (request, reply) => {
+    const { key: name } = request.body;
+    const effects = await previewCall(options, request, "watch-remove", { name });
+    return sendReview(reply, { effects, question: "remove", subject: name, back: WATCHES_PATH });
+  });
 
   app.post(WATCHES_PATH, formRoute(ADMINISTRATION, { body: Action }), async (request, reply) => {
     const { key: name, do: action } = request.body;

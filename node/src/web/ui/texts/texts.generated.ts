@@ -3208,6 +3208,8 @@ export interface Texts {
     readonly questions: {
       readonly adopt: (name: string) => string;
       readonly yield: () => string;
+      readonly confirmAdoption: () => string;
+      readonly erase: (name: string) => string;
       readonly block: (name: string) => string;
       readonly change: (name: string) => string;
       readonly endRestore: (name: string) => string;
