@@ -37,14 +37,18 @@ export function openDownload<Input extends TObject, Style>(
   return perform(services, request, { ...checks, run } as AnyOperation<FeatureOptions>, input) as Promise<Download>;
 }
 
+type PreviewNeeds<O> = O extends { readonly preview?: (needs: infer Needs, ...rest: never[]) => unknown }
+  ? Needs
+  : never;
+
 /** What the call would take away or make visible. */
 export function previewCall<N extends OperationName>(
-  services: FeatureOptions,
+  services: NoInfer<PreviewNeeds<(typeof OPERATIONS)[N]>> & PerformServices,
   request: FastifyRequest,
   name: N,
   input: OperationInput<N>,
 ) {
-  return perform(services, request, previewOf(OPERATIONS[name] as AnyOperation<FeatureOptions>), input);
+  return perform(services as never, request, previewOf(OPERATIONS[name] as AnyOperation<FeatureOptions>), input);
 }
 
 /** The options of an API route that needs a token, and does not derive from an operation. */

@@ -82,8 +82,9 @@ async function changedDuplicate(
   present: () => Promise<Fields>,
 ): Promise<string | undefined> {
   const differing = Object.keys(membersOf(save.input as TObject)).filter(
-    // An object is a status, such as a group's `space`, and changes by itself.
-    (name) => body[name] !== undefined && !isObject(body[name]) && !isDeepStrictEqual(body[name], input[name]),
+    // Objects are a status that changes by itself, such as a group's `space` and `members`.
+    (name) =>
+      body[name] !== undefined && ![body[name]].flat().some(isObject) && !isDeepStrictEqual(body[name], input[name]),
   );
   if (differing.length === 0) return undefined;
   const stored = await present();

@@ -132,7 +132,12 @@ function acceptSentBack<Needs>(resource: Resource<Needs>, binding: Binding, need
     const present = async (): Promise<Fields> => {
       const invocation = { caller: needs.callerOf(request), isLocal: false };
       try {
-        return await invoke(resource.show as AnyOperation<Needs>, needs, pathInput(binding, request), invocation);
+        return (await invoke(
+          resource.show as AnyOperation<Needs>,
+          needs,
+          pathInput(binding, request),
+          invocation,
+        )) as Fields;
       } catch (error) {
         if (PROBLEMS[toProblem(error).code].status === 404) return {};
         throw error;

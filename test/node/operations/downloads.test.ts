@@ -4,6 +4,7 @@
  *
  * @module-tag system
  */
+
 import { randomUUID } from "node:crypto";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -17,6 +18,7 @@ import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
 import type { TestNode } from "../../testkit/nodes/test-node.ts";
 import { startWebsite } from "../../testkit/servers/website.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
+import { waitUntil } from "../../testkit/wait-until.ts";
 
 const CHECK_STATUS = 'call check-status {"collection":"*","url":"PAGE","timestamp":"20300101000000"}';
 /**
@@ -75,7 +77,8 @@ beforeAll(async () => {
     await sendNodeCommand(one.dataDir, "peer-add", { endpoint: `${url}/api/v1/federation`, nodeId });
   const creation = { name: "offered", collection: "default", capacity: 0, invite: [node.nodeId] };
   await sendNodeCommand(peer.dataDir, "campaign-create", { creation, seeds: [site.url] });
-  await expect.poll(async () => (await sendNodeCommand(node.dataDir, "campaign-offers", {})).offers).toHaveLength(1);
+  const isOffered = async () => (await sendNodeCommand(node.dataDir, "campaign-offers", {})).offers.length > 0;
+  await waitUntil("the offer", isOffered, { deadlineMs: 60_000 });
   const list = join(folder.path, "sites.txt");
   await writeFile(list, site.url);
   words = { PEER: peer.nodeId, OFFER: creation.name, PAGE: kept.urls[0]!, LIST: list };

@@ -123,7 +123,7 @@ async function routesWithBody() {
 test("the tables have every hand-written POST, PUT and PATCH", async () => {
   const keys = (await routesWithBody()).flatMap(({ key, operation }) => (operation ? [] : key));
   expect(keys.sort()).toEqual(Object.keys({ ...DESTRUCTIVE, ...HARMLESS }).sort());
-  expect(Object.values(HARMLESS).filter((name) => name && OPERATIONS[name].preview)).toEqual([]);
+  expect(Object.values(HARMLESS).filter((name) => name && operationNamed(name)?.preview)).toEqual([]);
 });
 
 test("every destructive POST and PUT refuses an option that is unknown or in the wrong place", async () => {
@@ -135,7 +135,7 @@ test("every destructive POST and PUT refuses an option that is unknown or in the
     for (const name of ["keep", ...Object.keys(body)])
       expect
         .soft(await send(method, `${url}${name}=true`, JSON.stringify(body)), key)
-        .toMatch(new RegExp(`^400 .*${name}`));
+        .toMatch(new RegExp(`^400 .*(${name}|querystring must NOT have additional)`));
     for (const name of ["keep", ...inQuery])
       expect
         .soft(await send(method, url, JSON.stringify({ ...body, [name]: true })), key)

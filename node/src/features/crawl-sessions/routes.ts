@@ -6,9 +6,8 @@ import { CrawlError } from "../../collect/crawl/errors.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { call, previewCall } from "../calls.ts";
-import { crawlRefusal } from "../crawls/options.ts";
+import { type CrawlPagesOptions, crawlRefusal } from "../crawls/options.ts";
 import { LOGIN_ROLE } from "../crawls/permissions.ts";
-import type { FeatureOptions } from "../options.ts";
 import { REVIEW } from "../previews/pages.ts";
 import { sendReview } from "../previews/send-review.ts";
 import { sessionsPage } from "./pages.ts";
@@ -20,7 +19,7 @@ const Wanted = Type.Union([
   Type.Object({ name: Type.String(), login: Type.String(), site: Type.Optional(Type.String({ maxLength: 2048 })) }),
 ]);
 
-export const sessionPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const sessionPageRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = async (app, options) => {
   const { sessions } = options.crawls;
 
   app.get(PATH, pageRoute({ role: LOGIN_ROLE, runsOn: "primary" }), async (request, reply) => {

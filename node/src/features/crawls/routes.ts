@@ -14,15 +14,16 @@ import { sendText } from "../../web/responses/stream-reply.ts";
 import { call, previewCall } from "../calls.ts";
 import { campaignsSection } from "../campaigns/list-page.ts";
 import { listedFor } from "../campaigns/listed.ts";
-import type { FeatureOptions } from "../options.ts";
 import { REVIEW } from "../previews/pages.ts";
 import { sendReview } from "../previews/send-review.ts";
 import { type CrawlPage, crawlPage, type ShownList } from "./crawl-page.ts";
 import { newCrawlRoutes } from "./new-crawl-routes.ts";
-import { CRAWLING, crawlRefusal, linesOf, ScheduleFields, scheduleOf } from "./options.ts";
+import { CRAWLING, type CrawlPagesOptions, crawlRefusal, linesOf, ScheduleFields, scheduleOf } from "./options.ts";
 import { CRAWL_TEXTS, crawlPath, crawlsPage } from "./pages.ts";
 import { LOGIN_ROLE, roleFor, visibleCrawl, visibleCrawls } from "./permissions.ts";
 import { asCsvDownload, crawlResultRoutes } from "./results-routes.ts";
+
+export type { CrawlPagesOptions };
 
 /** URLs of each list in the overview, and on a page of one list. */
 const SHOWN = { overview: 8, page: 100 } as const;
@@ -53,7 +54,7 @@ const Change = Type.Object({
   ...ScheduleFields,
 });
 
-export const crawlPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const crawlPageRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = async (app, options) => {
   const { callerOf, crawls, owner } = options;
   await app.register(newCrawlRoutes, options);
   await app.register(crawlResultRoutes, options);

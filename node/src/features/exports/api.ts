@@ -90,7 +90,7 @@ export const exportRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (ap
         response,
       },
     },
-    ({ params, query }, reply) => send(reply, { ...query, of: params.name }),
+    async ({ params, query }, reply) => send(reply, { ...query, of: params.name }),
   );
 
   app.get(
@@ -104,7 +104,7 @@ export const exportRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (ap
         response,
       },
     },
-    ({ query: { rows, limit, ...of } }, reply) => send(reply, { of, rows, limit }),
+    async ({ query: { rows, limit, ...of } }, reply) => send(reply, { of, rows, limit }),
   );
 };
 

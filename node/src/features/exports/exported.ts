@@ -25,7 +25,7 @@ interface Recipient extends Pick<LinesOptions, "describe" | "breakOff"> {
   readonly signal: AbortSignal;
 }
 
-export interface OpenExport {
+interface OpenExport {
   readonly fileName: string;
   readonly lines: AsyncGenerator<Uint8Array, void>;
   /** Ask it before each delivery of lines. */
