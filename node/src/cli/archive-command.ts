@@ -6,6 +6,7 @@ import type { Call, OperationInput, OperationName, OperationResult, Operations }
 import { commandVariables } from "../platform/config/env.ts";
 import { badUsage } from "../platform/config/errors.ts";
 import { callStrictly } from "../start/control/strict-call.ts";
+import { withCollectionAdvice } from "./collection-advice.ts";
 import { type Io, warn } from "./command-io.ts";
 import { commandOn } from "./data-folder.ts";
 import {
@@ -15,6 +16,7 @@ import {
   JSON_OUTPUT,
   type NoOptions,
   type Options,
+  optionsOf,
   type TARGET_OPTIONS,
 } from "./declaration.ts";
 import { DRY_RUN, dryRun } from "./dry-run.ts";
@@ -52,15 +54,23 @@ export function archiveCommand<const Operands extends readonly string[] = [], co
       const { data, server, tokenFile, caFile, allowHttp, json: _json, ...input } = all;
       const target = () => named ?? targetOf({ data, server, tokenFile, caFile, allowHttp });
       const calls = callsTo(target);
-      const run = (given: object, used = calls) => declared.run(given as never, { ...io, ...used, target });
-      if (declared.hasPreview !== true) return run(input);
+      const run = async (given: object, used = calls) => declared.run(given as never, { ...io, ...used, target });
+      const advise = (error: unknown): never => {
+        throw withCollectionAdvice(error, omitsCollection(declared, input));
+      };
+      if (declared.hasPreview !== true) return run(input).catch(advise);
       const { dryRun: isDryRun, ...rest } = input;
-      if (isDryRun !== true) return run(rest);
+      if (isDryRun !== true) return run(rest).catch(advise);
       const runWith = (call: Call) =>
         run(rest, { call, callIfRunning: async (name, given) => ({ result: await call(name, given) }) });
-      return dryRun(runWith, calls.callIfRunning, io);
+      return dryRun(runWith, calls.callIfRunning, io).catch(advise);
     },
   };
+}
+
+function omitsCollection(declared: { readonly options?: Options }, input: object): boolean {
+  const { collection = [] } = input as { readonly collection?: string | readonly string[] };
+  return collection.length === 0 && optionsOf(declared).some(({ term }) => term.startsWith("--collection "));
 }
 
 type RowOf<N extends OperationName> = OperationResult<N> extends readonly (infer Row)[] ? Row : never;

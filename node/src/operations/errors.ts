@@ -31,8 +31,7 @@ export const OperationError = errorKind("OperationError", {
       : `${address} claims to be ${claims}. Confirm that with its owner, then run: archive-node peer add ` +
         `${address} --node-id ${claims}`,
   FILE_UNKNOWN: ({ collection, hash }: { collection: string; hash: string }) =>
-    `collection "${collection}" holds no file ${hash}; GET /api/v1/collections/${collection}/warcs lists its ` +
-    "files",
+    `collection "${collection}" holds no file ${hash}; see archive-node collection files ${collection}`,
   COLLECTION_UNKNOWN: ({ collection }: { collection: string }) => `this archive has no collection "${collection}"`,
   NAME_AMBIGUOUS: ({ name, own }: { name: string; own: string }) =>
     `the declared collection "${name}" has no effect, because its name is or was the public name of "${own}"; ` +

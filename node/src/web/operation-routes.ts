@@ -22,7 +22,7 @@ import { NoInput } from "../operations/setting-operations.ts";
 import { refuseUnknown } from "../operations/unknown-fields.ts";
 import { HTTP_LIMITS } from "./app.ts";
 import type { RouteDeclaration } from "./requests/declarations.ts";
-import { refuseIgnoredOptions } from "./requests/ignored-options.ts";
+import { refuseIgnoredOptions, refuseQueryInBody } from "./requests/ignored-options.ts";
 import { type PerformServices, perform } from "./requests/perform.ts";
 import { toProblem } from "./responses/error-mapping.ts";
 import { NEXT, PAGING, pageOf, RELEASED_PAGING } from "./responses/paging.ts";
@@ -210,6 +210,7 @@ function inputOf(operation: AnyOperation, binding: Binding, request: FastifyRequ
     throw new OperationError("BAD_PARAMETERS", { field: "/", problem: "must be an object" });
   if (binding.isReleased) refuseIgnoredOptions(request, operation);
   else {
+    refuseQueryInBody(request);
     refuseUnknown(given, operation.input as TObject);
     refuseUnknown(hasBody ? query : request.body, NoInput);
   }

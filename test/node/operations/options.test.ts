@@ -81,6 +81,13 @@ test("every DELETE refuses an option that is misspelt or in the body", async () 
   }
 });
 
+test("the refusal of an option in the body says where it belongs", async () => {
+  for (const path of ["default", `default/warcs/${"a".repeat(64)}`])
+    expect
+      .soft(await send("DELETE", `/api/v1/collections/${path}`, '{"trash": true}'), path)
+      .toContain("send it in the query");
+});
+
 /** A valid body for each hand-written route that can take something away. */
 const DESTRUCTIVE: Readonly<Record<string, object>> = {
   "POST collections/*/withdrawn-pages": { address: "example.org", reason: "asked", tellReaders: true },

@@ -145,6 +145,7 @@ test.each([
   ["policies/some", { policy: null }, "/policy"],
   ["policies/some", { owner: "user" }, "/owner"],
   [`peers/${"e".repeat(64)}`, { addresses: ["none"], admission: "pending" }, "/admission"],
+  ["sources/some", { collection: "default", state: "current", from: { folder: "/a", prefix: "b" } }, "/from/prefix"],
   ["crawl-sessions/new", { hosts: [] }, "/login"],
   ["collections/default/tags?url=https://example.org/", { url: "https://example.org/other", tags: [] }, "/url"],
 ])("%s refuses %j", async (path, body, field) => {

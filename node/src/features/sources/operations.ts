@@ -5,10 +5,11 @@ import type { ChangeDetails } from "../../archive/edits/audit-log.ts";
 import { ServiceUrl } from "../../contract/bucket-fields.ts";
 import { allowanceOf } from "../../contract/settings/allowances.ts";
 import { NAME, PATH } from "../../contract/settings/fields.ts";
-import type { SourceConfig } from "../../contract/settings/sources.ts";
+import { type SourceConfig, SourceConfigSchema } from "../../contract/settings/sources.ts";
 import { type SourceView, SourceViewSchema } from "../../contract/source-view.ts";
 import { ScheduleZoneInput } from "../../contract/time-zone.ts";
 import { OperationError } from "../../operations/errors.ts";
+import { refuseUnknown } from "../../operations/unknown-fields.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
 import { operation } from "../declare.ts";
 import type { FeatureOptions } from "../options.ts";
@@ -64,8 +65,12 @@ export const SOURCE_OPERATIONS = {
     audit: (source, saved) => ({ action: "save-source", ...describe(saved, storageOf(source)) }),
     http: { route: "PUT /api/v1/sources/:source", ...RELEASED },
     sentBack: {
-      // `GET` has the status of the files there.
-      toInput: ({ inPlace, ...source }) => ({ ...source, inPlace: inPlace instanceof Object || inPlace }),
+      toInput: ({ inPlace, ...source }) => {
+        // `Source` leaves the members of the location open.
+        refuseUnknown({ from: source["from"] }, SourceConfigSchema);
+        // `GET` has the status of the files there.
+        return { ...source, inPlace: inPlace instanceof Object || inPlace };
+      },
     },
   }),
   "source-check": operation.readOnly({

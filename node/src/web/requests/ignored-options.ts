@@ -4,6 +4,7 @@ import type { FastifyInstance, FastifyRequest } from "fastify";
 import type { TObject } from "typebox";
 import { ROLES } from "../../archive/caller.ts";
 import { OPERATIONS_PATH } from "../../contract/operation-calls.ts";
+import { OperationError } from "../../operations/errors.ts";
 import type { AnyOperation } from "../../operations/operation.ts";
 import { DRY_RUN_FIELD, refuseDryRun, refuseUnknown } from "../../operations/unknown-fields.ts";
 
@@ -32,7 +33,21 @@ export function refuseIgnoredOptions(request: FastifyRequest, { preview }: AnyOp
   if (!isChangeByApi(request) || (preview === undefined && request.method !== "DELETE")) return;
   const { querystring, body } = request.routeOptions.schema ?? {};
   refuseUnknown(optionsIn(request.query), querystring ?? NO_FIELDS);
+  refuseQueryInBody(request);
   refuseUnknown(optionsIn(request.body), body ?? NO_FIELDS);
+}
+
+/** @throws {OperationError} `BAD_PARAMETERS` */
+export function refuseQueryInBody({ body: given, routeOptions }: FastifyRequest): void {
+  const { querystring: query, body } = (routeOptions.schema ?? {}) as Record<string, Partial<TObject> | undefined>;
+  const name = Object.keys(query?.properties ?? {}).find(
+    (one) => Object.hasOwn(given ?? {}, one) && body?.properties?.[one] === undefined,
+  );
+  if (name !== undefined)
+    throw new OperationError("BAD_PARAMETERS", {
+      field: `/${name}`,
+      problem: "is unknown in the body; send it in the query",
+    });
 }
 
 /** `refuseDryRuns` lets only `dryRun=false` pass, which is obeyed. */
