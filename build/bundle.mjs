@@ -38,7 +38,7 @@ const EXPECTED_WARNINGS = [
  *   earlier part has. Node loads a few large files much faster than many small ones
  * @property {boolean} [isOneFile] modules that are imported on demand are in it too, and still run only on demand
  * @property {string} [target] the oldest Node that must be able to parse it, if that is not ours
- * @property {readonly (readonly [RegExp, string])[]} [replaced] modules that are left out, and the code in their place
+ * @property {readonly (readonly [RegExp, string | ((path: string) => string)])[]} [replaced] modules that are left out, and the code in their place
  */
 
 /**
@@ -60,7 +60,10 @@ export async function bundle({ entries, sources, out, packageFiles = {}, onDeman
     debugName: name,
     priority: all.length - index,
   }));
-  const replacing = replaced.map(([id, code]) => ({ name: "replaced", load: { filter: { id }, handler: () => code } }));
+  const replacing = replaced.map(([id, code]) => ({
+    name: "replaced",
+    load: { filter: { id }, handler: typeof code === "string" ? () => code : code },
+  }));
   const plugins = [...replacing, urls.plugin(threads.fileOf), threads.plugin, loadOnDemand(onDemand)];
   const program = await write(entries, plugins, {
     dir: out,

@@ -2,7 +2,7 @@
  * `node build/programs.mjs NAME...` bundles programs of this repository, each into the folder `dist` beside its sources. Those whose
  * sources are as they were the last time are left alone.
  */
-import { readdirSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -98,6 +98,7 @@ const PROGRAMS = {
     // It has the commands that call an archive, and nothing that opens a data folder or starts a server or a browser.
     replaced: [
       [/src\/web\/ui\/texts\/built-in\.ts$/, 'import text from "./en.arb"; export const readBuiltIn = () => text;'],
+      [/src\/web\/ui\/texts\/en\.arb$/, commandTexts],
       [/src\/cli\/commands\/(?:serve|identity|import-pywb|warc)\.ts$/, "export const COMMANDS = {};"],
       [/src\/archive\/storage\/data-lock\.ts$/, "export const isLockedByOtherProcess = () => false;"],
       [
@@ -107,6 +108,13 @@ const PROGRAMS = {
     ],
   },
 };
+
+/** The part of a catalog that commands print. @param {string} path */
+function commandTexts(path) {
+  const entries = Object.entries(JSON.parse(readFileSync(path, "utf8")));
+  const isPrinted = ([key]) => /^@?(?:checks|copies|formats|groups|previews|transfers)\./.test(key);
+  return JSON.stringify(Object.fromEntries(entries.filter(isPrinted)));
+}
 
 /** @param {keyof typeof PROGRAMS} name */
 export async function buildProgram(name) {

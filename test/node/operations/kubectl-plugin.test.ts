@@ -63,6 +63,9 @@ test("it offers every command that calls an archive, in one small file without t
   expect((await plugin.run("serve", "library")).exitCode).toBe(2);
   const code = await readFile(PLUGIN, "utf8");
   expect(code.length).toBeLessThan(2_000_000);
+  const topics = Array.from(code.matchAll(/\bcatalog\(`(\w+)`\)/g), ([, topic]) => topic);
+  expect(topics).toContain("previews");
+  expect([...topics, "formats"].filter((topic) => !code.includes(`"${topic}.`))).toEqual([]);
   expect(code.includes("node:sqlite")).toBe(false);
   const bundled = await readFile(join(PLUGIN, "../THIRD-PARTY-LICENSES.txt"), "utf8");
   expect(bundled.match(/^(commander|fastify|undici|playwright-core) /gm)).toEqual(["commander "]);
