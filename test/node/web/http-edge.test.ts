@@ -20,6 +20,8 @@ const UPLOAD_LIMIT = 1024 * 1024;
 const TOO_MANY = 4_000;
 /** They fit into one TLS record: Node rejects requests that arrive while its responses are still unread. */
 const AT_ONCE = 250;
+/** The queue of expensive requests holds these. */
+const LISTS_AT_ONCE = 125;
 const WARCS = "/api/v1/collections/default/warcs";
 let folder: TempDir;
 let node: TestNode;
@@ -284,9 +286,10 @@ test("an address that requests too many lists gets a retry time; pages, files an
   const ask = (headers: Record<string, string> = {}) => calls.call(path, { headers });
   // Pipelined, so that even a slow machine serves them all within the limit's one-minute window.
   using raw = await rawTls(own.url, own.caPem);
-  for (let asked = AT_ONCE; asked <= 2 * TOO_MANY; asked += AT_ONCE) {
-    const wanted = asked <= TOO_MANY ? page : path;
-    raw.socket.write(`GET ${wanted} HTTP/1.1\r\nHost: localhost\r\n\r\n`.repeat(AT_ONCE));
+  for (let asked = 0; asked < 2 * TOO_MANY; ) {
+    const [wanted, count] = asked < TOO_MANY ? [page, AT_ONCE] : [path, LISTS_AT_ONCE];
+    raw.socket.write(`GET ${wanted} HTTP/1.1\r\nHost: localhost\r\n\r\n`.repeat(count));
+    asked += count;
     const answered = () => raw.received().split("HTTP/1.1 ").length > asked;
     await waitUntil(`${asked} answers`, answered, { deadlineMs: 60_000, everyMs: 5 });
   }

@@ -173,8 +173,8 @@ test("the signature of a source's URL is sent, but is in no page, journal or log
   const stored = await Promise.all([files.journal, files.secrets].map((file) => readFile(file, "utf8")));
   expect([form, ...stored, node.log()].join()).not.toContain("SESAME");
   // The saved query must not follow another URL.
-  expect(await save({ urls: `${site.url}/other.warc?${/saved-query=\w+/.exec(form)?.[0]}` })).toBe(303);
-  await shown("/sources", "enter the whole URL again");
+  expect(await save({ urls: `${site.url}/other.warc?${/saved-query=\w+/.exec(form)?.[0]}` })).toBe(400);
+  expect(site.asked.join()).not.toContain("/other.warc");
   await admin.send("/sources", "/sources", { key: "signed", do: "remove" });
   expect(await readFile(files.secrets, "utf8")).not.toContain("sealed");
 });
