@@ -1,8 +1,10 @@
 /** Adds the sources whose files stay in place to the status of the admin port. */
+
 import type { SettingsView } from "../../archive/settings/settings.ts";
 import type { AdminStatus } from "../../contract/admin-api.ts";
 import { MAX_REPORTED_SOURCES, type SourceReport } from "../../contract/in-place-status.ts";
 import type { SourceService } from "./source-service.ts";
+import { NOTHING_READ } from "./source-view.ts";
 
 interface Parts {
   readonly settings: Pick<SettingsView, "list">;
@@ -12,21 +14,12 @@ interface Parts {
 
 /** Each change of a number causes a write to the Kubernetes API. */
 const HOLD_MS = 30_000;
-const NOTHING = {
-  files: 0,
-  bytes: 0,
-  pendingFiles: 0,
-  pendingBytes: 0,
-  growingFiles: 0,
-  changedFiles: 0,
-  missingFiles: 0,
-};
 
 /** Progress is repeated for a while. The first estimate, and anything that changes a condition, is reported at once. */
 export function sourceReports({ settings, sources, monotonicMs }: Parts): () => Pick<AdminStatus, "sources"> {
   let held = { reports: [] as SourceReport[], states: "", untilMs: 0 };
   const reportOf = (name: string): SourceReport => {
-    const { inPlace = NOTHING, checkedMs } = sources.statusOf(name) ?? {};
+    const { inPlace = NOTHING_READ, checkedMs } = sources.statusOf(name) ?? {};
     return { name, isKnown: checkedMs !== undefined || inPlace.pendingFiles > 0, ...inPlace };
   };
   return () => {

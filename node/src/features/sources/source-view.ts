@@ -8,7 +8,7 @@ import type { SourceStatus } from "./source-service.ts";
 /** An entry may have others, such as a password that was written there by mistake. */
 const LOCATION_FIELDS = SourceConfigSchema.properties.from.anyOf.flatMap(({ properties }) => Object.keys(properties));
 
-const NOTHING_READ = {
+export const NOTHING_READ = {
   files: 0,
   bytes: 0,
   pendingFiles: 0,
