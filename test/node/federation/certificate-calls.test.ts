@@ -75,19 +75,24 @@ test("calls use certificates where the port is reachable, and none fails where i
   const isFound = (from: SyncNode, word: string) =>
     waitUntil("the peer's page", async () => (await searched(from, word)).found === 1, MEET);
   await Promise.all([isFound(b, ofA.word), isFound(a, ofB.word)]);
-  await b.command("policy", "add", "copies", "--peer", a.node.nodeId, "--interval", "1s");
-  await untilCopied(b, 1);
   await waitUntil(
     "a search by certificate",
     () => isFound(b, ofA.word).then(async () => (await requests(a, "/search")) > 0),
     MEET,
   );
+  await b.command("policy", "add", "copies", "--peer", a.node.nodeId, "--interval", "1s");
+  await untilCopied(b, 1);
   // A request is counted after its response was sent, and the file arrives before that.
   await waitUntil("the file to be counted", async () => (await requests(a, "/blob/")) > 0, MEET);
   expect(await requests(b, "/")).toBe(0);
+  // A peer is not asked for what has been copied.
+  await b.command("policy", "remove", "copies");
+  const later = sampleFile({ name: "later", pages: 1 });
+  await upload(a, later, "later.warc.gz");
+  await isFound(b, later.word);
   // From here on nothing listens at the port that A advertises.
   await proxy[Symbol.asyncDispose]();
   // A peer is queried only for terms that its summary may contain.
-  expect(await searched(b, ofA.word)).toEqual({ found: 1, peers: ["ok"] });
+  expect(await searched(b, later.word)).toEqual({ found: 1, peers: ["ok"] });
   await calledBy("token", b);
 });
