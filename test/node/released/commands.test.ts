@@ -15,10 +15,10 @@ import { playScenario } from "./scenario.ts";
 
 /** Deliberate differences: by command, what replaces parts of its recorded output. Give the reason for each. */
 const CHANGED: Readonly<Record<string, (recorded: Output) => Partial<Output>>> = {
-  // Both list every field, and `rateLimit` is a new one.
-  "appearance show": ({ text = [] }) => ({ text: [...text, "rateLimit  user  -"] }),
+  // Both list every field, and `languages` and `rateLimit` are new.
+  "appearance show": ({ text = [] }) => ({ text: [...text, "languages  user  -", "rateLimit  user  -"] }),
   "appearance show --json": ({ json = [] }) => ({
-    json: [[...json.flat(), { field: "rateLimit", value: "", owner: "user" }]],
+    json: [[...json.flat(), ...["languages", "rateLimit"].map((field) => ({ field, value: "", owner: "user" }))]],
   }),
 };
 

@@ -58,14 +58,6 @@ export const AppearanceSchema = Type.Object(
       "a general sentence",
     ),
     germanIntroduction: text(APPEARANCE_LIMITS.introduction, "The introduction on German pages.", "`introduction`"),
-    languages: Type.Optional(
-      Type.Array(Type.String(LANGUAGE_TAG), {
-        minItems: 1,
-        maxItems: APPEARANCE_LIMITS.languages,
-        description: "The languages of the pages, such as `[cy, en]`. The first is the default.",
-        "x-absent": "English, German and all `translations`",
-      }),
-    ),
     logo: Type.Optional(
       Type.String({ description: "A PNG, JPEG or WebP image of at most 120 kB, in base64.", "x-absent": "no logo" }),
     ),
@@ -105,6 +97,14 @@ export const AppearanceSchema = Type.Object(
         description:
           "How long browsers and shared caches may reuse public archived pages, such as `30s`, `5m` or `1h`. Withdrawals reach them that much later. `0s` turns caching off.",
         "x-absent": `\`${APPEARANCE_DEFAULTS.cacheLifetime}\``,
+      }),
+    ),
+    languages: Type.Optional(
+      Type.Array(Type.String(LANGUAGE_TAG), {
+        minItems: 1,
+        maxItems: APPEARANCE_LIMITS.languages,
+        description: "The languages of the pages, such as `[cy, en]`. The first is the default.",
+        "x-absent": "English, German and all `translations`",
       }),
     ),
     rateLimit: Type.Optional(
