@@ -47,7 +47,7 @@ function needsOf(archive: DescribedArchive): FeatureOptions {
     collectionList: { all: () => archive.collections.map((name) => ({ name })) },
     holdings: { filesOf: async () => damagedFile?.collections.map((collection) => ({ collection })) },
     blobs: { blob: async () => ({ ...damagedFile, fault: damagedFile?.isMissing ? "missing" : "damaged" }) },
-    settings: { problems: () => [], list: () => [] },
+    settings: { problems: () => [], list: () => [], get: () => undefined },
     withdrawnPages: { of: () => archive.withdrawals ?? [] },
   };
   const requests = Array.from({ length: archive.undecidedRequests ?? 0 }, () => ({ state: "received" }));
@@ -55,6 +55,7 @@ function needsOf(archive: DescribedArchive): FeatureOptions {
     ...services,
     services,
     owner: archive.owner,
+    logins: { tokens: { all: () => [] } },
     archiveState: () => archive,
     copies: { summaries: () => archive.copySummaries },
     mirrors: { list: async () => mirrors },
