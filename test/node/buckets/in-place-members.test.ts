@@ -49,7 +49,7 @@ test.skipIf(S3_PROGRAM === undefined)(
     const sources = [folder.source];
     await using first = await startNode({ sources, backup: { destination: s3.secrets.all } });
     for (const sample of [placed, secret]) await replays(first.archive, sample);
-    await first.archive.upload(uploaded.bytes);
+    expect((await first.archive.upload(uploaded.bytes)).status).toBe(201);
     await first.archive.withdraw(secret.sha256);
     expect(await first.command("backup")).toMatchObject({
       exitCode: 0,
@@ -91,6 +91,7 @@ test.skipIf(S3_PROGRAM === undefined)("a backup that includes them is restored w
   await replays(first.archive, placed);
   expect(await first.command("backup")).toMatchObject({
     exitCode: 0,
+    stderr: "",
     stdout: expect.not.stringContaining("not included") as string,
   });
   await using second = await startNode({ restoreFrom: s3.secrets.all });
