@@ -133,21 +133,21 @@ spec:
                   type: string
                   maxLength: 32
                   pattern: ^(0|[1-9][0-9]*)\.(0|[1-9][0-9]*)\.(0|[1-9][0-9]*)(-[0-9A-Za-z.-]+)?$
-                  description: "Release of the node program; `image` overrides. Absent: The operator's own release."
+                  description: "Release of the node program; `image` overrides. Absent: That of the chart's `nodeImage`."
                   x-kubernetes-validations:
                     - rule: self.matches(r'^(0|[1-9][0-9]*)\.(0|[1-9][0-9]*)\.(0|[1-9][0-9]*)(-[0-9A-Za-z.-]+)?$')
                       message: must be a version such as 1.2.3, without v
                       reason: FieldValueInvalid
                 image:
                   type: object
-                  description: "Image of the node program. Absent: The image this operator was released with."
+                  description: "Image of the node program. Absent: The chart's `nodeImage`."
                   properties:
                     repository:
                       type: string
                       minLength: 1
                       maxLength: 255
                       pattern: ^[a-zA-Z0-9][-a-zA-Z0-9._:/]*[a-zA-Z0-9]$
-                      description: "Registry and path, without tag. Absent: The operator's default."
+                      description: "Registry and path, without tag. Absent: That of the chart's `nodeImage`."
                     digest:
                       type: string
                       maxLength: 71
@@ -169,7 +169,7 @@ spec:
                         - IfNotPresent
                         - Never
                       maxLength: 12
-                      description: "Image pull policy. Absent: `IfNotPresent`."
+                      description: "Image pull policy. Absent: That of the chart's `nodeImage`."
                     pullSecrets:
                       type: array
                       maxItems: 8
@@ -254,7 +254,7 @@ spec:
                         type: string
                         minLength: 1
                         maxLength: 63
-                        description: Name, also the first part of the collection's URLs.
+                        description: Name, also the first part of the collection's URLs unless it has a public name.
                         x-kubernetes-validations:
                           - rule: self.matches('^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$')
                             message: collections[].name must consist of lower-case letters, digits, - and _, and begin and end with a letter or digit
@@ -275,7 +275,7 @@ spec:
                         minLength: 2
                         maxLength: 32
                         pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
-                        description: "Captures younger than this are not shown. Whole files then need the access token. `6m` is six minutes; for six months, write `186d`. Absent: None."
+                        description: "Captures younger than this are not shown. Whole files then need the role `contributor`. `6m` is six minutes; for six months, write `186d`. Absent: None."
                         x-kubernetes-validations:
                           - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
                             message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
@@ -298,7 +298,7 @@ spec:
                         type: array
                         maxItems: 1000
                         x-kubernetes-list-type: atomic
-                        description: "Captures to hide from all read paths: URLs or URL prefixes (`https://example.org/private`), hosts (`example.org`, `*.example.org` for all subdomains), SURT prefixes (`org,example)/private`). Query parameters are compared in alphabetical order. The Accepted condition reports invalid entries. Whole files then need the access token."
+                        description: "Captures to hide from all read paths: URLs or URL prefixes (`https://example.org/private`), hosts (`example.org`, `*.example.org` for all subdomains), SURT prefixes (`org,example)/private`). Query parameters are compared in alphabetical order. The Accepted condition reports invalid entries. Whole files then need the role `contributor`."
                         items:
                           type: string
                           minLength: 1
@@ -606,7 +606,7 @@ spec:
                             required:
                               - name
                             x-kubernetes-map-type: atomic
-                            description: "Secret with `access-key-id` and `secret-access-key`, optionally `session-token`, and `ca.crt` if the service's certificate is from a private CA. A change needs no restart. Without the two keys, the role of `podTemplate.webIdentity` is used. Absent: The role of `podTemplate.webIdentity`; without a role, requests are not signed."
+                            description: "Secret with `access-key-id` and `secret-access-key`, optionally `session-token`, and `ca.crt` if the service's certificate is from a private CA. A change needs no restart. Without the two keys, access is as without a Secret. Absent: In an ArchiveNode, the role of `podTemplate.webIdentity`, if any. Otherwise requests are not signed."
                             properties:
                               name:
                                 type: string
@@ -650,7 +650,7 @@ spec:
                             required:
                               - name
                             x-kubernetes-map-type: atomic
-                            description: "Secret with `account-key` or `sas-token`, optionally `ca.crt`, and `host` if the host of `endpoint` is not one of Azure's. A change needs no restart. Absent: The identity of `podTemplate.azureIdentity`; without one, requests are anonymous."
+                            description: "Secret with `account-key` or `sas-token`, optionally `ca.crt`, and `host` if the host of `endpoint` is not one of Azure's. A change needs no restart. Absent: In an ArchiveNode, `podTemplate.azureIdentity`, if set. Otherwise requests are anonymous."
                             properties:
                               name:
                                 type: string
@@ -844,7 +844,7 @@ spec:
                             minLength: 2
                             maxLength: 32
                             pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
-                            description: Time since the start.
+                            description: Running time, without pauses and downtime.
                             x-kubernetes-validations:
                               - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
                                 message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
@@ -941,7 +941,7 @@ spec:
                         type: string
                         pattern: ^[ -~]{1,500}$
                         maxLength: 500
-                        description: "User agent of the crawler. Its first word selects the rules in robots.txt. Absent: `archive-node/1.0 (web archive)`."
+                        description: "User agent of the crawler. The name after `(compatible;`, or else its first word, selects the rules in robots.txt; `Mozilla` counts as `archive-node`. Absent: `archive-node/1.0 (web archive)`."
                       contact:
                         type: string
                         pattern: ^[!-~]{1,200}$
@@ -1299,7 +1299,7 @@ spec:
                           required:
                             - name
                           x-kubernetes-map-type: atomic
-                          description: "Secret with `access-key-id` and `secret-access-key`, optionally `session-token`, and `ca.crt` if the service's certificate is from a private CA. A change needs no restart. Without the two keys, the role of `podTemplate.webIdentity` is used. Absent: The role of `podTemplate.webIdentity`; without a role, requests are not signed."
+                          description: "Secret with `access-key-id` and `secret-access-key`, optionally `session-token`, and `ca.crt` if the service's certificate is from a private CA. A change needs no restart. Without the two keys, access is as without a Secret. Absent: In an ArchiveNode, the role of `podTemplate.webIdentity`, if any. Otherwise requests are not signed."
                           properties:
                             name:
                               type: string
@@ -1390,7 +1390,7 @@ spec:
                                   reason: FieldValueInvalid
                         enabled:
                           type: boolean
-                          description: "`true` copies the full text to OpenSearch while the archive keeps serving, and then switches searches to it. `false` returns to the embedded index. Absent: `false`: objects that named a cluster before this field existed do not migrate by themselves."
+                          description: "`true` copies the full text to OpenSearch while the archive keeps serving, and then switches searches to it. `false` returns to the embedded index. Absent: `false`."
                         embeddedIndex:
                           type: string
                           enum:
@@ -1769,7 +1769,7 @@ spec:
                         - Propose
                         - AutoAdmit
                       maxLength: 9
-                      description: "`Observe` counts them (metric `archivestream_discovered_peers` of the node), `Propose` creates FederationPeers and approves those of `trust.allowListRefs`, `AutoAdmit` also approves those that `admitSelector` matches and that present a certificate from a CA in `trust.caBundleRefs`. Absent: `Disabled`."
+                      description: "`Observe` counts discovered peers (metric `archivestream_discovered_peers` of the node), `Propose` creates FederationPeers and approves those of `trust.allowListRefs`, `AutoAdmit` also approves those that `admitSelector` matches and that present a certificate from a CA in `trust.caBundleRefs`. Absent: `Disabled`."
                     seeds:
                       type: array
                       maxItems: 16
@@ -1898,7 +1898,7 @@ spec:
                   type: object
                   required:
                     - mode
-                  description: "Relays encrypted connections between trusted peers that cannot reach each other. A change applies immediately. Absent: Administrators of the archive decide, in the browser or by command. It is off until then."
+                  description: "Relays encrypted connections between trusted peers or group members that cannot reach each other. A change applies immediately. Absent: Administrators of the archive decide, in the browser or by command. It is off until then."
                   properties:
                     mode:
                       type: string
@@ -1930,7 +1930,7 @@ spec:
                       type: string
                       maxLength: 2048
                       minLength: 1
-                      description: "The https URL at which peers connect directly to the `federation` port. It is not needed with `endpoint.publicURL`, except for peers of earlier releases. Absent: The address of its load balancer, if it has one, else the Service's name in the cluster."
+                      description: "The https URL at which peers connect directly to the `federation` port. With only `endpoint.publicURL`, they use a tunnel, which costs more processor time and which earlier releases lack. Absent: The address of its load balancer, if it has one, else the Service's name in the cluster."
                       x-kubernetes-validations:
                         - rule: self.startsWith('https://')
                           message: "endpoint.advertised must start with https://: nodes support TLS 1.3 only"
@@ -1994,7 +1994,7 @@ spec:
                         - Node
                         - Proxy
                       maxLength: 5
-                      description: "Where direct TLS connections of peers, those to `endpoint.advertised`, are terminated. `Proxy`: at an Ingress or load balancer that presents the certificate of `spec.tls`, re-encrypts to port 8443, preserves `Host` and adds `X-Forwarded-For`. That header is trusted only with a Service of type ClusterIP, because other types let clients bypass the proxy. A change restarts the pods. Absent: `Node`: proxies in front of port 8443 use TLS passthrough."
+                      description: "Where direct TLS connections of peers, those to `endpoint.advertised`, are terminated. `Proxy`: at an Ingress or load balancer that presents the certificate of `spec.tls`, re-encrypts to port 8443, preserves `Host` and adds `X-Forwarded-For`. That header is trusted from `trustedProxies` or, without that list, with a Service of type ClusterIP. A change restarts the pods. Absent: `Node`: proxies in front of port 8443 use TLS passthrough."
                     service:
                       type: object
                       description: The client Service.
@@ -2167,7 +2167,7 @@ spec:
                       reason: FieldValueInvalid
                 outgoingProxy:
                   type: object
-                  description: "The HTTP proxy for connections to peers, websites, sources, buckets, the login provider and webhooks. Services of the cluster and the archive's own pods are reached directly. It replaces the operator's setting as a whole. A change restarts the pods. Absent: That of the operator's chart, if it has one."
+                  description: "The HTTP proxy for connections to peers, websites, sources, buckets, the login provider, webhooks and public mail servers. Services of the cluster and the archive's own pods are reached directly. It replaces the operator's setting as a whole. A change restarts the pods. Absent: That of the operator's chart, if it has one."
                   properties:
                     mode:
                       type: string
@@ -2344,7 +2344,7 @@ spec:
                       description: "Claim that lists a user's groups or roles. Dots select a nested claim. Absent: `groups`."
                 notifications:
                   type: object
-                  description: "Notifications when a crawl ends, fails or is blocked, a backup fails, or a peer is unreachable for five minutes. Absent: The chart's `archiveDefaults.notifications`, else none are sent."
+                  description: "Notifications about crawls, backups, peers, copies, consent, watches and problems. Absent: The chart's `archiveDefaults.notifications`, else none are sent."
                   properties:
                     webhook:
                       type: object
@@ -5643,7 +5643,7 @@ spec:
                       minLength: 2
                       maxLength: 32
                       pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
-                      description: "How long deletion may wait for all peers to be notified of the departure; at most `10m`. The node gets a finalizer, which the operator removes. Absent: Peers are not notified."
+                      description: "How long deletion may wait for all peers to be notified of the departure; at most `10m`. The node gets a finalizer, which the operator removes. Absent: Only some peers are notified, as at any shutdown."
                       x-kubernetes-validations:
                         - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
                           message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
@@ -5907,7 +5907,7 @@ spec:
                           description: Claim that lists a user's groups or roles. Dots select a nested claim.
                     notifications:
                       type: object
-                      description: Notifications when a crawl ends, fails or is blocked, a backup fails, or a peer is unreachable for five minutes.
+                      description: Notifications about crawls, backups, peers, copies, consent, watches and problems.
                       properties:
                         webhook:
                           type: object
@@ -6344,7 +6344,7 @@ spec:
                         format: int32
                         minimum: 0
                         maximum: 2147483647
-                        description: Trusted archives that keep it, including this one and unreachable ones.
+                        description: Trusted peers and group members that keep it, even if unreachable, and this archive.
                       fewestCopies:
                         type: integer
                         format: int32

@@ -103,9 +103,10 @@ crds:
   keep: true
 
 admissionPolicies:
-  # ValidatingAdmissionPolicies: storage.size may only grow, only the operator writes discovered peers (except for
-  # spec.admission), it never changes a spec that a user wrote, and a rollback to a release with an older storage
-  # format is refused. They are cluster-scoped, like the CRDs.
+  # ValidatingAdmissionPolicies: storage.size may only grow, quotas and crawl steps need further permissions, only the
+  # operator writes the peers of groups and discovered peers (except for their spec.admission), it never changes a spec
+  # that a user wrote, and a rollback to a release with an older storage format is refused.
+  # They are cluster-scoped, like the CRDs.
   enabled: true
   # User names of further operators in the same namespaces, such as system:serviceaccount:NAMESPACE:NAME.
   otherOperators: []

@@ -113,7 +113,7 @@ export const ArchiveNodeSpecSchema = object(
         64,
       ),
       version: string(
-        { description: "Release of the node program; `image` overrides.", absent: "The operator's own release." },
+        { description: "Release of the node program; `image` overrides.", absent: "That of the chart's `nodeImage`." },
         {
           maxLength: 32,
           pattern: "^(0|[1-9][0-9]*)\\.(0|[1-9][0-9]*)\\.(0|[1-9][0-9]*)(-[0-9A-Za-z.-]+)?$",
@@ -186,7 +186,7 @@ export const ArchiveNodeSpecSchema = object(
             announce: duration({
               description:
                 "How long deletion may wait for all peers to be notified of the departure; at most `10m`. The node gets a finalizer, which the operator removes.",
-              absent: "Peers are not notified.",
+              absent: "Only some peers are notified, as at any shutdown.",
               cel: [durationRangeRule("deletion-announce-maximum", "deletion.announce", { max: "10m" })],
             }),
           },

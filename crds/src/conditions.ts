@@ -220,7 +220,8 @@ export const SYNC_POLICY_CONDITIONS = {
         "The owner of the mirror does not respond, or refuses this archive, so its last rules apply. Check that it runs, and that each archive has the other as a peer. Only an owner that is lost for good needs a rebuild or a successor.",
       Refused:
         "The owner does not offer the collection to this archive. Correct `spec.mirror.collection`, or ask the owner to name this archive as a holder or custodian.",
-      Closed: "The owner has a rule that the pods do not know, so the mirror shows nothing. Upgrade the ArchiveNode.",
+      Closed:
+        "The mirror shows nothing: its owner has deleted the collection or is no longer a partner or member, a stricter new owner awaits consent, or the pods need an upgrade for a rule. The message says which.",
       Conflict:
         "`spec.mirror.name` belongs to another collection or mirror. Create the policy with another name, or set `spec.mirror.takeOver` if the collection is a copy of the owner's.",
     },

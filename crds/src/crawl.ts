@@ -240,8 +240,8 @@ export const CrawlSpecSchema = object(
       depth,
       linkedPages,
       exclude: excludedUrls,
-      limits: crawlLimits,
-      hostLimits,
+      limits: { ...crawlLimits, "x-absent": "10,000 pages, 10 GiB, 24 hours. A campaign has none." },
+      hostLimits: { ...hostLimits, "x-absent": "None. A campaign has 10,000 pages and 10 GiB." },
       politeness,
       schedule: cron(cronRule("crawl-object-schedule", "schedule"), {
         description: "When to crawl, in `timeZone`.",

@@ -29,7 +29,6 @@ export const SELECTIONS: Readonly<Record<KindName, Selection>> = {
     older: {
       crawl: "a [Crawl](crawl.md), which has its own status and permissions",
       "crawl[].share": "a [Crawl](crawl.md) with several `nodes`, `invite` or `group`",
-      "endpoint.advertised": "`endpoint.publicURL`, unless peers are to [connect directly](peer-routes.md)",
     },
   },
   FederationPeer: {

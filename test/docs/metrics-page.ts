@@ -28,7 +28,7 @@ export function metricsPage({ node, operator, alerts }: MetricsPageParts): strin
     "# Metrics and alerts",
     GENERATED,
     `How to scrape them: [Monitoring](../operate/monitoring.md). Both programs also serve the \`process_*\` and \`nodejs_*\` metrics of
-[prom-client](https://github.com/siimon/prom-client), and \`archivestream_node_event_loop_delay_seconds\`. Node ids are never labels, since there may be thousands.`,
+[prom-client](https://github.com/siimon/prom-client), and archives serve \`archivestream_node_event_loop_delay_seconds\`. Node ids are never labels, since there may be thousands.`,
     "## Archives",
     metricTable(node),
     "## Operator",

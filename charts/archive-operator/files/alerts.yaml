@@ -353,7 +353,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: Reconciles of {{ $labels.controller }} keep failing
-          description: The operator's log at debug level names objects and errors; rest_client_requests_total shows the API server's responses.
+          description: The operator logs object and error as a warning from the fifth failure in a row; rest_client_requests_total shows the API server's responses.
           runbook_url: https://archivestream.github.io/archive-operator/docs/reference/alerts.html#archiveoperatorreconcileerrors
       - alert: ArchiveOperatorPanics
         expr: sum by (controller) (increase(controller_runtime_reconcile_panics_total{controller=~"archive-node|node-identity|federation-peer|invited-peers|sync-policy|archive-collection|crawl|discovery|federation-group|group-members"}[1h])) > 0
@@ -383,5 +383,5 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The operator {{ $labels.pod }} is too busy to renew its Lease in time
-          description: A leader that cannot renew its Lease exits. Give the operator more CPU, or fewer workers.
+          description: A leader that cannot renew its Lease exits. Give the operator more CPU.
           runbook_url: https://archivestream.github.io/archive-operator/docs/reference/alerts.html#archiveoperatoreventloopslow

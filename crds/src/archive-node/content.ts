@@ -41,7 +41,11 @@ export const collections = mapList(
     { description: "One collection." },
     {
       required: {
-        name: collectionName("collection", "collections[].name", "Name, also the first part of the collection's URLs."),
+        name: collectionName(
+          "collection",
+          "collections[].name",
+          "Name, also the first part of the collection's URLs unless it has a public name.",
+        ),
         access,
       },
       optional: collectionFields({ id: "collection", path: "collections[]." }),

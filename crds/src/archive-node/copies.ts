@@ -73,7 +73,9 @@ export const copyFigures = {
   ),
   minCopies: count({ description: "Minimum number of copies." }),
   targetCopies: count({ description: "Desired number of copies." }),
-  holders: count({ description: "Trusted archives that keep it, including this one and unreachable ones." }),
+  holders: count({
+    description: "Trusted peers and group members that keep it, even if unreachable, and this archive.",
+  }),
   fewestCopies: count({ description: "The number of verified copies that every file has." }),
   filesAtRisk: count({ description: "Files with fewer verified copies than `minCopies`, or with none." }),
   bytesAtRisk: byteCount({ description: "Their size." }),

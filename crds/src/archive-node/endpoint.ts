@@ -82,7 +82,7 @@ export const endpoint = object(
     optional: {
       advertised: address({
         description:
-          "The https URL at which peers connect directly to the `federation` port. It is not needed with `endpoint.publicURL`, except for peers of earlier releases.",
+          "The https URL at which peers connect directly to the `federation` port. With only `endpoint.publicURL`, they use a tunnel, which costs more processor time and which earlier releases lack.",
         absent: "The address of its load balancer, if it has one, else the Service's name in the cluster.",
         cel: peerAddressRules("endpoint-advertised", "endpoint.advertised"),
       }),
@@ -100,7 +100,7 @@ export const endpoint = object(
       termination: enumOf(
         {
           description:
-            "Where direct TLS connections of peers, those to `endpoint.advertised`, are terminated. `Proxy`: at an Ingress or load balancer that presents the certificate of `spec.tls`, re-encrypts to port 8443, preserves `Host` and adds `X-Forwarded-For`. That header is trusted only with a Service of type ClusterIP, because other types let clients bypass the proxy. A change restarts the pods.",
+            "Where direct TLS connections of peers, those to `endpoint.advertised`, are terminated. `Proxy`: at an Ingress or load balancer that presents the certificate of `spec.tls`, re-encrypts to port 8443, preserves `Host` and adds `X-Forwarded-For`. That header is trusted from `trustedProxies` or, without that list, with a Service of type ClusterIP. A change restarts the pods.",
           absent: "`Node`: proxies in front of port 8443 use TLS passthrough.",
         },
         ["Node", "Proxy"],

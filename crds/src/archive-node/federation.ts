@@ -185,7 +185,7 @@ export const discovery = object(
       mode: enumOf(
         {
           description:
-            "`Observe` counts them (metric `archivestream_discovered_peers` of the node), `Propose` creates FederationPeers and approves those of `trust.allowListRefs`, `AutoAdmit` also approves those that `admitSelector` matches and that present a certificate from a CA in `trust.caBundleRefs`.",
+            "`Observe` counts discovered peers (metric `archivestream_discovered_peers` of the node), `Propose` creates FederationPeers and approves those of `trust.allowListRefs`, `AutoAdmit` also approves those that `admitSelector` matches and that present a certificate from a CA in `trust.caBundleRefs`.",
           absent: "`Disabled`.",
         },
         ["Disabled", "Observe", "Propose", "AutoAdmit"],
@@ -229,7 +229,7 @@ export const discovery = object(
 export const relay = object(
   {
     description:
-      "Relays encrypted connections between trusted peers that cannot reach each other. A change applies immediately.",
+      "Relays encrypted connections between trusted peers or group members that cannot reach each other. A change applies immediately.",
     absent: "Administrators of the archive decide, in the browser or by command. It is off until then.",
   },
   {

@@ -55,8 +55,7 @@ const email = object(
 
 export const notifications = object(
   {
-    description:
-      "Notifications when a crawl ends, fails or is blocked, a backup fails, or a peer is unreachable for five minutes.",
+    description: "Notifications about crawls, backups, peers, copies, consent, watches and problems.",
     absent: "The chart's `archiveDefaults.notifications`, else none are sent.",
   },
   { optional: { webhook, email } },

@@ -26,7 +26,7 @@ const credentialsRef = reference({
 export const outgoingProxy = object(
   {
     description:
-      "The HTTP proxy for connections to peers, websites, sources, buckets, the login provider and webhooks. Services of the cluster and the archive's own pods are reached directly. It replaces the operator's setting as a whole. A change restarts the pods.",
+      "The HTTP proxy for connections to peers, websites, sources, buckets, the login provider, webhooks and public mail servers. Services of the cluster and the archive's own pods are reached directly. It replaces the operator's setting as a whole. A change restarts the pods.",
     absent: "That of the operator's chart, if it has one.",
     cel: [
       cel({

@@ -48,8 +48,8 @@ export function bucketFields(whose: string) {
       ),
       credentialsRef: reference({
         description:
-          "Secret with `access-key-id` and `secret-access-key`, optionally `session-token`, and `ca.crt` if the service's certificate is from a private CA. A change needs no restart. Without the two keys, the role of `podTemplate.webIdentity` is used.",
-        absent: "The role of `podTemplate.webIdentity`; without a role, requests are not signed.",
+          "Secret with `access-key-id` and `secret-access-key`, optionally `session-token`, and `ca.crt` if the service's certificate is from a private CA. A change needs no restart. Without the two keys, access is as without a Secret.",
+        absent: "In an ArchiveNode, the role of `podTemplate.webIdentity`, if any. Otherwise requests are not signed.",
       }),
     },
   };
@@ -71,7 +71,7 @@ export const azureContainer = object(
       credentialsRef: reference({
         description:
           "Secret with `account-key` or `sas-token`, optionally `ca.crt`, and `host` if the host of `endpoint` is not one of Azure's. A change needs no restart.",
-        absent: "The identity of `podTemplate.azureIdentity`; without one, requests are anonymous.",
+        absent: "In an ArchiveNode, `podTemplate.azureIdentity`, if set. Otherwise requests are anonymous.",
       }),
     },
   },
@@ -189,7 +189,7 @@ const openSearchFields = {
   enabled: boolean({
     description:
       "`true` copies the full text to OpenSearch while the archive keeps serving, and then switches searches to it. `false` returns to the embedded index.",
-    absent: "`false`: objects that named a cluster before this field existed do not migrate by themselves.",
+    absent: "`false`.",
   }),
   embeddedIndex: enumOf(
     {

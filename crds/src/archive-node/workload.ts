@@ -7,7 +7,7 @@ import { amounts, environment, sidecars, volumeMounts, volumes } from "./contain
 export const image = object(
   {
     description: "Image of the node program.",
-    absent: "The image this operator was released with.",
+    absent: "The chart's `nodeImage`.",
     cel: [
       cel({
         id: "image-digest-or-tag",
@@ -19,7 +19,7 @@ export const image = object(
   {
     optional: {
       repository: string(
-        { description: "Registry and path, without tag.", absent: "The operator's default." },
+        { description: "Registry and path, without tag.", absent: "That of the chart's `nodeImage`." },
         { minLength: 1, maxLength: 255, pattern: "^[a-zA-Z0-9][-a-zA-Z0-9._:/]*[a-zA-Z0-9]$" },
       ),
       digest: string(
@@ -34,7 +34,7 @@ export const image = object(
         { description: "Tag.", absent: "`version`." },
         { maxLength: 128, pattern: "^[a-zA-Z0-9_][-a-zA-Z0-9_.]{0,127}$" },
       ),
-      pullPolicy: enumOf({ description: "Image pull policy.", absent: "`IfNotPresent`." }, [
+      pullPolicy: enumOf({ description: "Image pull policy.", absent: "That of the chart's `nodeImage`." }, [
         "Always",
         "IfNotPresent",
         "Never",

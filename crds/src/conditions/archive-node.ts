@@ -260,7 +260,8 @@ export const ARCHIVE_NODE_CONDITIONS = {
       ReadOnly: "Free disk space in the OpenSearch cluster, or remove the block from the index.",
       Overloaded: "OpenSearch rejects requests or responds too slowly. Reduce its load, or add nodes.",
       Conflict: "Another archive has an index of this name. Set another `indexName`, or delete that index.",
-      Incomplete: "The index differs from what was sent to it. Delete it in OpenSearch; the primary fills a new one.",
+      Incomplete:
+        "If the index is still being filled, wait. If it differs from what was sent to it, delete it in OpenSearch; the primary fills a new one.",
       Rejected: "OpenSearch rejects a request for another reason. See the message and the log of OpenSearch.",
     },
   },
@@ -292,7 +293,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
       IdentityMissing:
         "Another identity made the backups with this name. Restore the archive with that key, or keep the new identity with `spec.backup.supersede`.",
       EarlierLoss:
-        "As NotContinued, but the archive went on after the loss with a version that did not detect it, or `spec.restoreFrom.backup` selected an older backup.",
+        "As NotContinued, but a later backup has files and does not record the loss, or `spec.restoreFrom.backup` selected an older backup without `ifPresent`.",
       NotContinued:
         "The archive lacks files or restrictions of an earlier backup, for example because its volume was lost. Add them with `spec.backup.restore`, or continue without them with `spec.backup.supersede`.",
       Failed: "The message says why. Fix the cause; the backup is retried within an hour.",

@@ -36,7 +36,7 @@ export const copiesSufficient = {
 
 export const consentPending = {
   OwnerChanged:
-    "The owner of a mirror wants to delete files, keep fewer copies, show more or add custodians. Review the change with `kubectl archive mirror ARCHIVE show NAME`, then run the command in the message. `spec.mirror.consent` of the SyncPolicy accepts such changes in advance.",
+    "The owner of a mirror wants to delete files, keep fewer copies, show more, add custodians or hand the collection over. Review the change with `kubectl archive mirror ARCHIVE show NAME`, then run the command in the message. `spec.mirror.consent` of the SyncPolicy accepts them in advance, except handovers and moved files that would show more.",
   Pending: READY_PENDING,
 } as const;
 
@@ -51,5 +51,5 @@ export const stalled = {
 } as const;
 
 export const suspended = {
-  SuspendedByUser: "`spec.suspend` is true: the object is not reconciled. Set it to false to resume.",
+  SuspendedByUser: "`spec.suspend` is true; the message says what has stopped. Set it to false to resume.",
 } as const;

@@ -22,7 +22,7 @@ export const crawlLimits = object(
     optional: {
       pages: integer({ description: "Pages fetched." }, { minimum: 1, maximum: 100_000_000 }),
       bytes: quantity({ description: "Bytes received." }),
-      duration: duration({ description: "Time since the start." }),
+      duration: duration({ description: "Running time, without pauses and downtime." }),
     },
   },
 );
@@ -150,7 +150,8 @@ export const headers = map(
 
 export const userAgent = string(
   {
-    description: "User agent of the crawler. Its first word selects the rules in robots.txt.",
+    description:
+      "User agent of the crawler. The name after `(compatible;`, or else its first word, selects the rules in robots.txt; `Mozilla` counts as `archive-node`.",
     absent: "`archive-node/1.0 (web archive)`.",
   },
   { pattern: "^[ -~]{1,500}$", maxLength: 500 },

@@ -128,7 +128,7 @@ spec:
                   minLength: 2
                   maxLength: 32
                   pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
-                  description: "Captures younger than this are not shown. Whole files then need the access token. `6m` is six minutes; for six months, write `186d`. Absent: None."
+                  description: "Captures younger than this are not shown. Whole files then need the role `contributor`. `6m` is six minutes; for six months, write `186d`. Absent: None."
                   x-kubernetes-validations:
                     - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
                       message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
@@ -151,7 +151,7 @@ spec:
                   type: array
                   maxItems: 1000
                   x-kubernetes-list-type: atomic
-                  description: "Captures to hide from all read paths: URLs or URL prefixes (`https://example.org/private`), hosts (`example.org`, `*.example.org` for all subdomains), SURT prefixes (`org,example)/private`). Query parameters are compared in alphabetical order. The Accepted condition reports invalid entries. Whole files then need the access token."
+                  description: "Captures to hide from all read paths: URLs or URL prefixes (`https://example.org/private`), hosts (`example.org`, `*.example.org` for all subdomains), SURT prefixes (`org,example)/private`). Query parameters are compared in alphabetical order. The Accepted condition reports invalid entries. Whole files then need the role `contributor`."
                   items:
                     type: string
                     minLength: 1
@@ -474,7 +474,7 @@ spec:
                             required:
                               - name
                             x-kubernetes-map-type: atomic
-                            description: "Secret with `access-key-id` and `secret-access-key`, optionally `session-token`, and `ca.crt` if the service's certificate is from a private CA. A change needs no restart. Without the two keys, the role of `podTemplate.webIdentity` is used. Absent: The role of `podTemplate.webIdentity`; without a role, requests are not signed."
+                            description: "Secret with `access-key-id` and `secret-access-key`, optionally `session-token`, and `ca.crt` if the service's certificate is from a private CA. A change needs no restart. Without the two keys, access is as without a Secret. Absent: In an ArchiveNode, the role of `podTemplate.webIdentity`, if any. Otherwise requests are not signed."
                             properties:
                               name:
                                 type: string
@@ -518,7 +518,7 @@ spec:
                             required:
                               - name
                             x-kubernetes-map-type: atomic
-                            description: "Secret with `account-key` or `sas-token`, optionally `ca.crt`, and `host` if the host of `endpoint` is not one of Azure's. A change needs no restart. Absent: The identity of `podTemplate.azureIdentity`; without one, requests are anonymous."
+                            description: "Secret with `account-key` or `sas-token`, optionally `ca.crt`, and `host` if the host of `endpoint` is not one of Azure's. A change needs no restart. Absent: In an ArchiveNode, `podTemplate.azureIdentity`, if set. Otherwise requests are anonymous."
                             properties:
                               name:
                                 type: string
@@ -708,7 +708,7 @@ spec:
                       format: int32
                       minimum: 0
                       maximum: 2147483647
-                      description: Trusted archives that keep it, including this one and unreachable ones.
+                      description: Trusted peers and group members that keep it, even if unreachable, and this archive.
                     fewestCopies:
                       type: integer
                       format: int32

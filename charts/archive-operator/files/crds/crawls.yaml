@@ -257,7 +257,7 @@ spec:
                     description: Regular expression, such as `[.]zip$`.
                 limits:
                   type: object
-                  description: "A crawl ends when it reaches any of these limits. Absent: 10,000 pages, 10 GiB, 24 hours."
+                  description: "A crawl ends when it reaches any of these limits. Absent: 10,000 pages, 10 GiB, 24 hours. A campaign has none."
                   properties:
                     pages:
                       type: integer
@@ -282,14 +282,14 @@ spec:
                       minLength: 2
                       maxLength: 32
                       pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
-                      description: Time since the start.
+                      description: Running time, without pauses and downtime.
                       x-kubernetes-validations:
                         - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
                           message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
                           reason: FieldValueInvalid
                 hostLimits:
                   type: object
-                  description: "Nothing more is fetched from a host that reached one of these. Absent: None."
+                  description: "Nothing more is fetched from a host that reached one of these. Absent: None. A campaign has 10,000 pages and 10 GiB."
                   properties:
                     pages:
                       type: integer
@@ -442,7 +442,7 @@ spec:
                   type: string
                   pattern: ^[ -~]{1,500}$
                   maxLength: 500
-                  description: "User agent of the crawler. Its first word selects the rules in robots.txt. Each ArchiveNode must list the value in `spec.allowInCrawls.userAgents`. Absent: `archive-node/1.0 (web archive)`."
+                  description: "User agent of the crawler. The name after `(compatible;`, or else its first word, selects the rules in robots.txt; `Mozilla` counts as `archive-node`. Each ArchiveNode must list the value in `spec.allowInCrawls.userAgents`. Absent: `archive-node/1.0 (web archive)`."
                 ignoreRobots:
                   type: array
                   maxItems: 1000
