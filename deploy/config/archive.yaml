@@ -1,4 +1,4 @@
-# Configuration of one archive behind Caddy. All members: docs/reference/configuration.md.
+# Configuration of one archive behind Caddy. All fields: docs/reference/configuration.md.
 name: archive.example.org
 publicUrl: https://archive.example.org
 # replayHost: https://replay.example.org

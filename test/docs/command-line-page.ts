@@ -12,13 +12,13 @@ export function commandLinePage(): string {
     "# Command line",
     GENERATED,
     `\`archive-node COMMAND --help\` shows the same in a terminal, and [the guide](../operate/manage.md#with-the-command-line) has examples. With \`--data\`, the commands \`crawl\`, \`peer\`, \`policy\` and \`withdraw\` work whether a node is running on the
-data folder or not, except \`crawl list\`, \`peer check\`, \`peer invite\` and \`peer accept\`. They work [in any pod](replicas.md#commands-in-any-pod). [Exit codes](errors.md#exit-codes).`,
+data folder or not, except \`crawl list\`, \`crawl omissions\`, \`peer check\`, \`peer invite\` and \`peer accept\`. They work [in any pod](replicas.md#commands-in-any-pod). [Exit codes](errors.md#exit-codes).`,
     table(
       ["command", "effect"],
       commands.map(([name, declaration]) => [`[${code(name)}](#${name.replaceAll(" ", "-")})`, summaryOf(declaration)]),
     ),
     "## Options that name the archive",
-    "Each command with `(--data DIR | --server URL)` in its usage line takes these options.",
+    "Each command with `(--data DIR | --server URL)` in its usage line takes these options. One with `[--data DIR]` works only on a machine of the archive.",
     optionsTable({ options: TARGET_OPTIONS }),
     ...commands.flatMap(commandSection),
     "## Stopping a node",

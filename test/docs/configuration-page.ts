@@ -25,8 +25,7 @@ is corrected; at the top level, all collections of the file are. A rule of \`log
 For an ArchiveNode, the operator writes this file from its [spec](archivenode.md). These names of the spec also work in
 the file: \`embargo\`; \`crawl\` with \`politeness\`, \`limits.duration\` and sizes such as \`10Gi\`; \`ingest\` with \`http\`,
 \`wasapi\` and \`s3\`; \`backup.retention\`; \`login.clientID\`; \`storage.objectStore\`; \`endpoint.archivedSites\`; \`endpoint.replayHost\`.
-Durations have a unit: \`90s\`, \`12h\`, \`30d\`, \`2 weeks\`. Without \`embargoSeconds\` and \`exclude\`, a collection hides
-nothing.
+Durations have a unit: \`90s\`, \`12h\`, \`30d\`, \`2 weeks\`.
 
 Secrets are not in the file: it names files and folders that hold them, which the node reads again when they change.`;
 
@@ -53,8 +52,8 @@ export function configurationPage(): string {
 const HEAD = ["field", "type", "when absent", "meaning"];
 
 function fieldTable(field: DescribedSchema): string {
-  const rows = schemaRows(field).map(({ path, type, isRequired, absent, description }) => [
-    code(path.replace(/^\[\]\./, "")),
+  const rows = schemaRows(field).map(({ path, type, isRequired, absent, description, onlyWith }) => [
+    code(path.replace(/^\[\]\./, "")) + (onlyWith === undefined ? "" : ` (with ${code(onlyWith)})`),
     type,
     isRequired ? "**required**" : absent,
     sentence(description),

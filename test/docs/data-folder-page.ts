@@ -25,7 +25,7 @@ const LIVE_RESTORES: Readonly<Record<LiveRestore, string>> = {
 const INTRODUCTION = `
 A node stores all its state in its data folder (\`--data\`, in pods \`/var/lib/archive-node\`). Outside of it, it writes only
 a compile cache for faster starts, to \`~/.cache/archive-operator/compiled\` if that is writable. For what to back up, see
-[Back up and restore](backups.md#copy-the-data-folder).`;
+[Copy the data folder](backups.md#copy-the-data-folder).`;
 
 const JOURNAL = `
 ## Values in the journal

@@ -1,4 +1,5 @@
-/** Rows of a reference table from a JSON schema: one for each member, with those of nested objects below it. Pure. */
+/** Rows of a reference table from a JSON schema: one for each field, with those of nested objects below it. Pure. */
+import { isDeepStrictEqual } from "node:util";
 
 export interface DescribedSchema {
   readonly type?: string | readonly string[];
@@ -24,13 +25,15 @@ export interface SchemaRow {
   readonly isRequired: boolean;
   readonly absent: string;
   readonly description: string;
+  /** For a field of only one alternative: the field that selects it. `isRequired` applies within that alternative. */
+  readonly onlyWith?: string;
 }
 
 export function schemaRows(schema: DescribedSchema, prefix = ""): readonly SchemaRow[] {
   if (schema.items !== undefined) return schemaRows(schema.items, `${prefix}[]`);
-  const variants = (schema.anyOf ?? []).flatMap((variant) => schemaRows(variant, prefix));
+  const variants = alternativeRows(schema.anyOf ?? [], prefix);
   const members = Object.entries(schema.properties ?? {}).flatMap(([name, member]) => {
-    const path = prefix === "" ? name : `${prefix}.${name}`;
+    const path = pathOf(prefix, name);
     const row: SchemaRow = {
       path,
       type: typeName(member),
@@ -43,6 +46,27 @@ export function schemaRows(schema: DescribedSchema, prefix = ""): readonly Schem
   });
   return [...variants, ...members];
 }
+
+/** An alternative is selected by its first required field that no other one has. */
+function alternativeRows(variants: readonly DescribedSchema[], prefix: string): readonly SchemaRow[] {
+  const objects = variants.filter(({ properties }) => properties !== undefined);
+  const selectorOf = (variant: DescribedSchema) =>
+    variant.required?.find((name) => objects.every((other) => other === variant || !other.properties?.[name]));
+  const selectors = objects.flatMap((variant) => selectorOf(variant) ?? []);
+  if (selectors.length < 2) return variants.flatMap((variant) => schemaRows(variant, prefix));
+  const absent = `one of ${selectors.map((name) => `\`${name}\``).join(", ")} is required`;
+  const isInAll = (row: SchemaRow) =>
+    objects.every((variant) => schemaRows(variant, prefix).some((other) => isDeepStrictEqual(other, row)));
+  return variants.flatMap((variant) => {
+    const onlyWith = selectorOf(variant);
+    return schemaRows(variant, prefix).map((row) => {
+      if (onlyWith === undefined || isInAll(row)) return row;
+      return row.path === pathOf(prefix, onlyWith) ? { ...row, isRequired: false, absent } : { onlyWith, ...row };
+    });
+  });
+}
+
+const pathOf = (prefix: string, name: string) => (prefix === "" ? name : `${prefix}.${name}`);
 
 export function typeName(schema: DescribedSchema): string {
   if (schema.const !== undefined) return `\`${schema.const}\``;

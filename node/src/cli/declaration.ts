@@ -19,6 +19,8 @@ export interface Declaration {
   readonly options?: Options;
   /** The first Ctrl-C aborts its `signal`, instead of ending the process. */
   readonly isInterruptible?: true;
+  /** Its operation is `localOnly`. The options for a server are not offered, but accepted: the archive explains its refusal. */
+  readonly isLocalOnly?: true;
 }
 
 /** A declaration whose operands and options give `run` the type of its input. `run` returns the exit code. */
@@ -99,6 +101,12 @@ export function optionsOf({ options = {} }: Pick<Declaration, "options">): reado
   }));
 }
 
+/** Those of `TARGET_OPTIONS` that help and completion offer. */
+export function offeredTargetOptions({ hasTarget, isLocalOnly }: Command): Options {
+  if (hasTarget !== true) return {};
+  return isLocalOnly ? DATA : TARGET_OPTIONS;
+}
+
 /** More optional options than this are abbreviated in the synopsis. */
 const MAX_LISTED = 6;
 
@@ -110,7 +118,8 @@ export function synopsisOf(declaration: Command): string {
     .map(({ term, isRepeatable }) => `[${term}]${isRepeatable ? "..." : ""}`);
   const required = options.filter(({ isRequired }) => isRequired).map(({ term }) => term);
   const listed = optional.length > MAX_LISTED ? ["[OPTIONS]"] : optional;
-  const target = declaration.hasTarget ? ["(--data DIR | --server URL)"] : [];
+  const archive = declaration.isLocalOnly ? "[--data DIR]" : "(--data DIR | --server URL)";
+  const target = declaration.hasTarget ? [archive] : [];
   return [...(declaration.operands ?? []), ...target, ...required, ...listed].join(" ");
 }
 

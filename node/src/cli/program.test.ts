@@ -1,4 +1,6 @@
 import { expect, test } from "vitest";
+import { OPERATIONS } from "../features/operations.ts";
+import type { AnyOperation } from "../operations/operation.ts";
 import { loadCommands } from "./groups.ts";
 import { OVERVIEW } from "./overview.ts";
 import { helpText, parse as parseArguments } from "./program.ts";
@@ -69,4 +71,16 @@ test("the help shows all commands, those of a group, or the options of one", () 
     "usage: archive-node token revoke ID (--data DIR | --server URL) [--dry-run] [--json]\n",
   );
   expect(helpText(COMMANDS, ["serve", "--data", "D", "--help"])).toMatch(/--trust Public\|Private +Who may peer/);
+});
+
+test("the command of a local operation does not offer a server", () => {
+  const local = Object.entries<AnyOperation>(OPERATIONS).filter(([, { localOnly }]) => localOnly === true);
+  for (const [operation] of local) {
+    const words = operation.replace(/-(start|status)$/, "").split("-");
+    expect(Object.keys(COMMANDS)).toContain(words.join(" "));
+    const help = helpText(COMMANDS, [...words, "--help"]);
+    expect(help).toContain("[--data DIR]");
+    expect(help).not.toMatch(/--server|--token-file/);
+  }
+  expect(parse("verify --server S")).toMatchObject({ input: { server: "S" } });
 });

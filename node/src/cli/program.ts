@@ -2,7 +2,15 @@
 import { Command, CommanderError, type HelpConfiguration, InvalidArgumentError, Option } from "commander";
 import { parseBoolean } from "../contract/boolean-input.ts";
 import { badUsage, StartError } from "../platform/config/errors.ts";
-import { type Commands, type DeclaredOption, optionsOf, summaryOf, synopsisOf, TARGET_OPTIONS } from "./declaration.ts";
+import {
+  type Commands,
+  type DeclaredOption,
+  offeredTargetOptions,
+  optionsOf,
+  summaryOf,
+  synopsisOf,
+  TARGET_OPTIONS,
+} from "./declaration.ts";
 
 export interface Invocation {
   readonly name: string;
@@ -76,8 +84,10 @@ function configure(command: Command, declaration: Commands[string], args: readon
   for (const operand of declaration.operands ?? [])
     command.argument(operand.startsWith("[") ? operand : `<${operand}>`);
   for (const option of optionsOf(declaration)) command.addOption(createOption(option, args));
-  for (const option of declaration.hasTarget ? optionsOf({ options: TARGET_OPTIONS }) : [])
-    command.addOption(createOption(option, args).helpGroup("Archive:"));
+  for (const option of declaration.hasTarget ? optionsOf({ options: TARGET_OPTIONS }) : []) {
+    const isOffered = option.term in offeredTargetOptions(declaration);
+    command.addOption(createOption(option, args).helpGroup("Archive:").hideHelp(!isOffered));
+  }
   // Without an action, a command that is also a group, such as `identity`, would require a subcommand.
   command.action(() => {
     // As in `identity --data DIR rotate`, where the subcommand would not get the option.

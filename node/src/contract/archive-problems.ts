@@ -40,7 +40,11 @@ const SEE_PAGE = "Fix the cause that its page names.";
 export const PROBLEM_KINDS = {
   "storage-unwritable": error("storage", "the volume is full or read-only", "Enlarge or repair the volume."),
   "volume-low": warning("storage", "the volume is nearly full", "Enlarge it, or free space."),
-  "volume-split": error("storage", "blobs/ is on another mount than the data folder", "Move it onto the volume."),
+  "volume-split": error(
+    "storage",
+    "the folder blobs/ is on another mount than the data folder",
+    "Move it onto the volume.",
+  ),
   "index-damaged": error("storage", "the index of captures is damaged", "Run archive-node rebuild."),
   "bucket-failing": error("storage", "the bucket of the files fails", "Check the bucket and its credentials."),
   "folder-unresponsive": error("storage", "a mounted folder does not respond", "Check the file server."),
@@ -64,7 +68,11 @@ export const PROBLEM_KINDS = {
     "a takedown has moved another version or copy of a file into the trash",
     "Withdraw the pages that must stay hidden and restore the file, or erase it.",
   ),
-  "withdrawal-misdated": error("collections", "a withdrawal has an invalid date", "Withdraw the page again."),
+  "withdrawal-misdated": error(
+    "collections",
+    "a withdrawal has an invalid date",
+    "Withdraw the page with the right dates, then restore the old entry, which hides at least its whole year.",
+  ),
   "withdrawal-requested": warning("collections", "a peer asks for a withdrawal", "Accept or reject the request."),
 
   "opensearch-failing": error("search", "OpenSearch cannot be used", "Check its servers and credentials."),

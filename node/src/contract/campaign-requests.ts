@@ -60,7 +60,10 @@ export const OptionsSchema = Type.Object(
           bytes: removableLimit("Bytes received."),
           seconds: removableLimit("Duration."),
         },
-        { ...CLOSED, description: "Of each participant in each run, unless it has its own." },
+        {
+          ...CLOSED,
+          description: "Of each participant in each run, unless it has its own. It can only lower `bytes`.",
+        },
       ),
     ),
     delayMs: Type.Optional(Type.Integer({ minimum: 0, description: "Between two requests to a host." })),

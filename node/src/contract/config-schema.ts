@@ -168,7 +168,8 @@ export const NodeConfigSchema = Type.Object({
   }),
   collections: Type.Array(CollectionConfigSchema, {
     maxItems: 256,
-    description: "The collections. The first is used when no collection is specified.",
+    description:
+      "The collections. Crawls, `serve --in-place` and `kubectl archive upload` use the first unless one is named. Commands such as `archive-node upload` use `default`.",
     "x-absent": "`default`, which is public until an administrator changes it",
   }),
   sites: Type.Optional(
@@ -472,7 +473,7 @@ export const NodeConfigSchema = Type.Object({
   notifications: Type.Optional(
     Type.Union([ConfiguredDestinationSchema, Type.Array(ConfiguredDestinationSchema, { maxItems: 16 })], {
       description:
-        "Who is notified when a crawl ends, fails or is blocked, a backup fails, or a peer is unreachable for five minutes: one destination, or a list of them.",
+        "Who is notified of [events and problems](../operate/monitoring.md#notifications): one destination, or a list of them.",
       "x-absent": "no notifications",
     }),
   ),

@@ -19,7 +19,7 @@ const proxyUrl = (description: string, variable: string) =>
 export const OutgoingConfigSchema = Type.Object(
   {
     httpProxy: proxyUrl("Proxy for `http` URLs", "HTTP_PROXY"),
-    httpsProxy: proxyUrl("Proxy for `https` URLs and peers", "HTTPS_PROXY"),
+    httpsProxy: proxyUrl("Proxy for `https` URLs, peers and mail servers", "HTTPS_PROXY"),
     noProxy: Type.Optional(
       Type.Array(Type.String({ maxLength: 300 }), {
         maxItems: 256,

@@ -341,7 +341,7 @@ export const EDIT_STATES: readonly EditState[] = [
     kind: "deleted-mirror",
     merge: latestWins,
     liveRestore: "skipped",
-    contents: "the last rules of mirrors that earlier versions deleted",
+    contents: "read for a mirror without `mirror-last-rules`; never written",
   }),
   defineState({
     kind: "mirror-last-rules",

@@ -25,7 +25,7 @@ export const COMMANDS: Commands = {
       "Ctrl-C does not cancel it.",
     options: {
       "--supersede NAME...":
-        "Supersedes this backup although the archive lacks some of its files, or its key. Repeatable.",
+        "Supersedes this backup although the archive lacks some of its files, or its key. Repeatable. Needs `--data`.",
     },
     isInterruptible: true,
     run: async ({ supersede }, io) => {
@@ -65,7 +65,7 @@ export const COMMANDS: Commands = {
     run: showing("backup-write-lists", ({ readme }) => `lists written: see ${readme} in the data folder`),
   }),
   backups: archiveCommand({
-    description: "Lists the backups in the bucket of the running node with their numbers of files, newest first.",
+    description: "Lists the backups of the running node with their numbers of files, newest first.",
     isInterruptible: true,
     run: async (_input, { callIfRunning, show }) => {
       const rows = requireRunning(await callIfRunning("backup-list", {}));
@@ -84,6 +84,7 @@ export const COMMANDS: Commands = {
     },
   }),
   restore: archiveCommand({
+    isLocalOnly: true,
     description:
       "Restores missing files from a backup into the running archive, except withdrawn files. Ctrl-C does not " +
       "cancel it.",
@@ -143,6 +144,7 @@ export const COMMANDS: Commands = {
     run: showing("unknown-files-dismiss", ({ dismissed }) => `${dismissed} files dismissed`),
   }),
   "restore cancel": archiveCommand({
+    isLocalOnly: true,
     description: "Cancels the restore that `restore` started. The files that it has added stay.",
     run: cancelling("restore"),
   }),

@@ -51,8 +51,8 @@ const OPTIONS = {
     "Request nothing more from a host after this much. Responses in progress are stored whole. Default: `10GiB`.",
   "--max-pages N":
     "Each participant ends its run after this many pages and those in progress, unless it has its own limit. Default: no limit.",
-  "--max-size SIZE": "The same for the size, such as `500GB`.",
-  "--max-time TIME": "The same for the duration, such as `7d`.",
+  "--max-size SIZE": "The same for the size, such as `500GB`, but a participant can only lower it.",
+  "--max-time TIME": "Like `--max-pages`, for the duration, such as `7d`.",
   "--delay TIME": "Delay between two requests to a host, such as `500ms`. Default: `1s`.",
   "--lease TIME": "How long a participant that does not respond keeps its sites. Default: `10m`.",
   ...OF_THIS_ARCHIVE,
@@ -61,8 +61,8 @@ const OPTIONS = {
 const TERMS = {
   ...OF_THIS_ARCHIVE,
   "--max-pages N": "Take no more sites in a run after this many pages. Default: the limit of the campaign.",
-  "--max-size SIZE": "The same for the size, such as `500GB`.",
-  "--max-time TIME": "The same for the duration, such as `7d`.",
+  "--max-size SIZE": "The same for the size, such as `500GB`, but a lower limit of the campaign applies.",
+  "--max-time TIME": "Like `--max-pages`, for the duration, such as `7d`.",
   "--delay TIME": "Least delay between two requests to a host. Default: that of the campaign.",
   "--network CIDR...": "A private network in which seeds may be. Default: only public addresses.",
 } as const;
@@ -302,7 +302,7 @@ export const COMMANDS: Commands = {
       "--name NAME": "Its name in this archive. Default: `CAMPAIGN`.",
       "--collection NAME": "Local name of the owner's collection. Default: the owner's name, if it is free.",
       "--digest DIGEST": "From `campaign offers --json`. Fails if the seeds or terms have changed since.",
-      "--accept-changes": "Approve new seeds and a wider scope in advance.",
+      "--accept-changes": "Approve new seeds, a wider scope and further runs in advance. Each run resets the limits.",
       "--keep-all": "Copy all files of the collection, not only this archive's share.",
       "--without-browser": "Take no sites that need a browser.",
       ...TERMS,
@@ -327,7 +327,8 @@ export const COMMANDS: Commands = {
     description: "Changes the given limits of this archive in a peer's campaign. An empty value restores the default.",
     operands: ["NAME"],
     options: {
-      "--accept-changes BOOLEAN": "`true`: approve new seeds and a wider scope in advance.",
+      "--accept-changes BOOLEAN":
+        "`true`: approve new seeds, a wider scope and further runs in advance. Each run resets the limits.",
       "--keep-all BOOLEAN": "`true`: copy all files of the collection.",
       "--browser BOOLEAN": "`false`: take no sites that need a browser.",
       "--suspend BOOLEAN": "`true`: crawl nothing for the campaign.",

@@ -226,8 +226,9 @@ export const COMMANDS: Commands = {
     },
   }),
   "collection copy": archiveCommand({
+    isLocalOnly: true,
     description:
-      "Copies the files of a collection that stay in place at its sources into the archive's own storage, in the background. They are served meanwhile. `source show` has the progress. Needs a running node.",
+      "Copies the files of a collection that stay in place at its sources into the archive's own storage, in the background. They are served meanwhile. `source show` has the progress. Needs a running node. For a source in the configuration file or an ArchiveNode, set `copy` there instead.",
     operands: ["NAME"],
     options: { "--stop": "Leave the remaining files, and new ones, in place. Copies that exist are kept." },
     run: async ({ name, stop }, { call, say }) => {

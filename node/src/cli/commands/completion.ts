@@ -1,5 +1,5 @@
 /** `archive-node completion`: scripts that complete commands and options in a shell, without starting the program. */
-import { type Commands, command, optionsOf, TARGET_OPTIONS } from "../declaration.ts";
+import { type Commands, command, offeredTargetOptions, optionsOf } from "../declaration.ts";
 import { oneOf } from "../option-values.ts";
 
 /** What may follow these words: further words, and options. */
@@ -27,10 +27,10 @@ function choicesOf(commands: Commands): Choices {
     choices.set(name, found);
     return found;
   };
-  for (const [name, { options, hasTarget }] of Object.entries(commands)) {
+  for (const [name, declaration] of Object.entries(commands)) {
     const words = name.split(" ");
     for (const [at, word] of words.entries()) after(words.slice(0, at).join(" ")).words.add(word);
-    const all = optionsOf({ options: { ...options, ...(hasTarget && TARGET_OPTIONS) } });
+    const all = optionsOf({ options: { ...declaration.options, ...offeredTargetOptions(declaration) } });
     after(name).options.push(...all.map(({ term }) => term.replace(/ .*/, "")));
   }
   return new Map([...choices].toSorted(([one], [other]) => other.length - one.length));

@@ -70,7 +70,7 @@ const CRAWL = {
     "--private-networks":
       "With `--server`: also fetch from private networks, as `--data` always does. For administrators.",
     "--proxy URL": "Proxy for this crawl instead of the node's, such as `http://proxy.example.org:3128`.",
-    "--proxy-credentials DIR": "Folder with the files `username` and `password` for `--proxy`.",
+    "--proxy-credentials DIR": "Folder with the files `username` and `password` for `--proxy`. Needs `--data`.",
   },
   isInterruptible: true,
 } as const;

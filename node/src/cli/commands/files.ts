@@ -20,9 +20,9 @@ export const COMMANDS: Commands = {
   withdraw: archiveCommand({
     hasPreview: true,
     description:
-      "Permanently removes a file from a collection, with its captures and its text. The bytes are deleted when " +
-      "no other collection has the file. Sync from peers does not restore it; an upload does only with " +
-      "`?again=true`.",
+      "Removes a file from a collection, with its captures and its text. The bytes are deleted when " +
+      "no other collection has the file. Sync from peers does not restore it, but `upload --again` does, and so does " +
+      "`collection recover --file` while the trash, a backup or a mirror has it.",
     operands: ["HASH"],
     options: { ...IN_COLLECTION, "--trash": "Keep the file in the trash, from which it can be restored for 30 days." },
     run: async (file, { call, show }) => {
@@ -52,7 +52,7 @@ export const COMMANDS: Commands = {
     hasPreview: true,
     description:
       "Hides the captures of a URL, including future ones. A trailing `*` makes the URL a prefix. The stored " +
-      "files keep the captures, and only token holders can download them.",
+      "files keep the captures, and only contributors can download these files.",
     operands: ["ADDRESS"],
     options: {
       ...IN_COLLECTION,
@@ -84,11 +84,12 @@ export const COMMANDS: Commands = {
     },
   }),
   free: archiveCommand({
+    isLocalOnly: true,
     hasPreview: true,
     description:
       "Deletes this node's copy of a file after enough trusted peers have proven that they have it and promised " +
-      "to keep it. Needs a running node. A policy copies the file back only if it requires a number of copies " +
-      "and too few are left.",
+      "to keep it. Needs a running node. A full mirror downloads the file again. A policy does so only if it " +
+      "requires a number of copies and too few are left.",
     operands: ["HASH"],
     options: IN_COLLECTION,
     run: async ({ hash, collection }, { call, show, json }) => {
@@ -116,6 +117,7 @@ export const COMMANDS: Commands = {
     },
   }),
   verify: archiveCommand({
+    isLocalOnly: true,
     description:
       "Reads all stored files, and lists those that are missing or damaged. The node repairs them from its " +
       "peers. Needs a running node. Exits with 1 if some are not repaired yet. " +

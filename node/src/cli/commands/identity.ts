@@ -80,8 +80,8 @@ export const COMMANDS: Commands = {
   }),
   "identity protect": command({
     description:
-      "Creates a recovery key, or uses the one in KEYFILE. It can move a stopped node to a new identity. Store " +
-      "it on another machine.",
+      "Creates a recovery key, or uses the one in KEYFILE. The node must be stopped. The key can move it to a new identity. Store " +
+      "the key on another machine.",
     operands: ["KEYFILE"],
     options: { ...DATA, ...JSON_OUTPUT },
     run: async ({ data, keyfile }, io) => {

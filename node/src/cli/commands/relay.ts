@@ -7,7 +7,7 @@ import { tableOf } from "../table.ts";
 
 export const COMMANDS: Commands = {
   "relay on": archiveCommand({
-    description: "Relays encrypted connections between trusted peers that cannot reach each other.",
+    description: "Relays encrypted connections between trusted peers or group members that cannot reach each other.",
     options: {
       "--bandwidth SIZE": "Bytes per second for all of them together. Default: the previous limit, at first `10Mi`.",
     },

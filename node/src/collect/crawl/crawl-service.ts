@@ -123,7 +123,7 @@ export interface CrawlObstacle {
 const time = (description: string) => Type.Optional(Type.Number({ description: `${description}, epoch milliseconds` }));
 /** A paused run still has the state `running` while it finishes its file. */
 export const RunFiguresSchema = Type.Object({
-  isCurrent: flag("Otherwise the settings have just changed, and the other members describe the previous ones"),
+  isCurrent: flag("Otherwise the settings have just changed, and the other fields describe the previous ones"),
   isOver: flag("No run is in progress or requested, and all that was fetched can be read"),
   isPaused: flag("The run and the schedule are suspended"),
   round: count("Counts its runs"),

@@ -50,8 +50,8 @@ export const CrawlConfigSchema = Type.Object({
     Type.String({
       ...PATH,
       description:
-        "File with additional seed URLs: text, CSV or a bookmark export, optionally compressed with gzip. See " +
-        "[Lists of URLs](../curate/crawl.md#crawl-a-list-of-urls).",
+        "File with additional seed URLs: text, CSV, XLSX or a bookmark export, optionally compressed with gzip. See " +
+        "[Lists of URLs](crawl-settings.md#lists-of-urls).",
       "x-absent": "none",
     }),
   ),
@@ -108,7 +108,11 @@ export const CrawlConfigSchema = Type.Object({
           maxLength: 2048,
           description: "URL prefix of the pages to which the steps apply.",
         }),
-        do: Type.Array(PageStepSchema, { minItems: 1, maxItems: 50, description: "Steps, run in order." }),
+        do: Type.Array(PageStepSchema, {
+          minItems: 1,
+          maxItems: 50,
+          description: "Steps, run in order. Each has one action.",
+        }),
       }),
       {
         maxItems: 100,
@@ -136,7 +140,11 @@ export const CrawlConfigSchema = Type.Object({
     {
       pages: Type.Integer({ minimum: 1, default: DEFAULT_CRAWL_LIMITS.pages, description: "Pages." }),
       bytes: Type.Integer({ minimum: 1, default: DEFAULT_CRAWL_LIMITS.bytes, description: "Bytes received." }),
-      seconds: Type.Integer({ minimum: 1, default: DEFAULT_CRAWL_LIMITS.seconds, description: "Duration." }),
+      seconds: Type.Integer({
+        minimum: 1,
+        default: DEFAULT_CRAWL_LIMITS.seconds,
+        description: "Duration, without pauses and downtime.",
+      }),
     },
     {
       default: DEFAULT_CRAWL_LIMITS,
@@ -179,7 +187,8 @@ export const CrawlConfigSchema = Type.Object({
   userAgent: Type.Optional(
     Type.String({
       pattern: "^[ -~]{1,500}$",
-      description: "User agent of the crawler. Its first word is matched against `robots.txt`.",
+      description:
+        "User agent of the crawler. Its name for `robots.txt` is the word after `(compatible;`, or else the first word. `Mozilla` counts as `archive-node`.",
       "x-absent": "`archive-node/1.0 (web archive)`",
     }),
   ),

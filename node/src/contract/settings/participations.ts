@@ -26,7 +26,11 @@ export const ParticipationSchema = Type.Object({
   ),
   limits: Type.Optional(
     Type.Object(
-      { pages: limit("Pages."), bytes: limit("Bytes received."), seconds: limit("Duration.") },
+      {
+        pages: limit("Pages."),
+        bytes: limit("Bytes received. If the limit of the campaign is lower, that applies."),
+        seconds: limit("Duration."),
+      },
       {
         description: "This archive takes no more work in a run when it reaches one of these.",
         "x-absent": "those of the campaign",

@@ -19,7 +19,7 @@ export const RelaySchema = Type.Object(
     ),
   },
   {
-    description: "Relays encrypted connections between trusted peers that cannot reach each other.",
+    description: "Relays encrypted connections between trusted peers or group members that cannot reach each other.",
     "x-absent": "administrators decide in the browser or by command; off until then",
   },
 );

@@ -20,7 +20,7 @@ export const WatchSchema = Type.Object({
     Type.String({
       minLength: 1,
       maxLength: 1024,
-      description: "A search. A notification is sent when a new page matches it.",
+      description: "A search of at most 1,000 characters. A notification is sent when a new page matches it.",
       "x-absent": "`url` is required",
     }),
   ),

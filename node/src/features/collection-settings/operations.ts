@@ -151,7 +151,7 @@ export const COLLECTION_OPERATIONS = {
   "collection-save": operation({
     summary: "Create a collection, or replace its settings",
     description:
-      "A member that is left out keeps its value, so no restriction is lifted by omission. To lift one, send `[]`, " +
+      "A field that is left out keeps its value, so no restriction is lifted by omission. To lift one, send `[]`, " +
       '`0`, `""`, `"none"` or `"all"`. A new collection needs `access`. Only an administrator of the whole archive creates or ' +
       "features a collection.",
     input: CollectionChangeSchema,
@@ -261,7 +261,7 @@ export const COLLECTION_OPERATIONS = {
   "collection-describe": operation({
     summary: "Change the description of a collection",
     description:
-      "A member that is left out keeps its value. Only an administrator changes `isSilent`, and only one of the " +
+      "A field that is left out keeps its value. Only an administrator changes `isSilent`, and only one of the " +
       "whole archive `isFeatured`.",
     input: Type.Object({ name: TypedName, ...DescriptionChangeSchema.properties }),
     output: CollectionDescriptionSchema,

@@ -22,7 +22,7 @@ export const EXPORT_OPERATIONS = {
     input: Type.Object({
       rows: Type.Enum(["captures", "texts", "links"], { description: "What each line describes" }),
       collections: Type.Array(Type.String(), { maxItems: 64, description: "Without `q`, only the first is exported" }),
-      q: text("A search query"),
+      q: text("A search query of at most 1,000 characters"),
       from: text("With `q`: only captures from this time on"),
       to: text("With `q`: only captures up to this time, inclusive"),
       sort: Type.Optional(Type.Enum(["newest", "oldest"], { description: "With `q`: the order of the pages" })),

@@ -68,7 +68,8 @@ export const copyListRoutes: FastifyPluginAsyncTypebox<CopyListRoutesOptions> = 
       bodyLimit: COPY_LISTS.requestBytes,
       validatorCompiler: strictBody,
       schema: {
-        summary: "Have this node check its copies of a collection against their hashes; for trusted peers",
+        summary:
+          "Have this node check its copies of a collection against their hashes; for trusted peers, and group members in its placement",
         body: CollectionRefSchema,
         response: { 202: VerificationSchema, ...ProblemReplies },
       },

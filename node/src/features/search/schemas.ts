@@ -39,7 +39,7 @@ const Hit = Type.Object({
     Type.String({
       description:
         "Path that replays the page, even if only another node has it. Absent if that node does not serve its " +
-        "pages to peers, as in earlier versions",
+        "pages to peers",
     }),
   ),
 });

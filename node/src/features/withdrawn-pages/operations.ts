@@ -75,7 +75,7 @@ export const WITHDRAWN_PAGE_OPERATIONS = {
     summary: "Withdraw a page",
     description:
       "Its captures are hidden in lists, searches and archived pages, including future captures and those of " +
-      "peers. The stored files keep them; only token holders can download these files. Repeating the request " +
+      "peers. The stored files keep them; only contributors can download these files. Repeating the request " +
       "updates the reason.",
     input: Type.Object({
       collection: CollectionName,

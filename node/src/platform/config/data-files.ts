@@ -58,12 +58,12 @@ export const FILE_STATES = {
   moves: defineState({
     file: "moves.json",
     keep: "volume",
-    contents: "former identities of peers, from earlier releases; copied into the journal at the start",
+    contents: "former identities of peers; never written, but copied into the journal at the start if it exists",
   }),
   revocations: defineState({
     file: "revocations.json",
     keep: "volume",
-    contents: "revocations from `identity revoke` and from earlier releases; copied into the journal at the start",
+    contents: "revocations of identities, such as that of `identity revoke`; copied into the journal at the start",
   }),
 
   catalog: defineState({ file: "catalog.db", keep: "index", contents: "files, captures and current values" }),

@@ -16,7 +16,7 @@ export const SearchQuery = Type.Object(
       minLength: 1,
       maxLength: 1024,
       description:
-        'Words, "phrases", prefix*, -without, AND, OR, NOT, (brackets); host: (or site:) url: title: type: lang: tag: year:2010-2014',
+        'At most 1,000 characters: words, "phrases", prefix*, -without, AND, OR, NOT, (brackets); host: (or site:) url: title: type: lang: tag: year:2010-2014',
     }),
     collection: Type.Optional(
       Type.Array(CollectionName, {
@@ -66,7 +66,8 @@ export const SearchQuery = Type.Object(
       Type.Integer({
         minimum: 50,
         maximum: 10_000,
-        description: "Time limit; peers that take longer are omitted. Default: 2000, or as configured",
+        description:
+          "Time limit; peers that take longer are omitted. Default: 2000, or as configured; with `scope=local`, only the time limit of all requests",
       }),
     ),
   },

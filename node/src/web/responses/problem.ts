@@ -69,7 +69,7 @@ export const PROBLEMS = {
     status: 401,
     title: "The caller did not prove its identity",
     advice:
-      "Restart the handshake with the `challenge` of this response; both rounds must use one TLS connection that " +
+      "Restart the handshake with a new first round; both rounds must use one TLS connection that " +
       "terminates at the node.",
     retryable: false,
   },
@@ -102,7 +102,7 @@ export const PROBLEMS = {
     title: "Whole files of this collection require a valid bearer token",
     advice:
       "The collection has an embargo, exclusions or withdrawn pages, and the file may contain hidden captures: " +
-      "send the token, or read single captures.",
+      "send a contributor's token, or read single captures.",
     retryable: false,
   },
   "not-whitelisted": {

@@ -40,7 +40,7 @@ export const campaignReportRoutes: FastifyPluginAsyncTypebox<CampaignReportRoute
     {
       config,
       schema: {
-        summary: "The signed statuses of a campaign's members, and the ends of their logs",
+        summary: "The signed statuses of a campaign's participants, and the ends of their logs",
         querystring: SummaryQuerySchema,
         response,
       },
@@ -50,7 +50,10 @@ export const campaignReportRoutes: FastifyPluginAsyncTypebox<CampaignReportRoute
 
   app.get(
     `${FEDERATION_PATH}${CAMPAIGN_REPORTS.logPath}`,
-    { config, schema: { summary: "Signed batches of a member's log of a run", querystring: LogQuerySchema, response } },
+    {
+      config,
+      schema: { summary: "Signed batches of a participant's log of a run", querystring: LogQuerySchema, response },
+    },
     async (request) => (await server.page(asPeer(callerOf(request)), request.query)) ?? unknown(),
   );
 };
