@@ -59,7 +59,8 @@ export const MirrorStatusSchema = Type.Object({
    * - `Following`: the owner has confirmed the record in force.
    * - `OwnerUnreachable`: the last record applies, and other holders are asked for newer ones.
    * - `Refused`: the owner does not offer the collection to this archive, or cannot be mirrored.
-   * - `Closed`: the record has a rule that this version does not know, or the owner has deleted the collection.
+   * - `Closed`: the record has a rule that this version does not know, the owner has deleted the collection or has
+   *   left, or a new owner hides more.
    * - `Conflict`: the entry has no effect, because its name belongs to another collection.
    * - `Removed`: the entry is gone. The files are kept, and the owner's restrictions still apply.
    */
