@@ -4,6 +4,7 @@ import { waitUntil } from "../../../test/testkit/wait-until.ts";
 import { createLogger } from "../platform/observability/logging.ts";
 import { createApp } from "./app.ts";
 import { KeptPorts } from "./kept-ports.ts";
+import { NO_HTTP_METRICS } from "./metrics.ts";
 
 const logger = createLogger("error", "test");
 const NEVER = new AbortController().signal;
@@ -11,7 +12,7 @@ const NEVER = new AbortController().signal;
 async function serve(ports: KeptPorts, text: string) {
   const app = createApp({
     logger,
-    metrics: { observe: () => undefined, failed: () => undefined, pageViewed: () => undefined },
+    metrics: NO_HTTP_METRICS,
     listener: "web",
   });
   app.get("/", () => text);

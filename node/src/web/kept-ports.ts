@@ -12,6 +12,7 @@ import { RunningWork } from "../platform/lifecycle/running-work.ts";
 import type { Logger } from "../platform/observability/logging.ts";
 import { type AppTls, createApp } from "./app.ts";
 import { Listener } from "./listener.ts";
+import { NO_HTTP_METRICS } from "./metrics.ts";
 
 export type PublicListener = Pick<Listener, "name" | "isOpen" | "boundTo" | "start" | "stop" | "useTls">;
 
@@ -139,7 +140,7 @@ class KeptPort {
     const { name, address, tls } = port;
     const front = createApp({
       logger,
-      metrics: { observe: () => undefined, failed: () => undefined, pageViewed: () => undefined },
+      metrics: NO_HTTP_METRICS,
       listener: name,
       tls,
     });

@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { createLogger } from "../platform/observability/logging.ts";
 import { createApp } from "./app.ts";
 import { originOf, routedUrl, withPrefixedLinks } from "./links.ts";
+import { NO_HTTP_METRICS } from "./metrics.ts";
 import { addPrimaryForwarding } from "./requests/primary-forwarding.ts";
 import { html } from "./ui/html.ts";
 
@@ -40,7 +41,7 @@ test("only paths in attributes for links get the prefix", () => {
 test("a request that a read replica forwards loses the prefix once, and its redirect gets it once", async () => {
   const options = {
     logger: createLogger("error", "test"),
-    metrics: { observe: () => {}, failed: () => {}, pageViewed: () => {} },
+    metrics: NO_HTTP_METRICS,
     listener: "web",
     publicUrl: "https://example.org/archive",
   };

@@ -19,6 +19,8 @@ export interface HttpMetrics {
   pageViewed(collection: string, isPublic: () => boolean): void;
 }
 
+export const NO_HTTP_METRICS: HttpMetrics = { observe: () => {}, failed: () => {}, pageViewed: () => {} };
+
 const MAX_NAMED = 1_000;
 /** No collection can have this name. */
 const OTHERS = "(others)";

@@ -1,6 +1,7 @@
 /** `archive-node site`: the sites of a collection. */
 
 import { SITE_ORDERS } from "../../contract/site-orders.ts";
+import { typedHost } from "../../contract/typed-host.ts";
 import { archiveCommand } from "../archive-command.ts";
 import type { Commands } from "../declaration.ts";
 import { given, oneOf } from "../option-values.ts";
@@ -55,7 +56,7 @@ export const COMMANDS: Commands = {
         ...(how && { featured: how === "featured", unlisted: how === "unlisted" }),
       };
       const isListed = await call("site-set", { collection, host, note });
-      const site = URL.parse(host)?.host || host;
+      const site = typedHost(host);
       return say(`${printable(site)} saved${isListed ? "" : `; it is not among the listed sites of ${collection}`}`);
     },
   }),

@@ -34,12 +34,6 @@ export type SiteSetting = Static<typeof SiteSettingSchema>;
 /** Like the keys of captures, a site does not depend on `www.`. */
 export const plainHost = (host: string): string => host.replace(/^www\d*\./, "");
 
-/** The host of a typed URL or host. Anything else is returned as it is, and refused when it is saved. */
-export function typedHost(typed: string): string {
-  const text = typed.trim();
-  return URL.parse(text.includes("://") ? text : `http://${text}`)?.host || text;
-}
-
 export const siteEntryKey = (collection: string, host: string): string => `${collection}/${plainHost(host)}`;
 
 export const SITES: EntryKind<SiteSetting> = {

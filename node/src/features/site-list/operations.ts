@@ -2,7 +2,8 @@
 
 import Type from "typebox";
 import { isDarkCopy } from "../../archive/access.ts";
-import { SiteNoteSchema, siteEntryKey, typedHost } from "../../contract/settings/sites.ts";
+import { SiteNoteSchema, siteEntryKey } from "../../contract/settings/sites.ts";
+import { typedHost } from "../../contract/typed-host.ts";
 import { OperationError } from "../../operations/errors.ts";
 import { contributorOf } from "../../operations/operation.ts";
 import { entryRemoved } from "../../operations/preview.ts";

@@ -2,7 +2,8 @@
 
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
-import { plainHost, type SiteSetting, siteEntryKey, typedHost } from "../../contract/settings/sites.ts";
+import { plainHost, type SiteSetting, siteEntryKey } from "../../contract/settings/sites.ts";
+import { typedHost } from "../../contract/typed-host.ts";
 import { contributorIn, PUBLIC } from "../../web/requests/declarations.ts";
 import { refusalOf } from "../../web/requests/entry-forms.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";

@@ -13,6 +13,7 @@ import type { Logger } from "../../platform/observability/logging.ts";
 import { TUNNEL } from "../../protocol/tunnel.ts";
 import { type AppTls, createApp, HTTP_LIMITS, tlsOptions } from "../app.ts";
 import { OpenConnections } from "../limits/open-connections.ts";
+import { NO_HTTP_METRICS } from "../metrics.ts";
 import { markAsInner } from "./inner-requests.ts";
 
 /** Half of a listener's connections, so that tunnels leave room for readers. */
@@ -144,7 +145,7 @@ export class InnerConnections implements Component {
     const { logger } = this.#parts;
     const { server } = createApp({
       logger,
-      metrics: { observe: () => undefined, failed: () => undefined, pageViewed: () => undefined },
+      metrics: NO_HTTP_METRICS,
       listener: this.name,
     });
     server.keepAliveTimeout = KEEP_ALIVE_MS;
