@@ -171,7 +171,10 @@ test("curators feature, describe and unlist sites in the browser, by API and by 
   expect((await fetch(`${node.webUrl}${note("zoo.example")}`, { method: "DELETE" })).status).toBe(401);
   expect(await person.send("/tokens", "/_site/notes", { ...form, title: "x".repeat(201) })).toBe(400);
 
-  expect(await command("set", "tracker.example", "--title", "Art")).toMatchObject({ exitCode: 0 });
+  expect(await command("set", "tracker.example/art", "--title", "Art")).toMatchObject({
+    exitCode: 0,
+    stdout: expect.stringMatching(/^tracker\.example saved/) as string,
+  });
   expect((await command("list", "--sort", "title")).stdout).toMatch(/blogs.*tracker\.example.*Art.*zoo.*3 of 3/s);
   for (const host of ["tracker.example", "town.example"]) await command("reset", host);
   expect((await archive.send("DELETE", note("zoo.example"))).status).toBe(204);
