@@ -58,19 +58,35 @@ test("a copy with unnoticed damage frees no other, and is replaced", async () =>
   expect(await owner.stores(rotten)).toBe(false);
 });
 
-test("a remote file that has just been verified is read from its server again", async () => {
-  let bytes: Uint8Array = sampleFile({ name: "remote", pages: 1 }).bytes;
-  await using server = await startWebsite({
+/** The file's ETag stays the same when its content changes. */
+async function serveInPlace(name: string, content: () => Uint8Array): Promise<void> {
+  const server = await startWebsite({
     "/a.warc.gz": ({ headers }, response) => {
+      const bytes = content();
       const [start = 0, end = 0] = headers.range?.match(/\d+/g)?.map(Number) ?? [];
       response.writeHead(206, { etag: '"1"', "content-range": `bytes ${start}-${end}/${bytes.length}` });
       response.end(bytes.subarray(start, end + 1));
     },
   });
-  await owner.declare({ name: "remote" });
-  const from = { urls: [`${server.url}/a.warc.gz`] };
-  await owner.configure({ sources: [{ name: "remote", collection: "remote", inPlace: true, from }] });
-  await untilMap("remote", { summary: { files: 1 } });
+  await owner.declare({ name });
+  const from = { urls: [`${cleanUp.use(server).url}/a.warc.gz`] };
+  await owner.configure({ sources: [{ name, collection: name, inPlace: true, from }] });
+  await untilMap(name, { summary: { files: 1 } });
+}
+
+test("verify finds damage at the end of a remote file", async () => {
+  const file = sampleFile({ name: "long", pages: 1, padding: randomBytes(3 * 1024 ** 2) });
+  let bytes: Uint8Array = file.bytes;
+  await serveInPlace("long", () => bytes);
+  await owner.api.searchable(file.sha256, "long");
+  expect(await owner.place.ask("verify", {})).toMatchObject({ found: 0 });
+  bytes = bytes.with(-1, 255);
+  expect(await owner.place.ask("verify", {})).toMatchObject({ found: 1, damaged: [{ hash: file.sha256 }] });
+});
+
+test("a remote file that has just been verified is read from its server again", async () => {
+  let bytes: Uint8Array = sampleFile({ name: "remote", pages: 1 }).bytes;
+  await serveInPlace("remote", () => bytes);
   await owner.place.command("copies", "verify", "remote");
   bytes = Buffer.alloc(bytes.length);
   await owner.place.ask("copies-verify", { collection: "remote" });

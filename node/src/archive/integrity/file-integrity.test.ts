@@ -5,6 +5,10 @@ import { dirname, join } from "node:path";
 import { Readable } from "node:stream";
 import { afterEach, expect, test, vi } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
+import { dataFiles } from "../../platform/config/data-files.ts";
+import { FileLocations } from "../locations/file-locations.ts";
+import { writeMarker } from "../locations/folders/object-calls.ts";
+import { replaceByMark } from "../locations/offload-mark.ts";
 import { createFileBlobStore } from "../storage/file-blob-store.ts";
 import { DamagedFiles } from "./damaged-files.ts";
 import { FileIntegrity } from "./file-integrity.ts";
@@ -22,7 +26,9 @@ async function storedFile({ isDamaged }: { readonly isDamaged: boolean }) {
   const bytes = randomBytes(4 * MIB);
   const file = { hash: digestOf("sha256", bytes), size: bytes.length };
   if (isDamaged) bytes.writeUInt8(bytes.readUInt8(9) ^ 1, 9);
-  const blobs = createFileBlobStore({ dataDir: dir.path, reserveBytes: 0 });
+  const folder = join(dir.path, "share");
+  const locations = new FileLocations({ blobs: dataFiles(dir.path).blobs, objectStore: { folder } });
+  const blobs = createFileBlobStore({ dataDir: dir.path, reserveBytes: 0, locations });
   const path = blobs.pathOf(file.hash);
   await mkdir(dirname(path), { recursive: true });
   await writeFile(path, bytes);
@@ -38,9 +44,24 @@ async function storedFile({ isDamaged }: { readonly isDamaged: boolean }) {
     const chunks = await integrity.read(file, { range: { start, end: start + length - 1 }, isReused: false });
     return Buffer.concat(await Readable.from(chunks).toArray());
   };
-  const dispose = () => integrity.stop().then(() => dir.remove());
-  return { file, bytes, path, integrity, open, range, [Symbol.asyncDispose]: dispose };
+  const dispose = async () => {
+    await integrity.stop();
+    await locations[Symbol.asyncDispose]();
+    await dir.remove();
+  };
+  return { file, bytes, path, folder, integrity, open, range, [Symbol.asyncDispose]: dispose };
 }
+
+test.each([false, true])("a routine check reads all of a file on a share (damaged: %s)", async (isDamaged) => {
+  await using stored = await storedFile({ isDamaged });
+  const { hash, size } = stored.file;
+  await mkdir(stored.folder);
+  writeMarker(stored.folder);
+  const { mtimeMs } = await fs.stat(stored.path);
+  await fs.rename(stored.path, join(stored.folder, hash));
+  await replaceByMark(stored.path, { key: hash, size, etag: `"${size}@${mtimeMs}"` });
+  expect(await stored.integrity.check(hash)).toBe(!isDamaged);
+});
 
 test("a damaged file cannot be downloaded completely in ranges", async () => {
   await using stored = await storedFile({ isDamaged: true });

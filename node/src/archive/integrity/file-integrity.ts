@@ -164,10 +164,10 @@ export class FileIntegrity {
   };
 
   /**
-   * Reads a file past the caches, and updates the list. Of a file that is only in a bucket and not on the list, it reads
-   * just the beginning: the service verifies the content, and this detects a deleted or replaced object.
+   * Reads a file past the caches, and updates the list. Of a file that is in a sampled location and not on the list, it
+   * reads just the beginning, which detects a deleted or replaced object.
    *
-   * @param isComplete - reads all bytes of a file in a bucket too
+   * @param isComplete - reads all bytes in every location
    * @returns false if the file is missing or damaged
    * @throws {StorageError} failures that say nothing about the file, such as `BUCKET_FAILED`
    */
@@ -239,7 +239,7 @@ export class FileIntegrity {
     try {
       const error = presenceError({ hash, size }, state);
       if (error !== undefined) throw error;
-      const isSampled = kind !== "complete" && state?.location.isLocal === false && !this.damaged.has(hash);
+      const isSampled = kind !== "complete" && state?.location.isSampled === true && !this.damaged.has(hash);
       const source = await blobs.open(hash);
       const chunks = kind === "served" ? reusedChunks(source, 0, size - 1) : uncachedChunks(source, state, 0, size - 1);
       for await (const _chunk of verifiedChunks(chunks, { hash, size })) {

@@ -19,7 +19,7 @@ export async function verifyAll(
   let checked = 0;
   const found = new Set<string>();
   for await (const { hash } of stored.all(signal)) {
-    if (!(await stored.check(hash, signal))) found.add(hash);
+    if (!(await stored.check(hash, signal, true))) found.add(hash);
     checked += 1;
   }
   return { checked, found: found.size, damaged: stored.damaged.listed };

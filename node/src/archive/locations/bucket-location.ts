@@ -29,6 +29,7 @@ export function bucketLocation(pathOf: (hash: string) => string, options: Bucket
   return {
     ...access,
     isLocal: false,
+    isSampled: objectStore === undefined || !("folder" in objectStore),
     stateOf: async (hash) => {
       const mark = await readMark(pathOf(hash));
       return mark && { size: mark.size, version: `${mark.key} ${mark.etag}` };

@@ -16,6 +16,8 @@ export interface FileState {
 export interface FileLocation extends Access, AsyncDisposable {
   /** False if reads go over the network, where they take longer and may cost money. */
   readonly isLocal: boolean;
+  /** Routine checks read only the beginning of its files, because a service may charge for reads. */
+  readonly isSampled: boolean;
   /** Makes no network request. `undefined` if the file is not here. */
   readonly stateOf: (hash: string) => Promise<FileState | undefined>;
   /** Opens a file for reading ranges. `undefined` if it is not here. */

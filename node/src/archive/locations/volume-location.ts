@@ -10,6 +10,7 @@ export function volumeLocation(pathOf: (hash: string) => string): FileLocation {
   return {
     ...FULL_ACCESS,
     isLocal: true,
+    isSampled: false,
     stateOf: (hash) =>
       stat(pathOf(hash), EXACT)
         .then(exactStats)

@@ -9,8 +9,8 @@ export interface StoredFiles {
   readonly damaged: DamageList;
   /** All files of the catalog, oldest first, once for each collection that has them. */
   all(signal: AbortSignal): AsyncIterable<CatalogFile>;
-  /** Whether its bytes are on the volume, or in a folder of a source. */
-  isLocal(hash: string): Promise<boolean>;
+  /** See `FileLocation.isSampled`. */
+  isSampled(hash: string): Promise<boolean>;
   /** The name of the source from which it is read in place; `undefined` if the archive has its own copy. */
   sourceOf(hash: string): Promise<string | undefined>;
   /** Where other members of the archive can read it in place; nothing if the archive has its own copy. */

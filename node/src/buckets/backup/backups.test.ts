@@ -45,7 +45,7 @@ function backupsIn(dataDir: string, parts: Partial<BackupsParts>) {
         () => {},
       ),
       all: async function* () {},
-      isLocal: unexpected,
+      isSampled: unexpected,
       sourceOf: unexpected,
       placesOf: () => [],
       check: unexpected,

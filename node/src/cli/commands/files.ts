@@ -119,8 +119,8 @@ export const COMMANDS: Commands = {
   verify: archiveCommand({
     isLocalOnly: true,
     description:
-      "Reads all stored files, and lists those that are missing or damaged. The node repairs them from its " +
-      "peers. Needs a running node. Exits with 1 if some are not repaired yet. " +
+      "Reads all stored files in full, also from buckets and sources, and lists those that are missing or damaged. " +
+      "The node repairs them from its peers. Needs a running node. Exits with 1 if some are not repaired yet. " +
       "In an archive with read replicas, it checks only the pod in which it runs.",
     run: async (_input, { call, show }) => {
       const result = await call("verify", {});

@@ -44,7 +44,7 @@ export function storedFiles({ index, blobs, ingest, integrity, volume, fileEvent
   return {
     damaged: integrity.damaged,
     all: (signal) => catalogFilesOf(index, signal),
-    isLocal: async (hash) => (await blobs.locations.stateOf(hash))?.location.isLocal === true,
+    isSampled: async (hash) => (await blobs.locations.stateOf(hash))?.location.isSampled !== false,
     sourceOf: (hash) => sourceOf({ blobs }, hash),
     check: (hash, signal, isComplete) => unlessAborted(integrity.check(hash, isComplete), signal),
     onVerified: (listener) => integrity.onVerified(listener),

@@ -121,6 +121,7 @@ export class InPlaceFiles implements AsyncDisposable {
     return {
       ...READ_ONLY,
       isLocal,
+      isSampled: !isLocal,
       // The readers refuse any other version of a file, so it has only these two.
       stateOf: async (hash) => {
         const [best] = placesOf(hash);

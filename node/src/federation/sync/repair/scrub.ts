@@ -8,7 +8,7 @@ import type { Logger } from "../../../platform/observability/logging.ts";
 import { background } from "../../../platform/scheduling/background.ts";
 
 export interface ScrubDeps {
-  readonly stored: Pick<StoredFiles, "all" | "check" | "isLocal">;
+  readonly stored: Pick<StoredFiles, "all" | "check" | "isSampled">;
   readonly logger: Pick<Logger, "error">;
 }
 
@@ -55,7 +55,7 @@ async function pass({ stored, logger }: ScrubDeps, { bytesPerSecond }: ScrubPace
     let bytes = Math.min(size, READ_BYTES);
     try {
       await stored.check(hash, signal);
-      if (await stored.isLocal(hash)) bytes = size;
+      if (!(await stored.isSampled(hash))) bytes = size;
     } catch (error) {
       // The source reports its own outage.
       const isOutage = error instanceof StorageError && error.code === "SOURCE_UNAVAILABLE";
