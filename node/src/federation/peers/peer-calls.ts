@@ -17,6 +17,8 @@ export interface PeerCall {
    * For `stream`: the response is a file. Its chunks are then large, and each is valid only until the next iteration.
    */
   readonly isFile?: boolean;
+  /** The peer may work for over a minute before it responds. Only the signal limits that time. */
+  readonly isSlow?: boolean;
 }
 
 export interface PeerResponse {

@@ -19,7 +19,7 @@ import { withUserAgent } from "./user-agent.ts";
 
 /** Maximum concurrent connections: enough for eight file transfers plus other calls. */
 const CONNECTIONS = 12;
-/** Longer than the deadline of any caller, as a last guard against a silent peer. */
+/** A last guard against a silent peer, in addition to the deadline of the caller. */
 const SILENCE_MS = 60_000;
 
 /**
@@ -38,6 +38,8 @@ export interface OutgoingRequest {
   readonly body?: string | Uint8Array;
   /** The response is a file. Its chunks are then large, and each is valid only until the next iteration. */
   readonly isFile?: boolean | undefined;
+  /** The peer may work for over a minute before it responds. Only the signal limits that time. */
+  readonly isSlow?: boolean | undefined;
   /** Asks to switch to this protocol, on a connection of its own. */
   readonly upgrade?: string | undefined;
 }
@@ -128,7 +130,7 @@ export class Channel {
       if (file !== undefined) return file;
       // Without `reset`, the library closes the connection after HEAD, and the next request would need a handshake.
       const options = { ...outgoing, reset: false, signal, highWaterMark: BUFFERED_BYTES };
-      const response = await this.#requests.request(options);
+      const response = await this.#requests.request(request.isSlow ? { ...options, headersTimeout: 0 } : options);
       return { status: response.statusCode, headers: singleHeaders(response.headers), body: response.body };
     } catch (error) {
       throw this.failure(error, signal);

@@ -90,7 +90,7 @@ async function readPage(
   const query = new URLSearchParams({ collection: source.collection, hash: original, from: String(from) });
   const { status, body } = await calls.json(
     source.nodeID,
-    { method: "GET", path: `${FILE_INDEX.path}?${query.toString()}` },
+    { method: "GET", path: `${FILE_INDEX.path}?${query.toString()}`, isSlow: true },
     { maxBytes: FILE_INDEX.responseBytes, signal: anySignal([signal, AbortSignal.timeout(PAGE_MS)]) },
   );
   if (status === 404 || status >= 500) return undefined;

@@ -203,7 +203,7 @@ export class PeerLists {
   ): Promise<Static<S>> {
     const { status, headers, body } = await this.#calls.json(
       peer,
-      { method: "POST", ...call },
+      { method: "POST", ...call, isSlow: true },
       { maxBytes: FILE_SELECTION.responseBytes, signal: anySignal([signal, AbortSignal.timeout(SEARCH_MS)]) },
     );
     if (status !== 200) throw statusError(status, headers["retry-after"]);
