@@ -109,7 +109,7 @@ async function usePlaces(
     await source.read(0, 1);
   } catch (cause) {
     adoptPlaces(locations.inPlace, hash, []);
-    throw new Error(`${messageOf(cause)}; each member must be able to read the source, at the same path`, { cause });
+    throw new Error(`${messageOf(cause)}; each replica must be able to read the source, at the same path`, { cause });
   }
 }
 

@@ -25,7 +25,7 @@ export const commandRoutes: FastifyPluginAsyncTypebox<CommandRoutesOptions> = as
   // Before the body is read into memory.
   const onRequest = async (request: FastifyRequest) => {
     if (!isFromMember(request, options)) {
-      throw new HttpProblem("auth-required", "only members of this archive may send commands");
+      throw new HttpProblem("auth-required", "only nodes of this archive may send commands");
     }
   };
   app.post(MEMBER_PATHS.commands, { config: MEMBERS, schema, bodyLimit: BODY_BYTES, onRequest }, async (request) => {

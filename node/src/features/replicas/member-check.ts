@@ -27,8 +27,7 @@ export function isHandOver(request: FastifyRequest, check: MemberCheck): boolean
 }
 
 export function requireMember(request: FastifyRequest, check: MemberCheck): void {
-  if (!isFromMember(request, check))
-    throw new HttpProblem("auth-required", "only members of this archive may call this");
+  if (!isFromMember(request, check)) throw new HttpProblem("auth-required", "only nodes of this archive may call this");
 }
 
 /**
@@ -42,7 +41,7 @@ export function requireProofWithMirrors(
 ): void {
   app.addHook("onRequest", async (request) => {
     if (collections.all().every(({ mirror }) => mirror === undefined) || isFromMember(request, check)) return;
-    throw new HttpProblem("auth-required", "this archive has mirrors, so only its own, upgraded members may call this");
+    throw new HttpProblem("auth-required", "this archive has mirrors, so only its own, upgraded nodes may call this");
   });
 }
 

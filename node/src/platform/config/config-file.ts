@@ -150,7 +150,7 @@ function problemOf(written: Members): FieldProblem | undefined {
   if (found !== undefined) return found;
   const config = written as NodeConfig;
   if (config.primary !== undefined && config.files === undefined) {
-    const problem = "needed because /primary is set: all members of an archive have the same keys and token";
+    const problem = "needed because /primary is set: all nodes of an archive have the same keys and token";
     return { path: "/files", problem };
   }
   if (config.listen.admin !== undefined && config.files?.adminTls === undefined) {

@@ -142,14 +142,14 @@ async function forward(
   if (wasForwarded(request)) {
     if (isUnreachable())
       throw new HttpProblem("primary-unavailable", "the primary is being replaced; send it again soon");
-    throw new HttpProblem("loop-detected", "a member of this archive treats this read replica as the primary");
+    throw new HttpProblem("loop-detected", "a node of this archive treats this read replica as the primary");
   }
   const signal = requestSignal(request);
   const ask = (forwarded: ForwardedRequest) =>
     withoutIdleLimit(request, () => send(forwarded, signal)).catch((error: unknown) => {
       signal.throwIfAborted();
       const detail =
-        "files are accepted by another member of this archive, which is currently unreachable; try again soon";
+        "files are accepted by another node of this archive, which is currently unreachable; try again soon";
       throw new HttpProblem("primary-unavailable", detail, { cause: error });
     });
   await refuseLaterOption(request, ask);

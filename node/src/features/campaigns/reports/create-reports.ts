@@ -19,9 +19,9 @@ export function createReports(
     watches: documents.watches,
     failed: (error) => logger.warn({ err: error }, "could not update the reports of a campaign"),
     unreachable: (peer, error) => logger.debug({ peer, err: error }, "could not fetch the reports of a campaign"),
-    refused: (refusal) => logger.warn(refusal, "refused further reports of a member of a campaign"),
+    refused: (refusal) => logger.warn(refusal, "refused further reports of an archive in a campaign"),
     rejected: (peer, reason) => {
-      logger[warned.has(peer) ? "debug" : "warn"]({ peer, reason }, "a member of a campaign sent an invalid report");
+      logger[warned.has(peer) ? "debug" : "warn"]({ peer, reason }, "an archive in a campaign sent an invalid report");
       warned.add(peer);
     },
   });

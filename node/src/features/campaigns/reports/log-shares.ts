@@ -43,7 +43,7 @@ export function roomOfAuthor(author: string, sizes: LogSizes, { sites, members }
   const authors = [...sizes.keys()];
   const common = sum(authors.map((id) => Math.max(0, usedBy(id) - reservedFor(id))));
   const unusedReserve = Math.max(0, reservedFor(author) - usedBy(author));
-  const [own, all] = ["its logs of all runs have", "the logs of all members together have"];
+  const [own, all] = ["its logs of all runs have", "the logs of all archives together have"];
   return nearest(
     room(own, allowance + reservedFor(author), usedBy(author), sites),
     room(all, allowance * COMMON, Math.min(common, allowance * COMMON) - unusedReserve, sites),
