@@ -23,7 +23,7 @@ test.each([
   for (const members of ["a", "b", "c", "d"].map((prefix) => ids(8, prefix)))
     for (const member of members) total += fill(sizes, member, { sites, members });
   expect(Math.ceil(total / MIB)).toBe(mib);
-  expect(roomOfAuthor("late", sizes, { sites, members: ["late"] }).limit).toContain("all members together");
+  expect(roomOfAuthor("late", sizes, { sites, members: ["late"] }).limit).toContain("all archives together");
 });
 
 test("beside a dishonest member, another one can report all of 100,000 sites in every run", () => {
