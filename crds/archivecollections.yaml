@@ -256,13 +256,13 @@ spec:
                       format: int32
                       minimum: 1
                       maximum: 100
-                      description: "With fewer reachable copies, new ones are made immediately. With at least this many, a node may be unavailable for 6 hours before its copies are replaced. Absent: 2."
+                      description: "With fewer reachable copies, new ones are made immediately. With at least this many, a node may be unavailable for 6 hours before its copies are replaced. Absent: 2; in a group, `targetCopies`."
                     targetCopies:
                       type: integer
                       format: int32
                       minimum: 1
                       maximum: 100
-                      description: "Desired number of copies. Absent: 3."
+                      description: "Desired number of copies. Absent: 3; in a group, `minCopies` if that is set."
                     maxCopies:
                       type: integer
                       format: int32

@@ -387,13 +387,13 @@ spec:
                             format: int32
                             minimum: 1
                             maximum: 100
-                            description: "With fewer reachable copies, new ones are made immediately. With at least this many, a node may be unavailable for 6 hours before its copies are replaced. Absent: 2."
+                            description: "With fewer reachable copies, new ones are made immediately. With at least this many, a node may be unavailable for 6 hours before its copies are replaced. Absent: 2; in a group, `targetCopies`."
                           targetCopies:
                             type: integer
                             format: int32
                             minimum: 1
                             maximum: 100
-                            description: "Desired number of copies. Absent: 3."
+                            description: "Desired number of copies. Absent: 3; in a group, `minCopies` if that is set."
                           maxCopies:
                             type: integer
                             format: int32
@@ -1097,7 +1097,7 @@ spec:
                         - Always
                         - Never
                       maxLength: 6
-                      description: "`Auto`: pods run only while a crawl needs a browser. `Always`: one pod keeps running, so that users do not wait for it. `Never`: the archive has no browser. Absent: `Auto`."
+                      description: "`Auto`: pods run only while a crawl, check or thumbnail needs a browser. `Always`: one pod keeps running, so that users do not wait for it. `Never`: the archive has no browser. Absent: `Auto`."
                     maxPods:
                       type: integer
                       format: int32
@@ -2357,7 +2357,7 @@ spec:
                           required:
                             - name
                           x-kubernetes-map-type: atomic
-                          description: Secret whose key `url` holds the URL of the webhook. Read for each notification. A port other than 443 and 80 needs a rule in `networkPolicy.extraEgress`.
+                          description: Secret whose key `url` holds the URL of the webhook. Read for each notification. A port other than 80, 443, 8443 and 8445 needs a rule in `networkPolicy.extraEgress`.
                           properties:
                             name:
                               type: string
@@ -5920,7 +5920,7 @@ spec:
                               required:
                                 - name
                               x-kubernetes-map-type: atomic
-                              description: Secret whose key `url` holds the URL of the webhook. Read for each notification. A port other than 443 and 80 needs a rule in `networkPolicy.extraEgress`.
+                              description: Secret whose key `url` holds the URL of the webhook. Read for each notification. A port other than 80, 443, 8443 and 8445 needs a rule in `networkPolicy.extraEgress`.
                               properties:
                                 name:
                                   type: string

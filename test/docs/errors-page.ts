@@ -37,7 +37,10 @@ export function errorsPage(): string {
         ],
         ["`title`, `status`", "Meaning of the code, and the HTTP status."],
         ["`detail`", "What is wrong with this request, or with the node."],
-        ["`instance`", "Id of the request. It is also in the header `ASFP-Request-Id` and in the log of the node."],
+        [
+          "`instance`",
+          "Id of the request. It is also in the header `ASFP-Request-Id` and, if the node itself failed, in its log.",
+        ],
         ["`retryable`", "Whether the same request may succeed later without a change."],
         ["`retry_after_ms`", "How long to wait before that; sometimes absent."],
       ],

@@ -56,6 +56,7 @@ export const copies = ({ id, path }: RulePlace) =>
         "How many archives, including this one, should hold each file. Mirrors with `divided` follow these numbers. The CopiesSufficient condition reports fewer than `minCopies` verified copies.",
       absent: "The `replication` of a SyncPolicy that covers the collection, if any.",
     },
+    { minCopies: "2; in a group, `targetCopies`.", targetCopies: "3; in a group, `minCopies` if that is set." },
   );
 
 export const copyState = enumOf(

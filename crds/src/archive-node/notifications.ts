@@ -15,7 +15,7 @@ const webhook = object(
     required: {
       secretRef: reference({
         description:
-          "Secret whose key `url` holds the URL of the webhook. Read for each notification. A port other than 443 and 80 needs a rule in `networkPolicy.extraEgress`.",
+          "Secret whose key `url` holds the URL of the webhook. Read for each notification. A port other than 80, 443, 8443 and 8445 needs a rule in `networkPolicy.extraEgress`.",
       }),
     },
     optional: {

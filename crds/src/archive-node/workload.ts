@@ -75,7 +75,7 @@ export const browser = object(
       mode: enumOf(
         {
           description:
-            "`Auto`: pods run only while a crawl needs a browser. `Always`: one pod keeps running, so that users do not wait for it. `Never`: the archive has no browser.",
+            "`Auto`: pods run only while a crawl, check or thumbnail needs a browser. `Always`: one pod keeps running, so that users do not wait for it. `Never`: the archive has no browser.",
           absent: "`Auto`.",
         },
         ["Auto", "Always", "Never"],

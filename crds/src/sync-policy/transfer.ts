@@ -94,7 +94,11 @@ export const failure = object(
 const copies = (description: string, absent: string) => integer({ description, absent }, { minimum: 1, maximum: 100 });
 
 /** @param rule - id of the rule about their order, and their path for its message */
-export const copyCounts = (rule: { readonly id: string; readonly field: string }, docs: Omit<Docs, "cel">) =>
+export const copyCounts = (
+  rule: { readonly id: string; readonly field: string },
+  docs: Omit<Docs, "cel">,
+  defaults = { minCopies: "2.", targetCopies: "3." },
+) =>
   object(
     {
       ...docs,
@@ -110,9 +114,9 @@ export const copyCounts = (rule: { readonly id: string; readonly field: string }
       optional: {
         minCopies: copies(
           "With fewer reachable copies, new ones are made immediately. With at least this many, a node may be unavailable for 6 hours before its copies are replaced.",
-          "2.",
+          defaults.minCopies,
         ),
-        targetCopies: copies("Desired number of copies.", "3."),
+        targetCopies: copies("Desired number of copies.", defaults.targetCopies),
         maxCopies: copies(
           "Maximum number of copies. Surplus copies that policies made, while nodes were unavailable or before this was lowered, are deleted once this many other nodes have promised to keep the file.",
           "5.",

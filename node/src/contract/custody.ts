@@ -34,8 +34,11 @@ export const CustodySchema = Type.Object({
   copies: Type.Optional(
     Type.Object(
       {
-        minCopies: count("Fewer verified copies of a file are reported as too few.", "2"),
-        targetCopies: count("Desired number of copies, including that of this archive.", "3"),
+        minCopies: count("Fewer verified copies of a file are reported as too few.", "2; in a group, `targetCopies`"),
+        targetCopies: count(
+          "Desired number of copies, including that of this archive.",
+          "3; in a group, `minCopies` if that is set",
+        ),
         maxCopies: count("Mirrors that divide the files delete surplus copies.", "5"),
       },
       { description: "How many archives should hold each file.", "x-absent": "`replication` of a policy, if any" },

@@ -22,7 +22,7 @@ export const COMMANDS: Commands = {
     operands: ["URL"],
     options: {
       "--collection NAME": "The collection of the page. Default: `default`.",
-      "--fetch": "Fetch what is missing, from trusted peers or the live sites.",
+      "--fetch": "Fetch what is missing, from partners, Memento and CDX archives, or the live sites.",
       "--private": "With `--fetch`: the site of the page may be in a private network.",
     },
     isInterruptible: true,

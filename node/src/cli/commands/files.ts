@@ -52,7 +52,7 @@ export const COMMANDS: Commands = {
     hasPreview: true,
     description:
       "Hides the captures of a URL, including future ones. A trailing `*` makes the URL a prefix. The stored " +
-      "files keep the captures, and only contributors can download these files.",
+      "files keep the captures, and only contributors, administrators and custodians get these files.",
     operands: ["ADDRESS"],
     options: {
       ...IN_COLLECTION,

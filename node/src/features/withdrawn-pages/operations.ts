@@ -75,8 +75,8 @@ export const WITHDRAWN_PAGE_OPERATIONS = {
     summary: "Withdraw a page",
     description:
       "Its captures are hidden in lists, searches and archived pages, including future captures and those of " +
-      "peers. The stored files keep them; only contributors can download these files. Repeating the request " +
-      "updates the reason.",
+      "peers. The stored files keep them; only contributors, administrators and custodians get these files. " +
+      "Repeating the request updates the reason.",
     input: Type.Object({
       collection: CollectionName,
       ...PageWithdrawalSchema.properties,
