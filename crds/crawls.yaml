@@ -447,7 +447,7 @@ spec:
                   type: array
                   maxItems: 1000
                   x-kubernetes-list-type: set
-                  description: "Hosts whose robots.txt is not obeyed, such as those under legal deposit. Each ArchiveNode must list the hosts in `spec.allowInCrawls.ignoreRobots`. Absent: None: it is obeyed everywhere."
+                  description: "Hosts whose robots.txt is not obeyed, such as those under legal deposit. Each ArchiveNode must list the hosts in `spec.allowInCrawls.ignoreRobots`. Absent: None."
                   items:
                     type: string
                     minLength: 1

@@ -625,7 +625,7 @@ spec:
                           reason: FieldValueInvalid
                 replication:
                   type: object
-                  description: "How many nodes should hold each file. Each node decides independently, and those with more free space copy more files. Copies are spread over regions, domains and networks. Absent: Every matched node copies every file."
+                  description: "How many nodes should hold each file. Defaults adapt so that the numbers do not decrease. Each node decides independently, and those with more free space copy more files. Copies are spread over regions, domains and networks. Absent: Every matched node copies every file."
                   properties:
                     minCopies:
                       type: integer

@@ -62,7 +62,7 @@ upgrade:
   waves: []
   # How long the archives of a wave must serve before the next wave begins.
   waitingTime: 10m
-  # No further archive gets new images or defaults. A return to the previous ones is not paused.
+  # No further archive begins its turn for new images or defaults. A return to the previous ones is not paused.
   paused: false
 
 # Raise these for an API server that is slow or briefly unavailable. A standby then takes over later.

@@ -54,7 +54,7 @@ export const FEDERATION_PEER_CONDITIONS = {
   },
   Ready: {
     meaning:
-      "Accepted, Trusted and Reachable on every matched node. A Memento or CDX archive is never Trusted, and need not be.",
+      "Accepted, Trusted and Reachable, and no invitation is pending or refused. A Memento or CDX archive is never Trusted, and must respond to every matched node that is not hibernated.",
     reasons: {
       Pending: READY_PENDING,
       Ready: "Nothing to do.",
@@ -64,7 +64,7 @@ export const FEDERATION_PEER_CONDITIONS = {
       BlockPending: "The peer may still have access. See the Trusted condition.",
       NotAccepted: "See the Accepted condition.",
       Suspended:
-        "`spec.suspend` is true: the peer stays trusted, but no node connects to it. Set it to false to resume.",
+        "`spec.suspend` is true: no node connects to the peer, and trust is unchanged. Set it to false to resume.",
       InvitationNotAccepted: "See the InvitationAccepted condition.",
       NotTrusted: "See the Trusted condition.",
       NotApproved:
@@ -177,7 +177,7 @@ export const SYNC_POLICY_CONDITIONS = {
     },
   },
   Programmed: {
-    meaning: "Every matched node has loaded the federation document with this policy.",
+    meaning: "Every matched node that has a matched peer has loaded the policy.",
     reasons: {
       Programmed: "Nothing to do.",
       Propagating: "See `status.targets` for the nodes that lag. Wait.",
@@ -187,7 +187,7 @@ export const SYNC_POLICY_CONDITIONS = {
         "No matched node trusts a matched peer, or one has no active FederationPeer for the mirror's owner. Correct the FederationPeers, or select other nodes.",
       NameTaken: "Another mirror with the same `spec.mirror.name` has precedence. See the Conflicted condition.",
       ReleaseTooOld:
-        "Pods of a matched node run a release without mirrors, and copy nothing for this policy. Upgrade the ArchiveNode.",
+        "Pods of a matched node run a release that copies nothing for mirrors, or ignores their quota. Upgrade the ArchiveNode.",
       Suspended: "`spec.suspend` is true: no node copies files. Set it to false to resume.",
       DryRun:
         "`spec.mode` is DryRun: nothing is copied, and the message says what would be. Set it to Enforce to start copying.",
@@ -203,7 +203,8 @@ export const SYNC_POLICY_CONDITIONS = {
     },
   },
   Ready: {
-    meaning: "Accepted, ResolvedRefs and Programmed, and some run succeeds. A mirror follows its owner at every node.",
+    meaning:
+      "Accepted, ResolvedRefs and Programmed, unless nothing is offered or all runs fail. A mirror follows its owner at every node.",
     reasons: {
       Pending: READY_PENDING,
       Ready: "Nothing to do.",

@@ -69,7 +69,7 @@ Tests compare the CRDs with released ones, and apply the sample manifests of eac
 
 - Each page begins with the fields and conditions that most users need. A nested field is required only if its parent is set.
 - An **older spelling** still works, and its row says what to prefer in new manifests.
-- A field of \`spec\` is required only where the page says so. The operator never changes a \`spec\` that you wrote: an absent field stays absent, and the column
+- A field of \`spec\` is required only where the page says so. The operator never changes a \`spec\` that you wrote: an absent field other than \`replicas\` stays absent, and the column
   *when absent* says what applies then.
 - A deprecated field is accepted, but has no effect. An object that sets one has the reason \`NotImplementedFields\` in its condition \`Accepted\`.
 - The API server refuses objects that violate a type, a bound or a rule; the message names the field.

@@ -17,7 +17,7 @@ const INTRODUCTION = `
 JSON may have comments and trailing commas. Words such as \`Public\` may have any letter case. [Options of the command
 line](command-line.md) have precedence over the file.
 
-A changed file is [applied while the node runs](settings.md#the-configuration-file). An invalid value stops
+Most changes are [applied while the node runs](settings.md#the-configuration-file). An invalid value stops
 the node from starting. Fields that the node does not know are named in its log and on the page \`/state\`, and ignored.
 If such a field resembles a restriction, such as \`embrago\` or \`excludes\`, its collection is private until the field
 is corrected; at the top level, all collections of the file are. A rule of \`login.roles\` with an unknown field gives no role.
@@ -27,7 +27,7 @@ the file: \`embargo\`; \`crawl\` with \`politeness\`, \`limits.duration\` and si
 \`wasapi\` and \`s3\`; \`backup.retention\`; \`login.clientID\`; \`storage.objectStore\`; \`endpoint.archivedSites\`; \`endpoint.replayHost\`.
 Durations have a unit: \`90s\`, \`12h\`, \`30d\`, \`2 weeks\`.
 
-Secrets are not in the file: it names files and folders that hold them, which the node reads again when they change.`;
+Secrets, except the credentials and headers of crawls, are not in the file: it names files and folders that hold them, which the node reads again when they change.`;
 
 export function configurationPage(): string {
   const { properties = {} } = NodeConfigSchema as DescribedSchema;

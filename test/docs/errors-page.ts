@@ -27,7 +27,7 @@ export function errorsPage(): string {
 [FederationPeer](federationpeer.md#conditions), [SyncPolicy](syncpolicy.md#conditions), [Crawl](crawl.md#conditions),
 [FederationGroup](federationgroup.md#conditions), [ArchiveCollection](archivecollection.md#conditions).`,
     "## Error codes of the HTTP API",
-    `Every error response of a node is an RFC 9457 problem (\`application/problem+json\`) with these fields:`,
+    `Browsers get errors as pages. Other clients get an RFC 9457 problem (\`application/problem+json\`) with these fields:`,
     table(
       ["field", "meaning"],
       [

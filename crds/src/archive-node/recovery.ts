@@ -18,7 +18,7 @@ export function requestName(docs: Docs) {
 export const restore = object(
   {
     description:
-      "Adds to the running archive what a backup at the destination has and the archive lacks, except what was withdrawn. Its restrictions apply to the archive, too. Removes no file and restarts no pod. The condition `BackupRestored` and `status.backup.restore` report progress and result.",
+      "Adds to the running archive the files that it lacks from a backup at the destination, except withdrawn ones. Its restrictions apply to the archive, too. Removes no file and restarts no pod. The condition `BackupRestored` and `status.backup.restore` report progress and result.",
     absent: "No restore.",
   },
   {

@@ -121,7 +121,7 @@ export const storage = object(
       retention: enumOf(
         {
           description:
-            "What happens to volumes and identity when the ArchiveNode is deleted; the last value applies. The operator performs the deletion, so they are kept if no operator is running at that time.",
+            "What happens to the volumes and a generated identity when the ArchiveNode is deleted; the last value applies. Cache replicas always lose their volumes. The operator performs the deletion, so they are kept if no operator is running at that time.",
           absent: "`Retain`: an ArchiveNode of the same name reuses both.",
         },
         ["Retain", "Delete"],
@@ -162,7 +162,7 @@ export const storage = object(
 export const readers = object(
   {
     description:
-      "With `storage.objectStore`, all pods but the primary run in the StatefulSet `NAME-reader`, and their volumes are caches. Without it, this has no effect.",
+      "With `storage.objectStore` or `storage.filesVolume`, all pods but the primary run in the StatefulSet `NAME-reader`, and their volumes are caches. Otherwise this has no effect.",
     absent: "Cache volumes of `storage.size`.",
   },
   {
@@ -328,7 +328,10 @@ export const backup = object(
         absent: "Backups list these files and their withdrawals, but do not contain them.",
       }),
       retention: object(
-        { description: "Which backups are kept, besides the newest.", absent: "All of them." },
+        {
+          description: "Which backups are kept, besides the newest, uncontinued ones and those of a former node id.",
+          absent: "All of them.",
+        },
         {
           optional: {
             copies: integer({ description: "Number of most recent backups to keep." }, { minimum: 1, maximum: 1000 }),

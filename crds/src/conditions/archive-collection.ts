@@ -36,7 +36,7 @@ export const ARCHIVE_COLLECTION_CONDITIONS = {
     },
   },
   Restricted: {
-    meaning: "Present and True only while the collection is stricter than this spec. Does not gate Ready.",
+    meaning: "Present and True only while rules besides this spec apply to the collection. Does not gate Ready.",
     reasons: {
       DeclaredTwice:
         "`spec.collections` of the ArchiveNode or another object has the same collection, and the stricter of all applies. Remove one of them.",
@@ -50,7 +50,10 @@ export const ARCHIVE_COLLECTION_CONDITIONS = {
     meaning: "Present if a number of copies is set: every file has `minCopies` verified copies. Does not gate Ready.",
     reasons: copiesSufficient,
   },
-  Reconciling: { meaning: "Present and True only while the archive applies a change.", reasons: reconciling },
+  Reconciling: {
+    meaning: "Present and True only while the object is neither Ready nor Stalled.",
+    reasons: reconciling,
+  },
   Stalled: {
     meaning: "Present and True only when the spec cannot take full effect without intervention.",
     reasons: {

@@ -31,7 +31,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
   },
   Ready: {
     meaning:
-      "Available, CertificateValid, TrustSynced, ConfigSynced and StorageReady are all True, every pod is ready, the load balancer, if requested, has an address, and the backups need no decision or correction.",
+      "Available, CertificateValid, TrustSynced, ConfigSynced and StorageReady are all True, Stalled is absent, every pod is ready, the load balancer, if requested, has an address, and the backups need no decision or correction.",
     reasons: {
       Pending: READY_PENDING,
       Ready: "The archive is running as specified. Nothing to do.",
@@ -42,7 +42,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
       Starting: "Pods are starting or restarting. Wait; Reconciling reports if it takes too long.",
       PodsMissing:
         "Reads are served, but by fewer pods than `spec.replicas`. The message names the missing pod and says whether uploads wait for it.",
-      NotAvailable: "Too few pods are ready. See the Available condition.",
+      NotAvailable: "See the Available condition.",
       CertificateInvalid: "See the CertificateValid condition.",
       TrustNotSynced: "See the TrustSynced condition.",
       ConfigNotSynced: "See the ConfigSynced condition.",
@@ -92,7 +92,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
     },
   },
   Available: {
-    meaning: "Reads are served: at least one pod is ready.",
+    meaning: "At least one pod is ready, and the primary is not degraded. Also True during hibernation.",
     reasons: {
       MinimumReplicasAvailable:
         "Reads and writes are served. Nothing to do, unless the message reports a problem with a crawl, an ingest source, Redis or similar.",
@@ -103,13 +103,13 @@ export const ARCHIVE_NODE_CONDITIONS = {
       PodsStarting: "Pods are starting or restarting. Wait; Reconciling reports if it takes too long.",
       PodsNotCreated:
         "No pod can be created; the message names the cause, such as a quota, a missing ServiceAccount, or a pod that is stuck terminating.",
-      PodsDegraded: "A pod serves reads but refuses writes; the message says why (disk full, damaged index).",
+      PodsDegraded: "The primary serves reads but refuses writes; the message says why (disk full, damaged index).",
       Pending: READY_PENDING,
     },
   },
   ReplicasSynced: {
     meaning:
-      "The read replicas have the primary's files. Present only when `spec.replicas` is more than 1. Does not gate Ready.",
+      "The read replicas follow the primary, at most 100 files behind. Present only when `spec.replicas` is more than 1. Does not gate Ready.",
     reasons: {
       Synced: "Nothing to do.",
       Pending: READY_PENDING,
@@ -139,8 +139,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
     },
   },
   CertificateValid: {
-    meaning:
-      "The certificate of the federation port and the delegation of the service key are valid and not about to expire.",
+    meaning: "The certificate of the federation port and the delegation of the service key are valid.",
     reasons: {
       Valid: "Nothing to do.",
       Pending: READY_PENDING,
@@ -200,7 +199,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
     },
   },
   StorageReady: {
-    meaning: "Every volume is bound and has the requested size.",
+    meaning: "Every volume, except those of cache replicas, is bound and has the requested size.",
     reasons: {
       Bound: "Nothing to do.",
       LimitReached: "A volume is nearly full and may not grow further. Raise `spec.storage.autoGrow.limit`.",
@@ -318,7 +317,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
   },
   FilesDamaged: {
     meaning:
-      "Present and True only while stored files are missing or damaged, until the bucket, a peer or another pod has repaired them. Does not gate Ready: everything else is served.",
+      "Present and True only while files of the primary are missing or damaged, until the bucket, a peer or another pod has repaired them. Does not gate Ready: everything else is served.",
     reasons: {
       NotRepaired:
         "Upload the files again, or restore them from a backup; the message has the command that lists them. The archive tries to repair them at least every hour.",

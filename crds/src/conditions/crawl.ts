@@ -22,7 +22,7 @@ const OWNER_GONE =
 export const CRAWL_CONDITIONS = {
   Accepted: {
     meaning:
-      "The spec is valid, and the ArchiveNode in `status.owner` allows it. While it is False, a Crawl that has started is paused.",
+      "The spec is valid, and the ArchiveNode in `status.owner` allows it. While it is False, a Crawl that has started is paused, except with ReleaseTooOld or OwnerGone.",
     reasons: { Accepted: "Nothing to do.", Pending: READY_PENDING, ...refusals, OwnerGone: OWNER_GONE },
   },
   Ready: {
@@ -63,9 +63,9 @@ export const CRAWL_CONDITIONS = {
       Stopped: "An administrator has stopped the crawl in the archive.",
     },
   },
-  Reconciling: { meaning: "Present and True only until the archive has applied the spec.", reasons: reconciling },
+  Reconciling: { meaning: "Present and True only while the Crawl is neither Ready nor Stalled.", reasons: reconciling },
   Stalled: {
-    meaning: "Present and True only when the Crawl cannot make progress without intervention.",
+    meaning: "Present and True only when the last run has failed, or an unfinished Crawl is not accepted.",
     reasons: { NotAccepted: "See the Accepted condition.", Failed: "See the Failed condition." },
   },
   Suspended: {

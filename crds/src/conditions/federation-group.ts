@@ -84,7 +84,7 @@ export const FEDERATION_GROUP_CONDITIONS = {
     },
   },
   Reconciling: {
-    meaning: "Present and True only while the archive joins, leaves or applies a change.",
+    meaning: "Present and True only while the object is neither Ready nor Stalled.",
     reasons: reconciling,
   },
   Stalled: {

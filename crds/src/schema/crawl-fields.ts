@@ -129,7 +129,7 @@ export const readOnlyPosts = set(
 export const ignoreRobots = set(
   {
     description: "Hosts whose robots.txt is not obeyed, such as those under legal deposit.",
-    absent: "None: it is obeyed everywhere.",
+    absent: "None.",
   },
   string(
     { description: "`example.org`, `*.example.org` for all subdomains, or `*` for all hosts." },

@@ -129,7 +129,7 @@ export const replication = copyCounts(
   { id: "policy-copies-order", field: "replication" },
   {
     description:
-      "How many nodes should hold each file. Each node decides independently, and those with more free space copy more files. Copies are spread over regions, domains and networks.",
+      "How many nodes should hold each file. Defaults adapt so that the numbers do not decrease. Each node decides independently, and those with more free space copy more files. Copies are spread over regions, domains and networks.",
     absent: "Every matched node copies every file.",
   },
 );

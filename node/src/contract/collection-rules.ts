@@ -26,7 +26,7 @@ export const CollectionRulesSchema = Type.Object({
     minimum: 0,
     "x-absent": "0",
     description:
-      "Captures younger than this are hidden, and only contributors can download whole files. 0: no embargo.",
+      "Captures younger than this are hidden, and users need the role `contributor` for whole files. 0: no embargo.",
   }),
   exclude: Type.Array(Type.String({ minLength: 1, maxLength: 2048 }), {
     maxItems: MAX_EXCLUSIONS,

@@ -264,7 +264,8 @@ export const NodeConfigSchema = Type.Object({
         ageSeconds: Type.Optional(
           Type.Integer({
             minimum: 0,
-            description: "Backups older than this are deleted, except the newest.",
+            description:
+              "Backups older than this are deleted, except the newest and [those that do not expire](backups.md#if-a-backup-has-files-that-the-archive-has-lost).",
             "x-absent": "no limit",
           }),
         ),
@@ -288,7 +289,7 @@ export const NodeConfigSchema = Type.Object({
   restoreFrom: Type.Optional(
     Type.Union([Type.String(PATH), BackupFolder], {
       description:
-        "A location as in `backup.destination`. An archive without any files is restored from the " +
+        "A location as in `backup.destination`. An archive that never had files is restored from the " +
         "default backup there.",
       "x-absent": "the archive starts empty",
     }),

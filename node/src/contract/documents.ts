@@ -180,7 +180,11 @@ export const PolicyEntrySchema = Type.Object({
   timeZone: Type.Optional(
     Type.String({ ...TimeZoneSchema, ...described("IANA name, for `schedule` and `windows`.", "UTC") }),
   ),
-  jitterSeconds: seconds(0, "Maximum random delay of each run.", "a tenth of the interval, at most 300"),
+  jitterSeconds: seconds(
+    0,
+    "Maximum random delay of each run.",
+    "a tenth of the interval, at most 300; none for a `schedule`",
+  ),
   windows: Type.Optional(
     Type.Array(WindowSchema, { maxItems: 16, ...described("When transfers may begin.", "always") }),
   ),

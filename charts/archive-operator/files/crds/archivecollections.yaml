@@ -211,7 +211,7 @@ spec:
                   type: array
                   maxItems: 64
                   x-kubernetes-list-type: atomic
-                  description: "The only peers that may mirror the collection, besides its custodians. Absent: Every trusted peer that may download its files."
+                  description: "The only peers that may mirror the collection, besides its custodians. Absent: Every peer that may download its files."
                   items:
                     type: object
                     description: One archive.
@@ -249,7 +249,7 @@ spec:
                         reason: FieldValueInvalid
                 copies:
                   type: object
-                  description: "How many archives, including this one, should hold each file. Mirrors with `divided` follow these numbers. The CopiesSufficient condition reports fewer than `minCopies` verified copies. Absent: The `replication` of a SyncPolicy that covers the collection, if any."
+                  description: "How many archives, including this one, should hold each file. Defaults adapt so that the numbers do not decrease. Mirrors with `divided` follow these numbers. The CopiesSufficient condition reports fewer than `minCopies` verified copies. Absent: The `replication` of a SyncPolicy that covers the collection, if any."
                   properties:
                     minCopies:
                       type: integer

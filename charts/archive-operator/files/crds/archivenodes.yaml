@@ -206,7 +206,7 @@ spec:
                   description: "Number of pods, each with its own volume. One is the primary and accepts writes: the first, unless another was promoted. The others are read replicas, which copy its files and keep serving while it is unavailable. With `storage.objectStore` they read the files from the bucket instead: see `readers`. 0 hibernates the node and keeps the volumes. This is the only field with a stored default, because `kubectl scale` cannot read an absent field. Absent: 1, set by the API server."
                 readers:
                   type: object
-                  description: "With `storage.objectStore`, all pods but the primary run in the StatefulSet `NAME-reader`, and their volumes are caches. Without it, this has no effect. Absent: Cache volumes of `storage.size`."
+                  description: "With `storage.objectStore` or `storage.filesVolume`, all pods but the primary run in the StatefulSet `NAME-reader`, and their volumes are caches. Otherwise this has no effect. Absent: Cache volumes of `storage.size`."
                   properties:
                     cacheSize:
                       x-kubernetes-int-or-string: true
@@ -350,7 +350,7 @@ spec:
                         type: array
                         maxItems: 64
                         x-kubernetes-list-type: atomic
-                        description: "The only peers that may mirror the collection, besides its custodians. Absent: Every trusted peer that may download its files."
+                        description: "The only peers that may mirror the collection, besides its custodians. Absent: Every peer that may download its files."
                         items:
                           type: object
                           description: One archive.
@@ -380,7 +380,7 @@ spec:
                               reason: FieldValueInvalid
                       copies:
                         type: object
-                        description: "How many archives, including this one, should hold each file. Mirrors with `divided` follow these numbers. The CopiesSufficient condition reports fewer than `minCopies` verified copies. Absent: The `replication` of a SyncPolicy that covers the collection, if any."
+                        description: "How many archives, including this one, should hold each file. Defaults adapt so that the numbers do not decrease. Mirrors with `divided` follow these numbers. The CopiesSufficient condition reports fewer than `minCopies` verified copies. Absent: The `replication` of a SyncPolicy that covers the collection, if any."
                         properties:
                           minCopies:
                             type: integer
@@ -905,7 +905,7 @@ spec:
                         type: array
                         maxItems: 1000
                         x-kubernetes-list-type: set
-                        description: "Hosts whose robots.txt is not obeyed, such as those under legal deposit. Absent: None: it is obeyed everywhere."
+                        description: "Hosts whose robots.txt is not obeyed, such as those under legal deposit. Absent: None."
                         items:
                           type: string
                           minLength: 1
@@ -1235,7 +1235,7 @@ spec:
                         - Retain
                         - Delete
                       maxLength: 6
-                      description: "What happens to volumes and identity when the ArchiveNode is deleted; the last value applies. The operator performs the deletion, so they are kept if no operator is running at that time. Absent: `Retain`: an ArchiveNode of the same name reuses both."
+                      description: "What happens to the volumes and a generated identity when the ArchiveNode is deleted; the last value applies. Cache replicas always lose their volumes. The operator performs the deletion, so they are kept if no operator is running at that time. Absent: `Retain`: an ArchiveNode of the same name reuses both."
                     filesVolume:
                       type: object
                       required:
@@ -3016,7 +3016,7 @@ spec:
                       type: array
                       maxItems: 1000
                       x-kubernetes-list-type: set
-                      description: "Hosts whose robots.txt Crawls may ignore. Absent: None: it is obeyed everywhere."
+                      description: "Hosts whose robots.txt Crawls may ignore. Absent: None."
                       items:
                         type: string
                         minLength: 1
@@ -3465,7 +3465,7 @@ spec:
                       type: object
                       required:
                         - request
-                      description: "Adds to the running archive what a backup at the destination has and the archive lacks, except what was withdrawn. Its restrictions apply to the archive, too. Removes no file and restarts no pod. The condition `BackupRestored` and `status.backup.restore` report progress and result. Absent: No restore."
+                      description: "Adds to the running archive the files that it lacks from a backup at the destination, except withdrawn ones. Its restrictions apply to the archive, too. Removes no file and restarts no pod. The condition `BackupRestored` and `status.backup.restore` report progress and result. Absent: No restore."
                       properties:
                         request:
                           type: string
@@ -3517,7 +3517,7 @@ spec:
                       description: "Also back up the files that stay at sources with `inPlace`. Absent: Backups list these files and their withdrawals, but do not contain them."
                     retention:
                       type: object
-                      description: "Which backups are kept, besides the newest. Absent: All of them."
+                      description: "Which backups are kept, besides the newest, uncontinued ones and those of a former node id. Absent: All of them."
                       properties:
                         copies:
                           type: integer
@@ -5815,7 +5815,7 @@ spec:
                           description: Also back up the files that stay at sources with `inPlace`.
                         retention:
                           type: object
-                          description: Which backups are kept, besides the newest.
+                          description: Which backups are kept, besides the newest, uncontinued ones and those of a former node id.
                           properties:
                             copies:
                               type: integer

@@ -35,7 +35,8 @@ const POLICY_OPTIONS = {
   "--interval TIME": "Time between two runs, such as `30s`, `5m` or `1h`. Default: `5m`.",
   "--schedule CRON": "When runs start, such as `30 2 * * *`. Replaces the interval.",
   "--time-zone NAME": "For the schedule and the windows, such as `Europe/Berlin`. Default: `UTC`.",
-  "--jitter TIME": "Maximum random delay of each run. Default: a tenth of the interval, at most `5m`.",
+  "--jitter TIME":
+    "Maximum random delay of each run. Default: a tenth of the interval, at most `5m`; none for a schedule.",
   "--window TIMES...":
     "When transfers may begin: `22:00-06:00`, or with days and a bandwidth: `Mon-Fri 22:00-06:00 10Mi`.",
   "--min-copies N": "With fewer reachable copies, new ones are made immediately. Default: `2`.",

@@ -244,7 +244,7 @@ export const PROBLEMS = {
   "payload-too-large": {
     status: 413,
     title: "The body exceeds this node's size limit",
-    advice: "Split the file, or raise `limits.uploadBytes`.",
+    advice: "Send a smaller body or, for an archive file, raise `limits.uploadBytes`.",
     retryable: false,
   },
   "uri-too-long": {
@@ -421,7 +421,8 @@ export const PROBLEMS = {
   "primary-unavailable": {
     status: 503,
     title: "The primary of this archive is unreachable",
-    advice: "Retry after the time in `Retry-After`. Only the primary accepts files; reads are not affected.",
+    advice:
+      "Retry after the time in `Retry-After`. Only the primary accepts files; replicas still serve their own captures.",
     retryable: true,
     retryAfterMs: 5_000,
   },
