@@ -61,11 +61,10 @@ const rules = object(
   },
   {
     optional: {
-      access: enumOf({ description: "Who may read it at most.", absent: "As at the owner." }, [
-        "Public",
-        "Federation",
-        "Private",
-      ]),
+      access: enumOf(
+        { description: "Anything but `Public` hides the mirror from all readers.", absent: "As at the owner." },
+        ["Public", "Federation", "Private"],
+      ),
       embargo,
       exclude,
       visibilityRules,

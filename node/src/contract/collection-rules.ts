@@ -20,20 +20,21 @@ export const MAX_EXCLUSIONS = 1_000;
 export const CollectionRulesSchema = Type.Object({
   access: Type.Union([Type.Literal("Public"), Type.Literal("Federation"), Type.Literal("Private")], {
     description:
-      "Who may read it: everyone, trusted peers, or only users with a role in it. The access token has all " + "roles.",
+      "Who may read it: everyone, trusted peers, or only users with a role in it. The access token has all roles. " +
+      "A mirror can be read only if it is `Public`.",
   }),
   embargoSeconds: Type.Integer({
     minimum: 0,
     "x-absent": "0",
     description:
-      "Captures younger than this are hidden, and users need the role `contributor` for whole files. 0: no embargo.",
+      "Captures younger than this are hidden. Whole files then need the role `contributor`, which mirrors ignore. 0: no embargo.",
   }),
   exclude: Type.Array(Type.String({ minLength: 1, maxLength: 2048 }), {
     maxItems: MAX_EXCLUSIONS,
     "x-absent": "none",
     description:
-      "URLs to hide: a URL or URL prefix, a host, `*.example.org`, or a SURT prefix. If there are any, only " +
-      "contributors can download whole files.",
+      "URLs to hide: a URL or URL prefix, a host, `*.example.org`, or a SURT prefix. Whole files then " +
+      "need the role `contributor`, which mirrors ignore.",
   }),
   visibilityRules: Type.Optional(
     Type.Array(Type.String({ minLength: 1, maxLength: 2200 }), {
