@@ -49,14 +49,14 @@ export const collectionName = (id: string, field: string, description: string) =
 
 export const embargo = duration({
   description:
-    "Captures younger than this are not shown. Whole files then need the role `contributor`, which mirrors ignore. `6m` is six minutes; for six months, write `186d`.",
+    "Captures younger than this are not shown. Whole files then need the role `contributor`; at a mirror, no role suffices. `6m` is six minutes; for six months, write `186d`.",
   absent: "None.",
 });
 
 export const exclude = atomicList(
   {
     description:
-      "Captures to hide from all read paths: URLs or URL prefixes (`https://example.org/private`), hosts (`example.org`, `*.example.org` for all subdomains), SURT prefixes (`org,example)/private`). Query parameters are compared in alphabetical order. The Accepted condition reports invalid entries. Whole files then need the role `contributor`, which mirrors ignore.",
+      "Captures to hide from all read paths: URLs or URL prefixes (`https://example.org/private`), hosts (`example.org`, `*.example.org` for all subdomains), SURT prefixes (`org,example)/private`). Query parameters are compared in alphabetical order. The Accepted condition reports invalid entries. Whole files then need the role `contributor`; at a mirror, no role suffices.",
   },
   string({ description: "URL, host or SURT prefix." }, { minLength: 1, maxLength: 2048 }),
   { maxItems: 1000 },

@@ -110,7 +110,7 @@ export const trust = object(
       mode: enumOf(
         {
           description:
-            "`Public`: any node that proves its key, with the lowest quotas. `Private`: only configured peers.",
+            "`Public`: any node that proves its key, with the lowest quotas. `Private`: only trusted peers, members of its groups, and archives in its campaigns.",
           absent: "`Private`.",
         },
         ["Public", "Private"],

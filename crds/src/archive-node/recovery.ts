@@ -124,12 +124,10 @@ export const backupResults = {
     {
       required: {
         request: requestName({ description: "The request." }),
-        state: enumOf({ description: "A backup that failed is retried; `BackupHealthy` has the cause." }, [
-          "Pending",
-          "Running",
-          "Succeeded",
-          "Failed",
-        ]),
+        state: enumOf(
+          { description: "A backup that failed is retried, unless it was cancelled; `BackupHealthy` has the cause." },
+          ["Pending", "Running", "Succeeded", "Failed"],
+        ),
       },
       optional: { backup: backupName({ description: "The backup that was made." }) },
     },

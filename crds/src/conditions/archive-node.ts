@@ -295,7 +295,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
         "As NotContinued, but a later backup has files and does not record the loss, or `spec.restoreFrom.backup` selected an older backup without `ifPresent`.",
       NotContinued:
         "The archive lacks files or restrictions of an earlier backup, for example because its volume was lost. Add them with `spec.backup.restore`, or continue without them with `spec.backup.supersede`.",
-      Failed: "The message says why. Fix the cause; the backup is retried within an hour.",
+      Failed: "The message says why. Fix the cause; the backup is retried within an hour, unless it was cancelled.",
       DrillFailed:
         "The last restore drill failed. Fix the cause in the message, then run `kubectl archive backup drill`.",
       Incomplete:
@@ -386,7 +386,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
   },
   ProblemFree: {
     meaning:
-      "No pod reports a problem with the severity `error`. The message has the code of each problem, and its subject and cause unless they are confidential. Absent while the primary runs an older release, or no pod runs. Does not gate Ready.",
+      "No pod reports a problem with the severity `error`. The message has the code of each problem, and usually its subject and cause. It can name private collections, but no withdrawn URL. Absent while the primary runs an older release, or no pod runs. Does not gate Ready.",
     reasons: {
       NoProblems: "Nothing to do.",
       OnlyWarnings: "Nothing has failed. The message names what needs attention.",

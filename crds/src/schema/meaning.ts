@@ -67,7 +67,7 @@ export function peerAddressRules(id: string, field: string): readonly CelRule[] 
     cel({
       id: `${id}-form`,
       rule: `!self.startsWith('https://') || self.matches('${PEER_ADDRESS}')`,
-      message: `${field} must consist of https://, a host, and a port if it is not 443: no user, query, fragment or space`,
+      message: `${field} must consist of https://, a host, and a port if it is not 443, and may have a path: no user, query, fragment or space`,
     }),
   ];
 }

@@ -27,14 +27,14 @@ export const CollectionRulesSchema = Type.Object({
     minimum: 0,
     "x-absent": "0",
     description:
-      "Captures younger than this are hidden. Whole files then need the role `contributor`, which mirrors ignore. 0: no embargo.",
+      "Captures younger than this are hidden. Whole files then need the role `contributor`; at a mirror, no role suffices. 0: no embargo.",
   }),
   exclude: Type.Array(Type.String({ minLength: 1, maxLength: 2048 }), {
     maxItems: MAX_EXCLUSIONS,
     "x-absent": "none",
     description:
       "URLs to hide: a URL or URL prefix, a host, `*.example.org`, or a SURT prefix. Whole files then " +
-      "need the role `contributor`, which mirrors ignore.",
+      "need the role `contributor`; at a mirror, no role suffices.",
   }),
   visibilityRules: Type.Optional(
     Type.Array(Type.String({ minLength: 1, maxLength: 2200 }), {

@@ -169,7 +169,7 @@ export const NodeConfigSchema = Type.Object({
   collections: Type.Array(CollectionConfigSchema, {
     maxItems: 256,
     description:
-      "The collections. Crawls, `serve --in-place` and `kubectl archive upload` use the first unless one is named. Commands such as `archive-node upload` use `default`.",
+      "The collections. `serve --crawl` and `serve --in-place` use the first, as do the commands `crawl` and `kubectl archive upload` unless one is named. Commands such as `archive-node upload` use `default`.",
     "x-absent": "`default`, which is public until an administrator changes it",
   }),
   sites: Type.Optional(

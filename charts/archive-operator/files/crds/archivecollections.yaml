@@ -128,7 +128,7 @@ spec:
                   minLength: 2
                   maxLength: 32
                   pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
-                  description: "Captures younger than this are not shown. Whole files then need the role `contributor`, which mirrors ignore. `6m` is six minutes; for six months, write `186d`. Absent: None."
+                  description: "Captures younger than this are not shown. Whole files then need the role `contributor`; at a mirror, no role suffices. `6m` is six minutes; for six months, write `186d`. Absent: None."
                   x-kubernetes-validations:
                     - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
                       message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
@@ -151,7 +151,7 @@ spec:
                   type: array
                   maxItems: 1000
                   x-kubernetes-list-type: atomic
-                  description: "Captures to hide from all read paths: URLs or URL prefixes (`https://example.org/private`), hosts (`example.org`, `*.example.org` for all subdomains), SURT prefixes (`org,example)/private`). Query parameters are compared in alphabetical order. The Accepted condition reports invalid entries. Whole files then need the role `contributor`, which mirrors ignore."
+                  description: "Captures to hide from all read paths: URLs or URL prefixes (`https://example.org/private`), hosts (`example.org`, `*.example.org` for all subdomains), SURT prefixes (`org,example)/private`). Query parameters are compared in alphabetical order. The Accepted condition reports invalid entries. Whole files then need the role `contributor`; at a mirror, no role suffices."
                   items:
                     type: string
                     minLength: 1

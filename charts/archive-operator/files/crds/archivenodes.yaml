@@ -275,7 +275,7 @@ spec:
                         minLength: 2
                         maxLength: 32
                         pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
-                        description: "Captures younger than this are not shown. Whole files then need the role `contributor`, which mirrors ignore. `6m` is six minutes; for six months, write `186d`. Absent: None."
+                        description: "Captures younger than this are not shown. Whole files then need the role `contributor`; at a mirror, no role suffices. `6m` is six minutes; for six months, write `186d`. Absent: None."
                         x-kubernetes-validations:
                           - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
                             message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
@@ -298,7 +298,7 @@ spec:
                         type: array
                         maxItems: 1000
                         x-kubernetes-list-type: atomic
-                        description: "Captures to hide from all read paths: URLs or URL prefixes (`https://example.org/private`), hosts (`example.org`, `*.example.org` for all subdomains), SURT prefixes (`org,example)/private`). Query parameters are compared in alphabetical order. The Accepted condition reports invalid entries. Whole files then need the role `contributor`, which mirrors ignore."
+                        description: "Captures to hide from all read paths: URLs or URL prefixes (`https://example.org/private`), hosts (`example.org`, `*.example.org` for all subdomains), SURT prefixes (`org,example)/private`). Query parameters are compared in alphabetical order. The Accepted condition reports invalid entries. Whole files then need the role `contributor`; at a mirror, no role suffices."
                         items:
                           type: string
                           minLength: 1
@@ -1656,7 +1656,7 @@ spec:
                         - Public
                         - Private
                       maxLength: 7
-                      description: "`Public`: any node that proves its key, with the lowest quotas. `Private`: only configured peers. Absent: `Private`."
+                      description: "`Public`: any node that proves its key, with the lowest quotas. `Private`: only trusted peers, members of its groups, and archives in its campaigns. Absent: `Private`."
                     require:
                       type: string
                       enum:
@@ -1785,7 +1785,7 @@ spec:
                             message: "discovery.seeds[] must start with https://: nodes support TLS 1.3 only"
                             reason: FieldValueInvalid
                           - rule: "!self.startsWith('https://') || self.matches('^https://([^\\\\[\\\\]/?#@:\\\\s]+|\\\\[[0-9A-Fa-f:.]+\\\\])(:([0-9]{1,4}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5]))?(/[^?#\\\\s]*)?$')"
-                            message: "discovery.seeds[] must consist of https://, a host, and a port if it is not 443: no user, query, fragment or space"
+                            message: "discovery.seeds[] must consist of https://, a host, and a port if it is not 443, and may have a path: no user, query, fragment or space"
                             reason: FieldValueInvalid
                     allowNetworks:
                       type: array
@@ -1936,7 +1936,7 @@ spec:
                           message: "endpoint.advertised must start with https://: nodes support TLS 1.3 only"
                           reason: FieldValueInvalid
                         - rule: "!self.startsWith('https://') || self.matches('^https://([^\\\\[\\\\]/?#@:\\\\s]+|\\\\[[0-9A-Fa-f:.]+\\\\])(:([0-9]{1,4}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5]))?(/[^?#\\\\s]*)?$')"
-                          message: "endpoint.advertised must consist of https://, a host, and a port if it is not 443: no user, query, fragment or space"
+                          message: "endpoint.advertised must consist of https://, a host, and a port if it is not 443, and may have a path: no user, query, fragment or space"
                           reason: FieldValueInvalid
                     publicURL:
                       type: string
@@ -1967,7 +1967,7 @@ spec:
                               message: "endpoint.mtls.advertised must start with https://: nodes support TLS 1.3 only"
                               reason: FieldValueInvalid
                             - rule: "!self.startsWith('https://') || self.matches('^https://([^\\\\[\\\\]/?#@:\\\\s]+|\\\\[[0-9A-Fa-f:.]+\\\\])(:([0-9]{1,4}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5]))?(/[^?#\\\\s]*)?$')"
-                              message: "endpoint.mtls.advertised must consist of https://, a host, and a port if it is not 443: no user, query, fragment or space"
+                              message: "endpoint.mtls.advertised must consist of https://, a host, and a port if it is not 443, and may have a path: no user, query, fragment or space"
                               reason: FieldValueInvalid
                       x-kubernetes-validations:
                         - rule: "!has(self.advertised) || (has(self.mode) && self.mode == 'Enabled')"
@@ -6782,7 +6782,7 @@ spec:
                             - Succeeded
                             - Failed
                           maxLength: 9
-                          description: A backup that failed is retried; `BackupHealthy` has the cause.
+                          description: A backup that failed is retried, unless it was cancelled; `BackupHealthy` has the cause.
                         backup:
                           type: string
                           maxLength: 20

@@ -300,7 +300,7 @@ spec:
                             message: "endpoints[].url must start with https://: nodes support TLS 1.3 only"
                             reason: FieldValueInvalid
                           - rule: "!self.startsWith('https://') || self.matches('^https://([^\\\\[\\\\]/?#@:\\\\s]+|\\\\[[0-9A-Fa-f:.]+\\\\])(:([0-9]{1,4}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5]))?(/[^?#\\\\s]*)?$')"
-                            message: "endpoints[].url must consist of https://, a host, and a port if it is not 443: no user, query, fragment or space"
+                            message: "endpoints[].url must consist of https://, a host, and a port if it is not 443, and may have a path: no user, query, fragment or space"
                             reason: FieldValueInvalid
                       priority:
                         type: integer

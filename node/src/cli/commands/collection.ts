@@ -257,7 +257,7 @@ export const COMMANDS: Commands = {
   }),
   "collection restore": archiveCommand({
     description:
-      "Rebuilds this archive's collections from their mirrors, and rejoins its groups. `URL` is the address of one holder, which becomes a trusted peer. Import the identity key first. Needs a running node.",
+      "Rebuilds this archive's collections from their mirrors, and rejoins its groups. `URL` is the address of one holder, which the rebuild trusts. A member of a group may need your approval afterwards. Import the identity key first. Needs a running node.",
     operands: ["URL"],
     options: {
       "--node-id ID": "The node id that the mirror must have.",

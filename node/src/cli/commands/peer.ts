@@ -89,7 +89,7 @@ export const COMMANDS: Commands = {
   }),
   "peer list": archiveCommand({
     description:
-      "Lists peers and archives that are waiting for approval. Other commands accept a name, a node id or its first 8 or more characters as `PEER`.",
+      "Lists peers and archives that are waiting for approval. Other commands, except `peer approve`, accept a name, a node id or its first 8 or more characters as `PEER`.",
     run: async (_input, { call, show }) => {
       const all = await allPeers(call);
       const rows = [...all.peers, ...otherArchivePeers(all)];

@@ -211,7 +211,7 @@ export const CrawlConfigSchema = Type.Object({
     Type.Record(Type.String(), Type.String({ maxLength: 2048 }), {
       description:
         "`user:password` for Basic authentication, by origin such as `https://example.org`. Those in the URLs of " +
-        "`seeds` are moved here. They are not stored or shown. Not for campaigns.",
+        "`seeds` are moved here. They are not recorded in captures or shown. Not for campaigns.",
       "x-absent": "none",
     }),
   ),

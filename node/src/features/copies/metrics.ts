@@ -23,7 +23,11 @@ export function createCopyMetrics(registry: Registry, summaries: () => readonly 
     "Minimum number of copies, for each collection that this archive owns and that has one",
     ({ minCopies }) => minCopies,
   );
-  gauge("copies_min", "Verified copies that every file of such a collection has", ({ fewestCopies }) => fewestCopies);
+  gauge(
+    "copies_min",
+    "Verified copies that every file has, for each own collection with a minimum number of copies",
+    ({ fewestCopies }) => fewestCopies,
+  );
   gauge("files_at_risk", "Files with fewer verified copies than the minimum", ({ filesAtRisk, isUnconfirmed }) =>
     isUnconfirmed && filesAtRisk === 0 ? undefined : filesAtRisk,
   );

@@ -14,7 +14,7 @@ export function createTunnelMetrics(registry: Registry, open: () => number): (li
   });
   const closed = addCounter(registry, {
     name: "archivestream_tunnels_limited_total",
-    help: "Such connections that a limit closed: too many connections, or unauthenticated for too long",
+    help: "Incoming tunnel, reverse or relayed connections that a limit closed: too many connections, or unauthenticated for too long",
     labels: { limit: LIMITS },
   });
   return (limit) => closed.inc({ limit });
