@@ -241,7 +241,7 @@ export const SYNC_POLICY_CONDITIONS = {
     },
   },
   ConsentPending: {
-    meaning: "Present and True only while a change of the mirror's owner awaits consent. Does not gate Ready.",
+    meaning: "Present and True only while a change made by the mirror's owner awaits consent. Does not gate Ready.",
     reasons: consentPending,
   },
   Reconciling: { meaning: "Present and True only while reconciliation is in progress.", reasons: reconciling },

@@ -13,7 +13,7 @@ export const ARCHIVE_COLLECTION_CONDITIONS = {
       NameReserved:
         "The object has no effect, because a deleted collection had this name, or it is the public name of another one. If only `publicName` is refused, the rest applies. Choose another name.",
       NoRoom:
-        "An archive can declare 256 collections, and its objects can have 512 KiB together. A further collection has no effect, and one that is too large shows nothing.",
+        "An archive can declare 256 collections, and its objects can have 512 KiB together. A further collection has no effect. Beyond that size, those with the largest specs show nothing.",
       PeerNotFound:
         "A custodian or holder names a FederationPeer that does not exist, has no node id yet, or does not select the archive. All else applies. Create it, or correct the name.",
       NotAllowed:
@@ -39,9 +39,9 @@ export const ARCHIVE_COLLECTION_CONDITIONS = {
     meaning: "Present and True only while rules besides this spec apply to the collection. Does not gate Ready.",
     reasons: {
       DeclaredTwice:
-        "`spec.collections` of the ArchiveNode or another object has the same collection, and the stricter of all applies. Remove one of them.",
+        "`spec.collections` of the ArchiveNode or another object has the same collection, and the restrictions of all apply. Remove one of them.",
       AwaitingHolders:
-        "The collection is private until its holders have confirmed that a restore or a promotion lost no later rules. Wait.",
+        "The collection may have lost later rules, and is private until holders respond: all after a restore, or one after a failover or a forced promotion. Wait, or reopen it.",
       Inherited:
         "The collection keeps the restrictions that its name had before, for example in a backup or in the browser. Add them to the spec, or lift them with `kubectl archive collection ARCHIVE lift NAME`.",
     },

@@ -48,7 +48,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
       ConfigNotSynced: "See the ConfigSynced condition.",
       StorageNotReady: "See the StorageReady condition.",
       RestoreNeeded:
-        "The pods serve, but the archive lacks files of its backups. Restore or supersede the backup, as the message says.",
+        "The pods serve, but the archive lacks files or restrictions of its backups. Restore or supersede the backup, as the message says.",
       BackupMisconfigured:
         "The pods serve, but cannot use the bucket of `spec.backup`. Correct the Secret or the permissions, as the message says.",
       Stalled: "The operator cannot make progress. See the Stalled condition.",
@@ -116,7 +116,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
       CopyingFiles:
         "A read replica lacks files, so requests that are routed to it do not find them yet. Wait; metric `archivestream_replica_lag_files` says how many.",
       NotFollowing:
-        "A read replica still serves its files, but has stopped replicating. The message says why, and what to do.",
+        "A read replica has stopped replicating. It still serves its files, unless it has received a restriction that it cannot apply. The message says why, and what to do.",
       NotSupported:
         "The pods run a release without read replicas, so each pod is a separate archive. Set `spec.version` to the operator's release, or `spec.replicas` to 1.",
     },
@@ -188,7 +188,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
       ReleaseTooOld:
         "The pods run an earlier release, which does not support some entries, or ignores the outgoing proxy. Such entries are left out, and unsupported access rules are replaced by stricter ones. Run the operator's release.",
       SpecNotApplied:
-        "The spec cannot be applied, so the pods run an earlier configuration. It has the restrictions of the spec. See the Stalled condition.",
+        "The spec cannot be applied, so the pods run an earlier configuration, with the restrictions of `spec.collections` and `spec.login`. See the Stalled condition.",
       RestrictionsPending:
         "The spec cannot be applied, and some of its restrictions are not in effect, so content may be more accessible than it says. Do what the message says.",
       Suspended: "Changes, including restrictions, are not delivered while `spec.suspend` is true. Set it to false.",
@@ -317,7 +317,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
   },
   FilesDamaged: {
     meaning:
-      "Present and True only while files of the primary are missing or damaged, until the bucket, a peer or another pod has repaired them. Does not gate Ready: everything else is served.",
+      "Present and True only while files of the primary are missing or damaged, until they are repaired from the bucket, a peer or another pod. Does not gate Ready: everything else is served.",
     reasons: {
       NotRepaired:
         "Upload the files again, or restore them from a backup; the message has the command that lists them. The archive tries to repair them at least every hour.",

@@ -8,7 +8,7 @@ const refusals = {
   NotAllowed:
     "The message names what `spec.allowInCrawls` or `spec.capabilities` of the ArchiveNode lacks. Change the Crawl, or ask the archive's administrator.",
   NotTrusted:
-    "Two archives of the campaign do not trust each other. The message names the missing FederationPeer or group.",
+    "The owner and another archive of the campaign do not trust each other, or the owner is not in `spec.group`. The message names the missing FederationPeer or group.",
   InvalidSpec: "The spec passes the schema but is invalid; the message names the field. Change that field.",
   SeedsNotFound: "A ConfigMap of `spec.seedsRefs` does not exist, or lacks the key `seeds`. Create it.",
   NoRoom: "The Crawls of the ArchiveNode are too many or too large together. Delete those that have ended.",
@@ -17,7 +17,7 @@ const refusals = {
 } as const;
 
 const OWNER_GONE =
-  "The ArchiveNode in `status.owner` was deleted, or has another identity. Edits have no effect. Restore it with its identity, or delete the Crawl and create it again.";
+  "The ArchiveNode in `status.owner` was deleted, or has another identity. Edits have no effect. Restore the ArchiveNode with its identity, or delete the Crawl and create it again.";
 
 export const CRAWL_CONDITIONS = {
   Accepted: {
@@ -70,7 +70,7 @@ export const CRAWL_CONDITIONS = {
   },
   Suspended: {
     meaning: "Present and True only while `spec.suspend` is true.",
-    reasons: { SuspendedByUser: "Nothing is fetched, and no run starts. Set it to false to continue." },
+    reasons: { SuspendedByUser: "Nothing is fetched, and no run starts. Set `spec.suspend` to false to continue." },
   },
 } as const satisfies Readonly<Record<string, ConditionDefinition>>;
 

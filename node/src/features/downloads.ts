@@ -41,7 +41,7 @@ export function download<Input extends TObject, Style = never>(
 }
 
 export const readReport = operation.readOnly({
-  summary: "The next part of a report that the caller has opened",
+  summary: "The next part of a report, export or list of seeds that the caller has opened",
   input: Type.Object({ id: ReportId }),
   output: Type.Union([Type.String(), Type.Null()], { description: "It may be empty; `null` after the last part" }),
   role: "reader",

@@ -196,7 +196,7 @@ export const CAMPAIGN_OPERATIONS = {
   }),
   "campaign-delete": operation({
     ...CHANGING,
-    summary: "Delete a campaign of this archive",
+    summary: "Delete a campaign that this archive owns",
     input: Named,
     run: async (needs, { name }, { caller, author }) => {
       authorizeChange(needs, name, "delete", caller);

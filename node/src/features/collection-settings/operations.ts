@@ -216,7 +216,7 @@ export const COLLECTION_OPERATIONS = {
     http: `GET ${PATH}/inherited-rules`,
   }),
   "collection-lift": operation({
-    summary: "Lift the restrictions that a collection keeps of a backup or of an earlier collection",
+    summary: "Lift the restrictions that a collection has inherited from a backup or an earlier collection",
     description: "Its own settings then apply as they are written. Withdrawals stay.",
     input: OfCollection,
     output: Type.Object({ lifted: Type.Optional(Type.String({ description: "Absent if it kept none" })) }),

@@ -21,8 +21,7 @@ const HOUR_MS = 3_600_000;
 
 export const COPY_OPERATIONS = {
   "copies-summaries": operation.readOnly({
-    summary: "The state of the copies of all collections",
-    description: "Lists the collections that the caller administers.",
+    summary: "The state of the copies of all collections that the caller administers",
     output: Type.Array(CopySummarySchema),
     ...OF_ANY,
     run: async (needs, _input, { caller }) => overseenSummaries(needs, caller),

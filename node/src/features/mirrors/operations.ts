@@ -149,7 +149,7 @@ export const MIRROR_OPERATIONS = {
   }),
   "mirror-consent": operation({
     ...CHANGE,
-    summary: "Accept a change of the owner that waits for consent",
+    summary: "Accept a change that the owner has made and that waits for consent",
     input: Decision,
     output: NoResult,
     timeoutMs: ALL_FILES_MS,
@@ -159,7 +159,7 @@ export const MIRROR_OPERATIONS = {
   }),
   "mirror-decline": operation({
     ...CHANGE,
-    summary: "Decline a change of the owner",
+    summary: "Decline a change that the owner has made",
     description: "The owner is told. Consent remains possible.",
     input: Decision,
     output: NoResult,

@@ -159,7 +159,7 @@ export const RESTORE_OPERATIONS = {
     http: { route: `DELETE ${PATH}/:name`, status: 204 },
   }),
   "collection-reopen": operation({
-    summary: "Apply the present settings of a closed collection, without the record that may be lost",
+    summary: "Reopen a closed collection with its present settings, without waiting for later records of holders",
     input: OfCollection,
     output: Type.Boolean({ description: "Whether it was closed" }),
     role: "administrator",

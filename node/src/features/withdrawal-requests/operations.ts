@@ -38,7 +38,7 @@ export const WITHDRAWAL_REQUEST_OPERATIONS = {
   "withdrawal-request-decide": operation({
     summary: "Accept or reject the withdrawal request of a peer",
     description:
-      "Accepting withdraws the file or the page from all collections, also in the trash. A decision cannot be changed.",
+      "Accepting withdraws the file or the page from all collections except mirrors, also in the trash. A decision cannot be changed.",
     input: Type.Object({
       peer: Type.String({ maxLength: 128, description: "`from` of the request" }),
       id: Type.String({ maxLength: 64, description: "`id` of the request" }),
