@@ -17,7 +17,7 @@ const INTRODUCTION = `
 JSON may have comments and trailing commas. Words such as \`Public\` may have any letter case. [Options of the command
 line](command-line.md) have precedence over the file.
 
-Most changes are [applied while the node runs](settings.md#the-configuration-file). An invalid value stops
+Most changes are [applied while the node runs](settings.md#the-configuration-file). A malformed value stops
 the node from starting. Fields that the node does not know are named in its log and on the page \`/state\`, and ignored.
 If such a field resembles a restriction, such as \`embrago\` or \`excludes\`, its collection is private until the field
 is corrected; at the top level, all collections of the file are. A rule of \`login.roles\` with an unknown field gives no role.

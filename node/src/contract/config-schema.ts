@@ -149,7 +149,8 @@ export const NodeConfigSchema = Type.Object({
   name: Type.String({
     minLength: 1,
     maxLength: 253,
-    description: "Name of the archive in its log: the ArchiveNode, or the host outside Kubernetes.",
+    description:
+      "Name of the archive in its log, notifications and backups. The operator uses that of the ArchiveNode.",
     "x-absent": "the host name",
   }),
   namespace: Type.Optional(
@@ -257,7 +258,7 @@ export const NodeConfigSchema = Type.Object({
         copies: Type.Optional(
           Type.Integer({
             minimum: 1,
-            description: "Number of most recent backups to keep.",
+            description: "Backups beyond this number are deleted, oldest first, except those that do not expire.",
             "x-absent": "all of them",
           }),
         ),
@@ -374,7 +375,7 @@ export const NodeConfigSchema = Type.Object({
     Type.Boolean({
       description:
         "Whether clients can reach the ports only through a proxy. Its `X-Forwarded-For` then identifies the " +
-        "client. `false`: clients can connect directly and could forge that header.",
+        "client. `false`: that header counts only from this machine. `trustedProxies` overrides this field.",
       "x-absent": "`true` if the file has `listen`, else `false`",
     }),
   ),
@@ -514,7 +515,11 @@ export const NodeConfigSchema = Type.Object({
   ),
   limits: Type.Object(
     {
-      uploadBytes: Type.Integer({ minimum: 1, description: "Maximum size of an upload.", "x-absent": "64 GiB" }),
+      uploadBytes: Type.Integer({
+        minimum: 1,
+        description: "Maximum size of an upload, or of a file from a peer.",
+        "x-absent": "64 GiB",
+      }),
       concurrentUploads: Type.Integer({
         minimum: 1,
         maximum: 256,
@@ -523,11 +528,12 @@ export const NodeConfigSchema = Type.Object({
       }),
       reserveBytes: Type.Integer({
         minimum: 0,
-        description: "Uploads stop when less than this is free on the volume.",
+        description:
+          "Uploads stop when less than this is free on the volume. Crawls, mirrors and policies pause earlier.",
         "x-absent": "256 MiB",
       }),
     },
-    { description: "Limits of uploads, in bytes.", "x-absent": "the defaults of its fields" },
+    { description: "Limits of uploads and other new files.", "x-absent": "the defaults of its fields" },
   ),
   logLevel: Type.Union([Type.Literal("debug"), Type.Literal("info"), Type.Literal("warn"), Type.Literal("error")], {
     description: "Minimum level of logged messages.",

@@ -188,7 +188,7 @@ export const PolicyEntrySchema = Type.Object({
   windows: Type.Optional(
     Type.Array(WindowSchema, { maxItems: 16, ...described("When transfers may begin.", "always") }),
   ),
-  maxItemBytes: byteLimit("Larger files are not fetched."),
+  maxItemBytes: byteLimit("Larger files are not fetched. `limits.uploadBytes` also applies."),
   maxBytesPerSecond: byteLimit("Limit for all its transfers together, except in windows that set their own."),
   maxBytesPerDay: byteLimit("Bytes per UTC day. Transfers in progress when the limit is reached still finish."),
   onlySound: Type.Optional(
@@ -197,7 +197,7 @@ export const PolicyEntrySchema = Type.Object({
   sameName: Type.Optional(
     Type.Union(
       [Type.Literal("KeepLocal"), Type.Literal("KeepRemote")],
-      described("Which file keeps the name when a different file with the same name arrives.", "both do"),
+      described("Which file keeps the name when a different file with the same name arrives.", "both files keep it"),
     ),
   ),
   /** How many nodes should hold each file (min <= target <= max). Absent: this node copies all files. */

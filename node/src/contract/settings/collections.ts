@@ -60,7 +60,7 @@ export const CollectionConfigSchema = Type.Object({
       maxItems: MAX_ALIASES,
       description:
         "Paths that the collection had in other software, such as `/Old_Name`, or `/` for links without a " +
-        "collection. Links below them are redirected. A path that several collections have leads to all archives.",
+        "collection. Links below them are redirected. A path that several collections share leads to `/memento/`.",
       "x-absent": "none",
     }),
   ),
@@ -81,7 +81,7 @@ export const CollectionConfigSchema = Type.Object({
         silent: Type.Optional(Type.Boolean({ description: "Report hidden pages to readers as not archived." })),
       },
       {
-        description: "A field that is changed in the browser is reported, and applies again when it changes here.",
+        description: "How it is presented. If a field is also set in the browser, the later change applies.",
         "x-absent": "none",
       },
     ),

@@ -96,9 +96,9 @@ export const GroupSettingSchema = Type.Object({
         deletions: flag(`Deletes the files that an owner withdraws, after ${GROUP_LIMITS.deletionDays} days.`),
         fewerCopies: flag(`Deletes copies that are no longer needed, after ${GROUP_LIMITS.deletionDays} days.`),
         opening: flag("Accepts rules that show more, and the end of withdrawals."),
-        handovers: flag("Follows a collection to a new owner that this archive has approved."),
+        handovers: flag("Follows a collection that is handed over to an approved member, but not one that is adopted."),
       },
-      described("Changes of owners that are accepted in advance.", "each needs consent"),
+      described("Changes made by owners that are accepted in advance.", "each needs consent"),
     ),
   ),
   leave: Type.Optional(

@@ -52,10 +52,12 @@ export const MirrorSettingSchema = Type.Object({
       {
         deletions: flag("Deletes the files that the owner withdraws. Otherwise they are hidden and kept."),
         fewerCopies: flag("Accepts lower numbers of copies."),
-        opening: flag("Accepts rules that show more, and the end of withdrawals."),
+        opening: flag(
+          "Accepts rules that show more, and the end of withdrawals, except for files that another collection restricts.",
+        ),
         custodians: flag("Accepts new custodians, who may then copy restricted files from this archive."),
       },
-      { description: "Changes of the owner that are accepted in advance.", "x-absent": "each needs consent" },
+      { description: "Changes made by the owner that are accepted in advance.", "x-absent": "each needs consent" },
     ),
   ),
   bandwidth: Type.Optional(

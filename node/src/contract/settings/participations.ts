@@ -63,7 +63,7 @@ export const ParticipationSchema = Type.Object({
   keepAll: Type.Optional(
     Type.Boolean({
       description: "Copies all files of the collection.",
-      "x-absent": "only those that this archive crawled, and the second copies that it is asked to keep",
+      "x-absent": "only its own files, second copies, and earlier files of the sites that it crawls again",
     }),
   ),
   minDelayMs: Type.Optional(

@@ -64,7 +64,7 @@ export interface SecretState extends Described {
 
 /** The meanings of `keep`, as the reference page gives them. */
 export const KEEPS = {
-  replicated: "Read replicas and backups have these.",
+  replicated: "Read replicas and backups have these. Cache replicas keep only some of the files.",
   secret: "Read replicas and backups have these secrets in encrypted form. The key is in no backup.",
   identity: "No backup has these. The exported identity or the operator replaces them.",
   volume: "Only this volume has these, unless the operator delivers them. Include them in a copy of the folder.",
