@@ -22,7 +22,8 @@ export const COMMANDS: Commands = {
       "--german-name TEXT": "The name on German pages.",
       "--introduction TEXT": "Plain text for the home page.",
       "--german-introduction TEXT": "The introduction on German pages.",
-      "--languages LIST": "The languages of the pages, such as `cy,en`. The first is the default.",
+      "--languages LIST":
+        "The languages of the pages, such as `cy,en`. Readers get the one that their browser prefers, or else the first.",
       "--logo FILE": "A PNG, JPEG or WebP image of at most 120 kB.",
       "--accent-color COLOR": "Such as `'#8a1538'`.",
       "--website-url URL": "The website of the institution.",
@@ -44,7 +45,8 @@ export const COMMANDS: Commands = {
     },
   }),
   "appearance show": archiveCommand({
-    description: "Prints the name, logo, colour and links of the archive, and their owners. Needs a running node.",
+    description:
+      "Prints the name, logo, colour and links of the archive, and who manages each setting. Needs a running node.",
     run: listing("appearance-show", { ...columnsOf("field", "owner"), VALUE: shownValue }),
   }),
 };

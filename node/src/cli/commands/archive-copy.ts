@@ -25,7 +25,7 @@ const COPY_START = {
     "--archive PEER": { required: "Id, name or address of the other archive." },
     "--collection NAME": { required: "The collection that receives the captures." },
     "--site": "Copy all pages below the address.",
-    "--all-versions": "Copy every capture of a page in the period, not only the latest.",
+    "--all-versions": "Copy every capture of a page in the period except errors, not only the latest.",
     "--from DATE": "Leave out pages that were captured earlier.",
     "--to DATE": "Leave out pages that were captured later.",
     "--max-captures N": "Up to 100,000, including resources. Default: `10000`.",

@@ -60,7 +60,7 @@ export const COMMANDS: Commands = {
   }),
   "backup write-lists": archiveCommand({
     description:
-      "Writes a README and plain lists of all files into `lists/` of the data folder, so that a copy of the folder can " +
+      "Writes a README and plain lists of the collections' files into `lists/` of the data folder, so that a copy of the folder can " +
       "be read without this software. The node may be running.",
     run: showing("backup-write-lists", ({ readme }) => `lists written: see ${readme} in the data folder`),
   }),
@@ -86,7 +86,7 @@ export const COMMANDS: Commands = {
   restore: archiveCommand({
     isLocalOnly: true,
     description:
-      "Restores missing files from a backup into the running archive, except withdrawn files. Ctrl-C does not " +
+      "Restores missing files from a backup into the running archive, except withdrawn files, and applies the backup's restrictions. Ctrl-C does not " +
       "cancel it.",
     options: {
       "--backup NAME": "Backup to restore. Default: the one that `backups` marks, usually the newest.",

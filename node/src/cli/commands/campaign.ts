@@ -43,14 +43,14 @@ const OPTIONS = {
   "--scope SCOPE": "Links to follow: `page` for none, `prefix`, `host` or `domain`. Default: `prefix`.",
   "--depth N": "Follow at most this many links from a seed. Default: no limit.",
   "--exclude PATTERN...": "Do not fetch URLs that contain a match of this regular expression.",
-  "--schedule CRON": "Crawl at these times: five fields. Default: once, now.",
+  "--schedule CRON": "When to crawl, as a cron expression with five fields. Default: once, now.",
   "--time-zone NAME": "For the schedule, such as `Europe/Berlin`. Default: `UTC`.",
   "--max-host-pages N":
     "Request no further page from a host after this many. Requests in progress are completed. Default: 10,000.",
   "--max-host-size SIZE":
     "Request nothing more from a host after this much. Responses in progress are stored whole. Default: `10GiB`.",
   "--max-pages N":
-    "Each participant ends its run after this many pages and those in progress, unless it has its own limit. Default: no limit.",
+    "Each participant takes no more work in a run after this many pages and those in progress, unless it has its own limit. Default: no limit.",
   "--max-size SIZE": "The same for the size, such as `500GB`, but a participant can only lower it.",
   "--max-time TIME": "Like `--max-pages`, for the duration, such as `7d`.",
   "--delay TIME": "Delay between two requests to a host, such as `500ms`. Default: `1s`.",
@@ -63,7 +63,7 @@ const TERMS = {
   "--max-pages N": "Take no more sites in a run after this many pages. Default: the limit of the campaign.",
   "--max-size SIZE": "The same for the size, such as `500GB`, but a lower limit of the campaign applies.",
   "--max-time TIME": "Like `--max-pages`, for the duration, such as `7d`.",
-  "--delay TIME": "Least delay between two requests to a host. Default: that of the campaign.",
+  "--delay TIME": "Delay between two requests to a host, if it is longer than that of the campaign.",
   "--network CIDR...": "A private network in which seeds may be. Default: only public addresses.",
 } as const;
 
@@ -84,7 +84,7 @@ const CAMPAIGN_SITES = {
 export const COMMANDS: Commands = {
   "campaign create": archiveCommand({
     description:
-      "Creates a crawl of up to a million seeds, which is divided among the invited peers that accept it. All " +
+      "Creates a crawl of up to a million seeds, which is divided among this archive and the invited peers that accept it. All " +
       "commands for campaigns need a running node.",
     operands: ["NAME", "[URL...]"],
     options: {
@@ -92,10 +92,10 @@ export const COMMANDS: Commands = {
       "--invite PEER...": "A trusted peer that may take part: its node id or name.",
       "--collection NAME": "Collection in which to store the files. Default: the node's first collection.",
       "--linked-pages": "Also capture the pages and documents one link outside the scope.",
-      "--browser": "Open all pages in Chromium. Only participants with a browser get sites.",
+      "--browser": "Crawl all sites with Chromium. Only participants with a browser get sites.",
       "--skip-controls": "In a browser, do not try the search, menus, tabs and other controls of pages.",
       "--private-networks":
-        "With `--server`: also fetch from private networks, as `--data` always does. For administrators.",
+        "With `--server`: allow seeds in private networks, as `--data` always does. For administrators.",
       ...OPTIONS,
     },
     run: async (input, { call, show, json, target }) => {
@@ -187,7 +187,7 @@ export const COMMANDS: Commands = {
     },
   }),
   "campaign add-seeds": archiveCommand({
-    description: "Adds seeds. Only their sites are crawled.",
+    description: "Adds seeds, without crawling the other sites again.",
     operands: ["NAME", "[URL...]"],
     options: SEEDS,
     run: changingSeeds("campaign-add-seeds", ({ added }) => `${seedCount(added)} added to`),
@@ -202,11 +202,11 @@ export const COMMANDS: Commands = {
   "campaign set": archiveCommand({
     description:
       "Changes the given options of a campaign that this archive owns. An empty value removes `--depth`, " +
-      "`--exclude`, `--schedule`, `--time-zone`, `--session`, `--max-pages`, `--max-size` or `--max-time`.",
+      "`--exclude`, `--schedule`, `--time-zone`, `--group`, `--session`, `--max-pages`, `--max-size` or `--max-time`.",
     operands: ["NAME"],
     options: {
       "--linked-pages BOOLEAN": "`true`: also capture the pages and documents one link outside the scope.",
-      "--browser BOOLEAN": "`true`: open all pages in Chromium.",
+      "--browser BOOLEAN": "`true`: crawl all sites with Chromium.",
       "--skip-controls BOOLEAN": "`true`: in a browser, do not try the controls of pages.",
       ...OPTIONS,
     },
@@ -300,9 +300,10 @@ export const COMMANDS: Commands = {
     operands: ["PEER", "CAMPAIGN"],
     options: {
       "--name NAME": "Its name in this archive. Default: `CAMPAIGN`.",
-      "--collection NAME": "Local name of the owner's collection. Default: the owner's name, if it is free.",
+      "--collection NAME": "Local name of the owner's collection. Default: its name at the owner, if it is free.",
       "--digest DIGEST": "From `campaign offers --json`. Fails if the seeds or terms have changed since.",
-      "--accept-changes": "Approve new seeds, a wider scope and further runs in advance. Each run resets the limits.",
+      "--accept-changes":
+        "Approve new seeds, wider terms (except `steps`) and further runs in advance. Limits count for each run.",
       "--keep-all": "Copy all files of the collection, not only this archive's share.",
       "--without-browser": "Take no sites that need a browser.",
       ...TERMS,
@@ -328,7 +329,7 @@ export const COMMANDS: Commands = {
     operands: ["NAME"],
     options: {
       "--accept-changes BOOLEAN":
-        "`true`: approve new seeds, a wider scope and further runs in advance. Each run resets the limits.",
+        "`true`: approve new seeds, wider terms (except `steps`) and further runs in advance. Limits count for each run.",
       "--keep-all BOOLEAN": "`true`: copy all files of the collection.",
       "--browser BOOLEAN": "`false`: take no sites that need a browser.",
       "--suspend BOOLEAN": "`true`: crawl nothing for the campaign.",

@@ -133,13 +133,13 @@ export const COMMANDS: Commands = {
   "collection set": archiveCommand({
     hasPreview: true,
     description:
-      "Sets who may read and mirror a collection, how many copies it should have, and whether its text is searched. Options that are not given stay, and an empty value restores the default. Needs a running node.",
+      "Sets who may read and mirror a collection, how many copies it should have, and whether its text is searched. Options that are not given stay, and an empty value restores the default, except for `--access`. Needs a running node.",
     operands: ["NAME"],
     options: {
       "--access LEVEL": "Who may read it: `Public`, `Federation` or `Private`.",
       "--public-name NAME": "Another name for readers. Links with its own name, or a former public one, keep working.",
       "--group GROUP":
-        "The group whose members keep copies of it: the target number, else the minimum, else 3. If it is restricted, only approved members do.",
+        "The group whose members keep copies of it; only approved members if it is restricted. The number of copies, including this archive's, is the target, else the minimum, else 3.",
       "--custodian PEER...":
         "A trusted peer that may copy every file, even of a restricted collection. Its administrators can read the files. Replaces the list.",
       "--holder PEER...":
@@ -218,7 +218,7 @@ export const COMMANDS: Commands = {
   }),
   "collection admit": archiveCommand({
     description:
-      "Lets a trusted peer mirror a restricted collection, without the files that have hidden captures. The peer learns the excluded addresses. Needs a running node.",
+      "Lets a trusted peer mirror a restricted collection, without the files that have hidden captures. It gets no files of a private collection. The peer learns the excluded addresses. Needs a running node.",
     operands: ["NAME", "PEER"],
     run: async ({ name, peer }, { call, say }) => {
       await call("collection-admit", { name, peer: (await peerOperand(call, peer)).nodeId });
@@ -257,12 +257,14 @@ export const COMMANDS: Commands = {
   }),
   "collection restore": archiveCommand({
     description:
-      "Rebuilds this archive's collections from their mirrors, and rejoins its groups. `URL` is the address of one holder, which the rebuild trusts. A member of a group may need your approval afterwards. Import the identity key first. Needs a running node.",
+      "Rebuilds this archive's collections from their mirrors, and rejoins its groups. `URL` is the address of one holder, which the rebuild trusts. In a group, you may still have to approve that holder afterwards. Import the identity key first. Needs a running node.",
     operands: ["URL"],
     options: {
       "--node-id ID": "The node id that the mirror must have.",
-      "--space SIZE": "The space that it offers to other members again, divided among its groups. Default: none.",
-      "--approve ID...": "The node id of a member to approve, besides those that its records show as approved.",
+      "--space SIZE":
+        "The space that this archive offers to other members again, divided among its groups. Default: none.",
+      "--approve ID...":
+        "The node id of a member to approve, besides those that the collections' records show as approved.",
     },
     run: async ({ url, nodeId: typed, space, approve }, { call, show }) => {
       const nodeId = typed === undefined ? undefined : parseHash(typed);
@@ -294,7 +296,7 @@ export const COMMANDS: Commands = {
   }),
   "collection recover": archiveCommand({
     description:
-      "Gets a deleted collection back from the trash, backups or mirrors, with its last rules, and waits for its files. What was withdrawn before stays withdrawn. Needs a running node.",
+      "Gets a deleted collection back from the trash, backups or mirrors, with its last rules, and waits for its files. It comes back private if later restrictions may be lost. What was withdrawn before stays withdrawn. Needs a running node.",
     operands: ["NAME"],
     options: { "--file HASH...": "Get these withdrawn files of an existing collection back instead." },
     run: async ({ name, file }, { call, show }) => {
@@ -341,7 +343,7 @@ export const COMMANDS: Commands = {
   "collection reopen": archiveCommand({
     hasPreview: true,
     description:
-      "Applies the present settings of a collection that is closed because its latest rules are lost. Check them first.",
+      "Applies the present settings of a collection that is closed because its latest rules may be lost. Check the settings first.",
     operands: ["NAME"],
     run: changing("collection-reopen", ({ name }) => `the settings of ${name} apply again`),
   }),

@@ -37,7 +37,7 @@ export const COMMANDS: Commands = {
   }),
   "copies verify": archiveCommand({
     description:
-      "Makes all holders check their copies of a collection, and shows the progress. Exits with 1 unless all of them finish and find no damage.",
+      "Asks all holders to check their copies of a collection, and shows the progress. Exits with 1 unless all of them finish and find no damage.",
     operands: ["COLLECTION"],
     options: { "--detach": "Return once the holders have been asked." },
     isInterruptible: true,
@@ -63,7 +63,8 @@ export const COMMANDS: Commands = {
     },
   }),
   "copies fetch": archiveCommand({
-    description: "Adds a file that only other holders have to a collection. `copies --at-risk` lists the hashes.",
+    description:
+      "Adds a file that only other holders have to a collection. `copies COLLECTION --at-risk` lists the hashes.",
     operands: ["COLLECTION", "HASH"],
     isInterruptible: true,
     run: async ({ collection, hash }, { call, say }) => {

@@ -63,12 +63,14 @@ const CRAWL = {
       "Request no further page from a host after this many. Requests in progress are completed. Default: no limit.",
     "--max-host-size SIZE":
       "Request nothing more from a host after this much. Responses in progress are stored whole. Default: no limit.",
-    "--delay TIME": "Delay between two requests to a host, such as `500ms`. Default: `1s`, and none for a single page.",
-    "--per-host N": "Concurrent requests per host, up to 16. Default: 1, and 6 for a single page.",
+    "--delay TIME":
+      "Delay between two requests to a host, such as `500ms`. Default: `1s`, and none for a single page. With `--server`: `1s` to `1m`. Most resources that a browser loads are exempt.",
+    "--per-host N":
+      "Concurrent requests per host, up to 16; `--server` accepts only 1. Default: 1, and 6 for a single page.",
     "--collection NAME": "Collection in which to store the files. Default: the node's first collection.",
     "--session NAME": "Saved session to use; see `archive-node session`.",
     "--private-networks":
-      "With `--server`: also fetch from private networks, as `--data` always does. For administrators.",
+      "With `--server`: allow seeds in private networks, as `--data` always does. For administrators.",
     "--proxy URL": "Proxy for this crawl instead of the node's, such as `http://proxy.example.org:3128`.",
     "--proxy-credentials DIR": "Folder with the files `username` and `password` for `--proxy`. Needs `--data`.",
   },
@@ -120,7 +122,10 @@ export const COMMANDS: Commands = {
   "crawl show": onCrawl("crawl-status", "Prints the progress of a crawl."),
   "crawl pause": onCrawl("crawl-pause", "Suspends the run and the schedule of a crawl."),
   "crawl resume": onCrawl("crawl-resume", "Continues a paused crawl."),
-  "crawl stop": onCrawl("crawl-stop", "Ends the run of a crawl, and keeps what it has fetched."),
+  "crawl stop": onCrawl(
+    "crawl-stop",
+    "Ends the run of a crawl, and discards its queue. The captures and the schedule stay.",
+  ),
   "crawl repeat": onCrawl("crawl-repeat", "Runs a crawl again."),
   "crawl retry": onCrawl("crawl-retry", "Fetches the URLs again that failed in the last run."),
   "crawl omissions": archiveCommand({
