@@ -21,7 +21,7 @@ export const COMMANDS: Commands = {
     hasPreview: true,
     description:
       "Removes a file from a collection, with its captures and its text. The bytes are deleted when " +
-      "no other collection has the file. Sync from peers does not restore it, but `upload --again` does, and so does " +
+      "neither another collection nor the trash has the file, but never at a source. Sync from peers does not restore the file, but `upload --again` does, and so does " +
       "`collection recover --file` while the trash, a backup or a mirror has it.",
     operands: ["HASH"],
     options: { ...IN_COLLECTION, "--trash": "Keep the file in the trash, from which it can be restored for 30 days." },

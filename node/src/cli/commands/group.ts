@@ -20,12 +20,12 @@ import { ask, readPasted } from "./invitation.ts";
 
 const SPACE = "The space that this archive offers to the other members, such as `500Gi` or `2TB`.";
 const CHOICES = {
-  "--site TEXT": "Its institution or site. Copies go to different ones where possible.",
+  "--site TEXT": "This archive's institution or location. Copies go to different ones where possible.",
   "--show HOW":
-    "How the public collections that it keeps appear on its own site: `Unlisted` (default), `Listed` or `Hidden`.",
+    "How the public collections that this archive keeps for others appear on its site: `Unlisted` (default), `Listed` or `Hidden`.",
   "--approve-all BOOLEAN": "`true`: approve every member that the coordinator adds later.",
   "--consent KIND...":
-    "Accept these changes of owners in advance: `deletions`, `fewerCopies`, `opening`, `handovers`, or `none`.",
+    "Accept these changes by owners in advance: `deletions`, `fewerCopies`, `opening`, `handovers`, or `none`.",
 } as const;
 const GRACE = {
   "--grace TIME":
@@ -33,7 +33,7 @@ const GRACE = {
 } as const;
 const REMOVE = {
   "--remove":
-    "Also remove the lost member once its collections here have a new owner. Other members than the coordinator confirm its removal in advance.",
+    "Also remove the lost member once its collections here have a new owner. If this archive is not the coordinator, this confirms the removal in advance.",
 } as const;
 const POLL_MS = 1_000;
 
@@ -71,7 +71,8 @@ export const COMMANDS: Commands = {
       "--space SIZE": { required: SPACE },
       "--file FILE": "Read the invitation from this file.",
       "--name NAME": "The name of the group at this archive. Default: the founder's name for it.",
-      "--without MEMBER...": "Do not approve this member: its name or node id.",
+      "--without MEMBER...":
+        "Do not approve this member: its name or node id. One that you have added as a partner always counts as approved.",
       ...CHOICES,
       "--yes": "Do not ask.",
       "--dry-run": "Only list the members.",
@@ -139,7 +140,8 @@ export const COMMANDS: Commands = {
   }),
   "group unapprove": archiveCommand({
     hasPreview: true,
-    description: "Withdraws the approval of a member. It keeps the files that it has.",
+    description:
+      "Withdraws the approval of a member, unless you have added it as a partner. The member keeps the files that it has.",
     operands: ["NAME", "MEMBER"],
     run: ofMember("group-unapprove", (member) => `the approval of ${member} is withdrawn`),
   }),
@@ -186,7 +188,7 @@ export const COMMANDS: Commands = {
   "group confirm-adoption": archiveCommand({
     hasPreview: true,
     description:
-      "Accepts the adopter of a lost member's collections as their owner. With `self`, this archive's own adopted collections become mirrors.",
+      "Accepts the adopter of a lost member's collections as their owner. If `MEMBER` is `self`, the collections that were adopted from this archive become mirrors here.",
     operands: ["NAME", "MEMBER"],
     options: { "--by MEMBER": "The adopter. Needed if several members have adopted.", ...REMOVE },
     run: async ({ name, member, by, remove }, { call, show }) => {
@@ -203,8 +205,9 @@ export const COMMANDS: Commands = {
       "Leaves a group, and waits until the copies that this archive keeps are verified elsewhere. Ctrl-C ends only the waiting. By default its own collections stay with their holders.",
     operands: ["NAME"],
     options: {
-      "--withdraw": "Take this archive's collections back from their holders.",
-      "--hand-over MEMBER": "Make this member the owner of this archive's collections in the group.",
+      "--withdraw": "Release the holders of this archive's collections. Each decides when to delete its files.",
+      "--hand-over MEMBER":
+        "Offer this archive's collections in the group to this member, and wait until it owns them.",
       "--delete-copies": "Delete the copies that it kept for others, once they are verified elsewhere.",
       "--detach": "Do not wait.",
     },

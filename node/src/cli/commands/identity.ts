@@ -48,7 +48,7 @@ export const COMMANDS: Commands = {
     },
   }),
   "identity import": command({
-    description: "Gives an empty data folder the identity in an exported file.",
+    description: "Gives a data folder the identity in an exported file. It never replaces another identity.",
     operands: ["FILE"],
     options: { ...DATA, ...PASSPHRASE, ...JSON_OUTPUT },
     run: async ({ data, file, passphraseFile }, io) => {
@@ -80,7 +80,7 @@ export const COMMANDS: Commands = {
   }),
   "identity protect": command({
     description:
-      "Creates a recovery key, or uses the one in KEYFILE. The node must be stopped. The key can move it to a new identity. Store " +
+      "Creates a recovery key, or uses the one in KEYFILE. The node must be stopped. The key can move the node to a new identity. Store " +
       "the key on another machine.",
     operands: ["KEYFILE"],
     options: { ...DATA, ...JSON_OUTPUT },
@@ -111,7 +111,7 @@ export const COMMANDS: Commands = {
   }),
   "identity revoke": command({
     description:
-      "Permanently revokes the identity of a stopped node. Use this if the identity key may be compromised. " +
+      "Permanently revokes the identity of a stopped node. Use this if the identity key may be compromised and you have no recovery key. " +
       "Peers are notified when the node next runs.",
     options: { ...DATA, ...JSON_OUTPUT },
     run: async ({ data }, io) => {

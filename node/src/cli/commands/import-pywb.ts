@@ -50,7 +50,8 @@ const IMPORT_PYWB = {
       "Reads the manifest of an ArchiveNode (`-`: standard input), and prints it with the imported entries. The plan goes to standard error.",
     "--claim NAME=FOLDER...": "With `--archive-node`: a PersistentVolumeClaim, and where it is mounted now.",
     "--claims-in FOLDER": "With `--archive-node`: each folder in this one is the claim of that name.",
-    "--data DIR": "The data folder of the running archive, whose collections must not be opened by the import.",
+    "--data DIR":
+      "The data folder of the running archive. The import then refuses to replace its restricted collections and mirrors.",
     "--access LEVEL":
       "`Public`, `Federation` or `Private`. Default: `Public`, or the stricter level that a collection has already.",
     "--all-files": "Also publish files that no local index of pywb names.",

@@ -19,9 +19,10 @@ import { peerNames, peerOperand } from "./peer-operands.ts";
 const DARK_NOTE = "This is a dark copy: it has content that readers here do not see.\n";
 
 const SETTINGS = {
-  "--site HOST...": "Copy only files with captures of this site or its subdomains.",
-  "--from DATE": "Copy only files with captures from this year, month or day on.",
-  "--to DATE": "Copy only files with captures up to this year, month or day.",
+  "--site HOST...":
+    "Copy only files with captures of this site or its subdomains, and the originals of their revisits.",
+  "--from DATE": "Copy only files with captures from this year, month or day on, and the originals of their revisits.",
+  "--to DATE": "Copy only files with captures up to this year, month or day, and the originals of their revisits.",
   "--access LEVEL": "A stricter access level than the owner's: `Federation` or `Private`.",
   "--embargo TIME": "A longer embargo than the owner's, such as `30d`.",
   "--exclude URL...": "Hide this URL, prefix or host here, in addition to the owner's exclusions.",
@@ -147,18 +148,19 @@ export const COMMANDS: Commands = {
   }),
   "mirror consent": archiveCommand({
     hasPreview: true,
-    description: "Accepts a change of the owner. `ID` is from `mirror show`.",
+    description: "Accepts a change that the owner has made. `ID` is from `mirror show`.",
     operands: ["NAME", "ID"],
     run: changing("mirror-consent", ({ name }) => `the change of ${name} is accepted`),
   }),
   "mirror decline": archiveCommand({
     description:
-      "Declines a change of the owner, such as a deletion, and tells the owner. You can still consent later.",
+      "Declines a change that the owner has made, such as a deletion, and tells the owner. You can still consent later.",
     operands: ["NAME", "ID"],
     run: changing("mirror-decline", ({ name }) => `the change of ${name} is declined`),
   }),
   "mirror adopt": archiveCommand({
-    description: "Makes a mirror whose owner is lost a collection of this archive, with its rules and description.",
+    description:
+      "Makes a mirror whose owner is lost a collection of this archive, with its rules and description. An index-only mirror cannot be adopted.",
     operands: ["NAME"],
     run: async ({ name }, { call, say }) => {
       await call("mirror-adopt", { name });
