@@ -89,7 +89,7 @@ export const COMMANDS: Commands = {
   }),
   "peer list": archiveCommand({
     description:
-      "Lists peers and archives that are waiting for approval. Other commands, except `peer approve`, accept a name, a node id or its first 8 or more characters as `PEER`.",
+      "Lists all peers, and the archives that wait for approval. Other commands, except `peer approve`, accept a name, a node id or its first 8 or more characters as `PEER`.",
     run: async (_input, { call, show }) => {
       const all = await allPeers(call);
       const rows = [...all.peers, ...otherArchivePeers(all)];
@@ -141,7 +141,7 @@ export const COMMANDS: Commands = {
   }),
   "peer remove": archiveCommand({
     hasPreview: true,
-    description: "Removes a peer.",
+    description: "Removes a peer, with its name and its block.",
     operands: ["PEER"],
     run: ({ peer }, io) => changePeer(io, "peer-remove", peer),
   }),

@@ -27,7 +27,8 @@ const COLUMNS: Columns<PolicyRow> = {
 };
 
 const POLICY_OPTIONS = {
-  "--peer PEER|all...": "Name or node id of a peer to copy from. Default: `all`.",
+  "--peer PEER|all...":
+    "Name or node id of a peer to copy from. Default: `all`, which skips peers without the role `store`.",
   "--collection NAME...": "Collection to copy. Default: every collection that both archives have.",
   "--exclude NAME...": "Collection that is never copied.",
   "--direction WORD":
@@ -39,10 +40,11 @@ const POLICY_OPTIONS = {
     "Maximum random delay of each run. Default: a tenth of the interval, at most `5m`; none for a schedule.",
   "--window TIMES...":
     "When transfers may begin: `22:00-06:00`, or with days and a bandwidth: `Mon-Fri 22:00-06:00 10Mi`.",
-  "--min-copies N": "With fewer reachable copies, new ones are made immediately. Default: `2`.",
+  "--min-copies N":
+    "With fewer reachable copies, new ones are made immediately. Default: `2`, or the target or maximum if lower.",
   "--target-copies N":
-    "Desired number of copies. Default: `3`. Without any number of copies, this archive copies every file.",
-  "--max-copies N": "Surplus copies that policies made are deleted. Default: `5`.",
+    "Desired number of copies. If none of the three numbers is set, this archive copies every file. Otherwise the default is `3`, kept between the other two.",
+  "--max-copies N": "Surplus copies that policies made are deleted. Default: `5`, or the target if higher.",
   "--bandwidth SIZE": "Bytes per second, such as `10Mi`.",
   "--daily-quota SIZE": "Bytes per UTC day.",
   "--concurrency N": "Concurrent transfers. Default: `4`.",
@@ -54,14 +56,14 @@ const POLICY_OPTIONS = {
   "--backoff-max TIME": "Longest delay after failures.",
   "--deadline TIME": "A run that takes longer is stopped; the next one resumes it.",
   "--priority N":
-    "If several policies cover a collection of a peer, the highest priority applies, then the oldest policy. Default: `0`.",
+    "If several policies cover a collection of a peer, a SyncPolicy wins, then the highest priority, then the oldest policy. Default: `0`.",
   "--mode WORD": "`DryRun` only counts what would be copied. Default: `Enforce`.",
   "--suspend BOOLEAN": "A suspended policy starts no runs, and stops its transfers.",
 } as const;
 
 export const COMMANDS: Commands = {
   "policy add": archiveCommand({
-    description: "Periodically copies the files that peers have and this archive lacks.",
+    description: "Periodically copies the files that peers offer and this archive lacks.",
     operands: ["NAME"],
     options: POLICY_OPTIONS,
     run: async ({ name, ...options }, { call, say }) => {

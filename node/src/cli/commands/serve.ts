@@ -7,9 +7,9 @@ export const COMMANDS: Commands = {
   serve: command({
     description:
       "Runs the archive. The first start creates an identity, a certificate and an access token in the data " +
-      "folder. Options override the configuration file.",
+      "folder. Options override the configuration file, but `--crawl` and `--in-place` add to it.",
     options: {
-      "--data DIR": "The data folder. Default: that of the configuration file, or without one `ARCHIVE_DATA`.",
+      "--data DIR": "The data folder. Default: that of the configuration file, or `ARCHIVE_DATA` without `--config`.",
       "--config FILE": "Configuration file (JSON or YAML).",
       "--listen HOST:PORT": "HTTPS with the node's own certificate, for readers and peers. Default: 127.0.0.1:8443.",
       "--web HOST:PORT":
@@ -24,7 +24,7 @@ export const COMMANDS: Commands = {
         "One more host name in the domain of `--public-url`, on which pages of public collections run without " +
         "rewritten URLs.",
       "--trust Public|Private":
-        "Who may peer: every archive that proves its key, or only those that were added here. Default: the " +
+        "Who may peer: every archive that proves its key, or only trusted ones. Default: the " +
         "previous setting; in a new folder `Public` with `--seed`, otherwise `Private`.",
       "--seed URL...": "An archive through which to discover others. May be repeated.",
       "--advertise URL":
@@ -44,7 +44,7 @@ export const COMMANDS: Commands = {
   rebuild: command({
     description: "Rebuilds all indexes from the stored files, on a stopped node.",
     options: {
-      "--data DIR": "The data folder. Default: that of the configuration file, or without one `ARCHIVE_DATA`.",
+      "--data DIR": "The data folder. Default: that of the configuration file, or `ARCHIVE_DATA` without `--config`.",
       "--config FILE": "Configuration file. Needed if files are in a bucket.",
       "--adopt COLLECTION":
         "Collection for files that neither the journal nor the previous catalog assigns to one. If omitted, they " +

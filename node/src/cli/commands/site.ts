@@ -43,7 +43,7 @@ export const COMMANDS: Commands = {
     operands: ["HOST"],
     options: {
       ...COLLECTION,
-      "--title TEXT": "Replaces the title of its front page. An empty text removes it.",
+      "--title TEXT": "Replaces the title of its front page. An empty text restores that title.",
       "--description TEXT": "Shown on its card and its page.",
       "--show HOW": "`featured` lists it first, `unlisted` not at all, `listed` like any other site.",
     },

@@ -22,7 +22,7 @@ const WAIT = { "--wait": "Print the progress until the check has ended, then the
 
 const SOURCE_ADD = {
   description:
-    "Creates or replaces a source of archive files. It may use only what `allowInBrowser` allows. Needs a running node.",
+    "Creates or replaces a source of archive files. Anything but public addresses without credentials must be listed in `allowInBrowser`. Needs a running node.",
   operands: ["NAME"],
   options: {
     "--collection NAME": "The collection for its files. Default: `default`.",

@@ -29,7 +29,7 @@ export const COMMANDS: Commands = {
       REASON: ({ request }) => request.reason,
     }),
   }),
-  "request accept": deciding("accept", "Withdraws from all collections what a peer has asked for."),
+  "request accept": deciding("accept", "Withdraws what a peer has asked for, from all collections except mirrors."),
   "request reject": deciding("reject", "Rejects the withdrawal request of a peer."),
 };
 
