@@ -192,7 +192,8 @@ const join = object(
     },
     optional: {
       acceptChanges: boolean({
-        description: "Accepts new sites, further runs and a wider scope in advance.",
+        description:
+          "Approves new seeds, further runs and wider terms, such as higher limits, in advance, but no `steps`.",
         absent: "They need the approval of an administrator of the archive.",
       }),
       privateNetworks: boolean({
@@ -240,7 +241,12 @@ export const CrawlSpecSchema = object(
       depth,
       linkedPages,
       exclude: excludedUrls,
-      limits: { ...crawlLimits, "x-absent": "10,000 pages, 10 GiB, 24 hours. A campaign has none." },
+      limits: {
+        ...crawlLimits,
+        description:
+          "A run ends at any of these limits. That of a campaign stays open instead, and its remaining sites wait.",
+        "x-absent": "10,000 pages, 10 GiB, 24 hours. A campaign has none. With `join`, those of the campaign.",
+      },
       hostLimits: { ...hostLimits, "x-absent": "None. A campaign has 10,000 pages and 10 GiB." },
       politeness,
       schedule: cron(cronRule("crawl-object-schedule", "schedule"), {

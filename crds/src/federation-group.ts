@@ -72,7 +72,10 @@ const addresses = atomicList(
 );
 
 const site = displayName(
-  { description: "Its institution or site. Copies go to different ones where possible.", absent: "A site of its own." },
+  {
+    description: "Its institution or site. Copies go to different ones where possible.",
+    absent: "It counts as a separate site.",
+  },
   63,
 );
 
@@ -145,7 +148,7 @@ const members = atomicList(
     {
       optional: {
         nodeRef: inCluster(
-          "An ArchiveNode of this cluster. One in another namespace agrees with a FederationGroup of its own, which has `join.groupRef`.",
+          "An ArchiveNode of this cluster. One in another namespace needs its own FederationGroup with `join.groupRef`.",
           "ArchiveNode",
         ),
         nodeID: nodeID({ description: "Instead of `nodeRef`: the node id of any archive." }),
@@ -179,7 +182,7 @@ const join = object(
   {
     optional: {
       groupRef: inCluster(
-        "The founder's FederationGroup in this cluster. The archive approves the members that this lists when both first name each other, and later ones of the founder's namespace.",
+        "The founder's FederationGroup in this cluster. An archive in another namespace approves the members that are listed there when it joins, and later only ArchiveNodes of the founder's namespace.",
         "FederationGroup",
       ),
       nodeID: nodeID({ description: "Instead of `groupRef`: the founder's node id." }),
@@ -190,13 +193,18 @@ const join = object(
 );
 
 const consent = object(
-  { description: "Changes of owners that are accepted in advance.", absent: "Each of these changes needs consent." },
+  {
+    description: "Which changes made by the owners of collections are accepted in advance.",
+    absent: "Each of these changes needs consent.",
+  },
   {
     optional: {
       deletions: flag("Deletes the files that an owner withdraws, after 30 days."),
       fewerCopies: flag("Deletes copies that are no longer needed, after 30 days."),
-      opening: flag("Accepts rules that show more, and the end of withdrawals."),
-      handovers: flag("Follows a collection to a new owner that this archive has approved."),
+      opening: flag("Accepts rules that show more, and the end of withdrawals, except for adoptions and moved files."),
+      handovers: flag(
+        "Follows a handover to a member that this archive has approved. Adoptions still need confirmation.",
+      ),
     },
   },
 );
@@ -225,7 +233,8 @@ export const FederationGroupSpecSchema = object(
       join,
       members,
       gracePeriod: duration({
-        description: "For the founder: how long a member may be away until its copies are replaced; at most `1y`.",
+        description:
+          "For the founder: how long a member may be away until its copies are replaced; at most `1y`. Members that joined with a longer period keep that, except those that `members[].space` configures.",
         absent: "`7d`.",
         cel: [durationRangeRule("group-grace-range", "gracePeriod", { min: "1s", max: "8784h" })],
       }),

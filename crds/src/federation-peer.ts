@@ -169,7 +169,7 @@ const nodeRef = object(
     optional: {
       namespace: labelName({
         description:
-          "Its namespace. The reference applies only to ArchiveNodes that an approved FederationPeer there names in turn.",
+          "Its namespace. For another namespace, an approved FederationPeer there must name this side's ArchiveNode in turn, except for a block.",
         absent: "This namespace.",
       }),
     },
@@ -353,13 +353,17 @@ export const FederationPeerSpecSchema = object(
         absent: "`nodeSelector` decides.",
       }),
       weight: integer(
-        { description: "Its share of the work, relative to other peers.", absent: "100." },
+        {
+          description:
+            "Searches prefer peers with a higher weight. With 0, searches and look-ups across archives skip it. It does not affect copies or crawls.",
+          absent: "100.",
+        },
         { minimum: 0, maximum: 1000 },
       ),
       roles: set(
         {
           description:
-            "What the peer is used for: `search` sends it queries, `store` lets policies copy files from it, `crawl` shares crawls with it. With `search` and `index`, it is preferred for searches, and answers for all peers whose pages it has. A list replaces the default, so name every role that it keeps.",
+            "What the peer is used for: `search` sends it queries, `store` lets policies copy files from it, `crawl` includes it in shared crawls. Campaigns need no role. With `search` and `index`, it is preferred for searches, and answers for all peers whose pages it has. A list replaces the default, so name every role that it keeps.",
           absent: "All capabilities that it advertises, except `index`.",
         },
         enumOf({ description: "One capability." }, ["crawl", "store", "search", "index"]),

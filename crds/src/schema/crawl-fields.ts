@@ -31,7 +31,10 @@ export const politeness = object(
   { description: "Rate limits per host.", absent: "A delay of 1s, one request at a time." },
   {
     optional: {
-      delay: duration({ description: "Pause between two requests to a host." }),
+      delay: duration({
+        description:
+          "Pause between two requests to a host. In a browser, it applies only to pages and to the data that controls request.",
+      }),
       perHost: integer({ description: "Concurrent requests to a host." }, { minimum: 1, maximum: 16 }),
     },
   },
@@ -104,7 +107,7 @@ export const steps = (id: string, field: string) =>
   );
 
 export const linkedPages = boolean({
-  description: "Also capture the pages and documents one link outside the scope.",
+  description: "Also capture the pages and documents one link outside the scope, regardless of `depth`.",
   absent: "false.",
 });
 
@@ -152,7 +155,7 @@ export const userAgent = string(
   {
     description:
       "User agent of the crawler. The name after `(compatible;`, or else its first word, selects the rules in robots.txt; `Mozilla` counts as `archive-node`.",
-    absent: "`archive-node/1.0 (web archive)`.",
+    absent: "`archive-node/1.0 (web archive)`; in a browser, appended to Chrome's.",
   },
   { pattern: "^[ -~]{1,500}$", maxLength: 500 },
 );

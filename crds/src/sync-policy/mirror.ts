@@ -75,14 +75,14 @@ const rules = object(
 const consent = object(
   {
     description:
-      "Changes of the owner that are accepted in advance. Others wait, and the ConsentPending condition names them. Stricter rules always apply at once.",
+      "Which changes made by the owner are accepted in advance. Others wait, and the ConsentPending condition names them. Stricter rules always apply at once.",
     absent: "Each of these changes needs consent.",
   },
   {
     optional: {
       deletions: flag("Deletes the files that the owner withdraws. Otherwise they are hidden and kept."),
       fewerCopies: flag("Accepts lower numbers of copies."),
-      opening: flag("Accepts rules that show more, and the end of withdrawals."),
+      opening: flag("Accepts rules that show more, and the end of withdrawals, except for adoptions and moved files."),
       custodians: flag("Accepts new custodians, who may then copy restricted files from this archive."),
     },
   },
@@ -122,7 +122,11 @@ export const mirror = object(
     },
     optional: {
       sites: set(
-        { description: "Copies only files with captures of these hosts or their subdomains.", absent: "All sites." },
+        {
+          description:
+            "Copies only files with captures of these hosts or their subdomains, and the files to which their revisits refer.",
+          absent: "All sites.",
+        },
         string(
           { description: "Host, such as `example.org`." },
           { maxLength: 253, pattern: "^[^\\s/*?#@]+$", expected: "a host such as example.org, without https:// or *" },
@@ -133,7 +137,7 @@ export const mirror = object(
       to: date("Copies only files with captures up to this year, month or day, inclusive."),
       divided: flag("Divides the files among the holders by the owner's numbers of copies, instead of copying all."),
       indexOnly: flag(
-        "Keeps only the captures and texts, answers searches, and replays from the holders. It does not count as a copy.",
+        "Keeps only the index of captures and their texts, answers searches, and replays from the holders. It does not count as a copy.",
       ),
       quota: quantity({
         description: "Space that its files may take. At this size it stops copying, and tells the owner.",

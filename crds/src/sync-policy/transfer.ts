@@ -113,12 +113,12 @@ export const copyCounts = (
     {
       optional: {
         minCopies: copies(
-          "With fewer reachable copies, new ones are made immediately. With at least this many, a node may be unavailable for 6 hours before its copies are replaced.",
+          "A file with fewer verified copies is at risk. Holders that divide a collection replace an unreachable copy at once if fewer than this remain, otherwise after 6 hours. A group replaces an unreachable holder after its grace period.",
           defaults.minCopies,
         ),
         targetCopies: copies("Desired number of copies.", defaults.targetCopies),
         maxCopies: copies(
-          "Maximum number of copies. Surplus copies that policies made, while nodes were unavailable or before this was lowered, are deleted once this many other nodes have promised to keep the file.",
+          "A divided mirror or a policy with `replication` deletes a surplus copy that it made once this many other archives have promised to keep the file.",
           "5.",
         ),
       },
