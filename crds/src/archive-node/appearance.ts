@@ -97,7 +97,7 @@ export const appearance = object(
       cacheLifetime: string(
         {
           description:
-            "How long browsers and shared caches may reuse public archived pages, such as `30s`, `5m` or `1h`. Withdrawals reach them that much later. `0s` turns caching off.",
+            "How long browsers and shared caches may reuse public archived pages, such as `30s`, `5m` or `1h`. Withdrawals reach them that much later. `0s` turns the caching of pages off.",
           absent: "Administrators of the archive decide. It is `1m` until then.",
         },
         {

@@ -90,7 +90,8 @@ const aliases = atomicList(
 
 const collectionDescription = object(
   {
-    description: "A field that is changed in the browser is reported, and applies again when it changes here.",
+    description:
+      "How the collection is presented. If a field is also set in the browser, the later change applies, and a difference is reported.",
     absent: "None.",
   },
   {
@@ -139,7 +140,7 @@ const sites = mapList(
 export const access = enumOf(
   {
     description:
-      "Who may read: `Public` anyone, `Federation` trusted peers and users with a role in it, `Private` only those users. Reading rooms apply to both, and the access token has all roles.",
+      "Who may read: `Public` anyone, `Federation` trusted peers and users with a role in it, `Private` only those users. Readers in `networks` need no role, and the access token has all roles.",
   },
   ["Public", "Federation", "Private"],
 );
@@ -167,7 +168,8 @@ export const collectionFields = (place: RulePlace) => ({
     absent: "None.",
   }),
   quota: quantity({
-    description: "Space that its files may take. At this size the collection accepts no more; others continue.",
+    description:
+      "Space that its files may take. At this size the collection accepts no more, except repairs, restores and what crawls have already captured.",
     absent: "No limit.",
     cel: [wholeBytesRule(`${place.id}-quota-bytes`, `${place.path}quota`)],
   }),

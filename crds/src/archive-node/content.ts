@@ -33,7 +33,7 @@ const intoCollection = string(
 export const collections = mapList(
   {
     description:
-      "Named sets of WARC files: the unit of sync and of access. The first one receives uploads that specify no collection.",
+      "Named sets of WARC files: the unit of sync and of access. The first one is the default for new items of `ingest` and `crawl`, and for `kubectl archive upload`.",
     absent: "One collection `default` with `Public` access. With `allowInCollections`: none.",
   },
   "name",

@@ -53,7 +53,7 @@ export const copies = ({ id, path }: RulePlace) =>
     { id: `${id}-copies-order`, field: `${path}copies` },
     {
       description:
-        "How many archives, including this one, should hold each file. Defaults adapt so that the numbers do not decrease. Mirrors with `divided` follow these numbers. The CopiesSufficient condition reports fewer than `minCopies` verified copies.",
+        "How many archives, including this one, should hold each file. Defaults adapt so that `minCopies` ≤ `targetCopies` ≤ `maxCopies`. Mirrors with `divided` follow these numbers. The CopiesSufficient condition reports fewer than `minCopies` verified copies.",
       absent: "The `replication` of a SyncPolicy that covers the collection, if any.",
     },
     { minCopies: "2; in a group, `targetCopies`.", targetCopies: "3; in a group, `minCopies` if that is set." },

@@ -107,7 +107,7 @@ export const endpoint = object(
       ),
       service: object(
         {
-          description: "The client Service.",
+          description: "The Service `NAME`, which routes only to the primary.",
           cel: [
             cel({
               id: "service-traffic-policy-external",

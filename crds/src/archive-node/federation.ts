@@ -271,7 +271,7 @@ export const search = object(
         absent: "`2s`.",
       }),
       cacheTtl: duration({
-        description: "How long complete results are cached.",
+        description: "How long complete results are cached; more than `24h` counts as `24h`.",
         absent: "Results are not cached.",
       }),
     },

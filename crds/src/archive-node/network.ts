@@ -42,7 +42,7 @@ const portsOf = (description: string) => atomicList({ description }, policyPort,
 export const networkPolicy = object(
   {
     description:
-      "The pods' NetworkPolicy. `Managed` allows ingress to ports 8443, 8080, 8081 and 9090 from anywhere, also to 8445 if `endpoint.mtls` opens it, and to 8444 from the operator. It allows egress to DNS, the configured services and proxies, ports 80, 443, 8443 and 8445, and the ports of configured peers. If the spec names a server as `SERVICE.NAMESPACE.svc`, egress to all pods of that namespace is allowed. Some ports of Istio are open within the cluster.",
+      "The pods' NetworkPolicy. `Managed` allows ingress to ports 8443, 8080, 8081 and 9090 from anywhere, also to 8445 if `endpoint.mtls` opens it, and to 8444 from the operator. It allows egress to DNS, the configured services and proxies, ports 80, 443, 8443 and 8445, and the ports of configured peers. If the spec names a server as `SERVICE.NAMESPACE.svc`, egress to all pods of that namespace is allowed, unless its port is 8443 or 8445. Some ports of Istio are open within the cluster.",
   },
   {
     optional: {

@@ -19,7 +19,7 @@ function proxyUrl(id: string, field: string) {
 }
 
 const credentialsRef = reference({
-  description: "Secret with `username` and `password` for the proxy. Changes apply without a restart.",
+  description: "Secret with `username` and `password` for the proxy. New contents apply without a restart.",
   absent: "No credentials are sent.",
 });
 

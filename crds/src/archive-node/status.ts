@@ -108,7 +108,7 @@ const storage = object(
   {
     optional: {
       requested: quantity({ description: "Requested size." }),
-      capacity: quantity({ description: "Smallest capacity of any volume." }),
+      capacity: quantity({ description: "Smallest capacity of the volumes in use, except those of cache replicas." }),
       resizing: boolean({ description: "Whether a volume is growing." }),
       files: quantity({ description: "Size of the files of all collections and the trash, rounded to two digits." }),
     },

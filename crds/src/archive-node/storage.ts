@@ -48,7 +48,7 @@ export function bucketFields(whose: string) {
       ),
       credentialsRef: reference({
         description:
-          "Secret with `access-key-id` and `secret-access-key`, optionally `session-token`, and `ca.crt` if the service's certificate is from a private CA. A change needs no restart. Without the two keys, access is as without a Secret.",
+          "Secret with `access-key-id` and `secret-access-key`, optionally `session-token`, and `ca.crt` if the service's certificate is from a private CA. New contents need no restart. Without the two keys, access is as without a Secret.",
         absent: "In an ArchiveNode, the role of `podTemplate.webIdentity`, if any. Otherwise requests are not signed.",
       }),
     },
@@ -84,13 +84,13 @@ export const storage = object(
   {
     optional: {
       size: quantity({
-        description: "Size of each pod's volume. It may grow, never shrink.",
+        description: "Size of each pod's volume, unless `readers.cacheSize` applies. It may grow, never shrink.",
         absent: "The size at creation: the chart's `archiveDefaults.storage.size`, else `10Gi`.",
       }),
       autoGrow: object(
         {
           description:
-            "Grows all volumes by half when less than 15 % of one is left. The StorageClass must allow expansion. `size` is not changed; `status.storage.capacity` has the current size.",
+            "Grows the volumes by half when less than 15 % of one is left. Those of cache replicas cause no growth, and grow only without `readers.cacheSize`. The StorageClass must allow expansion. `size` is not changed; `status.storage.capacity` has the current size.",
           absent: "Volumes grow only when `size` is raised.",
         },
         { required: { limit: quantity({ description: "Largest size to grow to." }) } },
@@ -121,7 +121,7 @@ export const storage = object(
       retention: enumOf(
         {
           description:
-            "What happens to the volumes and a generated identity when the ArchiveNode is deleted; the last value applies. Cache replicas always lose their volumes. The operator performs the deletion, so they are kept if no operator is running at that time.",
+            "What happens to the volumes and a generated identity when the ArchiveNode is deleted; the last value applies. `Delete` needs a running operator at that time. Cache replicas always lose their volumes.",
           absent: "`Retain`: an ArchiveNode of the same name reuses both.",
         },
         ["Retain", "Delete"],
@@ -257,7 +257,7 @@ export const coordination = object(
             urlRef: object(
               {
                 description:
-                  "Secret with the URL, `rediss://USER:PASSWORD@HOST:PORT`, or one that begins with `rediss+sentinel://` or `rediss+cluster://`. A change reaches the pods without a restart.",
+                  "Secret with the URL, `rediss://USER:PASSWORD@HOST:PORT`, or one that begins with `rediss+sentinel://` or `rediss+cluster://`. A changed URL reaches the pods without a restart.",
                 atomic: true,
               },
               {
@@ -403,7 +403,7 @@ export const restoreFrom = object(
       }),
       ifPresent: boolean({
         description:
-          "`true` restores whenever the volume never had files, and starts empty if the bucket has no backup with this node id, or with this name and namespace. A bucket that cannot be read stops the pod. With it, `restoreFrom` can be added later and stay in the manifest.",
+          "`true` restores whenever the volume never had files, and starts empty if the bucket has no backup that belongs to this archive, as by its node id, or its name and namespace. A bucket that cannot be read stops the pod. With it, `restoreFrom` can be added later and stay in the manifest.",
         absent: "`false`: a missing backup stops the pod.",
       }),
       peerRef: reference({
