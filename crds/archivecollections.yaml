@@ -110,7 +110,7 @@ spec:
                     - Federation
                     - Private
                   maxLength: 10
-                  description: "Who may read: `Public` anyone, `Federation` trusted peers and users with a role in it, `Private` only those users. Reading rooms apply to both, and the access token has all roles."
+                  description: "Who may read: `Public` anyone, `Federation` trusted peers and users with a role in it, `Private` only those users. Readers in `networks` need no role, and the access token has all roles."
                 collectionName:
                   type: string
                   minLength: 1
@@ -249,14 +249,14 @@ spec:
                         reason: FieldValueInvalid
                 copies:
                   type: object
-                  description: "How many archives, including this one, should hold each file. Defaults adapt so that the numbers do not decrease. Mirrors with `divided` follow these numbers. The CopiesSufficient condition reports fewer than `minCopies` verified copies. Absent: The `replication` of a SyncPolicy that covers the collection, if any."
+                  description: "How many archives, including this one, should hold each file. Defaults adapt so that `minCopies` ≤ `targetCopies` ≤ `maxCopies`. Mirrors with `divided` follow these numbers. The CopiesSufficient condition reports fewer than `minCopies` verified copies. Absent: The `replication` of a SyncPolicy that covers the collection, if any."
                   properties:
                     minCopies:
                       type: integer
                       format: int32
                       minimum: 1
                       maximum: 100
-                      description: "With fewer reachable copies, new ones are made immediately. With at least this many, a node may be unavailable for 6 hours before its copies are replaced. Absent: 2; in a group, `targetCopies`."
+                      description: "A file with fewer verified copies is at risk. Holders that divide a collection replace an unreachable copy at once if fewer than this remain, otherwise after 6 hours. A group replaces an unreachable holder after its grace period. Absent: 2; in a group, `targetCopies`."
                     targetCopies:
                       type: integer
                       format: int32
@@ -268,7 +268,7 @@ spec:
                       format: int32
                       minimum: 1
                       maximum: 100
-                      description: "Maximum number of copies. Surplus copies that policies made, while nodes were unavailable or before this was lowered, are deleted once this many other nodes have promised to keep the file. Absent: 5."
+                      description: "A divided mirror or a policy with `replication` deletes a surplus copy that it made once this many other archives have promised to keep the file. Absent: 5."
                   x-kubernetes-validations:
                     - rule: (!has(self.minCopies) || !has(self.targetCopies) || self.minCopies <= self.targetCopies) && (!has(self.targetCopies) || !has(self.maxCopies) || self.targetCopies <= self.maxCopies) && (!has(self.minCopies) || !has(self.maxCopies) || self.minCopies <= self.maxCopies)
                       message: "copies.minCopies, targetCopies and maxCopies must not decrease in this order: change one of them"
@@ -290,7 +290,7 @@ spec:
                     - type: string
                   maxLength: 32
                   pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
-                  description: "Space that its files may take. At this size the collection accepts no more; others continue. Absent: `allowInCollections.maxQuota` of the ArchiveNode."
+                  description: "Space that its files may take. At this size the collection accepts no more, except repairs, restores and what crawls have already captured. Absent: `allowInCollections.maxQuota` of the ArchiveNode."
                   x-kubernetes-validations:
                     - rule: type(self) in [int] || !(self.endsWith('B') || self.endsWith('b') || self.endsWith('K') || self.endsWith('g') || self.endsWith('gi') || self.endsWith('mi'))
                       message: "must be a number with an optional unit, such as 20Gi or 500M: k, M, G, T or Ki, Mi, Gi, Ti, without B"
@@ -326,7 +326,7 @@ spec:
                   description: "Whether a link with `2014` in place of a timestamp shows the capture nearest to the start of that year, or to its end, as in pywb. Absent: `Start`."
                 description:
                   type: object
-                  description: "A field that is changed in the browser is reported, and applies again when it changes here. Absent: None."
+                  description: "How the collection is presented. If a field is also set in the browser, the later change applies, and a difference is reported. Absent: None."
                   properties:
                     title:
                       type: string
@@ -474,7 +474,7 @@ spec:
                             required:
                               - name
                             x-kubernetes-map-type: atomic
-                            description: "Secret with `access-key-id` and `secret-access-key`, optionally `session-token`, and `ca.crt` if the service's certificate is from a private CA. A change needs no restart. Without the two keys, access is as without a Secret. Absent: In an ArchiveNode, the role of `podTemplate.webIdentity`, if any. Otherwise requests are not signed."
+                            description: "Secret with `access-key-id` and `secret-access-key`, optionally `session-token`, and `ca.crt` if the service's certificate is from a private CA. New contents need no restart. Without the two keys, access is as without a Secret. Absent: In an ArchiveNode, the role of `podTemplate.webIdentity`, if any. Otherwise requests are not signed."
                             properties:
                               name:
                                 type: string

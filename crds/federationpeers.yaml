@@ -128,7 +128,7 @@ spec:
                       minLength: 1
                       maxLength: 63
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
-                      description: "Its namespace. The reference applies only to ArchiveNodes that an approved FederationPeer there names in turn. Absent: This namespace."
+                      description: "Its namespace. For another namespace, an approved FederationPeer there must name this side's ArchiveNode in turn, except for a block. Absent: This namespace."
                       x-kubernetes-validations:
                         - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
                           message: must be a name of lower-case letters, digits and -, with a letter or digit at both ends
@@ -435,12 +435,12 @@ spec:
                   format: int32
                   minimum: 0
                   maximum: 1000
-                  description: "Its share of the work, relative to other peers. Absent: 100."
+                  description: "Searches prefer peers with a higher weight. With 0, searches and look-ups across archives skip it. It does not affect copies or crawls. Absent: 100."
                 roles:
                   type: array
                   maxItems: 8
                   x-kubernetes-list-type: set
-                  description: "What the peer is used for: `search` sends it queries, `store` lets policies copy files from it, `crawl` shares crawls with it. With `search` and `index`, it is preferred for searches, and answers for all peers whose pages it has. A list replaces the default, so name every role that it keeps. Absent: All capabilities that it advertises, except `index`."
+                  description: "What the peer is used for: `search` sends it queries, `store` lets policies copy files from it, `crawl` includes it in shared crawls. Campaigns need no role. With `search` and `index`, it is preferred for searches, and answers for all peers whose pages it has. A list replaces the default, so name every role that it keeps. Absent: All capabilities that it advertises, except `index`."
                   items:
                     type: string
                     enum:

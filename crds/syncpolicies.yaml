@@ -253,7 +253,7 @@ spec:
                       minItems: 1
                       maxItems: 100
                       x-kubernetes-list-type: set
-                      description: "Copies only files with captures of these hosts or their subdomains. Absent: All sites."
+                      description: "Copies only files with captures of these hosts or their subdomains, and the files to which their revisits refer. Absent: All sites."
                       items:
                         type: string
                         maxLength: 253
@@ -286,7 +286,7 @@ spec:
                       description: "Divides the files among the holders by the owner's numbers of copies, instead of copying all. Absent: false."
                     indexOnly:
                       type: boolean
-                      description: "Keeps only the captures and texts, answers searches, and replays from the holders. It does not count as a copy. Absent: false."
+                      description: "Keeps only the index of captures and their texts, answers searches, and replays from the holders. It does not count as a copy. Absent: false."
                     quota:
                       x-kubernetes-int-or-string: true
                       anyOf:
@@ -346,7 +346,7 @@ spec:
                             description: One rule, such as `allow example.org/press to=2015`.
                     consent:
                       type: object
-                      description: "Changes of the owner that are accepted in advance. Others wait, and the ConsentPending condition names them. Stricter rules always apply at once. Absent: Each of these changes needs consent."
+                      description: "Which changes made by the owner are accepted in advance. Others wait, and the ConsentPending condition names them. Stricter rules always apply at once. Absent: Each of these changes needs consent."
                       properties:
                         deletions:
                           type: boolean
@@ -356,7 +356,7 @@ spec:
                           description: "Accepts lower numbers of copies. Absent: false."
                         opening:
                           type: boolean
-                          description: "Accepts rules that show more, and the end of withdrawals. Absent: false."
+                          description: "Accepts rules that show more, and the end of withdrawals, except for adoptions and moved files. Absent: false."
                         custodians:
                           type: boolean
                           description: "Accepts new custodians, who may then copy restricted files from this archive. Absent: false."
@@ -632,7 +632,7 @@ spec:
                       format: int32
                       minimum: 1
                       maximum: 100
-                      description: "With fewer reachable copies, new ones are made immediately. With at least this many, a node may be unavailable for 6 hours before its copies are replaced. Absent: 2."
+                      description: "A file with fewer verified copies is at risk. Holders that divide a collection replace an unreachable copy at once if fewer than this remain, otherwise after 6 hours. A group replaces an unreachable holder after its grace period. Absent: 2."
                     targetCopies:
                       type: integer
                       format: int32
@@ -644,7 +644,7 @@ spec:
                       format: int32
                       minimum: 1
                       maximum: 100
-                      description: "Maximum number of copies. Surplus copies that policies made, while nodes were unavailable or before this was lowered, are deleted once this many other nodes have promised to keep the file. Absent: 5."
+                      description: "A divided mirror or a policy with `replication` deletes a surplus copy that it made once this many other archives have promised to keep the file. Absent: 5."
                   x-kubernetes-validations:
                     - rule: (!has(self.minCopies) || !has(self.targetCopies) || self.minCopies <= self.targetCopies) && (!has(self.targetCopies) || !has(self.maxCopies) || self.targetCopies <= self.maxCopies) && (!has(self.minCopies) || !has(self.maxCopies) || self.minCopies <= self.maxCopies)
                       message: "replication.minCopies, targetCopies and maxCopies must not decrease in this order: change one of them"

@@ -122,7 +122,11 @@ export const FederationPeerEntrySchema = Type.Object({
   ),
   region: Type.Optional(Type.String({ maxLength: 63, ...described("Its region, used to spread copies.", "unknown") })),
   weight: Type.Optional(
-    Type.Integer({ minimum: 0, maximum: 1000, ...described("Share of work relative to other peers.", "100") }),
+    Type.Integer({
+      minimum: 0,
+      maximum: 1000,
+      ...described("Its priority for searches. With 0 it is not asked.", "100"),
+    }),
   ),
   suspend: Type.Optional(Type.Boolean(described("It stays trusted, but is not contacted.", "false"))),
   roles: Type.Optional(

@@ -242,7 +242,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
-                  description: "Named sets of WARC files: the unit of sync and of access. The first one receives uploads that specify no collection. Absent: One collection `default` with `Public` access. With `allowInCollections`: none."
+                  description: "Named sets of WARC files: the unit of sync and of access. The first one is the default for new items of `ingest` and `crawl`, and for `kubectl archive upload`. Absent: One collection `default` with `Public` access. With `allowInCollections`: none."
                   items:
                     type: object
                     required:
@@ -269,7 +269,7 @@ spec:
                           - Federation
                           - Private
                         maxLength: 10
-                        description: "Who may read: `Public` anyone, `Federation` trusted peers and users with a role in it, `Private` only those users. Reading rooms apply to both, and the access token has all roles."
+                        description: "Who may read: `Public` anyone, `Federation` trusted peers and users with a role in it, `Private` only those users. Readers in `networks` need no role, and the access token has all roles."
                       embargo:
                         type: string
                         minLength: 2
@@ -380,14 +380,14 @@ spec:
                               reason: FieldValueInvalid
                       copies:
                         type: object
-                        description: "How many archives, including this one, should hold each file. Defaults adapt so that the numbers do not decrease. Mirrors with `divided` follow these numbers. The CopiesSufficient condition reports fewer than `minCopies` verified copies. Absent: The `replication` of a SyncPolicy that covers the collection, if any."
+                        description: "How many archives, including this one, should hold each file. Defaults adapt so that `minCopies` ≤ `targetCopies` ≤ `maxCopies`. Mirrors with `divided` follow these numbers. The CopiesSufficient condition reports fewer than `minCopies` verified copies. Absent: The `replication` of a SyncPolicy that covers the collection, if any."
                         properties:
                           minCopies:
                             type: integer
                             format: int32
                             minimum: 1
                             maximum: 100
-                            description: "With fewer reachable copies, new ones are made immediately. With at least this many, a node may be unavailable for 6 hours before its copies are replaced. Absent: 2; in a group, `targetCopies`."
+                            description: "A file with fewer verified copies is at risk. Holders that divide a collection replace an unreachable copy at once if fewer than this remain, otherwise after 6 hours. A group replaces an unreachable holder after its grace period. Absent: 2; in a group, `targetCopies`."
                           targetCopies:
                             type: integer
                             format: int32
@@ -399,7 +399,7 @@ spec:
                             format: int32
                             minimum: 1
                             maximum: 100
-                            description: "Maximum number of copies. Surplus copies that policies made, while nodes were unavailable or before this was lowered, are deleted once this many other nodes have promised to keep the file. Absent: 5."
+                            description: "A divided mirror or a policy with `replication` deletes a surplus copy that it made once this many other archives have promised to keep the file. Absent: 5."
                         x-kubernetes-validations:
                           - rule: (!has(self.minCopies) || !has(self.targetCopies) || self.minCopies <= self.targetCopies) && (!has(self.targetCopies) || !has(self.maxCopies) || self.targetCopies <= self.maxCopies) && (!has(self.minCopies) || !has(self.maxCopies) || self.minCopies <= self.maxCopies)
                             message: "collections[].copies.minCopies, targetCopies and maxCopies must not decrease in this order: change one of them"
@@ -421,7 +421,7 @@ spec:
                           - type: string
                         maxLength: 32
                         pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
-                        description: "Space that its files may take. At this size the collection accepts no more; others continue. Absent: No limit."
+                        description: "Space that its files may take. At this size the collection accepts no more, except repairs, restores and what crawls have already captured. Absent: No limit."
                         x-kubernetes-validations:
                           - rule: type(self) in [int] || !(self.endsWith('B') || self.endsWith('b') || self.endsWith('K') || self.endsWith('g') || self.endsWith('gi') || self.endsWith('mi'))
                             message: "must be a number with an optional unit, such as 20Gi or 500M: k, M, G, T or Ki, Mi, Gi, Ti, without B"
@@ -457,7 +457,7 @@ spec:
                         description: "Whether a link with `2014` in place of a timestamp shows the capture nearest to the start of that year, or to its end, as in pywb. Absent: `Start`."
                       description:
                         type: object
-                        description: "A field that is changed in the browser is reported, and applies again when it changes here. Absent: None."
+                        description: "How the collection is presented. If a field is also set in the browser, the later change applies, and a difference is reported. Absent: None."
                         properties:
                           title:
                             type: string
@@ -606,7 +606,7 @@ spec:
                             required:
                               - name
                             x-kubernetes-map-type: atomic
-                            description: "Secret with `access-key-id` and `secret-access-key`, optionally `session-token`, and `ca.crt` if the service's certificate is from a private CA. A change needs no restart. Without the two keys, access is as without a Secret. Absent: In an ArchiveNode, the role of `podTemplate.webIdentity`, if any. Otherwise requests are not signed."
+                            description: "Secret with `access-key-id` and `secret-access-key`, optionally `session-token`, and `ca.crt` if the service's certificate is from a private CA. New contents need no restart. Without the two keys, access is as without a Secret. Absent: In an ArchiveNode, the role of `podTemplate.webIdentity`, if any. Otherwise requests are not signed."
                             properties:
                               name:
                                 type: string
@@ -816,7 +816,7 @@ spec:
                         description: "Maximum number of links followed from a seed. Absent: No limit."
                       linkedPages:
                         type: boolean
-                        description: "Also capture the pages and documents one link outside the scope. Absent: false."
+                        description: "Also capture the pages and documents one link outside the scope, regardless of `depth`. Absent: false."
                       limits:
                         type: object
                         description: "A crawl ends when it reaches any of these limits. Absent: 10,000 pages, 10 GiB, 24 hours."
@@ -880,7 +880,7 @@ spec:
                             minLength: 2
                             maxLength: 32
                             pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
-                            description: Pause between two requests to a host.
+                            description: Pause between two requests to a host. In a browser, it applies only to pages and to the data that controls request.
                             x-kubernetes-validations:
                               - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
                                 message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
@@ -941,7 +941,7 @@ spec:
                         type: string
                         pattern: ^[ -~]{1,500}$
                         maxLength: 500
-                        description: "User agent of the crawler. The name after `(compatible;`, or else its first word, selects the rules in robots.txt; `Mozilla` counts as `archive-node`. Absent: `archive-node/1.0 (web archive)`."
+                        description: "User agent of the crawler. The name after `(compatible;`, or else its first word, selects the rules in robots.txt; `Mozilla` counts as `archive-node`. Absent: `archive-node/1.0 (web archive)`; in a browser, appended to Chrome's."
                       contact:
                         type: string
                         pattern: ^[!-~]{1,200}$
@@ -1057,7 +1057,7 @@ spec:
                             required:
                               - name
                             x-kubernetes-map-type: atomic
-                            description: "Secret with `username` and `password` for the proxy. Changes apply without a restart. Absent: No credentials are sent."
+                            description: "Secret with `username` and `password` for the proxy. New contents apply without a restart. Absent: No credentials are sent."
                             properties:
                               name:
                                 type: string
@@ -1167,7 +1167,7 @@ spec:
                         - type: string
                       maxLength: 32
                       pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
-                      description: "Size of each pod's volume. It may grow, never shrink. Absent: The size at creation: the chart's `archiveDefaults.storage.size`, else `10Gi`."
+                      description: "Size of each pod's volume, unless `readers.cacheSize` applies. It may grow, never shrink. Absent: The size at creation: the chart's `archiveDefaults.storage.size`, else `10Gi`."
                       x-kubernetes-validations:
                         - rule: type(self) in [int] || !(self.endsWith('B') || self.endsWith('b') || self.endsWith('K') || self.endsWith('g') || self.endsWith('gi') || self.endsWith('mi'))
                           message: "must be a number with an optional unit, such as 20Gi or 500M: k, M, G, T or Ki, Mi, Gi, Ti, without B"
@@ -1176,7 +1176,7 @@ spec:
                       type: object
                       required:
                         - limit
-                      description: "Grows all volumes by half when less than 15 % of one is left. The StorageClass must allow expansion. `size` is not changed; `status.storage.capacity` has the current size. Absent: Volumes grow only when `size` is raised."
+                      description: "Grows the volumes by half when less than 15 % of one is left. Those of cache replicas cause no growth, and grow only without `readers.cacheSize`. The StorageClass must allow expansion. `size` is not changed; `status.storage.capacity` has the current size. Absent: Volumes grow only when `size` is raised."
                       properties:
                         limit:
                           x-kubernetes-int-or-string: true
@@ -1235,7 +1235,7 @@ spec:
                         - Retain
                         - Delete
                       maxLength: 6
-                      description: "What happens to the volumes and a generated identity when the ArchiveNode is deleted; the last value applies. Cache replicas always lose their volumes. The operator performs the deletion, so they are kept if no operator is running at that time. Absent: `Retain`: an ArchiveNode of the same name reuses both."
+                      description: "What happens to the volumes and a generated identity when the ArchiveNode is deleted; the last value applies. `Delete` needs a running operator at that time. Cache replicas always lose their volumes. Absent: `Retain`: an ArchiveNode of the same name reuses both."
                     filesVolume:
                       type: object
                       required:
@@ -1299,7 +1299,7 @@ spec:
                           required:
                             - name
                           x-kubernetes-map-type: atomic
-                          description: "Secret with `access-key-id` and `secret-access-key`, optionally `session-token`, and `ca.crt` if the service's certificate is from a private CA. A change needs no restart. Without the two keys, access is as without a Secret. Absent: In an ArchiveNode, the role of `podTemplate.webIdentity`, if any. Otherwise requests are not signed."
+                          description: "Secret with `access-key-id` and `secret-access-key`, optionally `session-token`, and `ca.crt` if the service's certificate is from a private CA. New contents need no restart. Without the two keys, access is as without a Secret. Absent: In an ArchiveNode, the role of `podTemplate.webIdentity`, if any. Otherwise requests are not signed."
                           properties:
                             name:
                               type: string
@@ -1424,7 +1424,7 @@ spec:
                           required:
                             - name
                           x-kubernetes-map-type: atomic
-                          description: Secret with the URL, `rediss://USER:PASSWORD@HOST:PORT`, or one that begins with `rediss+sentinel://` or `rediss+cluster://`. A change reaches the pods without a restart.
+                          description: Secret with the URL, `rediss://USER:PASSWORD@HOST:PORT`, or one that begins with `rediss+sentinel://` or `rediss+cluster://`. A changed URL reaches the pods without a restart.
                           properties:
                             name:
                               type: string
@@ -1997,7 +1997,7 @@ spec:
                       description: "Where direct TLS connections of peers, those to `endpoint.advertised`, are terminated. `Proxy`: at an Ingress or load balancer that presents the certificate of `spec.tls`, re-encrypts to port 8443, preserves `Host` and adds `X-Forwarded-For`. That header is trusted from `trustedProxies` or, without that list, with a Service of type ClusterIP. A change restarts the pods. Absent: `Node`: proxies in front of port 8443 use TLS passthrough."
                     service:
                       type: object
-                      description: The client Service.
+                      description: The Service `NAME`, which routes only to the primary.
                       properties:
                         type:
                           type: string
@@ -2204,7 +2204,7 @@ spec:
                       required:
                         - name
                       x-kubernetes-map-type: atomic
-                      description: "Secret with `username` and `password` for the proxy. Changes apply without a restart. Absent: No credentials are sent."
+                      description: "Secret with `username` and `password` for the proxy. New contents apply without a restart. Absent: No credentials are sent."
                       properties:
                         name:
                           type: string
@@ -2569,7 +2569,7 @@ spec:
                       type: string
                       maxLength: 4
                       pattern: ^([0-9]{1,3}[smh]|[1-3]?[0-9]d|[0-5]w)$
-                      description: "How long browsers and shared caches may reuse public archived pages, such as `30s`, `5m` or `1h`. Withdrawals reach them that much later. `0s` turns caching off. Absent: Administrators of the archive decide. It is `1m` until then."
+                      description: "How long browsers and shared caches may reuse public archived pages, such as `30s`, `5m` or `1h`. Withdrawals reach them that much later. `0s` turns the caching of pages off. Absent: Administrators of the archive decide. It is `1m` until then."
                       x-kubernetes-validations:
                         - rule: self.matches(r'^([0-9]{1,3}[smh]|[1-3]?[0-9]d|[0-5]w)$')
                           message: "must be a duration with one unit, such as 30s, 5m or 1d: at most 999 of s, m or h, 39d or 5w"
@@ -3059,7 +3059,7 @@ spec:
                             required:
                               - name
                             x-kubernetes-map-type: atomic
-                            description: "Secret with `username` and `password` for the proxy. Changes apply without a restart. Absent: No credentials are sent."
+                            description: "Secret with `username` and `password` for the proxy. New contents apply without a restart. Absent: No credentials are sent."
                             properties:
                               name:
                                 type: string
@@ -3133,7 +3133,7 @@ spec:
                       minLength: 2
                       maxLength: 32
                       pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
-                      description: "How long complete results are cached. Absent: Results are not cached."
+                      description: "How long complete results are cached; more than `24h` counts as `24h`. Absent: Results are not cached."
                       x-kubernetes-validations:
                         - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
                           message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
@@ -3597,7 +3597,7 @@ spec:
                           reason: FieldValueInvalid
                     ifPresent:
                       type: boolean
-                      description: "`true` restores whenever the volume never had files, and starts empty if the bucket has no backup with this node id, or with this name and namespace. A bucket that cannot be read stops the pod. With it, `restoreFrom` can be added later and stay in the manifest. Absent: `false`: a missing backup stops the pod."
+                      description: "`true` restores whenever the volume never had files, and starts empty if the bucket has no backup that belongs to this archive, as by its node id, or its name and namespace. A bucket that cannot be read stops the pod. With it, `restoreFrom` can be added later and stay in the manifest. Absent: `false`: a missing backup stops the pod."
                     peerRef:
                       type: object
                       required:
@@ -3647,7 +3647,7 @@ spec:
                     description: A value of the chart's `archiveDefaults`.
                 failover:
                   type: object
-                  description: "When a read replica becomes the primary without `kubectl archive promote`. Has no effect with `storage.objectStore`: readers cannot be promoted. Absent: Automatically, after two minutes."
+                  description: "When a read replica becomes the primary without `kubectl archive promote`. Has no effect with `storage.objectStore` or `storage.filesVolume`: cache replicas cannot be promoted. Absent: Automatically, after two minutes."
                   properties:
                     mode:
                       type: string
@@ -5254,7 +5254,7 @@ spec:
                   description: "Minimum log level. Absent: `info`."
                 networkPolicy:
                   type: object
-                  description: The pods' NetworkPolicy. `Managed` allows ingress to ports 8443, 8080, 8081 and 9090 from anywhere, also to 8445 if `endpoint.mtls` opens it, and to 8444 from the operator. It allows egress to DNS, the configured services and proxies, ports 80, 443, 8443 and 8445, and the ports of configured peers. If the spec names a server as `SERVICE.NAMESPACE.svc`, egress to all pods of that namespace is allowed. Some ports of Istio are open within the cluster.
+                  description: The pods' NetworkPolicy. `Managed` allows ingress to ports 8443, 8080, 8081 and 9090 from anywhere, also to 8445 if `endpoint.mtls` opens it, and to 8444 from the operator. It allows egress to DNS, the configured services and proxies, ports 80, 443, 8443 and 8445, and the ports of configured peers. If the spec names a server as `SERVICE.NAMESPACE.svc`, egress to all pods of that namespace is allowed, unless its port is 8443 or 8445. Some ports of Istio are open within the cluster.
                   properties:
                     mode:
                       type: string
@@ -5756,7 +5756,7 @@ spec:
                             - type: string
                           maxLength: 32
                           pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
-                          description: Size of each pod's volume. It may grow, never shrink.
+                          description: Size of each pod's volume, unless `readers.cacheSize` applies. It may grow, never shrink.
                         className:
                           type: string
                           minLength: 1
@@ -6595,7 +6595,7 @@ spec:
                         - type: string
                       maxLength: 32
                       pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
-                      description: Smallest capacity of any volume.
+                      description: Smallest capacity of the volumes in use, except those of cache replicas.
                     resizing:
                       type: boolean
                       description: Whether a volume is growing.

@@ -244,7 +244,7 @@ spec:
                   description: "Maximum number of links followed from a seed. Absent: No limit."
                 linkedPages:
                   type: boolean
-                  description: "Also capture the pages and documents one link outside the scope. Absent: false."
+                  description: "Also capture the pages and documents one link outside the scope, regardless of `depth`. Absent: false."
                 exclude:
                   type: array
                   maxItems: 100
@@ -257,7 +257,7 @@ spec:
                     description: Regular expression, such as `[.]zip$`.
                 limits:
                   type: object
-                  description: "A crawl ends when it reaches any of these limits. Absent: 10,000 pages, 10 GiB, 24 hours. A campaign has none."
+                  description: "A run ends at any of these limits. That of a campaign stays open instead, and its remaining sites wait. Absent: 10,000 pages, 10 GiB, 24 hours. A campaign has none. With `join`, those of the campaign."
                   properties:
                     pages:
                       type: integer
@@ -318,7 +318,7 @@ spec:
                       minLength: 2
                       maxLength: 32
                       pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
-                      description: Pause between two requests to a host.
+                      description: Pause between two requests to a host. In a browser, it applies only to pages and to the data that controls request.
                       x-kubernetes-validations:
                         - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
                           message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
@@ -442,7 +442,7 @@ spec:
                   type: string
                   pattern: ^[ -~]{1,500}$
                   maxLength: 500
-                  description: "User agent of the crawler. The name after `(compatible;`, or else its first word, selects the rules in robots.txt; `Mozilla` counts as `archive-node`. Each ArchiveNode must list the value in `spec.allowInCrawls.userAgents`. Absent: `archive-node/1.0 (web archive)`."
+                  description: "User agent of the crawler. The name after `(compatible;`, or else its first word, selects the rules in robots.txt; `Mozilla` counts as `archive-node`. Each ArchiveNode must list the value in `spec.allowInCrawls.userAgents`. Absent: `archive-node/1.0 (web archive)`; in a browser, appended to Chrome's."
                 ignoreRobots:
                   type: array
                   maxItems: 1000
@@ -596,7 +596,7 @@ spec:
                           reason: FieldValueInvalid
                     acceptChanges:
                       type: boolean
-                      description: "Accepts new sites, further runs and a wider scope in advance. Absent: They need the approval of an administrator of the archive."
+                      description: "Approves new seeds, further runs and wider terms, such as higher limits, in advance, but no `steps`. Absent: They need the approval of an administrator of the archive."
                     privateNetworks:
                       type: boolean
                       description: "Also fetches sites in `spec.allowInCrawls.networks` of the ArchiveNodes. The owner chooses the seeds and gets the files, so it can then read those networks. Absent: Only public addresses."
