@@ -58,7 +58,9 @@ export function dataFolderPage(): string {
   const kinds = EDIT_STATES.map(({ kind, contents, merge, liveRestore, waitsForBackup }) => [
     code(kind),
     contents,
-    waitsForBackup === true ? `${merge.description} (not saved between backups)` : merge.description,
+    waitsForBackup === true
+      ? `${merge.description} (a change reaches the bucket only with the next backup)`
+      : merge.description,
     LIVE_RESTORES[liveRestore],
   ]);
   const secrets = SECRET_STATES.map(({ secret, contents, formerFile }) => [

@@ -68,8 +68,10 @@ export const KEEPS = {
   secret: "Read replicas and backups have these secrets in encrypted form. The key is in no backup.",
   identity: "No backup has these. The exported identity or the operator replaces them.",
   volume: "Only this volume has these, unless the operator delivers them. Include them in a copy of the folder.",
-  index: "These are rebuilt from the journal and the files whenever the journal is replaced.",
-  cache: "Without these, the node learns or computes their contents again, or repeats some work.",
+  index:
+    "When the journal is replaced, these come from an index snapshot, or are rebuilt from the journal and the files.",
+  cache:
+    "Without these, the node learns or computes their contents again, or repeats some work. The list of freed copies does not return.",
   member: "These describe one volume or process, and must not move to another.",
 } as const;
 export type Keep = keyof typeof KEEPS;
