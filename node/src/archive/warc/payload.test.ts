@@ -1,3 +1,4 @@
+import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { brotliCompressSync, deflateRawSync, deflateSync, gzipSync, zstdCompressSync } from "node:zlib";
 import { expect, test } from "vitest";
@@ -62,6 +63,22 @@ test("a body of empty members is not read to its end", async () => {
     gzipSync(Buffer.concat([gzipSync(TEXT), Buffer.alloc(members * empty.length, empty), gzipSync(TEXT)]));
   expect(await decode("gzip, gzip", bodyAfter(1_000))).toEqual(Buffer.concat([TEXT, TEXT]));
   expect(await decode("gzip, gzip", bodyAfter(1_000_000))).toEqual(TEXT);
+});
+
+test.each([
+  ["both codings", "br", brotliCompressSync(gzipSync(TEXT)), "gzip, br"],
+  ["one coding twice", "gzip", gzipSync(gzipSync(TEXT)), "gzip, gzip"],
+  ["only the first coding", "br", gzipSync(TEXT), "gzip"],
+  ["no coding", "br", TEXT, undefined],
+])("two header lines count as one list, for a body with %s", async (_name, second, body, list) => {
+  const headers = { "Content-Encoding": "gzip", "content-encoding": second };
+  const source = memorySource(warcRecord({ uri: "http://x/", block: httpResponse({ headers, body }) }));
+  await using opened = await readRecordAt(source, { offset: 0, skip: 0 });
+  const payload = await openPayload(opened.record);
+  expect(payload.http?.headers.slice(1)).toEqual(list ? [["Content-Encoding", list]] : []);
+  expect(await buffer(decodeContent(payload, 100))).toEqual(TEXT);
+  const fetched = { http: { headers: Object.entries(headers) }, body: Readable.from([body]) };
+  expect(await buffer(decodeContent(fetched, 100))).toEqual(TEXT);
 });
 
 test("a bomb stops at the cap", async () => {

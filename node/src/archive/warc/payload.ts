@@ -57,7 +57,7 @@ export async function openPayload(record: ArchiveRecord): Promise<OpenedPayload>
   if (!holdsHttp(record)) return { http: undefined, body: record.block.chunks(), length: record.block.length };
   const { bytes } = record.block;
   const { start, chunks } = bytes === undefined ? await headOf(record.block) : { start: bytes, chunks: undefined };
-  const http = httpHeadOf(record, start);
+  const http = withOneCodingField(httpHeadOf(record, start));
   const first = start.subarray(http?.length ?? 0);
   const rest = chunks === undefined ? asOneChunk(first) : prepend(first, chunks);
   if (http !== undefined && isChunked(http)) {
@@ -111,12 +111,23 @@ function hasGrownByCoding({ length = 0 }: OpenedPayload, declared: number): bool
   return excess > 0 && excess <= length / 1_000;
 }
 
+/** A server and a proxy in front of it can each add a field. Together they form one list (RFC 9110, 5.3). */
+function codingFieldsOf(http: EncodedBody["http"]): HttpHead["headers"] {
+  return (http?.headers ?? []).filter(
+    ([name]) => name.length === CONTENT_ENCODING.length && name.toLowerCase() === CONTENT_ENCODING,
+  );
+}
+
+function withOneCodingField(http: HttpHead | undefined): HttpHead | undefined {
+  if (http === undefined || codingFieldsOf(http).length < 2) return http;
+  const others = http.headers.filter(([name]) => name.toLowerCase() !== CONTENT_ENCODING);
+  return { ...http, headers: [...others, ["Content-Encoding", codingsOf(http).join(", ")]] };
+}
+
 /** In the order in which they were applied, lower case. */
 function codingsOf(http: EncodedBody["http"]): readonly string[] {
-  const declared = http === undefined ? undefined : fieldOf(http.headers, CONTENT_ENCODING);
-  return (declared ?? "")
-    .toLowerCase()
-    .split(",")
+  return codingFieldsOf(http)
+    .flatMap(([, value]) => value.toLowerCase().split(","))
     .map((name) => name.trim())
     .filter((name) => name !== "");
 }
