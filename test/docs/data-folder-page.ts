@@ -18,7 +18,7 @@ const HEADINGS: Readonly<Record<Keep, string>> = {
 const LIVE_RESTORES: Readonly<Record<LiveRestore, string>> = {
   content: "added from any backup",
   settings: "added from its own backups",
-  restrictions: "restrictions of its own backups",
+  restrictions: "only the third column, from its own backups",
   skipped: "not restored",
 };
 
@@ -33,7 +33,8 @@ const JOURNAL = `
 A promoted replica and an archive that is restored into an empty folder have all of these values. When a former primary
 returns, the later of two values applies. A restore of an older backup returns to the older values. The third column
 lists what is kept in both cases, whichever side has it. The last column describes a
-[restore into an existing archive](../operate/backup-and-keys.md#restore-into-an-existing-archive).`;
+[restore into an existing archive](../operate/backup-and-keys.md#restore-into-an-existing-archive), where "added" means the
+third column and the values that the archive never had.`;
 
 const SECRETS = `
 ## Kinds of secrets

@@ -9,7 +9,7 @@ export const EXIT_CODES = {
   dataUnusable: 3,
   /** An index file is damaged; `archive-node rebuild` recreates it from the blobs. */
   indexDamaged: 4,
-  /** `warc check` or `warc index` was interrupted by Ctrl-C. Shells report the same code for SIGINT. */
+  /** A command was interrupted by Ctrl-C. Shells report the same code for SIGINT. */
   interrupted: 130,
 } as const;
 
@@ -17,13 +17,13 @@ export const EXIT_CODES = {
 export const EXIT_CODE_MEANINGS: Readonly<Record<keyof typeof EXIT_CODES, string>> = {
   ok: "Success.",
   damaged:
-    "`warc check`, `warc index`: at least one damaged record. Other commands: the command was rejected or failed " +
-    "unexpectedly; the message says why.",
+    "`warc check`, `warc index`: at least one damaged record. Other commands: the command was rejected, failed or " +
+    "found a problem; the message says why.",
   usage:
     "`warc check`, `warc index`: a file cannot be read. Other commands: an argument or the configuration is " +
     "invalid; the message names it.",
   dataUnusable:
     "The data folder cannot be used: it is read-only, full, owned by another user, locked by another process, or was written by a later version.",
   indexDamaged: "An index file is damaged. `archive-node rebuild` recreates it from the stored files.",
-  interrupted: "Ctrl-C ended `warc check` or `warc index`.",
+  interrupted: "Ctrl-C ended the command.",
 };

@@ -72,7 +72,7 @@ export const KEEPS = {
     "When the journal is replaced, these come from an index snapshot, or are rebuilt from the journal and the files.",
   cache:
     "Without these, the node learns or computes their contents again, or repeats some work. The list of freed copies does not return.",
-  member: "These describe one volume or process, and must not move to another.",
+  member: "These describe one volume or process, and are neither replicated nor backed up.",
 } as const;
 export type Keep = keyof typeof KEEPS;
 

@@ -54,7 +54,7 @@ export const PROBLEMS = {
   "upload-incomplete": {
     status: 400,
     title: "The upload ended before its announced length",
-    advice: "Send the file again; nothing of it was kept.",
+    advice: "Send the file again or, with tus, resume the upload.",
     retryable: true,
   },
   "auth-required": {
@@ -102,7 +102,7 @@ export const PROBLEMS = {
     title: "Whole files of this collection require a valid bearer token",
     advice:
       "The collection has an embargo, exclusions or withdrawn pages, and the file may contain hidden captures: " +
-      "send a contributor's token, or read single captures.",
+      "read single captures or, except at a mirror, send a contributor's token.",
     retryable: false,
   },
   "not-whitelisted": {
@@ -201,7 +201,7 @@ export const PROBLEMS = {
   "local-only": {
     status: 403,
     title: "This is possible only on a machine of the archive",
-    advice: "Run the command with `--data`. It names a local file or folder, or concerns the archive's keys.",
+    advice: "Run the command with `--data`.",
     retryable: false,
   },
   "changed-meanwhile": {
@@ -257,7 +257,7 @@ export const PROBLEMS = {
     status: 415,
     title: "The body's media type is not supported here",
     advice:
-      "Send the file itself as `application/warc`, without a Content-Encoding, or a part of a resumable upload as " +
+      "Send JSON as `application/json`, a file as `application/warc` without a Content-Encoding, or a part of a resumable upload as " +
       "`application/offset+octet-stream`.",
     retryable: false,
   },
@@ -435,7 +435,7 @@ export const PROBLEMS = {
   "storage-full": {
     status: 507,
     title: "The node's volume is full",
-    advice: "Free space or grow the volume; uploads resume automatically.",
+    advice: "Free space or grow the volume, then retry.",
     retryable: true,
   },
   "quota-reached": {
@@ -447,7 +447,7 @@ export const PROBLEMS = {
   "loop-detected": {
     status: 508,
     title: "The query was forwarded by another node",
-    advice: "Send `hops` 0, and only searches of your own users: a node never forwards a search of a peer.",
+    advice: "Send searches with `hops` 0. If `detail` names a read replica, correct `primary` in the configuration.",
     retryable: false,
     intended: "always",
   },
