@@ -13,7 +13,7 @@ import { isFileFault, StorageError } from "../archive/storage/errors.ts";
 import { endingWith, type FileSource } from "../archive/warc/byte-source.ts";
 import { digestKey, parseDigest } from "../archive/warc/digest.ts";
 import { WarcError } from "../archive/warc/errors.ts";
-import { openPayload } from "../archive/warc/payload.ts";
+import { openPayload, withCodingsOf } from "../archive/warc/payload.ts";
 import type { ArchiveRecord, HttpHead } from "../archive/warc/record.ts";
 import { readRecordAt } from "../archive/warc/record-reader.ts";
 import { browserHeaders } from "../contract/browser-settings.ts";
@@ -83,7 +83,7 @@ async function readCapture(
   const payload = await openPayload(record);
   const source = original === undefined ? record : files.use(original).record;
   const held = original === undefined ? payload : await openPayload(source);
-  const http = headOf(payload.http, held.http);
+  const http = held === payload ? payload.http : headOf(payload.http, held.http);
   // Some tools mark a revisit as truncated, because it has no body of its own.
   const cause = source.type === "revisit" ? undefined : fieldOf(source.headers, "warc-truncated");
   const headers = [...browserHeaders(record.headers), ...withOneType(http?.headers ?? contentTypeOf(source))];
@@ -102,9 +102,12 @@ async function readCapture(
   };
 }
 
-/** A revisit is shown with its own HTTP head, unless it has none or its status is 304. */
+/**
+ * A revisit is shown with its own HTTP head, unless it has none or its status is 304. Only the original tells in which
+ * content coding the body is stored.
+ */
 function headOf(own: HttpHead | undefined, original: HttpHead | undefined): HttpHead | undefined {
-  return own === undefined || own.status === NOT_MODIFIED ? (original ?? own) : own;
+  return own === undefined || own.status === NOT_MODIFIED ? (original ?? own) : withCodingsOf(original, own);
 }
 
 function contentTypeOf({ contentType }: ArchiveRecord): readonly (readonly [string, string])[] {

@@ -1,5 +1,6 @@
 /** Replay of captures as recorded, including revisits with any notation for the payload they refer to. */
 import { createHash } from "node:crypto";
+import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { toBase32 } from "../../../node/src/archive/warc/digest.ts";
 import { NodeArchive, sha256Of } from "../../testkit/clients/uploads.ts";
@@ -118,6 +119,20 @@ test("a revisit whose original alone was withdrawn is listed, and neither replay
   expect(await archive.get(`/default/2026id_/${uri}`)).toMatchObject({ status: 200, text: body });
   await archive.searchable(sha256Of(held));
   expect(await archive.search("withdrawnoriginal")).toEqual([uri]);
+});
+
+test.each([
+  ["decoded", Buffer.from("decoded"), "Content-Encoding: gzip\r\n", undefined],
+  ["other-coding", gzipSync("other"), "Content-Encoding: br\r\n", "gzip"],
+  ["no-coding", gzipSync("none"), "", "gzip"],
+])("a revisit declares the content coding that the original's body has: %s", async (name, body, field, coding) => {
+  const uri = `http://${name}.example.org/`;
+  const { answer } = await replayed(uri, [
+    warcRecord({ uri, date: THEN, block: httpResponse({ headers: { "Content-Encoding": "gzip" }, body }) }),
+    revisit(uri, named(uri), `HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\n${field}\r\n`),
+  ]);
+  expect(answer).toMatchObject({ status: 200, headers: { "content-type": "text/plain" } });
+  expect(answer.headers["content-encoding"]).toBe(coding);
 });
 
 test("a revisit that recorded 'not modified' replays with the headers of the capture it refers to", async () => {

@@ -119,9 +119,14 @@ function codingFieldsOf(http: EncodedBody["http"]): HttpHead["headers"] {
 }
 
 function withOneCodingField(http: HttpHead | undefined): HttpHead | undefined {
-  if (http === undefined || codingFieldsOf(http).length < 2) return http;
+  return http === undefined || codingFieldsOf(http).length < 2 ? http : withCodingsOf(http, http);
+}
+
+/** Gives a head the content codings of another, in one field. */
+export function withCodingsOf(source: HttpHead | undefined, http: HttpHead): HttpHead {
+  const list = codingsOf(source).join(", ");
   const others = http.headers.filter(([name]) => name.toLowerCase() !== CONTENT_ENCODING);
-  return { ...http, headers: [...others, ["Content-Encoding", codingsOf(http).join(", ")]] };
+  return { ...http, headers: list === "" ? others : [...others, ["Content-Encoding", list]] };
 }
 
 /** In the order in which they were applied, lower case. */
