@@ -249,7 +249,7 @@ spec:
                         reason: FieldValueInvalid
                 copies:
                   type: object
-                  description: "How many archives, including this one, should hold each file. Defaults adapt so that `minCopies` ≤ `targetCopies` ≤ `maxCopies`. Mirrors with `divided` follow these numbers. The CopiesSufficient condition reports fewer than `minCopies` verified copies. Absent: The `replication` of a SyncPolicy that covers the collection, if any."
+                  description: "How many archives, including this one, should hold each file. Defaults adapt so that `minCopies` ≤ `targetCopies` ≤ `maxCopies`. Mirrors with `divided` follow these numbers. The CopiesSufficient condition reports fewer than `minCopies` verified copies. Absent: 3 in a group; otherwise the `replication` of a SyncPolicy that covers the collection, if any."
                   properties:
                     minCopies:
                       type: integer
@@ -311,7 +311,7 @@ spec:
                   type: array
                   maxItems: 32
                   x-kubernetes-list-type: atomic
-                  description: "Paths that the collection had in other software. Links below them are redirected. A path that several collections have leads to all archives. Absent: None."
+                  description: "Paths that the collection had in other software. Links below them are redirected. A path that several items of `spec.collections` have leads to all archives. Absent: None."
                   items:
                     type: string
                     maxLength: 255
@@ -384,7 +384,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
-                  description: "Sources that the archive polls for WARC and ARC files. Their names must be unique in the archive. They reach only public addresses, and what `allowInCollections` lists; they never use the cloud identity of the pods. Absent: None."
+                  description: "Sources that the archive polls for WARC and ARC files. Their names must be unique in the archive. They reach only public addresses, and what `allowInCollections` lists; they never use the cloud identity of the pods. Each Secret needs the key `host`. Absent: None."
                   items:
                     type: object
                     required:
@@ -406,7 +406,7 @@ spec:
                         minLength: 6
                         maxLength: 128
                         pattern: ^(@[a-z]+|[-0-9A-Za-z*/,?#]+( +[-0-9A-Za-z*/,?#]+){4})$
-                        description: "When to poll for new files, in `timeZone`. Absent: Every five minutes."
+                        description: "When to poll for new files, in `timeZone`. Absent: Every five minutes, or less often for a large source with `inPlace`."
                         x-kubernetes-validations:
                           - rule: self.matches('^(@(hourly|daily|midnight|weekly|monthly|yearly|annually)|(?i:([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L))(,([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L)))*))$')
                             message: sources[].schedule must have minute (0-59), hour (0-23), day of month (1-31), month (1-12) and day of week (0-7), as in 30 2 * * *, or one of @hourly @daily @weekly @monthly @yearly
@@ -426,7 +426,7 @@ spec:
                         description: "Index the files and serve them from the source, without copying them. The archive never writes or deletes there. URLs must support ranges. Pods of releases without this feature do not get the source. Absent: The files are copied into the archive's storage."
                       copy:
                         type: boolean
-                        description: "With `inPlace`: also copy the files into the archive's storage, in the background. Each is served from the source until its copy is verified. The condition SourcesLoaded reports the progress. Absent: The files of a source with `inPlace` are not copied."
+                        description: "With `inPlace`: also copy the files into the archive's storage, in the background. Each is served from the source until its copy is verified. The ArchiveNode's condition SourcesLoaded reports the progress. Absent: The files of a source with `inPlace` are not copied."
                       s3:
                         type: object
                         required:
@@ -518,7 +518,7 @@ spec:
                             required:
                               - name
                             x-kubernetes-map-type: atomic
-                            description: "Secret with `account-key` or `sas-token`, optionally `ca.crt`, and `host` if the host of `endpoint` is not one of Azure's. A change needs no restart. Absent: In an ArchiveNode, `podTemplate.azureIdentity`, if set. Otherwise requests are anonymous."
+                            description: "Secret with `account-key` or `sas-token`, optionally `ca.crt`, and `host` for an ArchiveCollection or a host that is not one of Azure's. A change needs no restart. Absent: In an ArchiveNode, `podTemplate.azureIdentity`, if set. Otherwise requests are anonymous."
                             properties:
                               name:
                                 type: string
@@ -628,7 +628,7 @@ spec:
                   reason: FieldValueForbidden
             status:
               type: object
-              description: What the operator observed. The size is up to a minute old.
+              description: What the operator observed. The size can lag by a minute or more.
               properties:
                 observedGeneration:
                   type: integer
@@ -678,7 +678,7 @@ spec:
                         - Enough
                         - NoMinimum
                       maxLength: 12
-                      description: "`TooFew`: some files have fewer verified copies than `minCopies`. `Unattainable`: there are fewer known holders than that. `Unverified`: enough only with the copies of older releases. `Unknown`: not counted yet."
+                      description: "`TooFew`: some files have fewer verified copies than `minCopies`. `Unattainable`: there are fewer known holders than that. `Unverified`: enough only with the copies of older releases. `Unknown`: there is no reliable count."
                     safety:
                       type: string
                       enum:
@@ -708,7 +708,7 @@ spec:
                       format: int32
                       minimum: 0
                       maximum: 2147483647
-                      description: Trusted peers and group members that keep it, even if unreachable, and this archive.
+                      description: Trusted peers and group members that keep it, even if unreachable, and this archive unless it has only the index.
                     fewestCopies:
                       type: integer
                       format: int32
@@ -733,7 +733,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
-                  description: The sources with `inPlace`; at most 64. During a load, the numbers are updated twice a minute.
+                  description: The sources with `inPlace`; at most 64. Progress is updated at most twice a minute.
                   items:
                     type: object
                     required:

@@ -100,7 +100,7 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: "One web archive: one federation identity, run as one StatefulSet."
+          description: One web archive, with one federation identity.
           required:
             - spec
           properties:
@@ -380,7 +380,7 @@ spec:
                               reason: FieldValueInvalid
                       copies:
                         type: object
-                        description: "How many archives, including this one, should hold each file. Defaults adapt so that `minCopies` ≤ `targetCopies` ≤ `maxCopies`. Mirrors with `divided` follow these numbers. The CopiesSufficient condition reports fewer than `minCopies` verified copies. Absent: The `replication` of a SyncPolicy that covers the collection, if any."
+                        description: "How many archives, including this one, should hold each file. Defaults adapt so that `minCopies` ≤ `targetCopies` ≤ `maxCopies`. Mirrors with `divided` follow these numbers. The CopiesSufficient condition reports fewer than `minCopies` verified copies. Absent: 3 in a group; otherwise the `replication` of a SyncPolicy that covers the collection, if any."
                         properties:
                           minCopies:
                             type: integer
@@ -442,7 +442,7 @@ spec:
                         type: array
                         maxItems: 32
                         x-kubernetes-list-type: atomic
-                        description: "Paths that the collection had in other software. Links below them are redirected. A path that several collections have leads to all archives. Absent: None."
+                        description: "Paths that the collection had in other software. Links below them are redirected. A path that several items of `spec.collections` have leads to all archives. Absent: None."
                         items:
                           type: string
                           maxLength: 255
@@ -511,7 +511,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
-                  description: "Sources that the node polls for WARC and ARC files. Absent: Uploads only."
+                  description: "Sources that the node polls for WARC and ARC files. Absent: None."
                   items:
                     type: object
                     required:
@@ -538,7 +538,7 @@ spec:
                         minLength: 6
                         maxLength: 128
                         pattern: ^(@[a-z]+|[-0-9A-Za-z*/,?#]+( +[-0-9A-Za-z*/,?#]+){4})$
-                        description: "When to poll for new files, in `timeZone`. Absent: Every five minutes."
+                        description: "When to poll for new files, in `timeZone`. Absent: Every five minutes, or less often for a large source with `inPlace`."
                         x-kubernetes-validations:
                           - rule: self.matches('^(@(hourly|daily|midnight|weekly|monthly|yearly|annually)|(?i:([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L))(,([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L)))*))$')
                             message: ingest[].schedule must have minute (0-59), hour (0-23), day of month (1-31), month (1-12) and day of week (0-7), as in 30 2 * * *, or one of @hourly @daily @weekly @monthly @yearly
@@ -558,7 +558,7 @@ spec:
                         description: "Index the files and serve them from the source, without copying them. The archive never writes or deletes there. URLs must support ranges. Pods of releases without this feature do not get the source. Absent: The files are copied into the archive's storage."
                       copy:
                         type: boolean
-                        description: "With `inPlace`: also copy the files into the archive's storage, in the background. Each is served from the source until its copy is verified. The condition SourcesLoaded reports the progress. Absent: The files of a source with `inPlace` are not copied."
+                        description: "With `inPlace`: also copy the files into the archive's storage, in the background. Each is served from the source until its copy is verified. The ArchiveNode's condition SourcesLoaded reports the progress. Absent: The files of a source with `inPlace` are not copied."
                       s3:
                         type: object
                         required:
@@ -650,7 +650,7 @@ spec:
                             required:
                               - name
                             x-kubernetes-map-type: atomic
-                            description: "Secret with `account-key` or `sas-token`, optionally `ca.crt`, and `host` if the host of `endpoint` is not one of Azure's. A change needs no restart. Absent: In an ArchiveNode, `podTemplate.azureIdentity`, if set. Otherwise requests are anonymous."
+                            description: "Secret with `account-key` or `sas-token`, optionally `ca.crt`, and `host` for an ArchiveCollection or a host that is not one of Azure's. A change needs no restart. Absent: In an ArchiveNode, `podTemplate.azureIdentity`, if set. Otherwise requests are anonymous."
                             properties:
                               name:
                                 type: string
@@ -851,7 +851,7 @@ spec:
                                 reason: FieldValueInvalid
                       hostLimits:
                         type: object
-                        description: "Nothing more is fetched from a host that reached one of these. Absent: None."
+                        description: "Limits for each host. Resources of pages are still fetched beyond `pages`. Absent: None."
                         properties:
                           pages:
                             type: integer
@@ -890,7 +890,7 @@ spec:
                             format: int32
                             minimum: 1
                             maximum: 16
-                            description: Concurrent requests to a host.
+                            description: Concurrent requests to a host. A page in a browser counts as one.
                       exclude:
                         type: array
                         maxItems: 100
@@ -1088,7 +1088,7 @@ spec:
                         description: "`Federation`: the sites are divided among the trusted peers that have the same crawl, that is, the same collection, seeds, scope, depth, `linkedPages`, schedule and time zone. Absent: `Local`: the node crawls all sites."
                 browser:
                   type: object
-                  description: The pods in which Chromium opens pages for the archive. They have no secrets, and no network access except the connection from the archive.
+                  description: The pods in which Chromium opens pages for the archive. They have no secrets. Unless `networkPolicy.mode` is `Disabled`, their only network access is the connection from the archive.
                   properties:
                     mode:
                       type: string
@@ -1366,7 +1366,7 @@ spec:
                           required:
                             - name
                           x-kubernetes-map-type: atomic
-                          description: "CA that signed the server's certificate. Absent: The public CAs of the image."
+                          description: "CA that signed the server's certificate. Absent: The public CAs of the image; for OpenSearch, also `additionalCAs`."
                           properties:
                             name:
                               type: string
@@ -1451,7 +1451,7 @@ spec:
                           required:
                             - name
                           x-kubernetes-map-type: atomic
-                          description: "CA that signed the server's certificate. Absent: The public CAs of the image."
+                          description: "CA that signed the server's certificate. Absent: The public CAs of the image; for OpenSearch, also `additionalCAs`."
                           properties:
                             name:
                               type: string
@@ -1591,7 +1591,7 @@ spec:
                       description: "Any text. A change rotates the identity key. The old key signs the new one, so peers that trust the old node id also trust the new one. Has no effect on a key from `secretRef`. Absent: The key is not rotated."
                 tls:
                   type: object
-                  description: "Certificate of the federation port. It may change at any time, because the identity does not depend on it. Absent: Self-signed, ECDSA P-256, renewed by the operator."
+                  description: "Certificate of the federation port. The identity does not depend on it. Absent: Self-signed, ECDSA P-256, renewed by the operator."
                   properties:
                     secretRef:
                       type: object
@@ -1648,7 +1648,7 @@ spec:
                       reason: FieldValueInvalid
                 trust:
                   type: object
-                  description: "Which peers are trusted. Absent: `Private` with `KeyOrCA`: no peer is trusted until a FederationPeer is approved."
+                  description: "Which peers are trusted. Absent: `Private` with `KeyOrCA`."
                   properties:
                     mode:
                       type: string
@@ -1665,7 +1665,7 @@ spec:
                         - KeyOrCA
                         - KeyAndCA
                       maxLength: 8
-                      description: "What a peer must present in Private mode. Absent: `KeyOrCA`."
+                      description: "What a peer must present to be trusted. Absent: `KeyOrCA`."
                     allowListRefs:
                       type: array
                       maxItems: 8
@@ -1812,7 +1812,7 @@ spec:
                       minLength: 2
                       maxLength: 32
                       pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
-                      description: "A discovered peer that no node reports any more is removed after this time; at least `1h`. Absent: `72h`."
+                      description: "A discovered peer that no node reports any more is removed after this time, unless a user approved or blocked it; at least `1h`. Absent: `72h`."
                       x-kubernetes-validations:
                         - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
                           message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
@@ -1941,7 +1941,7 @@ spec:
                     publicURL:
                       type: string
                       maxLength: 260
-                      description: "Address at which readers open the archive, such as `https://archive.example.org` or `https://example.org/wayback/`. It is used for OpenID logins, links and notifications. Peers that cannot reach `endpoint.advertised` connect here through a WebSocket, so an ordinary Ingress or HTTPRoute is enough for them. Its host is added to the HTTPRoute, which matches only its path. A change restarts the pods. Absent: The address of each request."
+                      description: "Address at which readers open the archive, such as `https://archive.example.org` or `https://example.org/wayback/`. It is used for OpenID logins, links and notifications. With https, peers that cannot reach `endpoint.advertised` connect here through a WebSocket, so an ordinary Ingress or HTTPRoute is enough for them. Its host is added to the HTTPRoute, which matches only its path. A change restarts the pods. Absent: The address of each request."
                       x-kubernetes-validations:
                         - rule: self.matches('^https?://[^/?#@* ]+(/[-A-Za-z0-9_][-A-Za-z0-9_.~]*)*/?$')
                           message: endpoint.publicURL must consist of https:// or http://, a host, and optionally a port and a path of letters, digits and -._~
@@ -2225,7 +2225,7 @@ spec:
                   type: object
                   required:
                     - name
-                  description: "CA certificates that outgoing connections trust besides the public ones, such as that of a proxy that inspects TLS. They make no peer trusted. Setting or removing the field restarts the pods. Absent: Those of the operator's chart, if it has any."
+                  description: "CA certificates that outgoing connections, except to Redis, trust besides the public ones, such as that of a proxy that inspects TLS. They make no peer trusted. Setting or removing the field restarts the pods. Absent: Those of the operator's chart, if it has any."
                   properties:
                     name:
                       type: string
@@ -2344,7 +2344,7 @@ spec:
                       description: "Claim that lists a user's groups or roles. Dots select a nested claim. Absent: `groups`."
                 notifications:
                   type: object
-                  description: "Notifications about crawls, backups, peers, copies, consent, watches and problems. Absent: The chart's `archiveDefaults.notifications`, else none are sent."
+                  description: "Notifications about crawls, backups, peers, copies, consent, watches and problems. Absent: The chart's `archiveDefaults.notifications`, else only those that administrators add."
                   properties:
                     webhook:
                       type: object
@@ -2665,7 +2665,7 @@ spec:
                         type: string
                         minLength: 1
                         maxLength: 1024
-                        description: "A search. A notification is sent when a new page matches it. Absent: Set `url`."
+                        description: "A search of at most 1,000 characters. A notification is sent when a new page matches it. Absent: Set `url`."
                       collections:
                         type: array
                         minItems: 1
@@ -2708,7 +2708,7 @@ spec:
                         reason: FieldValueInvalid
                 allowInBrowser:
                   type: object
-                  description: "What sources and notifications that administrators create in the browser may use. A change of the claims or Secrets restarts the pods, which mount them. Absent: No volumes, no credentials, and only public addresses."
+                  description: "What sources and notifications that administrators create in the browser, by command or through the API may use. A change of the claims or Secrets restarts the pods, which mount them. Absent: No volumes, no credentials, and only public addresses."
                   properties:
                     claimNames:
                       type: array
@@ -3111,7 +3111,7 @@ spec:
                       format: int32
                       minimum: 1
                       maximum: 256
-                      description: "Maximum number of peers per query, among those that may have results. Pods of earlier releases query at most 64. Absent: 16, plus further trusted peers that respond, up to 256."
+                      description: "Maximum number of peers per query, among those that may have results, plus the holders of mirrors that it names. Pods of earlier releases query at most 64. Absent: 16, plus further trusted peers that respond, up to 256."
                     maxConcurrent:
                       type: integer
                       format: int32
@@ -3154,7 +3154,7 @@ spec:
                           reason: FieldValueInvalid
                     replication:
                       type: object
-                      description: "Files that are copied here from peers, by all SyncPolicies and `restoreFrom.peerRef` together. Each policy can have a lower limit. Absent: No limit."
+                      description: "Files that are copied here from peers, by all policies, mirrors, campaigns and recoveries together. Each policy can have a lower limit. Absent: No limit."
                       properties:
                         bandwidth:
                           x-kubernetes-int-or-string: true
@@ -3477,7 +3477,7 @@ spec:
                           type: string
                           maxLength: 20
                           pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
-                          description: "One of `status.backup.available` or `status.backup.uncontinued`. Absent: The default backup, usually the newest."
+                          description: "Its name, such as one in `status.backup.available` or `status.backup.uncontinued`. Absent: The default backup, usually the newest."
                           x-kubernetes-validations:
                             - rule: self.matches(r'^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$')
                               message: must be a time such as 2026-01-31T02:30:00Z
@@ -3511,7 +3511,7 @@ spec:
                       format: int32
                       minimum: 0
                       maximum: 3650
-                      description: "Days between restore drills. 0: only with `kubectl archive backup drill`. Absent: 30."
+                      description: "Days between restore drills. 0: only on request. Absent: 30."
                     includeInPlace:
                       type: boolean
                       description: "Also back up the files that stay at sources with `inPlace`. Absent: Backups list these files and their withdrawals, but do not contain them."
@@ -3603,7 +3603,7 @@ spec:
                       required:
                         - name
                       x-kubernetes-map-type: atomic
-                      description: FederationPeer from which all files in this archive's collections are copied. The `Restored` condition reports progress.
+                      description: FederationPeer from which the files that it offers in this archive's collections are copied. The `Restored` condition reports progress.
                       properties:
                         name:
                           type: string
@@ -3668,7 +3668,7 @@ spec:
                           reason: FieldValueInvalid
                 updateStrategy:
                   type: object
-                  description: "How pods are replaced: one at a time, the primary last. A rollout stops when a new pod does not become ready."
+                  description: "How pods are replaced: one at a time, `NAME-0` last. A rollout stops when a new pod does not become ready."
                   properties:
                     type:
                       type: string
@@ -3676,7 +3676,7 @@ spec:
                         - RollingUpdate
                         - OnDelete
                       maxLength: 13
-                      description: "`OnDelete` replaces a pod only when you delete it. Absent: `RollingUpdate`."
+                      description: "`OnDelete` updates a pod only when you delete it. Absent: `RollingUpdate`."
                     maxUnavailable:
                       type: integer
                       format: int32
@@ -3695,7 +3695,7 @@ spec:
                   properties:
                     metadata:
                       type: object
-                      description: The only labels and annotations that reach the pods; none are copied from the ArchiveNode.
+                      description: Additional labels and annotations of the pods; none are copied from the ArchiveNode.
                       properties:
                         labels:
                           type: object
@@ -3792,7 +3792,7 @@ spec:
                       type: object
                       required:
                         - roleARN
-                      description: "Role of the pods at S3 services, for buckets without access keys. The pods get a token of their ServiceAccount and exchange it for keys that are valid for an hour. Absent: The role that the cluster gives the pods, as EKS does for a ServiceAccount with the annotation `eks.amazonaws.com/role-arn`; otherwise none."
+                      description: "Role of the pods at S3 services, for this ArchiveNode's buckets without access keys. The pods get a token of their ServiceAccount and exchange it for keys that are valid for an hour. Absent: The role that the cluster gives the pods, as EKS does for a ServiceAccount with the annotation `eks.amazonaws.com/role-arn`; otherwise none."
                       properties:
                         roleARN:
                           type: string
@@ -3819,7 +3819,7 @@ spec:
                       type: object
                       required:
                         - clientID
-                      description: "Workload identity of the pods at Azure Blob Storage, for containers without a key or SAS token. The pods get the label `azure.workload.identity/use`, and the ServiceAccount that the operator creates gets the matching annotations. The cluster needs the webhook of Microsoft Entra Workload ID, which mounts the token. Absent: None."
+                      description: "Workload identity of the pods at Azure Blob Storage, for this ArchiveNode's containers without a key or SAS token. The pods get the label `azure.workload.identity/use`, and the ServiceAccount that the operator creates gets the matching annotations. The cluster needs the webhook of Microsoft Entra Workload ID, which mounts the token. Absent: None."
                       properties:
                         clientID:
                           type: string
@@ -4192,7 +4192,7 @@ spec:
                                     type: array
                                     maxItems: 16
                                     x-kubernetes-list-type: atomic
-                                    description: "Their namespaces. Absent: This one."
+                                    description: "Their namespaces. Absent: This one, unless `namespaceSelector` is set."
                                     items:
                                       type: string
                                       minLength: 1
@@ -4336,7 +4336,7 @@ spec:
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
-                                        description: "Their namespaces. Absent: This one."
+                                        description: "Their namespaces. Absent: This one, unless `namespaceSelector` is set."
                                         items:
                                           type: string
                                           minLength: 1
@@ -4471,7 +4471,7 @@ spec:
                                     type: array
                                     maxItems: 16
                                     x-kubernetes-list-type: atomic
-                                    description: "Their namespaces. Absent: This one."
+                                    description: "Their namespaces. Absent: This one, unless `namespaceSelector` is set."
                                     items:
                                       type: string
                                       minLength: 1
@@ -4615,7 +4615,7 @@ spec:
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
-                                        description: "Their namespaces. Absent: This one."
+                                        description: "Their namespaces. Absent: This one, unless `namespaceSelector` is set."
                                         items:
                                           type: string
                                           minLength: 1
@@ -5809,7 +5809,7 @@ spec:
                           format: int32
                           minimum: 0
                           maximum: 3650
-                          description: "Days between restore drills. 0: only with `kubectl archive backup drill`."
+                          description: "Days between restore drills. 0: only on request."
                         includeInPlace:
                           type: boolean
                           description: Also back up the files that stay at sources with `inPlace`.
@@ -6029,7 +6029,7 @@ spec:
                       format: int32
                       minimum: 0
                       maximum: 2147483647
-                      description: Pods that run the target.
+                      description: Pods that have the latest revision of their StatefulSet.
                 rollout:
                   type: object
                   required:
@@ -6176,7 +6176,7 @@ spec:
                       maxLength: 20
                       pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
                       format: date-time
-                      description: When the operator renews it.
+                      description: When its renewal is due.
                     serial:
                       type: string
                       maxLength: 64
@@ -6234,7 +6234,7 @@ spec:
                           format: int32
                           minimum: 0
                           maximum: 2147483647
-                          description: All of them.
+                          description: Approved FederationPeers, and known archives of its allow lists.
                         ready:
                           type: integer
                           format: int32
@@ -6288,7 +6288,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
-                  description: The copy map of each collection, those with a problem first; at most 32. Absent if the archive has no peers and wants no copies. `kubectl archive copies` shows the holders and the files at risk.
+                  description: The copy map of each collection, in the order of `state`; at most 32. Absent if the archive has no peers and wants no copies. `kubectl archive copies` shows the holders and the files at risk.
                   items:
                     type: object
                     required:
@@ -6311,7 +6311,7 @@ spec:
                           - Enough
                           - NoMinimum
                         maxLength: 12
-                        description: "`TooFew`: some files have fewer verified copies than `minCopies`. `Unattainable`: there are fewer known holders than that. `Unverified`: enough only with the copies of older releases. `Unknown`: not counted yet."
+                        description: "`TooFew`: some files have fewer verified copies than `minCopies`. `Unattainable`: there are fewer known holders than that. `Unverified`: enough only with the copies of older releases. `Unknown`: there is no reliable count."
                       mirror:
                         type: boolean
                         description: It is a mirror of another archive's collection.
@@ -6344,7 +6344,7 @@ spec:
                         format: int32
                         minimum: 0
                         maximum: 2147483647
-                        description: Trusted peers and group members that keep it, even if unreachable, and this archive.
+                        description: Trusted peers and group members that keep it, even if unreachable, and this archive unless it has only the index.
                       fewestCopies:
                         type: integer
                         format: int32
@@ -6516,7 +6516,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
-                  description: The sources with `inPlace`; at most 64. During a load, the numbers are updated twice a minute.
+                  description: The sources with `inPlace`; at most 64. Progress is updated at most twice a minute.
                   items:
                     type: object
                     required:
@@ -6628,7 +6628,7 @@ spec:
                       type: array
                       maxItems: 64
                       x-kubernetes-list-type: atomic
-                      description: "The archive's backups when the bucket was last read: the newest 64, newest first."
+                      description: "Backups of the present node id when the bucket was last read: the newest 64, newest first."
                       items:
                         type: string
                         maxLength: 20
@@ -6674,7 +6674,7 @@ spec:
                       type: array
                       maxItems: 64
                       x-kubernetes-list-type: atomic
-                      description: Backups of this archive with files or withdrawals that its volume never had. They are not superseded and do not expire.
+                      description: Backups of this archive with files, withdrawals or blocks that its volume never had. They are not superseded and do not expire.
                       items:
                         type: object
                         required:

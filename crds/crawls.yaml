@@ -137,7 +137,7 @@ spec:
                 nodeSelector:
                   type: object
                   x-kubernetes-map-type: atomic
-                  description: "The ArchiveNodes that run it; `{}` matches all. Several make it a campaign, which the first by name owns. At most 32 take part. Absent: `nodes` must be set."
+                  description: "The ArchiveNodes that run it; `{}` matches all. Several make it a campaign. A new Crawl is owned by the first by name that allows it. At most 32 take part. Absent: `nodes` must be set."
                   properties:
                     matchLabels:
                       type: object
@@ -257,7 +257,7 @@ spec:
                     description: Regular expression, such as `[.]zip$`.
                 limits:
                   type: object
-                  description: "A run ends at any of these limits. That of a campaign stays open instead, and its remaining sites wait. Absent: 10,000 pages, 10 GiB, 24 hours. A campaign has none. With `join`, those of the campaign."
+                  description: "A run ends at any of these limits. In a campaign, they apply to each participant, and the run stays open while sites remain. Absent: 10,000 pages, 10 GiB, 24 hours. A campaign has none. With `join`, those of the campaign."
                   properties:
                     pages:
                       type: integer
@@ -289,7 +289,7 @@ spec:
                           reason: FieldValueInvalid
                 hostLimits:
                   type: object
-                  description: "Nothing more is fetched from a host that reached one of these. Absent: None. A campaign has 10,000 pages and 10 GiB."
+                  description: "Limits for each host. Resources of pages are still fetched beyond `pages`. Absent: None. A campaign has 10,000 pages and 10 GiB."
                   properties:
                     pages:
                       type: integer
@@ -311,7 +311,7 @@ spec:
                           reason: FieldValueInvalid
                 politeness:
                   type: object
-                  description: "Rate limits per host. Absent: A delay of 1s, one request at a time."
+                  description: "Rate limits per host. With `join`, those of the campaign apply, unless `delay` is longer. Absent: A delay of 1s, one request at a time."
                   properties:
                     delay:
                       type: string
@@ -328,7 +328,7 @@ spec:
                       format: int32
                       minimum: 1
                       maximum: 16
-                      description: Concurrent requests to a host.
+                      description: Concurrent requests to a host. A page in a browser counts as one.
                 schedule:
                   type: string
                   minLength: 6
@@ -354,7 +354,7 @@ spec:
                   description: "Pauses the crawl and its schedule. Absent: false."
                 browser:
                   type: boolean
-                  description: "Open pages in Chromium, in the browser pods of the ArchiveNodes. Absent: Scripts are not run."
+                  description: "Open pages in Chromium, in the browser pods of the ArchiveNodes. Absent: Scripts are not run. With `join`, the campaign decides."
                 interact:
                   type: boolean
                   description: "With `browser`: try the search, menus, tabs and other controls of pages, to record what they load on first use. Absent: true."
@@ -596,7 +596,7 @@ spec:
                           reason: FieldValueInvalid
                     acceptChanges:
                       type: boolean
-                      description: "Approves new seeds, further runs and wider terms, such as higher limits, in advance, but no `steps`. Absent: They need the approval of an administrator of the archive."
+                      description: "Approves new seeds, runs started by hand and wider terms, such as higher limits, in advance, but no `steps`. Absent: They need the approval of an administrator of the archive."
                     privateNetworks:
                       type: boolean
                       description: "Also fetches sites in `spec.allowInCrawls.networks` of the ArchiveNodes. The owner chooses the seeds and gets the files, so it can then read those networks. Absent: Only public addresses."
@@ -681,7 +681,7 @@ spec:
                   required:
                     - generation
                     - version
-                  description: What the owner has applied. The conditions hold only for that.
+                  description: What the owner has applied. Complete and Failed hold only for that.
                   properties:
                     generation:
                       type: integer
@@ -763,7 +763,7 @@ spec:
                       format: int32
                       minimum: 0
                       maximum: 2147483647
-                      description: Sites whose files are stored.
+                      description: Sites whose files the owner or a second participant has.
                     refused:
                       type: integer
                       format: int32

@@ -156,7 +156,7 @@ spec:
                       required:
                         - name
                       x-kubernetes-map-type: atomic
-                      description: The founder's FederationGroup in this cluster. An archive in another namespace approves the members that are listed there when it joins, and later only ArchiveNodes of the founder's namespace.
+                      description: The founder's FederationGroup in this cluster. An archive in another namespace approves all members, including invited ones, when it joins, and later only ArchiveNodes of the founder's namespace.
                       properties:
                         name:
                           type: string
@@ -399,7 +399,7 @@ spec:
                         reason: FieldValueInvalid
                 approveAll:
                   type: boolean
-                  description: "Approves every member that the coordinator adds or invites later. Absent: false."
+                  description: "Approves every present or future member on which nobody has decided. Absent: false."
                 confirmRemovals:
                   type: array
                   maxItems: 200

@@ -41,7 +41,7 @@ export const ArchiveCollectionSpecSchema = object(
       sources: mapList(
         {
           description:
-            "Sources that the archive polls for WARC and ARC files. Their names must be unique in the archive. They reach only public addresses, and what `allowInCollections` lists; they never use the cloud identity of the pods.",
+            "Sources that the archive polls for WARC and ARC files. Their names must be unique in the archive. They reach only public addresses, and what `allowInCollections` lists; they never use the cloud identity of the pods. Each Secret needs the key `host`.",
           absent: "None.",
         },
         "name",

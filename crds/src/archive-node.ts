@@ -1,5 +1,5 @@
 /**
- * Kind ArchiveNode: one federation identity, run as one StatefulSet. The parts of the spec are in `archive-node/`;
+ * Kind ArchiveNode: one archive, with one federation identity. The parts of the spec are in `archive-node/`;
  * this file puts them together and holds the rules that span several of them.
  */
 
@@ -218,7 +218,7 @@ export const ArchiveNodeDefinition = {
   plural: "archivenodes",
   singular: "archivenode",
   shortNames: ["anode"],
-  description: "One web archive: one federation identity, run as one StatefulSet.",
+  description: "One web archive, with one federation identity.",
   spec: ArchiveNodeSpecSchema,
   status: ArchiveNodeStatusSchema,
   rootRules: ROOT_RULES,

@@ -22,7 +22,7 @@ export { ARCHIVE_NODE_CONDITIONS };
 
 export const FEDERATION_PEER_CONDITIONS = {
   Accepted: {
-    meaning: "The spec is valid and conflicts with no other peer.",
+    meaning: "The spec is valid and identifies the peer.",
     reasons: {
       ...accepted,
       NodeIDRequired:
@@ -38,7 +38,7 @@ export const FEDERATION_PEER_CONDITIONS = {
     },
   },
   InvitationAccepted: {
-    meaning: "Present with `spec.invitationRef`: the inviter trusts this archive.",
+    meaning: "For an approved peer with `spec.invitationRef`: the inviter trusts this archive.",
     reasons: {
       Accepted: "Nothing to do. Keep the Secret: the same manifests work again with the same identity.",
       Pending: "The inviter has not responded yet. See the Reachable condition.",
@@ -81,9 +81,9 @@ export const FEDERATION_PEER_CONDITIONS = {
       Trusted: "Nothing to do.",
       Pending: READY_PENDING,
       NotAccepted: "See the Accepted condition.",
-      NoMatchingNode: "`spec.nodeSelector`, `spec.nodeName` or `spec.invitedBy` matches no ArchiveNode. Correct it.",
-      NoRoom:
-        "A matched node does not trust peers by key (`spec.trust.require`), denies this id, or its trust document is full. See that node.",
+      NoMatchingNode:
+        "`spec.nodeSelector`, `spec.nodeName` or `spec.invitedBy` matches no running ArchiveNode. Correct it.",
+      NoRoom: "A matched node denies or blocks this id, or its trust document is full. See that node.",
       Propagating: "Some nodes have not loaded the document yet. Wait.",
       AdmissionPending: "Set `spec.admission` to Approved.",
       NotApproved: "See the Ready condition.",
@@ -93,8 +93,7 @@ export const FEDERATION_PEER_CONDITIONS = {
       BlockedByAdministrator:
         "An administrator of the archive that the message names has blocked the peer. Unblock it on that archive's page `/peers`.",
       Expired: "`spec.trust.expires` has passed. Extend or remove it.",
-      PinMismatch:
-        "The peer presented a key that none of `spec.trust.pins` covers. Ask its administrator, then add the new pin.",
+      PinMismatch: "Reported only in the Reachable condition.",
     },
   },
   Reachable: {
@@ -108,7 +107,8 @@ export const FEDERATION_PEER_CONDITIONS = {
       Away: "The member of a group does not respond. Its copies are replaced after the group's grace period.",
       Lost: "The member of a group has been away for longer than the grace period. Restore it, or remove it from the group.",
       TLSFailed: "The TLS 1.3 handshake failed; the message says why.",
-      IdentityMismatch: "The address belongs to a node id other than `spec.nodeID`. Correct one of them.",
+      IdentityMismatch:
+        "The address belongs to a node id other than `spec.nodeID`. Correct it, or create a new FederationPeer.",
       PinMismatch:
         "The peer presented a key that none of `spec.trust.pins` covers. Ask its administrator, then add the new pin.",
       RequestFailed:
@@ -127,7 +127,7 @@ export const FEDERATION_PEER_CONDITIONS = {
     reasons: {
       Compatible: "Nothing to do.",
       Pending: READY_PENDING,
-      ProtocolTooOld: "The peer's protocol version is below `spec.trust.minVersion`. Ask its administrator to upgrade.",
+      ProtocolTooOld: "The peer is too old for this node or `spec.trust.minVersion`. Ask its administrator to upgrade.",
       ProtocolTooNew: "This node is too old for the peer. Upgrade it.",
     },
   },
@@ -195,7 +195,7 @@ export const SYNC_POLICY_CONDITIONS = {
   },
   Conflicted: {
     meaning:
-      "Present when another policy covers some of the same (node, peer, collection), or is a mirror with the same name; True when that one wins somewhere.",
+      "Present when another active policy covers the same node, peer, collection and direction, or is a mirror with the same name; True when that one wins somewhere.",
     reasons: {
       HigherPrecedence: "Nothing to do. The message names the policies over which this one wins.",
       LowerPrecedence:
@@ -220,7 +220,7 @@ export const SYNC_POLICY_CONDITIONS = {
       OwnerUnreachable:
         "The owner of the mirror does not respond, or refuses this archive, so its last rules apply. Check that it runs, and that each archive has the other as a peer. Only an owner that is lost for good needs a rebuild or a successor.",
       Refused:
-        "The owner does not offer the collection to this archive. Correct `spec.mirror.collection`, or ask the owner to name this archive as a holder or custodian.",
+        "The owner does not offer the collection to this archive. Create the policy with another `spec.mirror.collection`, or ask the owner to name this archive as a holder or custodian.",
       Closed:
         "The mirror shows nothing: its owner has deleted the collection or is no longer a partner or member, a stricter new owner awaits consent, or the pods need an upgrade for a rule. The message says which.",
       Conflict:

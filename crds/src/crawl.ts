@@ -193,7 +193,7 @@ const join = object(
     optional: {
       acceptChanges: boolean({
         description:
-          "Approves new seeds, further runs and wider terms, such as higher limits, in advance, but no `steps`.",
+          "Approves new seeds, runs started by hand and wider terms, such as higher limits, in advance, but no `steps`.",
         absent: "They need the approval of an administrator of the archive.",
       }),
       privateNetworks: boolean({
@@ -219,7 +219,7 @@ export const CrawlSpecSchema = object(
       nodes,
       nodeSelector: labelSelector({
         description:
-          "The ArchiveNodes that run it; `{}` matches all. Several make it a campaign, which the first by name owns. At most 32 take part.",
+          "The ArchiveNodes that run it; `{}` matches all. Several make it a campaign. A new Crawl is owned by the first by name that allows it. At most 32 take part.",
         absent: "`nodes` must be set.",
         cel: [selectorRule("crawl-object-node-selector-expressions", "nodeSelector")],
       }),
@@ -244,11 +244,14 @@ export const CrawlSpecSchema = object(
       limits: {
         ...crawlLimits,
         description:
-          "A run ends at any of these limits. That of a campaign stays open instead, and its remaining sites wait.",
+          "A run ends at any of these limits. In a campaign, they apply to each participant, and the run stays open while sites remain.",
         "x-absent": "10,000 pages, 10 GiB, 24 hours. A campaign has none. With `join`, those of the campaign.",
       },
       hostLimits: { ...hostLimits, "x-absent": "None. A campaign has 10,000 pages and 10 GiB." },
-      politeness,
+      politeness: {
+        ...politeness,
+        description: "Rate limits per host. With `join`, those of the campaign apply, unless `delay` is longer.",
+      },
       schedule: cron(cronRule("crawl-object-schedule", "schedule"), {
         description: "When to crawl, in `timeZone`.",
         absent:
@@ -258,7 +261,7 @@ export const CrawlSpecSchema = object(
       suspend: boolean({ description: "Pauses the crawl and its schedule.", absent: "false." }),
       browser: boolean({
         description: "Open pages in Chromium, in the browser pods of the ArchiveNodes.",
-        absent: "Scripts are not run.",
+        absent: "Scripts are not run. With `join`, the campaign decides.",
       }),
       interact,
       readOnlyPosts,

@@ -182,7 +182,7 @@ const join = object(
   {
     optional: {
       groupRef: inCluster(
-        "The founder's FederationGroup in this cluster. An archive in another namespace approves the members that are listed there when it joins, and later only ArchiveNodes of the founder's namespace.",
+        "The founder's FederationGroup in this cluster. An archive in another namespace approves all members, including invited ones, when it joins, and later only ArchiveNodes of the founder's namespace.",
         "FederationGroup",
       ),
       nodeID: nodeID({ description: "Instead of `groupRef`: the founder's node id." }),
@@ -247,7 +247,7 @@ export const FederationGroupSpecSchema = object(
         nodeID({ description: "Node id." }),
         { maxItems: 200 },
       ),
-      approveAll: flag("Approves every member that the coordinator adds or invites later."),
+      approveAll: flag("Approves every present or future member on which nobody has decided."),
       confirmRemovals: set(
         {
           description: "Members that lose their access to the archive as soon as the coordinator has removed them.",

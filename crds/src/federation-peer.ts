@@ -289,7 +289,7 @@ export const FederationPeerSpecSchema = object(
       nodeID: nodeID({
         description: "Identity: SHA-256 of its public key, in hexadecimal. Immutable once set.",
         absent:
-          "`nodeRef` or `invitationRef` must be set, or `admission` to `Pending`: then the id that the address claims is reported.",
+          "With `asfp`, `nodeRef` or `invitationRef` must be set, or `admission` to `Pending`: then the id that the address claims is reported.",
       }),
       nodeRef,
       invitationRef: reference({
@@ -339,7 +339,7 @@ export const FederationPeerSpecSchema = object(
       admission: enumOf(
         {
           description: "Whether the peer is admitted.",
-          absent: "`Approved` when authored, otherwise `Pending`.",
+          absent: "`Approved` when authored or an approved member, otherwise `Pending`.",
         },
         ["Approved", "Pending", "Blocked"],
       ),
@@ -363,7 +363,7 @@ export const FederationPeerSpecSchema = object(
       roles: set(
         {
           description:
-            "What the peer is used for: `search` sends it queries, `store` lets policies copy files from it, `crawl` includes it in shared crawls. Campaigns need no role. With `search` and `index`, it is preferred for searches, and answers for all peers whose pages it has. A list replaces the default, so name every role that it keeps.",
+            "What the peer is used for: `search` sends it queries, `store` lets policies copy files from it, `crawl` includes it in shared crawls. Campaigns need no role. With `search` and `index`, it is preferred for searches, and can answer for peers whose pages it has. A list replaces the default, so name every role that it keeps.",
           absent: "All capabilities that it advertises, except `index`.",
         },
         enumOf({ description: "One capability." }, ["crawl", "store", "search", "index"]),
@@ -393,7 +393,7 @@ const advertised = object(
         maxItems: 64,
       }),
       endpoints: set({ description: "Addresses it advertises." }, address({ description: "URL." }), { maxItems: 8 }),
-      digest: string({ description: "Digest of the record it signed." }, { maxLength: 71 }),
+      digest: string({ description: "Not set." }, { maxLength: 71 }),
     },
   },
 );

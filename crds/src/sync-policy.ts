@@ -47,7 +47,7 @@ const collectionNames = (description: string, absent: string) =>
 export const SyncPolicySpecSchema = object(
   {
     description:
-      "What to exchange. Where two policies cover the same node, peer and collection, the higher `priority` wins, then the older, then the lexically smaller name.",
+      "What to exchange. Where two policies cover the same node, peer, collection and direction, the higher `priority` wins, then the older, then the lexically smaller name.",
     cel: SPEC_RULES,
   },
   {

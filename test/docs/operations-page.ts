@@ -41,8 +41,8 @@ export function operationsPage(): string {
   return page(
     "# Operations",
     GENERATED,
-    `Each management task is an operation. The [client](../read/apis.md#manage-an-archive-from-a-program) calls it by its name. The [HTTP API](http-api.md) describes
-its REST route. "Local" means that it works only with \`--data\`, on a machine of the archive. With a role "in a
+    `The [client](../read/apis.md#manage-an-archive-from-a-program) calls an operation by its name. The [HTTP API](http-api.md) describes
+its REST route. "Local" means that it works only with \`--data\`, on a machine of the archive. Some inputs need a higher role. With a role "in a
 collection", the operation itself checks which crawls, campaigns or tokens the caller may see and change.`,
     table(["name", "task", "role", "[preview](previews.md)", "REST route", "other input"], rows),
   );

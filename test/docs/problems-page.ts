@@ -10,7 +10,7 @@ export function problemsPage(): string {
     "# Problems",
     GENERATED,
     `The codes of the [problems that an archive reports](../operate/monitoring.md#problems) about itself. An \`error\` means that
-something has failed, or that files are at risk. A \`warning\` is anything else that needs attention. Codes are never
+something has failed, or that files are at risk. A \`warning\` is less serious. Codes are never
 renamed, and releases add new ones. The operator adds \`browser-pod-failing\` to its condition. For failed requests, see
 [Errors](errors.md).`,
     ...[...areas].flatMap(([area, kinds]) => [

@@ -11,7 +11,7 @@ import { atomicList, object, string } from "../schema/structure.ts";
 const CONDITION_TYPES = Object.keys(ARCHIVE_COLLECTION_CONDITIONS) as ArchiveCollectionConditionType[];
 
 export const ArchiveCollectionStatusSchema = object(
-  { description: "What the operator observed. The size is up to a minute old." },
+  { description: "What the operator observed. The size can lag by a minute or more." },
   {
     optional: {
       observedGeneration: observedGeneration(),

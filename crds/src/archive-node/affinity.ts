@@ -67,7 +67,7 @@ const podTerm = object(
     optional: {
       labelSelector: labelSelector({ description: "The pods.", absent: "None." }),
       namespaces: atomicList(
-        { description: "Their namespaces.", absent: "This one." },
+        { description: "Their namespaces.", absent: "This one, unless `namespaceSelector` is set." },
         objectName({ description: "Namespace." }),
         MAX_TERMS,
       ),

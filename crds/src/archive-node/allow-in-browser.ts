@@ -21,7 +21,7 @@ export const internalHosts = set(
 export const allowInBrowser = object(
   {
     description:
-      "What sources and notifications that administrators create in the browser may use. A change of the claims or Secrets restarts the pods, which mount them.",
+      "What sources and notifications that administrators create in the browser, by command or through the API may use. A change of the claims or Secrets restarts the pods, which mount them.",
     absent: "No volumes, no credentials, and only public addresses.",
   },
   {

@@ -55,7 +55,7 @@ export const collections = mapList(
 );
 
 export const ingest = mapList(
-  { description: "Sources that the node polls for WARC and ARC files.", absent: "Uploads only." },
+  { description: "Sources that the node polls for WARC and ARC files.", absent: "None." },
   "name",
   source("ingest", "ingest", { collection: intoCollection }),
   { maxItems: 64 },

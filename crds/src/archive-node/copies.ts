@@ -54,7 +54,7 @@ export const copies = ({ id, path }: RulePlace) =>
     {
       description:
         "How many archives, including this one, should hold each file. Defaults adapt so that `minCopies` ≤ `targetCopies` ≤ `maxCopies`. Mirrors with `divided` follow these numbers. The CopiesSufficient condition reports fewer than `minCopies` verified copies.",
-      absent: "The `replication` of a SyncPolicy that covers the collection, if any.",
+      absent: "3 in a group; otherwise the `replication` of a SyncPolicy that covers the collection, if any.",
     },
     { minCopies: "2; in a group, `targetCopies`.", targetCopies: "3; in a group, `minCopies` if that is set." },
   );
@@ -62,7 +62,7 @@ export const copies = ({ id, path }: RulePlace) =>
 export const copyState = enumOf(
   {
     description:
-      "`TooFew`: some files have fewer verified copies than `minCopies`. `Unattainable`: there are fewer known holders than that. `Unverified`: enough only with the copies of older releases. `Unknown`: not counted yet.",
+      "`TooFew`: some files have fewer verified copies than `minCopies`. `Unattainable`: there are fewer known holders than that. `Unverified`: enough only with the copies of older releases. `Unknown`: there is no reliable count.",
   },
   ["Unattainable", "TooFew", "Unverified", "Unknown", "Enough", "NoMinimum"],
 );
@@ -75,7 +75,8 @@ export const copyFigures = {
   minCopies: count({ description: "Minimum number of copies." }),
   targetCopies: count({ description: "Desired number of copies." }),
   holders: count({
-    description: "Trusted peers and group members that keep it, even if unreachable, and this archive.",
+    description:
+      "Trusted peers and group members that keep it, even if unreachable, and this archive unless it has only the index.",
   }),
   fewestCopies: count({ description: "The number of verified copies that every file has." }),
   filesAtRisk: count({ description: "Files with fewer verified copies than `minCopies`, or with none." }),
@@ -85,7 +86,7 @@ export const copyFigures = {
 export const collectionCopies = mapList(
   {
     description:
-      "The copy map of each collection, those with a problem first; at most 32. Absent if the archive has no peers and wants no copies. `kubectl archive copies` shows the holders and the files at risk.",
+      "The copy map of each collection, in the order of `state`; at most 32. Absent if the archive has no peers and wants no copies. `kubectl archive copies` shows the holders and the files at risk.",
   },
   "name",
   object(

@@ -36,7 +36,7 @@ const mtls = object(
 const publicURL = string(
   {
     description:
-      "Address at which readers open the archive, such as `https://archive.example.org` or `https://example.org/wayback/`. It is used for OpenID logins, links and notifications. Peers that cannot reach `endpoint.advertised` connect here through a WebSocket, so an ordinary Ingress or HTTPRoute is enough for them. Its host is added to the HTTPRoute, which matches only its path. A change restarts the pods.",
+      "Address at which readers open the archive, such as `https://archive.example.org` or `https://example.org/wayback/`. It is used for OpenID logins, links and notifications. With https, peers that cannot reach `endpoint.advertised` connect here through a WebSocket, so an ordinary Ingress or HTTPRoute is enough for them. Its host is added to the HTTPRoute, which matches only its path. A change restarts the pods.",
     absent: "The address of each request.",
     cel: [
       cel({

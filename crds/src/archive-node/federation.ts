@@ -39,8 +39,7 @@ export const identity = object(
 
 export const tls = object(
   {
-    description:
-      "Certificate of the federation port. It may change at any time, because the identity does not depend on it.",
+    description: "Certificate of the federation port. The identity does not depend on it.",
     absent: "Self-signed, ECDSA P-256, renewed by the operator.",
     cel: [
       cel({
@@ -103,7 +102,7 @@ const caBundle = object(
 export const trust = object(
   {
     description: "Which peers are trusted.",
-    absent: "`Private` with `KeyOrCA`: no peer is trusted until a FederationPeer is approved.",
+    absent: "`Private` with `KeyOrCA`.",
   },
   {
     optional: {
@@ -115,7 +114,7 @@ export const trust = object(
         },
         ["Public", "Private"],
       ),
-      require: enumOf({ description: "What a peer must present in Private mode.", absent: "`KeyOrCA`." }, [
+      require: enumOf({ description: "What a peer must present to be trusted.", absent: "`KeyOrCA`." }, [
         "Key",
         "CA",
         "KeyOrCA",
@@ -209,7 +208,8 @@ export const discovery = object(
         { minimum: 1, maximum: 2000 },
       ),
       ttl: duration({
-        description: "A discovered peer that no node reports any more is removed after this time; at least `1h`.",
+        description:
+          "A discovered peer that no node reports any more is removed after this time, unless a user approved or blocked it; at least `1h`.",
         absent: "`72h`.",
         cel: [durationRangeRule("discovery-ttl-minimum", "discovery.ttl", { min: "1h" })],
       }),
@@ -257,7 +257,7 @@ export const search = object(
       maxPeers: integer(
         {
           description:
-            "Maximum number of peers per query, among those that may have results. Pods of earlier releases query at most 64.",
+            "Maximum number of peers per query, among those that may have results, plus the holders of mirrors that it names. Pods of earlier releases query at most 64.",
           absent: "16, plus further trusted peers that respond, up to 256.",
         },
         { minimum: 1, maximum: 256 },

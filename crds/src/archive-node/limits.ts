@@ -35,7 +35,7 @@ export const limits = object(
       timeZone: timeZone("limits-time-zone", "limits.timeZone", "IANA name, for the windows."),
       replication: speed(
         "replication",
-        "Files that are copied here from peers, by all SyncPolicies and `restoreFrom.peerRef` together. Each policy can have a lower limit.",
+        "Files that are copied here from peers, by all policies, mirrors, campaigns and recoveries together. Each policy can have a lower limit.",
       ),
       repair: speed("repair", "Downloads from peers that repair damaged files on the volume."),
       serve: speed(

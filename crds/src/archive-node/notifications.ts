@@ -56,7 +56,7 @@ const email = object(
 export const notifications = object(
   {
     description: "Notifications about crawls, backups, peers, copies, consent, watches and problems.",
-    absent: "The chart's `archiveDefaults.notifications`, else none are sent.",
+    absent: "The chart's `archiveDefaults.notifications`, else only those that administrators add.",
   },
   { optional: { webhook, email } },
 );

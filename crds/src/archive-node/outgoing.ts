@@ -91,7 +91,7 @@ export const proxiesOfCrawls = mapList(
 export const additionalCAs = object(
   {
     description:
-      "CA certificates that outgoing connections trust besides the public ones, such as that of a proxy that inspects TLS. They make no peer trusted. Setting or removing the field restarts the pods.",
+      "CA certificates that outgoing connections, except to Redis, trust besides the public ones, such as that of a proxy that inspects TLS. They make no peer trusted. Setting or removing the field restarts the pods.",
     absent: "Those of the operator's chart, if it has any.",
   },
   {

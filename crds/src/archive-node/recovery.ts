@@ -25,7 +25,7 @@ export const restore = object(
     required: { request: requestName({ description: "Any name. Each new value starts one restore." }) },
     optional: {
       backup: backupName({
-        description: "One of `status.backup.available` or `status.backup.uncontinued`.",
+        description: "Its name, such as one in `status.backup.available` or `status.backup.uncontinued`.",
         absent: "The default backup, usually the newest.",
       }),
       archive: nodeID({
@@ -89,14 +89,14 @@ const leftOut = atomicList(
 /** Members of `status.backup`. */
 export const backupResults = {
   available: atomicList(
-    { description: "The archive's backups when the bucket was last read: the newest 64, newest first." },
+    { description: "Backups of the present node id when the bucket was last read: the newest 64, newest first." },
     backupName({ description: "Name of a backup: the time at which it began." }),
     { maxItems: 64 },
   ),
   backups: countedBackups({ description: "The backups of `available`, with their numbers of files." }),
   uncontinued: countedBackups({
     description:
-      "Backups of this archive with files or withdrawals that its volume never had. They are not superseded and do not expire.",
+      "Backups of this archive with files, withdrawals or blocks that its volume never had. They are not superseded and do not expire.",
   }),
   missingKey: object(
     { description: "The identity that made the backups with this name, while the archive lacks its key." },

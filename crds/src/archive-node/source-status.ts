@@ -3,7 +3,7 @@ import { byteCount, count } from "../schema/formats.ts";
 import { mapList, object, string } from "../schema/structure.ts";
 
 export const sourceStatus = mapList(
-  { description: "The sources with `inPlace`; at most 64. During a load, the numbers are updated twice a minute." },
+  { description: "The sources with `inPlace`; at most 64. Progress is updated at most twice a minute." },
   "name",
   object(
     { description: "One source." },

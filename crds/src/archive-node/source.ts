@@ -44,7 +44,7 @@ export const source = <Own extends TProperties>(id: string, field: string, own: 
         ...own,
         schedule: cron(cronRule(`${id}-schedule`, `${field}[].schedule`), {
           description: "When to poll for new files, in `timeZone`.",
-          absent: "Every five minutes.",
+          absent: "Every five minutes, or less often for a large source with `inPlace`.",
         }),
         timeZone: timeZone(`${id}-time-zone`, `${field}[].timeZone`),
         inPlace: boolean({
@@ -54,7 +54,7 @@ export const source = <Own extends TProperties>(id: string, field: string, own: 
         }),
         copy: boolean({
           description:
-            "With `inPlace`: also copy the files into the archive's storage, in the background. Each is served from the source until its copy is verified. The condition SourcesLoaded reports the progress.",
+            "With `inPlace`: also copy the files into the archive's storage, in the background. Each is served from the source until its copy is verified. The ArchiveNode's condition SourcesLoaded reports the progress.",
           absent: "The files of a source with `inPlace` are not copied.",
         }),
         s3: object({ description: "A bucket." }, bucketFields("the files")),

@@ -54,7 +54,7 @@ const version = object(
     optional: {
       current: release("Release, tag or short digest that every pod ran last."),
       target: release("Release, tag or short digest that is being rolled out."),
-      updatedReplicas: count({ description: "Pods that run the target." }),
+      updatedReplicas: count({ description: "Pods that have the latest revision of their StatefulSet." }),
     },
   },
 );
@@ -64,7 +64,7 @@ const certificate = object(
   {
     optional: {
       notAfter: time({ description: "When it expires." }),
-      renewAfter: time({ description: "When the operator renews it." }),
+      renewAfter: time({ description: "When its renewal is due." }),
       serial: string({ description: "Serial number, hexadecimal." }, { maxLength: 64 }),
     },
   },
@@ -92,7 +92,7 @@ const federation = object(
         { description: "Peers of this node." },
         {
           optional: {
-            total: count({ description: "All of them." }),
+            total: count({ description: "Approved FederationPeers, and known archives of its allow lists." }),
             ready: count({ description: "Trusted and reachable." }),
             blocked: count({ description: "Blocked by a user." }),
             discovered: count({ description: "Discovered by gossip." }),

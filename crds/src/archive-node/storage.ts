@@ -70,7 +70,7 @@ export const azureContainer = object(
       prefix: string({ description: "Prefix of the blob names.", absent: "The whole container." }, { maxLength: 512 }),
       credentialsRef: reference({
         description:
-          "Secret with `account-key` or `sas-token`, optionally `ca.crt`, and `host` if the host of `endpoint` is not one of Azure's. A change needs no restart.",
+          "Secret with `account-key` or `sas-token`, optionally `ca.crt`, and `host` for an ArchiveCollection or a host that is not one of Azure's. A change needs no restart.",
         absent: "In an ArchiveNode, `podTemplate.azureIdentity`, if set. Otherwise requests are anonymous.",
       }),
     },
@@ -177,7 +177,11 @@ export const readers = object(
 );
 
 const caRef = object(
-  { description: "CA that signed the server's certificate.", absent: "The public CAs of the image.", atomic: true },
+  {
+    description: "CA that signed the server's certificate.",
+    absent: "The public CAs of the image; for OpenSearch, also `additionalCAs`.",
+    atomic: true,
+  },
   {
     required: { name: objectName({ description: "Secret, in this namespace." }) },
     optional: { key: dataKey({ description: "Key inside it.", absent: "`ca.crt`." }) },
@@ -320,7 +324,7 @@ export const backup = object(
         { maxItems: 64 },
       ),
       drillDays: integer(
-        { description: "Days between restore drills. 0: only with `kubectl archive backup drill`.", absent: "30." },
+        { description: "Days between restore drills. 0: only on request.", absent: "30." },
         { minimum: 0, maximum: 3650 },
       ),
       includeInPlace: boolean({
@@ -408,7 +412,7 @@ export const restoreFrom = object(
       }),
       peerRef: reference({
         description:
-          "FederationPeer from which all files in this archive's collections are copied. The `Restored` condition reports progress.",
+          "FederationPeer from which the files that it offers in this archive's collections are copied. The `Restored` condition reports progress.",
       }),
     },
   },

@@ -25,7 +25,10 @@ const watch = object(
         },
       ),
       query: string(
-        { description: "A search. A notification is sent when a new page matches it.", absent: "Set `url`." },
+        {
+          description: "A search of at most 1,000 characters. A notification is sent when a new page matches it.",
+          absent: "Set `url`.",
+        },
         { minLength: 1, maxLength: 1024 },
       ),
       collections: set(

@@ -68,7 +68,7 @@ export const resources = object(
 export const browser = object(
   {
     description:
-      "The pods in which Chromium opens pages for the archive. They have no secrets, and no network access except the connection from the archive.",
+      "The pods in which Chromium opens pages for the archive. They have no secrets. Unless `networkPolicy.mode` is `Disabled`, their only network access is the connection from the archive.",
   },
   {
     optional: {
@@ -171,11 +171,11 @@ export const scheduling = object(
 export const updateStrategy = object(
   {
     description:
-      "How pods are replaced: one at a time, the primary last. A rollout stops when a new pod does not become ready.",
+      "How pods are replaced: one at a time, `NAME-0` last. A rollout stops when a new pod does not become ready.",
   },
   {
     optional: {
-      type: enumOf({ description: "`OnDelete` replaces a pod only when you delete it.", absent: "`RollingUpdate`." }, [
+      type: enumOf({ description: "`OnDelete` updates a pod only when you delete it.", absent: "`RollingUpdate`." }, [
         "RollingUpdate",
         "OnDelete",
       ]),
@@ -217,7 +217,7 @@ const toleration = object(
 const webIdentity = object(
   {
     description:
-      "Role of the pods at S3 services, for buckets without access keys. The pods get a token of their ServiceAccount and exchange it for keys that are valid for an hour.",
+      "Role of the pods at S3 services, for this ArchiveNode's buckets without access keys. The pods get a token of their ServiceAccount and exchange it for keys that are valid for an hour.",
     absent:
       "The role that the cluster gives the pods, as EKS does for a ServiceAccount with the annotation `eks.amazonaws.com/role-arn`; otherwise none.",
   },
@@ -265,7 +265,7 @@ const GUID = { minLength: 36, maxLength: 36, pattern: "^[0-9a-fA-F]{8}(-[0-9a-fA
 const azureIdentity = object(
   {
     description:
-      "Workload identity of the pods at Azure Blob Storage, for containers without a key or SAS token. The pods get the label `azure.workload.identity/use`, and the ServiceAccount that the operator creates gets the matching annotations. The cluster needs the webhook of Microsoft Entra Workload ID, which mounts the token.",
+      "Workload identity of the pods at Azure Blob Storage, for this ArchiveNode's containers without a key or SAS token. The pods get the label `azure.workload.identity/use`, and the ServiceAccount that the operator creates gets the matching annotations. The cluster needs the webhook of Microsoft Entra Workload ID, which mounts the token.",
     absent: "None.",
   },
   {
@@ -297,7 +297,7 @@ export const podTemplate = object(
   {
     optional: {
       metadata: object(
-        { description: "The only labels and annotations that reach the pods; none are copied from the ArchiveNode." },
+        { description: "Additional labels and annotations of the pods; none are copied from the ArchiveNode." },
         {
           optional: {
             labels: labels({

@@ -19,7 +19,7 @@ export const ARCHIVE_COLLECTION_CONDITIONS = {
       NotAllowed:
         "The restrictions apply, but the parts that the message names are left out. Remove them, or ask for them to be added to `spec.allowInCollections` of the ArchiveNode.",
       InvalidSpec:
-        "The message names an invalid field. Until it is corrected, new restrictions apply and none is lifted.",
+        "The message names an invalid field. New restrictions apply, but none is lifted while a rule is invalid.",
     },
   },
   Ready: {

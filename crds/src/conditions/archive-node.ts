@@ -79,7 +79,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
     reasons: {
       ...stalled,
       IdentityLost:
-        "Secret `<name>-identity` is gone or holds a key other than that of `status.nodeID`. Restore it from a backup; it is never regenerated, because peers would not recognise the node.",
+        "The identity Secret is gone or holds a key other than that of `status.nodeID`. Restore it from a backup; it is never regenerated, because peers would not recognise the node.",
       SecretInvalid: "The Secret that the message names holds no usable key. Correct or delete it.",
       RotationRefused:
         "`spec.identity.rotation` requests a new identity key, but the Secret with the old one is immutable or may not be changed. The node keeps working with the old key. The message says what to do.",
@@ -143,8 +143,8 @@ export const ARCHIVE_NODE_CONDITIONS = {
     reasons: {
       Valid: "Nothing to do.",
       Pending: READY_PENDING,
-      Expired: "The certificate has expired. Renew the Secret that `spec.tls` names.",
-      ExpiringSoon: "Renewal has failed so far and is being retried; the message says why.",
+      Expired: "The certificate has expired. The message says what to do.",
+      ExpiringSoon: "Renewal is overdue; the message says why.",
       SecretNotFound: "Create the Secret that the message names.",
       SecretInvalid: "The Secret that the message names holds no usable key. Correct its contents.",
       CertManagerNotFound:
@@ -287,19 +287,19 @@ export const ARCHIVE_NODE_CONDITIONS = {
       Checking:
         "A volume without a backup of its own is compared with the bucket, or a corrected Secret has not been tried yet. Wait.",
       BucketUnusable:
-        "The service rejects the settings, for example a wrong access key, or this volume has never reached it. Fix the cause that the message names; the bucket is checked again.",
+        "The service rejects the settings, for example a wrong access key, or this volume has no backup and has not reached it since the start. Fix the cause that the message names; the bucket is checked again.",
       BucketUnavailable: "The service worked before and does not respond now. The bucket is checked again.",
       IdentityMissing:
         "Another identity made the backups with this name. Restore the archive with that key, or keep the new identity with `spec.backup.supersede`.",
       EarlierLoss:
-        "As NotContinued, but a later backup has files and does not record the loss, or `spec.restoreFrom.backup` selected an older backup without `ifPresent`.",
+        "As NotContinued, but a later backup with files comes from a version that does not detect losses, or `spec.restoreFrom.backup` selected an older backup without `ifPresent`.",
       NotContinued:
         "The archive lacks files or restrictions of an earlier backup, for example because its volume was lost. Add them with `spec.backup.restore`, or continue without them with `spec.backup.supersede`.",
       Failed: "The message says why. Fix the cause; the backup is retried within an hour, unless it was cancelled.",
       DrillFailed:
         "The last restore drill failed. Fix the cause in the message, then run `kubectl archive backup drill`.",
       Incomplete:
-        "Some files are damaged on the volume and not in the backup. Upload them again, or copy them from a peer.",
+        "The backup lacks damaged or unreadable files, or its plain lists. Fix the cause that the message names.",
       SecretNotFound: "Create the Secret that the message names.",
       SecretInvalid: "The Secret that the message names is incomplete or invalid. Correct its contents.",
     },
@@ -377,7 +377,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
   },
   CrawlsFailed: {
     meaning:
-      "Present and True only while the last run of a configured or scheduled crawl captured nothing. Does not gate Ready, because the cause may be at the site.",
+      "Present and True only while the last run of a configured or scheduled crawl, other than a Crawl object, captured nothing. Does not gate Ready, because the cause may be at the site.",
     reasons: {
       NothingCaptured:
         "Read the report of the crawl on the archive's page `/crawls`, and correct its seeds or settings.",
@@ -386,7 +386,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
   },
   ProblemFree: {
     meaning:
-      "No pod reports a problem with the severity `error`. The message has the code of each problem, and usually its subject and cause. It can name private collections, but no withdrawn URL. Absent while the primary runs an older release, or no pod runs. Does not gate Ready.",
+      "No pod reports a problem with the severity `error`. The message has the code of each problem, and usually its subject and cause. It can name private collections, but no withdrawn URL. Absent while the primary runs an older release, and during hibernation. Does not gate Ready.",
     reasons: {
       NoProblems: "Nothing to do.",
       OnlyWarnings: "Nothing has failed. The message names what needs attention.",

@@ -23,10 +23,16 @@ export const CRAWL_CONDITIONS = {
   Accepted: {
     meaning:
       "The spec is valid, and the ArchiveNode in `status.owner` allows it. While it is False, a Crawl that has started is paused, except with ReleaseTooOld or OwnerGone.",
-    reasons: { Accepted: "Nothing to do.", Pending: READY_PENDING, ...refusals, OwnerGone: OWNER_GONE },
+    reasons: {
+      Accepted: "Nothing to do.",
+      Pending: READY_PENDING,
+      ...refusals,
+      NotTrusted: "`spec.join.peerRef` names no approved FederationPeer of the ArchiveNode with a node id.",
+      OwnerGone: OWNER_GONE,
+    },
   },
   Ready: {
-    meaning: "The archive has applied this generation, and nothing keeps it from running.",
+    meaning: "The archive has applied this generation, and has what it needs to run it.",
     reasons: {
       Ready: "Nothing to do.",
       Pending: "The archive has not applied this generation yet. If this persists, see its ArchiveNode.",
@@ -39,7 +45,8 @@ export const CRAWL_CONDITIONS = {
       "Present for a campaign: all its ArchiveNodes, invited peers and invited members take part. The others divide the work meanwhile. Does not gate Ready.",
     reasons: {
       Ready: "Nothing to do.",
-      Pending: "The message names the archives that have not joined yet, or are silent. Invited peers have to accept.",
+      Pending:
+        "The message names the archives that have not joined yet, are away, or cannot crawl. Invited peers have to accept.",
       ...refusals,
     },
   },
@@ -52,7 +59,7 @@ export const CRAWL_CONDITIONS = {
       Pending: "The crawl has not started, or its state is not known. See the Ready condition.",
       Running: "Wait.",
       Scheduled: "A Crawl with `spec.schedule` does not end. See `status.nextRun`.",
-      Suspended: "`spec.suspend` is true, or an administrator has paused the crawl in the archive.",
+      Suspended: "`spec.suspend` is true, or a user has paused the crawl in the archive.",
       Failed: "See the Failed condition.",
     },
   },
@@ -60,7 +67,7 @@ export const CRAWL_CONDITIONS = {
     meaning: "Present and True only when the last run has ended without a page, or was stopped.",
     reasons: {
       NothingCaptured: "The message gives the causes. Private addresses need `spec.allowInCrawls.networks`.",
-      Stopped: "An administrator has stopped the crawl in the archive.",
+      Stopped: "A user has stopped the crawl in the archive.",
     },
   },
   Reconciling: { meaning: "Present and True only while the Crawl is neither Ready nor Stalled.", reasons: reconciling },

@@ -3,7 +3,7 @@ import { type ConditionDefinition, READY_PENDING, reconciling } from "./shared.t
 
 /** Why an ArchiveNode cannot take part. */
 const refusals = {
-  NodeNotFound: "The ArchiveNode that the message names does not exist. Create it, or correct the name.",
+  NodeNotFound: "The ArchiveNode that the message names does not exist. Create it, or correct `spec.members`.",
   NotMutual:
     "The founder must list the ArchiveNode, and that must agree with a FederationGroup whose `join.groupRef` names the founder's. The message says what to add.",
   NamespaceNotWatched:

@@ -73,7 +73,7 @@ export const CrawlStatusSchema = object(
         },
       ),
       applied: object(
-        { description: "What the owner has applied. The conditions hold only for that." },
+        { description: "What the owner has applied. Complete and Failed hold only for that." },
         {
           required: {
             generation: generation({ description: "Generation of the Crawl." }),
@@ -101,7 +101,7 @@ export const CrawlStatusSchema = object(
         {
           required: {
             total: count({ description: "All sites." }),
-            done: count({ description: "Sites whose files are stored." }),
+            done: count({ description: "Sites whose files the owner or a second participant has." }),
             refused: count({ description: "Sites that were unreachable or forbidden for their crawler." }),
             summary: string({ description: "Such as `120/200`." }, { maxLength: 32 }),
           },

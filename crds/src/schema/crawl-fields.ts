@@ -35,13 +35,16 @@ export const politeness = object(
         description:
           "Pause between two requests to a host. In a browser, it applies only to pages and to the data that controls request.",
       }),
-      perHost: integer({ description: "Concurrent requests to a host." }, { minimum: 1, maximum: 16 }),
+      perHost: integer(
+        { description: "Concurrent requests to a host. A page in a browser counts as one." },
+        { minimum: 1, maximum: 16 },
+      ),
     },
   },
 );
 
 export const hostLimits = object(
-  { description: "Nothing more is fetched from a host that reached one of these.", absent: "None." },
+  { description: "Limits for each host. Resources of pages are still fetched beyond `pages`.", absent: "None." },
   {
     optional: {
       pages: integer({ description: "Pages fetched from a host." }, { minimum: 1, maximum: 100_000_000 }),

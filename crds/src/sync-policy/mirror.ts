@@ -133,8 +133,8 @@ export const mirror = object(
         ),
         { minItems: 1, maxItems: 100 },
       ),
-      from: date('Copies only files with captures from this year, month or day on, such as `"2014"` or `"2014-05"`.'),
-      to: date("Copies only files with captures up to this year, month or day, inclusive."),
+      from: date('Like `sites`, for captures from this year, month or day on, such as `"2014"` or `"2014-05"`.'),
+      to: date("Like `sites`, for captures up to this year, month or day, inclusive."),
       divided: flag("Divides the files among the holders by the owner's numbers of copies, instead of copying all."),
       indexOnly: flag(
         "Keeps only the index of captures and their texts, answers searches, and replays from the holders. It does not count as a copy.",

@@ -41,7 +41,7 @@ export const SyncPolicyStatusSchema = object(
             required: { node: objectName({ description: "ArchiveNode." }) },
             optional: {
               sequence: sequence({ description: "Sequence of the federation document that introduced the policy." }),
-              observed: sequence({ description: "Lowest sequence that any of its pods uses." }),
+              observed: sequence({ description: "Lowest sequence that any of its pods uses, at most `sequence`." }),
               state: enumOf({ description: "The most severe state of its peers and collections." }, [
                 "Failed",
                 "Incomplete",
@@ -61,7 +61,7 @@ export const SyncPolicyStatusSchema = object(
       ),
       targetsOmitted: count({ description: "Matched nodes that are not in `targets`." }),
       lastRun: object(
-        { description: "Written when the result changes; the times of runs are metrics." },
+        { description: "Written when the result changes." },
         {
           optional: {
             result: enumOf({ description: "Result of the runs." }, ["Succeeded", "Partial", "Failed"]),

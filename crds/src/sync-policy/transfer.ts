@@ -31,7 +31,7 @@ export const limits = object(
         { description: "Concurrent transfers per node.", absent: "4." },
         { minimum: 1, maximum: 64 },
       ),
-      maxItemSize: quantity({ description: "Larger files are skipped.", absent: "No limit." }),
+      maxItemSize: quantity({ description: "Larger files are skipped.", absent: "`64Gi`, which is also the maximum." }),
     },
   },
 );
@@ -129,7 +129,7 @@ export const replication = copyCounts(
   { id: "policy-copies-order", field: "replication" },
   {
     description:
-      "How many nodes should hold each file. Defaults adapt so that the numbers do not decrease. Each node decides independently, and those with more free space copy more files. Copies are spread over regions, domains and networks.",
+      "How many nodes should hold each file. Defaults adapt so that `minCopies` ≤ `targetCopies` ≤ `maxCopies`. Each node decides independently, and those with more free space copy more files. Copies are spread over regions, domains and networks.",
     absent: "Every matched node copies every file.",
   },
 );

@@ -4,7 +4,7 @@
  */
 import Type, { type Static } from "typebox";
 
-/** `error`: something has failed, or files are at risk. `warning`: the rest that needs attention. */
+/** `error`: something has failed, or files are at risk. `warning`: less serious. */
 export const SEVERITIES = ["error", "warning"] as const;
 export type Severity = (typeof SEVERITIES)[number];
 

@@ -92,7 +92,7 @@ export const BACKUP_REPORT = {
   /** Backups of this archive with files or withdrawals that its volume never had. Absent if there are none. */
   uncontinued: Type.Optional(Type.Array(CountedBackupSchema, { maxItems: LISTED_BACKUPS })),
   missingKey: Type.Optional(MissingKeySchema),
-  /** Names of this archive's backups when the bucket was last read, newest first. */
+  /** Names of the present node id's backups when the bucket was last read, newest first. */
   available: Type.Optional(Type.Array(BackupName, { maxItems: LISTED_BACKUPS })),
   /** The last requested backup. One that failed is retried. */
   requested: Type.Optional(

@@ -14,7 +14,7 @@ export const CollectionCostsSchema = Type.Object({
     Type.Integer({
       minimum: 0,
       maximum: Number.MAX_SAFE_INTEGER,
-      description: "Bytes that its files may take. A new file that would exceed this is refused.",
+      description: "Bytes that its files may take. See [Quotas](collections.md#quotas).",
       "x-absent": "no limit",
     }),
   ),

@@ -476,7 +476,7 @@ export const NodeConfigSchema = Type.Object({
     Type.Union([ConfiguredDestinationSchema, Type.Array(ConfiguredDestinationSchema, { maxItems: 16 })], {
       description:
         "Who is notified of [events and problems](../operate/monitoring.md#notifications): one destination, or a list of them.",
-      "x-absent": "no notifications",
+      "x-absent": "those that administrators add",
     }),
   ),
   watches: Type.Optional(

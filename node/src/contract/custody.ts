@@ -41,7 +41,10 @@ export const CustodySchema = Type.Object({
         ),
         maxCopies: count("Mirrors that divide the files delete surplus copies.", "5"),
       },
-      { description: "How many archives should hold each file.", "x-absent": "`replication` of a policy, if any" },
+      {
+        description: "How many archives should hold each file. Defaults adapt to the numbers that are set.",
+        "x-absent": "3 in a group; otherwise `replication` of a policy, if any",
+      },
     ),
   ),
 });

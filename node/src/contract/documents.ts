@@ -111,7 +111,7 @@ export const FederationPeerEntrySchema = Type.Object({
     maxItems: 8,
     ...described(
       "Base URLs of its federation API in the order in which they are tried, such as `https://archive.example.org:8443/api/v1/federation`.",
-      "it may connect to this archive, but only policies that name it copy from it",
+      "those that it announces, or its own connection to this archive",
     ),
   }),
   pins: Type.Optional(
@@ -163,7 +163,15 @@ export const PolicyEntrySchema = Type.Object({
   uid: Type.Optional(
     Type.String({ maxLength: 64, ...described("Set by the operator: UID of the SyncPolicy.", "none") }),
   ),
-  peers: Type.Optional(Type.Array(NodeIdSchema, { maxItems: 4000, ...described("Node ids of the peers.", "all") })),
+  peers: Type.Optional(
+    Type.Array(NodeIdSchema, {
+      maxItems: 4000,
+      ...described(
+        "Node ids of the peers.",
+        "those with the role `store`, except entries that have only `nodeID`, `name` or `trust`",
+      ),
+    }),
+  ),
   include: Type.Optional(
     Type.Array(CollectionName, {
       maxItems: 64,

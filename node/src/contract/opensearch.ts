@@ -27,7 +27,7 @@ export const OpenSearchConfigSchema = Type.Object(
       Type.String({
         ...PATH,
         description: "File with CA certificates (PEM).",
-        "x-absent": "the public and system CAs",
+        "x-absent": "the public and system CAs, and `outgoing.caFile`",
       }),
     ),
     shards: Type.Optional(

@@ -40,7 +40,7 @@ export const OutgoingConfigSchema = Type.Object(
       Type.String({
         ...PATH,
         description:
-          "File with CA certificates (PEM) that are trusted in addition to the public ones, such as that of a " +
+          "File with CA certificates (PEM) that are trusted besides the public ones (not for Redis), such as that of a " +
           "proxy that inspects TLS. Read for each connection.",
         "x-absent": `the variable \`${OUTGOING_VARIABLES.caFile}\``,
       }),

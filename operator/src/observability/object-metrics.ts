@@ -142,7 +142,7 @@ const MAX_NAMED = 100;
 function listUnhealthyNodes(registry: Registry, objects: CountedObjects): void {
   new Gauge({
     name: "archivestream_node_trouble",
-    help: `1 for each ArchiveNode with an unhealthy condition, by condition type; at most ${MAX_NAMED} per type`,
+    help: `1 for each ArchiveNode with an unhealthy condition that an alert reads, by type; at most ${MAX_NAMED} per type`,
     labelNames: ["node", "type"],
     registers: [registry],
     collect() {
@@ -163,7 +163,7 @@ function listUnhealthyNodes(registry: Registry, objects: CountedObjects): void {
 function listUnhealthyObjects(registry: Registry, objects: CountedObjects): void {
   new Gauge({
     name: "archivestream_object_trouble",
-    help: `1 for each unhealthy condition of an object other than an ArchiveNode; at most ${MAX_NAMED} per kind and type`,
+    help: `1 for selected unhealthy conditions of objects other than ArchiveNodes; at most ${MAX_NAMED} per kind and type`,
     labelNames: ["kind", "object", "node", "type", "reason"],
     registers: [registry],
     collect() {

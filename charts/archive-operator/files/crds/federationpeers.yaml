@@ -101,7 +101,7 @@ spec:
                   minLength: 64
                   maxLength: 128
                   pattern: ^[0-9a-fA-F]{64}$
-                  description: "Identity: SHA-256 of its public key, in hexadecimal. Immutable once set. Absent: `nodeRef` or `invitationRef` must be set, or `admission` to `Pending`: then the id that the address claims is reported."
+                  description: "Identity: SHA-256 of its public key, in hexadecimal. Immutable once set. Absent: With `asfp`, `nodeRef` or `invitationRef` must be set, or `admission` to `Pending`: then the id that the address claims is reported."
                   x-kubernetes-validations:
                     - rule: self.matches(r'^[0-9a-fA-F]{64}$')
                       message: "must be a node id: 64 hexadecimal digits"
@@ -365,7 +365,7 @@ spec:
                     - Pending
                     - Blocked
                   maxLength: 8
-                  description: "Whether the peer is admitted. Absent: `Approved` when authored, otherwise `Pending`."
+                  description: "Whether the peer is admitted. Absent: `Approved` when authored or an approved member, otherwise `Pending`."
                 nodeSelector:
                   type: object
                   x-kubernetes-map-type: atomic
@@ -440,7 +440,7 @@ spec:
                   type: array
                   maxItems: 8
                   x-kubernetes-list-type: set
-                  description: "What the peer is used for: `search` sends it queries, `store` lets policies copy files from it, `crawl` includes it in shared crawls. Campaigns need no role. With `search` and `index`, it is preferred for searches, and answers for all peers whose pages it has. A list replaces the default, so name every role that it keeps. Absent: All capabilities that it advertises, except `index`."
+                  description: "What the peer is used for: `search` sends it queries, `store` lets policies copy files from it, `crawl` includes it in shared crawls. Campaigns need no role. With `search` and `index`, it is preferred for searches, and can answer for peers whose pages it has. A list replaces the default, so name every role that it keeps. Absent: All capabilities that it advertises, except `index`."
                   items:
                     type: string
                     enum:
@@ -639,7 +639,7 @@ spec:
                     digest:
                       type: string
                       maxLength: 71
-                      description: Digest of the record it signed.
+                      description: Not set.
                 nodes:
                   type: object
                   description: ArchiveNodes of this namespace.

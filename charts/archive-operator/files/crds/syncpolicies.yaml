@@ -81,7 +81,7 @@ spec:
               type: object
             spec:
               type: object
-              description: What to exchange. Where two policies cover the same node, peer and collection, the higher `priority` wins, then the older, then the lexically smaller name.
+              description: What to exchange. Where two policies cover the same node, peer, collection and direction, the higher `priority` wins, then the older, then the lexically smaller name.
               properties:
                 nodeName:
                   type: string
@@ -267,7 +267,7 @@ spec:
                       type: string
                       maxLength: 10
                       pattern: ^[0-9]{4}(-[0-9]{2}){0,2}$
-                      description: 'Copies only files with captures from this year, month or day on, such as `"2014"` or `"2014-05"`. Absent: No limit.'
+                      description: 'Like `sites`, for captures from this year, month or day on, such as `"2014"` or `"2014-05"`. Absent: No limit.'
                       x-kubernetes-validations:
                         - rule: self.matches(r'^[0-9]{4}(-[0-9]{2}){0,2}$')
                           message: must be a year, month or day, such as 2014, 2014-06 or 2014-06-30
@@ -276,7 +276,7 @@ spec:
                       type: string
                       maxLength: 10
                       pattern: ^[0-9]{4}(-[0-9]{2}){0,2}$
-                      description: "Copies only files with captures up to this year, month or day, inclusive. Absent: No limit."
+                      description: "Like `sites`, for captures up to this year, month or day, inclusive. Absent: No limit."
                       x-kubernetes-validations:
                         - rule: self.matches(r'^[0-9]{4}(-[0-9]{2}){0,2}$')
                           message: must be a year, month or day, such as 2014, 2014-06 or 2014-06-30
@@ -552,7 +552,7 @@ spec:
                         - type: string
                       maxLength: 32
                       pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
-                      description: "Larger files are skipped. Absent: No limit."
+                      description: "Larger files are skipped. Absent: `64Gi`, which is also the maximum."
                       x-kubernetes-validations:
                         - rule: type(self) in [int] || !(self.endsWith('B') || self.endsWith('b') || self.endsWith('K') || self.endsWith('g') || self.endsWith('gi') || self.endsWith('mi'))
                           message: "must be a number with an optional unit, such as 20Gi or 500M: k, M, G, T or Ki, Mi, Gi, Ti, without B"
@@ -625,7 +625,7 @@ spec:
                           reason: FieldValueInvalid
                 replication:
                   type: object
-                  description: "How many nodes should hold each file. Defaults adapt so that the numbers do not decrease. Each node decides independently, and those with more free space copy more files. Copies are spread over regions, domains and networks. Absent: Every matched node copies every file."
+                  description: "How many nodes should hold each file. Defaults adapt so that `minCopies` ≤ `targetCopies` ≤ `maxCopies`. Each node decides independently, and those with more free space copy more files. Copies are spread over regions, domains and networks. Absent: Every matched node copies every file."
                   properties:
                     minCopies:
                       type: integer
@@ -771,7 +771,7 @@ spec:
                         format: int64
                         minimum: 0
                         maximum: 9007199254740991
-                        description: Lowest sequence that any of its pods uses.
+                        description: Lowest sequence that any of its pods uses, at most `sequence`.
                       state:
                         type: string
                         enum:
@@ -828,7 +828,7 @@ spec:
                   description: Matched nodes that are not in `targets`.
                 lastRun:
                   type: object
-                  description: Written when the result changes; the times of runs are metrics.
+                  description: Written when the result changes.
                   properties:
                     result:
                       type: string

@@ -10,7 +10,7 @@ export interface LagSource {
 export function createReplicaMetrics(registry: Registry, lag: LagSource): void {
   addReading(registry, {
     name: "archivestream_replica_lag_files",
-    help: "Files and withdrawals of the primary that this read replica has not applied yet; an estimate above a few hundred",
+    help: "Files and withdrawals of the primary that this read replica has not applied yet; an estimate above a few hundred, 0 if unknown",
     read: () => lag.files(),
   });
   addReading(registry, {

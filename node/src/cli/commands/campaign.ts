@@ -304,7 +304,7 @@ export const COMMANDS: Commands = {
       "--digest DIGEST": "From `campaign offers --json`. Fails if the seeds or terms have changed since.",
       "--accept-changes":
         "Approve new seeds, wider terms (except `steps`) and further runs in advance. Limits count for each run.",
-      "--keep-all": "Copy all files of the collection, not only this archive's share.",
+      "--keep-all": "Copy all files that this archive may hold, not only its share.",
       "--without-browser": "Take no sites that need a browser.",
       ...TERMS,
     },
@@ -330,7 +330,7 @@ export const COMMANDS: Commands = {
     options: {
       "--accept-changes BOOLEAN":
         "`true`: approve new seeds, wider terms (except `steps`) and further runs in advance. Limits count for each run.",
-      "--keep-all BOOLEAN": "`true`: copy all files of the collection.",
+      "--keep-all BOOLEAN": "`true`: copy all files that this archive may hold.",
       "--browser BOOLEAN": "`false`: take no sites that need a browser.",
       "--suspend BOOLEAN": "`true`: crawl nothing for the campaign.",
       ...TERMS,

@@ -23,7 +23,7 @@ const CHOICES = {
   "--site TEXT": "This archive's institution or location. Copies go to different ones where possible.",
   "--show HOW":
     "How the public collections that this archive keeps for others appear on its site: `Unlisted` (default), `Listed` or `Hidden`.",
-  "--approve-all BOOLEAN": "`true`: approve every member that the coordinator adds later.",
+  "--approve-all BOOLEAN": "`true`: approve every present or future member on which you have not decided.",
   "--consent KIND...":
     "Accept these changes by owners in advance: `deletions`, `fewerCopies`, `opening`, `handovers`, or `none`.",
 } as const;

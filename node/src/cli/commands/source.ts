@@ -37,7 +37,7 @@ const SOURCE_ADD = {
     "--prefix PREFIX": "Only keys with this prefix.",
     "--region REGION": "The region of the S3 service.",
     "--credentials DIR": "The folder with the credentials.",
-    "--schedule CRON": "When to check. Default: every five minutes.",
+    "--schedule CRON": "When to check. Default: every five minutes, or less often for a large source in place.",
     "--time-zone NAME": "For the schedule, such as `Europe/Berlin`. Default: `UTC`.",
     ...WAIT,
   },

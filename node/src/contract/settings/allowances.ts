@@ -25,7 +25,8 @@ export const AllowanceSchema = Type.Object(
     ),
   },
   {
-    description: "What sources and notifications that administrators create in the browser may use.",
+    description:
+      "What sources and notifications that administrators create in the browser, by command or through the API may use.",
     "x-absent": "no folders, no credentials, and only public addresses",
   },
 );

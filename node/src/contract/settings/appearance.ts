@@ -50,7 +50,11 @@ const link = (description: string) => text(APPEARANCE_LIMITS.url, description, "
 
 export const AppearanceSchema = Type.Object(
   {
-    name: text(APPEARANCE_LIMITS.name, "The name in the header, in titles and in citations.", "Web archive"),
+    name: text(
+      APPEARANCE_LIMITS.name,
+      "The name in the header, in titles and in citations.",
+      "its name in another language, or else Web archive",
+    ),
     germanName: text(APPEARANCE_LIMITS.name, "The name on German pages.", "`name`"),
     introduction: text(
       APPEARANCE_LIMITS.introduction,

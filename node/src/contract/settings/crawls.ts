@@ -148,7 +148,8 @@ export const CrawlConfigSchema = Type.Object({
     },
     {
       default: DEFAULT_CRAWL_LIMITS,
-      description: "The crawl ends when it reaches any of these limits. With `campaign`, the fields have no defaults.",
+      description:
+        "The crawl ends when it reaches any of these limits. With `campaign`, they apply to each participant, and have no defaults.",
       "x-absent": "the defaults of its fields",
     },
   ),
@@ -161,7 +162,7 @@ export const CrawlConfigSchema = Type.Object({
         ),
       },
       {
-        description: "Nothing more is fetched from a host that reached one of these.",
+        description: "Limits for each host. Resources of pages are still fetched beyond `pages`.",
         "x-absent": "none; with `campaign`, 10,000 pages and 10 GiB",
       },
     ),
@@ -189,7 +190,7 @@ export const CrawlConfigSchema = Type.Object({
       pattern: "^[ -~]{1,500}$",
       description:
         "User agent of the crawler. Its name for `robots.txt` is the word after `(compatible;`, or else the first word. `Mozilla` counts as `archive-node`.",
-      "x-absent": "`archive-node/1.0 (web archive)`",
+      "x-absent": "`archive-node/1.0 (web archive)`; in a browser, appended to Chrome's",
     }),
   ),
   contact: Type.Optional(
@@ -230,13 +231,14 @@ export const CrawlConfigSchema = Type.Object({
   delayMs: Type.Integer({
     minimum: 0,
     default: DEFAULT_POLITENESS.delayMs,
-    description: "Delay between two requests to a host, in milliseconds.",
+    description:
+      "Delay between two requests to a host, in milliseconds. Most resources that a browser loads are exempt.",
   }),
   perHost: Type.Integer({
     minimum: 1,
     maximum: 16,
     default: DEFAULT_POLITENESS.perHost,
-    description: "Concurrent requests per host.",
+    description: "Concurrent requests per host. A page in a browser counts as one.",
   }),
 });
 export type CrawlConfig = Static<typeof CrawlConfigSchema>;

@@ -78,7 +78,7 @@ export const GroupSettingSchema = Type.Object({
       ...described("Members to approve, besides those that were listed when this archive joined.", "none"),
     }),
   ),
-  approveAll: flag("Approves every member that the coordinator adds later."),
+  approveAll: flag("Approves every present or future member on which nobody has decided."),
   confirmRemovals: Type.Optional(
     Type.Array(recordedId<"setting">(), {
       maxItems: GROUP_LIMITS.members,
@@ -95,7 +95,9 @@ export const GroupSettingSchema = Type.Object({
       {
         deletions: flag(`Deletes the files that an owner withdraws, after ${GROUP_LIMITS.deletionDays} days.`),
         fewerCopies: flag(`Deletes copies that are no longer needed, after ${GROUP_LIMITS.deletionDays} days.`),
-        opening: flag("Accepts rules that show more, and the end of withdrawals."),
+        opening: flag(
+          "Accepts rules that show more, and the end of withdrawals, except for adoptions and moved files.",
+        ),
         handovers: flag("Follows a collection that is handed over to an approved member, but not one that is adopted."),
       },
       described("Changes made by owners that are accepted in advance.", "each needs consent"),

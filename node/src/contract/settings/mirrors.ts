@@ -35,12 +35,13 @@ export const MirrorSettingSchema = Type.Object({
     Type.Array(Type.String({ pattern: "^[^\\s/*?#@]+$", maxLength: 253 }), {
       minItems: 1,
       maxItems: 100,
-      description: "Copies only files with captures of these hosts or their subdomains, such as `example.org`.",
+      description:
+        "Copies only files with captures of these hosts or their subdomains, such as `example.org`, and the originals of their revisits.",
       "x-absent": "all sites",
     }),
   ),
-  from: bound("Copies only files with captures from this time on: year, month, day and so on, as digits."),
-  to: bound("Copies only files with captures up to this time, inclusive."),
+  from: bound("Like `sites`, for captures from this time on: year, month, day and so on, as digits."),
+  to: bound("Like `sites`, for captures up to this time, inclusive."),
   divided: flag("Divides the files among the holders by the owner's numbers of copies, instead of copying all."),
   indexOnly: flag(
     "Keeps only the captures and texts, and replays from the holders. It is not a copy. It cannot change later, or be " +
@@ -53,7 +54,7 @@ export const MirrorSettingSchema = Type.Object({
         deletions: flag("Deletes the files that the owner withdraws. Otherwise they are hidden and kept."),
         fewerCopies: flag("Accepts lower numbers of copies."),
         opening: flag(
-          "Accepts rules that show more, and the end of withdrawals, except for files that another collection restricts.",
+          "Accepts rules that show more, and the end of withdrawals, except for adoptions and moved files.",
         ),
         custodians: flag("Accepts new custodians, who may then copy restricted files from this archive."),
       },

@@ -62,7 +62,7 @@ export const ParticipationSchema = Type.Object({
   ),
   keepAll: Type.Optional(
     Type.Boolean({
-      description: "Copies all files of the collection.",
+      description: "Copies all files of the collection that this archive may hold.",
       "x-absent": "only its own files, second copies, and earlier files of the sites that it crawls again",
     }),
   ),

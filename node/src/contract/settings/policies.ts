@@ -17,7 +17,10 @@ export const PolicySettingSchema = Type.Object({
         targetCopies: copies("Desired number of copies.", "3"),
         maxCopies: copies("Surplus copies that policies made are deleted.", "5"),
       },
-      { description: "How many archives should hold each file.", "x-absent": "this archive copies every file" },
+      {
+        description: "How many archives should hold each file. Defaults adapt to the numbers that are set.",
+        "x-absent": "this archive copies every file",
+      },
     ),
   ),
   direction: Type.Optional(

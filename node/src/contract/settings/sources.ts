@@ -18,7 +18,7 @@ export const SourceConfigSchema = Type.Object({
     Type.String({
       ...SCHEDULE,
       description: "When to check for new files: cron with five fields.",
-      "x-absent": "every five minutes",
+      "x-absent": "every five minutes, or less often for a large source with `inPlace`",
     }),
   ),
   timeZone: ScheduleZoneSchema,

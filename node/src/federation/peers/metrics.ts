@@ -27,7 +27,7 @@ export interface PeerCounts {
 export function createPeerMetrics(registry: Registry, counts: PeerCounts): PeerMetrics {
   const handshakes = addCounter(registry, {
     name: "archivestream_handshakes_total",
-    help: "Handshakes by direction and result; first rounds of incoming handshakes are not counted",
+    help: "Handshakes, except first rounds of incoming ones; further results appear when they occur",
     labels: { direction: [], result: [] },
   });
   for (const direction of DIRECTIONS) handshakes.inc({ direction, result: "accepted" }, 0);

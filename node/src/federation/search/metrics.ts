@@ -42,7 +42,7 @@ export interface FederatedMetrics {
 export function createFederatedMetrics(registry: Registry, openBreakers: () => number): FederatedMetrics {
   const duration = new Histogram({
     name: "archivestream_search_federated_duration_seconds",
-    help: "Duration of searches by outcome: all peers responded (ok), some did (partial), none was queried (local), or failed",
+    help: "Duration of searches by outcome: complete (ok), incomplete here or at a peer (partial), without peers (local), or failed",
     labelNames: ["outcome"],
     buckets: [0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10],
     registers: [registry],

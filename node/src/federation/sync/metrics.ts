@@ -141,7 +141,7 @@ function counters(registry: Registry) {
 function audits(registry: Registry): SyncMetrics["audited"] {
   const counter = counters(registry)(
     "peer_audits_total",
-    "Audits of peers by outcome: passed, wrong digest, timed out (late), unreachable (offline), file absent, or inconclusive (unclear)",
+    "Audits of peers by outcome: passed, wrong digest, timed out (late), unreachable (offline), file absent, refused, or inconclusive (unclear)",
     "outcome",
     AUDIT_OUTCOMES,
   );
@@ -152,7 +152,7 @@ function missingFiles(registry: Registry): SyncMetrics["watchMissing"] {
   let count: (reason: MissingReason) => number = () => 0;
   new Gauge({
     name: "archivestream_sync_missing_files",
-    help: "Files that a policy wants and that are not here, by reason",
+    help: "Files that a policy or mirror has not copied, by reason, counted per peer",
     labelNames: ["reason"],
     registers: [registry],
     collect() {

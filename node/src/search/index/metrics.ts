@@ -42,12 +42,12 @@ export function createFullTextMetrics(registry: Registry, nowMs: () => number): 
   });
   const unread = addCounter(registry, {
     name: "archivestream_index_unread_documents_total",
-    help: "PDFs and office files without readable text: they are found only by the words of their URL",
+    help: "Documents that could not be read: they are found only by the words of their URL",
   });
   const pending = new Map<number, number>();
   addReading(registry, {
     name: "archivestream_index_pending_files",
-    help: "Files stored since this start whose text is not searchable yet",
+    help: "Files stored since this start that wait for the indexer; at most 100,000",
     read: () => pending.size,
   });
   let setAside = 0;

@@ -14,7 +14,7 @@ export function createCrawlMetrics(registry: Registry): CrawlMetrics {
       labelNames: ["crawl", ...labelNames],
       registers: [registry],
     });
-  const running = gauge("running", "1 while the crawl runs");
+  const running = gauge("running", "1 while the crawl runs; only declared crawls have metrics");
   const begun = gauge("begun_timestamp_seconds", "Start time of the current or last run");
   const bytes = gauge("received_bytes", "Bytes received in the current or last run");
   const urls = gauge(
