@@ -19,8 +19,8 @@ line](command-line.md) have precedence over the file.
 
 Most changes are [applied while the node runs](settings.md#the-configuration-file). A malformed value stops
 the node from starting. Fields that the node does not know are named in its log and on the page \`/state\`, and ignored.
-If such a field resembles a restriction, such as \`embrago\` or \`excludes\`, its collection is private until the field
-is corrected; at the top level, all collections of the file are. A rule of \`login.roles\` with an unknown field gives no role.
+If such a field resembles a restriction, such as \`embrago\` or \`excludes\`, its collection or mirror is private until the field
+is corrected; at the top level, all those of the file are. A rule of \`login.roles\` with an unknown field gives no role.
 
 For an ArchiveNode, the operator writes this file from its [spec](archivenode.md). These names of the spec also work in
 the file: \`embargo\`; \`crawl\` with \`politeness\`, \`limits.duration\` and sizes such as \`10Gi\`; \`ingest\` with \`http\`,

@@ -40,6 +40,7 @@ const bytes: Convert = (value) => (typeof value === "string" ? (parseBytes(value
 /** Applied in this order. */
 const TRANSLATIONS: readonly Translation[] = [
   { in: "/collections/*", from: "embargo", to: "embargoSeconds", convert: seconds },
+  { in: "/mirrors/*", from: "rules/embargo", to: "rules/embargoSeconds", convert: seconds },
   { in: "", from: "crawl", to: "crawls" },
   { in: "/crawls/*", from: "politeness/delay", to: "delayMs", convert: milliseconds },
   { in: "/crawls/*", from: "politeness/perHost", to: "perHost" },
@@ -98,7 +99,7 @@ function translate(
   const written = valueAt(object, from);
   if (written === undefined) return undefined;
   const other = from === to ? undefined : valueAt(object, to);
-  const isEmbargo = to === "embargoSeconds";
+  const isEmbargo = to.endsWith("embargoSeconds");
   if (other !== undefined && !isEmbargo) return undefined;
   let value: unknown;
   try {

@@ -78,10 +78,33 @@ test.each([
   expect(problems.map(({ path }) => path)).toEqual([`/collections/1/${Object.keys(members).join()}`]);
 });
 
+const MIRROR = { name: "news", peer: "a".repeat(64), collection: "news" };
+
+test.each([
+  [{ rules: { embargo: "1d" } }, { embargoSeconds: 86_400 }],
+  [{ rules: { excludes: ["example.org"], embargoSeconds: 5 } }, { access: "Private", embargoSeconds: 5 }],
+  [{ rules: { sites: ["example.org"] } }, { access: "Private" }],
+  [{ exclude: ["example.org"] }, { access: "Private" }],
+  [{ rule: { access: "Private" } }, { access: "Private" }],
+  [{ rules: { access: "Public" }, note: "Our town" }, { access: "Public" }],
+])("a mirror with %j has the rules %j", async (members, rules) => {
+  const other = { ...MIRROR, name: "other", collection: "other" };
+  const { config } = await loaded({ mirrors: [other, { ...MIRROR, ...members }] });
+  expect(config.mirrors?.map((one) => one.rules)).toMatchObject([undefined, rules]);
+  expect(config.collections[0]?.access).toBe("Public");
+});
+
+test("the node does not start with a mirror's embargo that has no unit", async () => {
+  await expect(loaded({ mirrors: [{ ...MIRROR, rules: { embargo: 30 } }] })).rejects.toThrow(
+    "/mirrors/0/rules/embargo: write a duration",
+  );
+});
+
 test("a wrongly indented restriction closes all collections, and a mistyped login rule gives no role", async () => {
   const intact = { group: "staff", role: "reader" };
   const login = { issuer: "https://id.example", clientID: "a", roles: [{ grup: "it", role: "administrator" }, intact] };
-  const { config } = await loaded({ embargo: "30d", login });
+  const { config } = await loaded({ embargo: "30d", login, mirrors: [MIRROR] });
+  expect(config.mirrors?.[0]?.rules).toEqual({ access: "Private" });
   expect([config.collections[0]?.access, config.login?.roles]).toEqual(["Private", [intact]]);
 });
 

@@ -31,6 +31,8 @@ interface UnknownMember {
   readonly value: unknown;
 }
 
+type Names = Readonly<Record<"collections" | "mirrors", readonly string[]>>;
+
 const RESTRICTIONS = ["access", "embargo", "embargoseconds", "exclude", "networks"];
 const RESTRICTING_WORD =
   /embarg|exclu|access$|accesslevel|privat|^(?:is)?public$|hid(?:e|den)|restrict|block|deny|visib|rule|^acl|allow|withdr|sperr|<</;
@@ -40,9 +42,8 @@ export function closeUnknownRestrictions(written: Members): {
   readonly written: Members;
   readonly problems: readonly ConfigProblem[];
 } {
-  const { collections = [DEFAULT_COLLECTION], login } = written;
-  const listed: readonly unknown[] = Array.isArray(collections) ? collections : [];
-  const names = listed.map((collection) => entryKey("collections", collection));
+  const { collections = [DEFAULT_COLLECTION], mirrors, login } = written;
+  const names = { collections: namesOf("collections", collections), mirrors: namesOf("mirrors", mirrors) };
   const problems = unknownIn(NodeConfigSchema as unknown as Shape, written, []).map((member) => ({
     path: `/${member.path.join("/")}`,
     closedCollections: collectionsClosedBy(member, names),
@@ -51,17 +52,29 @@ export function closeUnknownRestrictions(written: Members): {
   }));
   const closed = new Set(problems.flatMap(({ closedCollections }) => closedCollections));
   const close = (collection: unknown, at: number): unknown =>
-    closed.has(names[at] ?? "") ? { ...membersOf(collection), access: "Private", networks: [] } : collection;
+    closed.has(names.collections[at] ?? "")
+      ? { ...membersOf(collection), access: "Private", networks: [] }
+      : collection;
+  const closeMirror = (mirror: unknown, at: number): unknown => {
+    const entry = membersOf(mirror);
+    const rules = { ...membersOf(entry["rules"]), access: "Private" };
+    return closed.has(names.mirrors[at] ?? "") ? { ...entry, rules } : mirror;
+  };
   const isIntact = (_rule: unknown, at: number) => !problems.some(({ path }) => path.startsWith(`/login/roles/${at}/`));
   const { roles } = membersOf(login);
   return {
     written: {
       ...written,
-      ...(closed.size > 0 && { collections: listed.map(close) }),
+      ...(closed.size > 0 && Array.isArray(collections) && { collections: collections.map(close) }),
+      ...(Array.isArray(mirrors) && { mirrors: mirrors.map(closeMirror) }),
       ...(Array.isArray(roles) && { login: { ...membersOf(login), roles: roles.filter(isIntact) } }),
     },
     problems,
   };
+}
+
+function namesOf(kind: keyof Names, entries: unknown): readonly string[] {
+  return Array.isArray(entries) ? entries.map((entry: unknown) => entryKey(kind, entry)) : [];
 }
 
 export function logConfigProblems(problems: readonly ConfigProblem[], logger: Logger): void {
@@ -76,17 +89,22 @@ export function logConfigProblems(problems: readonly ConfigProblem[], logger: Lo
 }
 
 /**
- * A restriction at the top level is wrongly indented, so it may belong to any collection. A mistyped `collections` may
- * restrict the default one.
+ * A restriction at the top level is wrongly indented, so it may belong to any collection or mirror. A mistyped
+ * `collections` may restrict the default one.
  */
-function collectionsClosedBy({ path, value }: UnknownMember, names: readonly string[]): readonly string[] {
+function collectionsClosedBy({ path, value }: UnknownMember, names: Names): readonly string[] {
   const name = (path.at(-1) ?? "").toLowerCase().replace(/[-_ ]/g, "");
   const isRestriction = RESTRICTING_WORD.test(name) || RESTRICTIONS.some((known) => isMistyped(name, known, 2));
-  if (path.length === 1) return isRestriction || isMistyped(name, "collections", 3) ? names : [];
-  if (path[0] !== "collections") return [];
-  const restricts =
-    typeof value === "string" && (parseDurationMs(value) !== undefined || /^(?:private|federation)$/i.test(value));
-  return isRestriction || restricts ? names.slice(Number(path[1]), Number(path[1]) + 1) : [];
+  const [kind, at, field] = path;
+  if (at === undefined && isRestriction) return [...names.collections, ...names.mirrors];
+  if (at === undefined) return isMistyped(name, "collections", 3) ? names.collections : [];
+  if (kind !== "collections" && kind !== "mirrors") return [];
+  const restricts = isRestriction || field === "rules" || isRestrictingValue(value);
+  return restricts ? names[kind].slice(Number(at), Number(at) + 1) : [];
+}
+
+function isRestrictingValue(value: unknown): boolean {
+  return typeof value === "string" && (parseDurationMs(value) !== undefined || /^(?:private|federation)$/i.test(value));
 }
 
 /** Whether the words differ by at most this many missing, added or replaced letters. */
