@@ -20,6 +20,7 @@ import { createProblemMetrics } from "../../node/src/features/status/metrics.ts"
 import { createThumbnailMetrics } from "../../node/src/features/thumbnails/metrics.ts";
 import { createCoordinationMetrics } from "../../node/src/federation/coordination/metrics.ts";
 import { countDiscoveries, createGossipMetrics } from "../../node/src/federation/gossip/metrics.ts";
+import { createOtherArchiveMetrics } from "../../node/src/federation/other-archives/metrics.ts";
 import { createPeerMetrics } from "../../node/src/federation/peers/metrics.ts";
 import { createReverseMetrics } from "../../node/src/federation/reverse/metrics.ts";
 import { createFederatedMetrics } from "../../node/src/federation/search/metrics.ts";
@@ -60,7 +61,9 @@ export function nodeMetrics(): Registry {
   createReverseMetrics(registry, { controls: () => ({ in: 0, out: 0 }), relayed: none });
   createGossipMetrics(registry, () => ({ alive: 0, suspect: 0, dead: 0, unknown: 0 }));
   countDiscoveries(registry, none);
-  createSyncMetrics(registry);
+  const { watchBans, watchDamaged, watchLate } = createSyncMetrics(registry);
+  for (const watch of [watchBans, watchDamaged, watchLate]) watch(none);
+  createOtherArchiveMetrics(registry, () => []);
   createCopyMetrics(registry, () => []);
   createGroupMetrics(registry, () => []);
   createProblemMetrics(registry, { polled: async () => [] });

@@ -77,7 +77,7 @@ groups:
         annotations:
           summary: ArchiveNode {{ $labels.node }} has no valid certificate
           description: >-
-            Peers refuse it. The condition CertificateValid says why it was not renewed.
+            Peers may refuse it. The condition CertificateValid says why.
           runbook_url: https://archivestream.github.io/archive-operator/docs/reference/alerts.html#archivecertificatesinvalid
       - alert: ArchiveBackupFailed
         expr: max by (node) (archivestream_node_trouble{type="BackupHealthy"}) > 0
@@ -136,7 +136,7 @@ groups:
         annotations:
           summary: Less than a tenth of the volume of {{ $labels.pod }} is free
           description: >-
-            Uploads and copies stop when only the reserve is left. Raise spec.storage.size of its ArchiveNode, or give it another node.
+            Copies stop first, and uploads when only the reserve is left. Raise spec.storage.size of its ArchiveNode, or give it another node.
           runbook_url: https://archivestream.github.io/archive-operator/docs/reference/alerts.html#archivevolumenearlyfull
       - alert: ArchiveQuotaNearlyFull
         expr: max by (namespace, pod, collection) (archivestream_node_collection_quota_used_ratio) > 0.9
@@ -301,7 +301,7 @@ groups:
         annotations:
           summary: The source {{ $labels.source }} of {{ $labels.pod }} cannot be read
           description: >-
-            Its new files are not imported. The condition Available of the ArchiveNode says why.
+            Its new files are not imported. The condition ProblemFree of the ArchiveNode says why.
           runbook_url: https://archivestream.github.io/archive-operator/docs/reference/alerts.html#archivesourcefails
       - alert: ArchiveSourceFilesUnavailable
         expr: max by (node) (archivestream_node_trouble{type="SourcesAvailable"}) > 0
