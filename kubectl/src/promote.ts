@@ -12,7 +12,7 @@ import { print } from "./terminal.ts";
 type Primary = NonNullable<ArchiveNodeStatus["primary"]>;
 
 interface PromoteOptions {
-  /** Absent: the most complete replica. */
+  /** Absent: a ready replica; the most complete one if the primary is not ready. */
   readonly pod: string | undefined;
   readonly isConfirmed: boolean;
   readonly isDryRun: boolean;

@@ -123,7 +123,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
   },
   Promoted: {
     meaning:
-      "The last promotion of a read replica is complete. Present only after one was requested or made. Does not gate Ready.",
+      "The last promotion of a read replica is complete. Present only after one was requested or made, or while an automatic one waits for a replica. Does not gate Ready.",
     reasons: {
       Requested: "A user promoted the pod. The message says what could have been lost.",
       Failover:

@@ -4,7 +4,7 @@
  *
  * A mirror belongs to another archive. It shows what its owner shows to the public, whatever the caller's role here, and
  * nobody changes it. Custodians copy whole files, and read no more than other peers. Enforcers are trusted holders that
- * apply the rules of a restricted collection. They copy the files without hidden captures.
+ * apply the rules of a restricted collection. Unless it is private, they copy the files without hidden captures.
  */
 
 import { isDeepStrictEqual } from "node:util";

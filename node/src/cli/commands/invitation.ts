@@ -30,7 +30,7 @@ export const INVITATION_COMMANDS: Commands = {
       ...NAME,
       "--expires TIME": "How long it is valid, at most `90d`. Default: `7d`.",
       "--offer COLLECTION...":
-        "Ask the invitee to mirror this collection. If it is restricted, the invitee becomes a custodian, whose administrators can read its files.",
+        "Ask the invitee to mirror this collection. If it is private or hides captures, the invitee becomes a custodian, whose administrators can read its files.",
     },
     run: async ({ name = "", expires = "", offer }, { call, show }) => {
       const issued = await call("peer-invite", { name, expires, offers: offer });

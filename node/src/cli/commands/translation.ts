@@ -11,7 +11,7 @@ import { columnsOf } from "../table.ts";
 export const COMMANDS: Commands = {
   "translation export": archiveCommand({
     description:
-      "Prints the texts of a language such as `fr` as an ARB file, in English where it has none. Needs a running node.",
+      "Prints the texts of a language such as `fr` as an ARB file, with built-in texts where it has none. Needs a running node.",
     operands: ["LANGUAGE"],
     options: { "--readers": "Leave out untranslated texts of the pages for staff." },
     run: async (input, { call, show, json, stdout }) => {

@@ -279,7 +279,7 @@ export const COLLECTION_OPERATIONS = {
   "collection-remove": operation({
     summary: "Delete a collection, with its files, tags and description",
     description:
-      "Without `trash`, only its mirrors can give it back. The name cannot be used again. The last collection cannot be deleted.",
+      "Without `trash`, only backups or mirrors can give it back. The name cannot be used again. The last collection cannot be deleted.",
     input: Type.Object({ name: TypedName, trash: Type.Optional(INTO_TRASH) }),
     output: Type.Boolean({ description: "`false`: it had been deleted before" }),
     version,

@@ -22,7 +22,7 @@ function inviting(offerLimit: { readonly maxItems?: number }, http?: HttpBinding
         Type.Array(Type.String({ maxLength: 63 }), {
           ...offerLimit,
           description:
-            "Collections to mirror. The invitee becomes a custodian of restricted ones, and can read their files",
+            "Collections to mirror. The invitee becomes a custodian of those that are private or hide captures, and can read their files",
         }),
       ),
     }),
