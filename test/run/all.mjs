@@ -5,6 +5,7 @@
  *   all.mjs [--system | --full] [NAME...]  only test files whose path contains a NAME, and projects of that name
  *   all.mjs [--system | --full] --changed  only checks and tests that changes affect: see `changed-files.mjs`
  */
+import { randomInt } from "node:crypto";
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { installDependencies, ROOT, toolEnv } from "../../tools/scripts/dependencies.mjs";
@@ -154,7 +155,7 @@ async function main() {
     ...toolEnv(),
     ARCHIVE_TEST_FAILURES: FAILURES,
     ARCHIVE_TEST_SUITE: SUITE.name,
-    ...(SUITE === SUITES.full ? { ARCHIVE_TEST_FULL: "1" } : {}),
+    ...(SUITE === SUITES.full ? { ARCHIVE_TEST_FULL: "1", ARCHIVE_TEST_RUN_SEED: String(randomInt(2 ** 31)) } : {}),
   };
   const parts = await runAll(await plan(env), env, signal);
   const total = totalOf(parts, Math.round(performance.now() - start), COUNTS_CHILDREN ? usedProcessorMs() : undefined);

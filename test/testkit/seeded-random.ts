@@ -13,7 +13,7 @@ export function randomFrom(seed: number): () => number {
 
 const IS_FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
 const USUAL_SEED = 1;
-const NEW_SEED = Math.floor(Math.random() * 2 ** 31);
+const NEW_SEED = process.env["ARCHIVE_TEST_RUN_SEED"] ?? Math.floor(Math.random() * 2 ** 31);
 
 /** The same as `testSeed`, without printing it. */
 export const chosenSeed = (fixed: number = USUAL_SEED): number =>
@@ -21,7 +21,7 @@ export const chosenSeed = (fixed: number = USUAL_SEED): number =>
 
 /**
  * `ARCHIVE_TEST_SEED`; otherwise a fixed seed, so that a commit passes or fails on its own merits, and a new one for each
- * run of `test:full`. It is printed at each use so that it can be set. There is one per worker: a retried test gets the
+ * run of `test:full`. It is printed at each use so that it can be set. The runner chooses it: a retried test gets the
  * same numbers, so that the retry cannot hide a failure that they cause.
  *
  * @param fixed - used outside `test:full`
