@@ -152,7 +152,7 @@ export const FEDERATION_PEER_CONDITIONS = {
   },
   Banned: {
     meaning:
-      "Present and True only while some node fetches no files from the peer, because the peer sent bad data for two files within a day. It is still included in searches and gossip.",
+      "Present and True only while some node fetches no new files from the peer, because the peer sent bad data for two files within a day. It is still included in searches and gossip.",
     reasons: {
       WrongFiles:
         "The ban expires after a day. Ask the peer's administrator to check its volume; the message names the files.",

@@ -11,8 +11,8 @@ export function commandLinePage(): string {
   return page(
     "# Command line",
     GENERATED,
-    `\`archive-node COMMAND --help\` shows the same in a terminal, and [the guide](../operate/manage.md#with-the-command-line) has examples. With \`--data\`, the commands \`crawl\`, \`peer\`, \`policy\` and \`withdraw\` work whether a node is running on the
-data folder or not, except \`crawl list\`, \`crawl omissions\`, \`peer check\`, \`peer invite\` and \`peer accept\`. They work [in any pod](replicas.md#commands-in-any-pod). [Exit codes](errors.md#exit-codes).`,
+    `\`archive-node COMMAND --help\` shows the same in a terminal, and [the guide](../operate/manage.md#with-the-command-line) has examples. With \`--data\`, the commands \`crawl URL\`, \`crawl continue\`, \`peer\`, \`policy\` and \`withdraw\` work whether a node is running on the
+data folder or not, except \`peer check\`, \`peer invite\` and \`peer accept\`. They work [in any pod](replicas.md#commands-in-any-pod). [Exit codes](errors.md#exit-codes).`,
     table(
       ["command", "effect"],
       commands.map(([name, declaration]) => [`[${code(name)}](#${name.replaceAll(" ", "-")})`, summaryOf(declaration)]),

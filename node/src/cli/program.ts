@@ -19,8 +19,8 @@ export interface Invocation {
 
 const FOOTER = `
 archive-node COMMAND --help shows the options of a command.
-With --data, the commands crawl, session, peer, policy, relay, withdraw and withdraw-page work whether a node
-is running or not, except crawl list, crawl omissions, peer check, peer invite and peer accept.
+With --data, the commands crawl URL, crawl continue, session, peer, policy, relay, withdraw and withdraw-page
+work whether a node is running or not, except peer check, peer invite and peer accept.
 A running read replica forwards commands to the primary, except verify.
 `;
 

@@ -248,7 +248,7 @@ export const COMMANDS: Commands = {
   "campaign browser": archiveCommand({
     description: "Crawls these sites with a browser.",
     operands: ["NAME", "SITE..."],
-    options: { "--off": "Crawl them without one." },
+    options: { "--off": "Crawl them without one, unless the campaign has `--browser`." },
     run: ({ name, site: sites, off }, io) =>
       change(
         io,
@@ -300,7 +300,8 @@ export const COMMANDS: Commands = {
     operands: ["PEER", "CAMPAIGN"],
     options: {
       "--name NAME": "Its name in this archive. Default: `CAMPAIGN`.",
-      "--collection NAME": "Local name of the owner's collection. Default: its name at the owner, if it is free.",
+      "--collection NAME":
+        "Local name of the owner's collection. Default: that of its mirror here, or else its name at the owner, if it is free.",
       "--digest DIGEST": "From `campaign offers --json`. Fails if the seeds or terms have changed since.",
       "--accept-changes":
         "Approve new seeds, wider terms (except `steps`) and further runs in advance. Limits count for each run.",

@@ -291,7 +291,7 @@ export const COMMANDS: Commands = {
   }),
   "collection recoverable": archiveCommand({
     description:
-      "Lists the deleted collections and withdrawn files that the trash, backups or mirrors may still keep. Needs a running node.",
+      "Lists the deleted collections and withdrawn files that the trash, backups or mirrors may still keep, up to 100 files per collection. Needs a running node.",
     run: showing("collection-recoverable", recoverableText),
   }),
   "collection recover": archiveCommand({

@@ -11,7 +11,7 @@ import { printable } from "../printable.ts";
 export const COMMANDS: Commands = {
   "decision list": archiveCommand({
     description:
-      "Lists everything that waits for a decision, with its id and choices. Needs a running node. Exits with 1 if the list is incomplete.",
+      "Lists what waits for a decision, with its id and choices. Needs a running node. Exits with 1 if the list is incomplete.",
     run: async (_input, { call, show }) => {
       const list = await call("decision-list", {});
       await show(list, linesOf(list).map(printable).join("\n").trimEnd() || "nothing waits for a decision");

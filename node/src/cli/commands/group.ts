@@ -29,7 +29,7 @@ const CHOICES = {
 } as const;
 const GRACE = {
   "--grace TIME":
-    "How long a member may be away until its copies are replaced. The coordinator sets it; a reduction applies only at members that set it too. Default: `7d`.",
+    "How long a member may be away until its copies are replaced. The coordinator sets it; a member accepts no less than it has set, or else joined with. Default: `7d`.",
 } as const;
 const REMOVE = {
   "--remove":

@@ -25,7 +25,7 @@ const ROUTES = {
 export const PEER_CHECK_COMMANDS: Commands = {
   "peer check": archiveCommand({
     description:
-      "Tests each step of the connection to a peer, and says which one fails, on whose side, and what to do. `PEER` may also be an https address. Without it, all configured peers are tested. The exit code is 1 if a peer cannot be called. The node must be running.",
+      "Tests each step of the connection to a peer, and says which one fails, on whose side, and what to do. `PEER` may also be an https address. Without it, the approved peers are tested. The exit code is 1 if a peer cannot be called. The node must be running.",
     operands: ["[PEER]"],
     run: async ({ peer }, { call, show, say, json }) => {
       const known = await allPeers(call);

@@ -45,7 +45,7 @@ const CHANGES = {
 const PEER_OPTIONS = {
   "--name TEXT": "Its name on this archive's pages and in commands.",
   "--region NAME": "Its region. Copies are spread over regions.",
-  "--weight N": "Its priority for searches, up to 1000. With 0 it is not asked. Default: `100`.",
+  "--weight N": "Its priority for searches, up to 1000. With 0, those across archives skip it. Default: `100`.",
   "--index BOOLEAN":
     "With the role `index`, it answers searches for the archives whose pages it has. Its other roles stay, and it gets `search` if it lacks that. Default: `false`.",
 } as const;
@@ -61,7 +61,7 @@ export const COMMANDS: Commands = {
       "Trusts an archive and connects to it. `URL` is `none` if it has no incoming port. With `--protocol memento` or `cdx`, or with an id from `peer public` as `URL`, it adds an archive that runs other software. That one is never trusted, and receives the addresses that readers look up.",
     operands: ["URL"],
     options: {
-      "--node-id ID": "Its node id. If omitted, the command prints the id claimed at that address and exits with 1.",
+      "--node-id ID": "Its node id. If omitted, it exits with 1; a running node reports the id claimed there.",
       ...PEER_OPTIONS,
       "--protocol NAME":
         "`asfp` (default); `memento`: `timemap/link/` is appended to `URL`; `cdx`: `URL` is a CDX server.",
@@ -89,7 +89,7 @@ export const COMMANDS: Commands = {
   }),
   "peer list": archiveCommand({
     description:
-      "Lists all peers, and the archives that wait for approval. Other commands, except `peer approve`, accept a name, a node id or its first 8 or more characters as `PEER`.",
+      "Lists all peers, and the archives that wait for approval. Other commands, except `peer approve` and `request`, accept a name, a node id or its first 8 or more characters as `PEER`.",
     run: async (_input, { call, show }) => {
       const all = await allPeers(call);
       const rows = [...all.peers, ...otherArchivePeers(all)];

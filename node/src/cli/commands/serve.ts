@@ -14,7 +14,7 @@ export const COMMANDS: Commands = {
       "--listen HOST:PORT": "HTTPS with the node's own certificate, for readers and peers. Default: 127.0.0.1:8443.",
       "--web HOST:PORT":
         "The same pages and API over plain HTTP, and the tunnels of peers. Default: 127.0.0.1:8480 or a free port, " +
-        "for this machine only.",
+        "for this machine only; closed if the configuration has `files`.",
       "--replay HOST:PORT": "Archived content only, over plain HTTP.",
       "--metrics HOST:PORT": "Prometheus metrics and probes, over plain HTTP.",
       "--mtls HOST:PORT": "HTTPS for peers that present a client certificate.",

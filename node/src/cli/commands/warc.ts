@@ -13,7 +13,8 @@ export const COMMANDS: Commands = {
     run: runWarcCheck,
   }),
   "warc index": command({
-    description: "Prints the captures of archive files as sorted CDXJ. Exits like `warc check`.",
+    description:
+      "Prints the captures of archive files as sorted CDXJ. Exits like `warc check`, but ignores warnings such as wrong digests.",
     operands: ["FILE..."],
     isInterruptible: true,
     run: runWarcIndex,

@@ -37,7 +37,7 @@ export const PolicySettingSchema = Type.Object({
     Type.Integer({
       minimum: -1000,
       maximum: 1000,
-      description: "If several policies cover a collection of a peer, the one with the highest priority applies.",
+      description: "If several policies cover a collection of a peer, a SyncPolicy wins, then the highest priority.",
       "x-absent": "0",
     }),
   ),

@@ -114,7 +114,8 @@ function changeIn({
 function isDone({ collectionList }: FeatureOptions, name: string, trash: boolean): boolean {
   if (collectionList.isTrashed(name)) return trash;
   const isErased = collectionList.deleted().includes(name);
-  if (isErased && trash) throw refusedChange("the collection was erased before, so only its mirrors can give it back");
+  if (isErased && trash)
+    throw refusedChange("the collection was erased before, so only backups or mirrors can give it back");
   return isErased;
 }
 

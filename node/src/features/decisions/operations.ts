@@ -28,7 +28,7 @@ const textOf = (part: Part): string => plainText(html`${part}`);
 
 export const DECISION_OPERATIONS = {
   "decision-list": operation.readOnly({
-    summary: "Everything that waits for a decision",
+    summary: "What waits for a decision",
     description: "To decide, call the operation of a choice with its input.",
     output: Type.Object({
       decisions: Type.Array(DecisionSchema),
