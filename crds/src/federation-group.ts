@@ -251,7 +251,7 @@ export const FederationGroupSpecSchema = object(
       confirmRemovals: set(
         {
           description: "Members that lose their access to the archive as soon as the coordinator has removed them.",
-          absent: "A removed member keeps its access until an administrator of the archive confirms the removal.",
+          absent: "A member that another archive removes keeps its access until an administrator here confirms that.",
         },
         nodeID({ description: "Node id." }),
         { maxItems: 200 },

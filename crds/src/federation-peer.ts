@@ -68,7 +68,7 @@ const SPEC_RULES: readonly CelRule[] = [
   cel({
     id: "discovered-sets-no-suspend",
     rule: `!(${isDiscovered}) || !has(self.suspend)`,
-    message: "suspend is for authored peers: remove it, or set admission to Blocked",
+    message: "suspend is not for discovered peers: remove it, or set admission to Blocked",
     fieldPath: ".suspend",
     reason: "FieldValueForbidden",
   }),

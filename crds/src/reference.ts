@@ -43,7 +43,7 @@ const overview = () => `# Kubernetes API
 
 ${GENERATED}
 
-Group and version: \`${API_VERSION}\`. All kinds are namespaced, and a reference to another namespace needs one back, except in a block.
+Group and version: \`${API_VERSION}\`. All kinds are namespaced, and references across namespaces must be mutual, except to block a peer.
 
 | kind | meaning | samples |
 | --- | --- | --- |

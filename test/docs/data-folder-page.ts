@@ -23,7 +23,7 @@ const LIVE_RESTORES: Readonly<Record<LiveRestore, string>> = {
 };
 
 const INTRODUCTION = `
-A node stores all its state in its data folder (\`--data\`, in pods \`/var/lib/archive-node\`). Elsewhere it writes only configured [folders](folders.md), temporary files, and
+On its machine, a node stores its state in its data folder (\`--data\`, in pods \`/var/lib/archive-node\`). Elsewhere it writes only configured [folders](folders.md), temporary files, and
 a compile cache for faster starts, to \`~/.cache/archive-operator/compiled\` if that is writable. For what to back up, see
 [Copy the data folder](backups.md#copy-the-data-folder).`;
 

@@ -287,7 +287,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
       Checking:
         "A volume without a backup of its own is compared with the bucket, or a corrected Secret has not been tried yet. Wait.",
       BucketUnusable:
-        "The service rejects the settings, for example a wrong access key, or this volume has no backup and has not reached it since the start. Fix the cause that the message names; the bucket is checked again.",
+        "The service rejects the settings, for example a wrong access key, or has not responded since the start and this volume has no backup. Fix the cause that the message names; the bucket is checked again.",
       BucketUnavailable: "The service worked before and does not respond now. The bucket is checked again.",
       IdentityMissing:
         "Another identity made the backups with this name. Restore the archive with that key, or keep the new identity with `spec.backup.supersede`.",
@@ -297,7 +297,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
         "The archive lacks files or restrictions of an earlier backup, for example because its volume was lost. Add them with `spec.backup.restore`, or continue without them with `spec.backup.supersede`.",
       Failed: "The message says why. Fix the cause; the backup is retried within an hour, unless it was cancelled.",
       DrillFailed:
-        "The last restore drill failed. Fix the cause in the message, then run `kubectl archive backup drill`.",
+        "The last restore drill failed. Fix the cause in the message, then run `kubectl archive backup NAME drill`.",
       Incomplete:
         "The backup lacks damaged or unreadable files, or its plain lists. Fix the cause that the message names.",
       SecretNotFound: "Create the Secret that the message names.",

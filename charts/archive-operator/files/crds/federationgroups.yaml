@@ -404,7 +404,7 @@ spec:
                   type: array
                   maxItems: 200
                   x-kubernetes-list-type: set
-                  description: "Members that lose their access to the archive as soon as the coordinator has removed them. Absent: A removed member keeps its access until an administrator of the archive confirms the removal."
+                  description: "Members that lose their access to the archive as soon as the coordinator has removed them. Absent: A member that another archive removes keeps its access until an administrator here confirms that."
                   items:
                     type: string
                     minLength: 64

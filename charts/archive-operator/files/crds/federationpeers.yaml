@@ -470,7 +470,7 @@ spec:
                   fieldPath: .origin
                   reason: FieldValueForbidden
                 - rule: "!(has(self.origin) && self.origin == 'Discovered') || !has(self.suspend)"
-                  message: "suspend is for authored peers: remove it, or set admission to Blocked"
+                  message: "suspend is not for discovered peers: remove it, or set admission to Blocked"
                   fieldPath: .suspend
                   reason: FieldValueForbidden
                 - rule: "!(has(self.origin) && self.origin == 'Discovered') || !has(self.nodeSelector)"

@@ -150,7 +150,7 @@ export const COLLECTION_OPERATIONS = {
     http: `GET ${PATH}`,
   }),
   "collection-save": operation({
-    summary: "Create a collection, or replace its settings",
+    summary: "Create a collection, or change its settings",
     description:
       "A field that is left out keeps its value, so no restriction is lifted by omission. To lift one, send `[]`, " +
       '`0`, `""`, `"none"` or `"all"`. A new collection needs `access`. Only an administrator of the whole archive creates or ' +

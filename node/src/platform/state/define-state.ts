@@ -66,7 +66,7 @@ export interface SecretState extends Described {
 export const KEEPS = {
   replicated: "Read replicas and backups have these. Cache replicas keep only some of the files.",
   secret: "Read replicas and backups have these secrets in encrypted form. The key is in no backup.",
-  identity: "No backup has these. The exported identity or the operator replaces them.",
+  identity: "No backup has these. Export the identity key separately.",
   volume: "Only this volume has these, unless the operator delivers them. Include them in a copy of the folder.",
   index:
     "When the journal is replaced, these come from an index snapshot, or are rebuilt from the journal and the files.",

@@ -68,9 +68,7 @@ export const PROBLEMS = {
   "bad-proof": {
     status: 401,
     title: "The caller did not prove its identity",
-    advice:
-      "Restart the handshake with a new first round; both rounds must use one TLS connection that " +
-      "terminates at the node.",
+    advice: "Restart the handshake with a new first round; both rounds must use one TLS connection.",
     retryable: false,
   },
   "bad-signature": {
