@@ -311,7 +311,7 @@ spec:
                   type: array
                   maxItems: 32
                   x-kubernetes-list-type: atomic
-                  description: "Paths that the collection had in other software. Links below them are redirected. A path that several items of `spec.collections` have leads to all archives. Absent: None."
+                  description: "Paths that the collection had in other software. Links below them are redirected. A path that several items of `spec.collections` share leads to `/memento/`. Absent: None."
                   items:
                     type: string
                     maxLength: 255

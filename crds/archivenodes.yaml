@@ -442,7 +442,7 @@ spec:
                         type: array
                         maxItems: 32
                         x-kubernetes-list-type: atomic
-                        description: "Paths that the collection had in other software. Links below them are redirected. A path that several items of `spec.collections` have leads to all archives. Absent: None."
+                        description: "Paths that the collection had in other software. Links below them are redirected. A path that several items of `spec.collections` share leads to `/memento/`. Absent: None."
                         items:
                           type: string
                           maxLength: 255
@@ -6932,7 +6932,7 @@ spec:
                             description: The whole collection is deleted.
                     isKeyMissing:
                       type: boolean
-                      description: "Only without backups: another identity with this name made it, and the archive lacks that key."
+                      description: The archive lacks the key that made this backup under its name. Absent if it makes backups.
                     name:
                       type: string
                       maxLength: 320

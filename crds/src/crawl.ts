@@ -255,7 +255,7 @@ export const CrawlSpecSchema = object(
       schedule: cron(cronRule("crawl-object-schedule", "schedule"), {
         description: "When to crawl, in `timeZone`.",
         absent:
-          "Once. A crawl at one archive starts again when its seeds, scope, depth, collection, `linkedPages`, `browser` or `session` change; a campaign fetches only new sites.",
+          "Once. A crawl at one archive starts again when its seeds, scope, depth, collection, `linkedPages`, `browser` or `session` change.",
       }),
       timeZone: timeZone("crawl-object-time-zone", "timeZone"),
       suspend: boolean({ description: "Pauses the crawl and its schedule.", absent: "false." }),

@@ -170,7 +170,7 @@ export const restoredFrom = object(
     optional: {
       leftOut,
       isKeyMissing: boolean({
-        description: "Only without backups: another identity with this name made it, and the archive lacks that key.",
+        description: "The archive lacks the key that made this backup under its name. Absent if it makes backups.",
       }),
       name: string(
         { description: "Namespace and name of that archive, as far as the backup records them." },

@@ -6,7 +6,7 @@ export const ARCHIVE_COLLECTION_CONDITIONS = {
     meaning: "The spec is valid, and the ArchiveNode allows all of it.",
     reasons: {
       Accepted: "Nothing to do.",
-      NodeNotFound: "`spec.nodeRef` names no ArchiveNode of this namespace. Create it, or correct the name.",
+      NodeNotFound: "`spec.nodeRef` names no ArchiveNode of this namespace. Create it, or replace this object.",
       NameNotAllowed:
         "The object has no effect. Ask for the name to be added to `spec.allowInCollections.names` of the ArchiveNode.",
       NameTaken: "The object has no effect, because a mirror has this name. Create it with another name.",

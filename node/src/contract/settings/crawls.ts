@@ -74,7 +74,7 @@ export const CrawlConfigSchema = Type.Object({
       ...SCHEDULE,
       description: "When to crawl: cron with five fields.",
       "x-absent":
-        "once, and again when seeds, scope, depth, collection, `linkedPages`, `browser`, `session` or `share` change",
+        "once; outside campaigns, again when seeds, scope, depth, collection, `linkedPages`, `browser`, `session` or `share` change",
     }),
   ),
   timeZone: ScheduleZoneSchema,

@@ -99,7 +99,7 @@ function gauges(registry: Registry): Pick<SyncMetrics, "watchBans" | "watchDamag
     watchBans: collectedGauge(
       registry,
       "archivestream_sync_banned_peers",
-      "Peers from which no files are fetched for a day, because they sent wrong ones",
+      "Peers from which no new files are fetched for a day, because they sent wrong ones",
     ),
     watchDamaged: collectedGauge(
       registry,
