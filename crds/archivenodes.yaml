@@ -3647,7 +3647,7 @@ spec:
                     description: A value of the chart's `archiveDefaults`.
                 failover:
                   type: object
-                  description: "When a read replica becomes the primary without `kubectl archive promote`. Has no effect with `storage.objectStore` or `storage.filesVolume`: cache replicas cannot be promoted. Absent: Automatically, after two minutes."
+                  description: "When a read replica replaces a failed primary without `kubectl archive promote`. Has no effect with `storage.objectStore` or `storage.filesVolume`: cache replicas cannot be promoted. Absent: Automatically, after two minutes."
                   properties:
                     mode:
                       type: string

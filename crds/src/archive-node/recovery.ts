@@ -39,7 +39,7 @@ export const restore = object(
 export const failover = object(
   {
     description:
-      "When a read replica becomes the primary without `kubectl archive promote`. Has no effect with `storage.objectStore` or `storage.filesVolume`: cache replicas cannot be promoted.",
+      "When a read replica replaces a failed primary without `kubectl archive promote`. Has no effect with `storage.objectStore` or `storage.filesVolume`: cache replicas cannot be promoted.",
     absent: "Automatically, after two minutes.",
   },
   {

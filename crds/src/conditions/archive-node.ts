@@ -103,7 +103,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
       PodsStarting: "Pods are starting or restarting. Wait; Reconciling reports if it takes too long.",
       PodsNotCreated:
         "No pod can be created; the message names the cause, such as a quota, a missing ServiceAccount, or a pod that is stuck terminating.",
-      PodsDegraded: "The primary serves reads but refuses writes; the message says why (disk full, damaged index).",
+      PodsDegraded: "The primary serves reads but refuses new files; the message says why (disk full, damaged index).",
       Pending: READY_PENDING,
     },
   },

@@ -39,7 +39,7 @@ const { list, show, save, remove } = settingOperationsWith<FeatureOptions>()({
 });
 
 export const NOTIFICATION_OPERATIONS = {
-  "notification-list": { ...list, summary: "All destinations, with their status" },
+  "notification-list": list,
   "notification-show": show,
   "notification-save": save,
   "notification-remove": remove,

@@ -21,7 +21,7 @@ export const StatusSchema = Type.Object({
   nodeId: text("Its node id"),
   version: text("The release that it runs"),
   phase: Type.Enum(["Starting", "Serving", "Draining", "Degraded"], {
-    description: "`Degraded`: reads continue, and writes are rejected",
+    description: "`Degraded`: reads continue, and new files are rejected",
   }),
   collections: count("Collections, including mirrors"),
   files: count("Their files. This and the next two numbers are up to a minute old"),

@@ -105,7 +105,7 @@ function bannedCondition({ peer: { object }, nodes }: PeerView): PeerDecision[] 
   for (const { node, finding } of nodes) {
     const banned = finding.state === "unknown" ? undefined : finding.report.banned;
     if (banned === undefined) continue;
-    const message = `ArchiveNode ${node} fetches no files from it until ${banned.until}: ${banned.reason}; ask its administrator to check its volume`;
+    const message = `ArchiveNode ${node} fetches no new files from it until ${banned.until}: ${banned.reason}; ask its administrator to check its volume`;
     return [verdict("Banned", "True", "WrongFiles", message)];
   }
   const stored = object.status?.conditions?.find(({ type }) => type === "Banned");
