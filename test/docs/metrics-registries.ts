@@ -62,7 +62,9 @@ export function nodeMetrics(): Registry {
   createGossipMetrics(registry, () => ({ alive: 0, suspect: 0, dead: 0, unknown: 0 }));
   countDiscoveries(registry, none);
   const { watchBans, watchDamaged, watchLate } = createSyncMetrics(registry);
-  for (const watch of [watchBans, watchDamaged, watchLate]) watch(none);
+  watchBans(none);
+  watchDamaged(none);
+  watchLate(async () => 0);
   createOtherArchiveMetrics(registry, () => []);
   createCopyMetrics(registry, () => []);
   createGroupMetrics(registry, () => []);

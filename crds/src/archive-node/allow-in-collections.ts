@@ -57,7 +57,7 @@ export const allowInCollections = object(
             required: {
               secretRef: reference({
                 description:
-                  "Secret with the credentials of a bucket or a WASAPI service, and `host`, the only host that receives them.",
+                  "Secret with the credentials of a bucket or a WASAPI service, and `host`, the host name of that service.",
               }),
             },
             optional: { collections: forCollections },

@@ -13,7 +13,7 @@ const refusals = {
   SeedsNotFound: "A ConfigMap of `spec.seedsRefs` does not exist, or lacks the key `seeds`. Create it.",
   NoRoom: "The Crawls of the ArchiveNode are too many or too large together. Delete those that have ended.",
   ReleaseTooOld:
-    "The pods of the ArchiveNode run a release without Crawls, groups, `linkedPages` or time zones. One without time zones keeps crawling, by UTC. Upgrade it.",
+    "The pods of the ArchiveNode run a release without Crawls, groups, `linkedPages` or time zones. An owner without time zones crawls by UTC. Upgrade it.",
 } as const;
 
 const OWNER_GONE =

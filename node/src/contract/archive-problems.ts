@@ -71,7 +71,7 @@ export const PROBLEM_KINDS = {
   "withdrawal-misdated": error(
     "collections",
     "a withdrawal has an invalid date",
-    "Withdraw the page with the right dates, then restore the old entry, which hides at least its whole year.",
+    "It hides at least its whole year. Withdraw the page with the right dates, then undo the old withdrawal.",
   ),
   "withdrawal-requested": warning("collections", "a peer asks for a withdrawal", "Accept or reject the request."),
 

@@ -125,7 +125,7 @@ export const FederationPeerEntrySchema = Type.Object({
     Type.Integer({
       minimum: 0,
       maximum: 1000,
-      ...described("Its priority for searches. With 0, those across archives skip it.", "100"),
+      ...described("Its priority for searches. With 0, searches across archives skip it.", "100"),
     }),
   ),
   suspend: Type.Optional(Type.Boolean(described("It stays trusted, but is not contacted.", "false"))),

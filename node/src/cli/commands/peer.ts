@@ -45,7 +45,7 @@ const CHANGES = {
 const PEER_OPTIONS = {
   "--name TEXT": "Its name on this archive's pages and in commands.",
   "--region NAME": "Its region. Copies are spread over regions.",
-  "--weight N": "Its priority for searches, up to 1000. With 0, those across archives skip it. Default: `100`.",
+  "--weight N": "Its priority for searches, up to 1000. With 0, searches across archives skip it. Default: `100`.",
   "--index BOOLEAN":
     "With the role `index`, it answers searches for the archives whose pages it has. Its other roles stay, and it gets `search` if it lacks that. Default: `false`.",
 } as const;

@@ -24,7 +24,7 @@ export const COMMANDS: Commands = {
         "One more host name in the domain of `--public-url`, on which pages of public collections run without " +
         "rewritten URLs.",
       "--trust Public|Private":
-        "Who may peer: every archive that proves its key, or only trusted ones. Default: the " +
+        "With `Public`, every archive that proves its key may peer. Default: the " +
         "previous setting; in a new folder `Public` with `--seed`, otherwise `Private`.",
       "--seed URL...": "An archive through which to discover others. May be repeated.",
       "--advertise URL":

@@ -315,7 +315,7 @@ export const PROBLEMS = {
   "not-an-archive": {
     status: 422,
     title: "The body is not a WARC or ARC file",
-    advice: "Send WARC or ARC; `archive-node warc check FILE` shows the format of a file.",
+    advice: "Send WARC, ARC or WACZ; `archive-node warc check FILE` shows the format of a file.",
     retryable: false,
   },
   "version-unsupported": {
