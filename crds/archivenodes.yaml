@@ -2977,7 +2977,7 @@ spec:
                       type: array
                       maxItems: 16
                       x-kubernetes-list-type: set
-                      description: "Groups that Crawls may invite. Each approved member then sees the seeds, and adds files to the collection. Absent: None."
+                      description: "Groups that Crawls may invite. Each invited member then sees the seeds, and adds files to the collection. Absent: None."
                       items:
                         type: string
                         minLength: 1

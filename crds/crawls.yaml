@@ -496,7 +496,7 @@ spec:
                   minLength: 1
                   maxLength: 63
                   pattern: ^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$
-                  description: "A group of the owner. Each member is invited to the campaign while the owner has approved it, also one that joins later. `spec.allowInCrawls.groups` of the owner must list the group. Absent: None."
+                  description: "A group of the owner. Up to 64 members are invited while the owner has approved them, also those that join later. `spec.allowInCrawls.groups` of the owner must list the group. Absent: None."
                   x-kubernetes-validations:
                     - rule: self.matches(r'^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$')
                       message: must be a name of lower-case letters, digits, - and _, with a letter or digit at both ends

@@ -292,7 +292,7 @@ export const CrawlSpecSchema = object(
       ),
       group: groupName({
         description:
-          "A group of the owner. Each member is invited to the campaign while the owner has approved it, also one that joins later. `spec.allowInCrawls.groups` of the owner must list the group.",
+          "A group of the owner. Up to 64 members are invited while the owner has approved them, also those that join later. `spec.allowInCrawls.groups` of the owner must list the group.",
         absent: "None.",
       }),
       assign,

@@ -45,7 +45,7 @@ export const allowInCrawls = object(
       groups: set(
         {
           description:
-            "Groups that Crawls may invite. Each approved member then sees the seeds, and adds files to the collection.",
+            "Groups that Crawls may invite. Each invited member then sees the seeds, and adds files to the collection.",
           absent: "None.",
         },
         groupName({ description: "The archive's name for a group." }),

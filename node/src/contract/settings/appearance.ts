@@ -99,7 +99,7 @@ export const AppearanceSchema = Type.Object(
         pattern: "^([0-9]{1,3}[smh]|[1-3]?[0-9]d|[0-5]w)$",
         examples: ["30s", "5m", "24h"],
         description:
-          "How long browsers and shared caches may reuse public archived pages, such as `30s`, `5m` or `1h`. Withdrawals reach them that much later. `0s` turns caching off.",
+          "How long browsers and shared caches may reuse public archived pages, such as `30s`, `5m` or `1h`. Withdrawals reach them that much later. `0s` turns the caching of pages off.",
         "x-absent": `\`${APPEARANCE_DEFAULTS.cacheLifetime}\``,
       }),
     ),

@@ -34,7 +34,7 @@ export const CampaignSettingSchema = Type.Object(
     group: Type.Optional(
       Type.String({
         ...NAME,
-        description: "A group of this archive. Each of its members is invited while it is approved here.",
+        description: "A group of this archive. Up to 64 members are invited while they are approved here.",
         "x-absent": "none",
       }),
     ),
