@@ -34,7 +34,7 @@ A promoted replica and an archive that is restored into an empty folder have all
 returns, the later of two values applies. A restore of an older backup returns to the older values. The third column
 lists what is kept in the last two cases, from either side. The last column describes a
 [restore into an existing archive](../operate/backup-and-keys.md#restore-into-an-existing-archive), where "added" means the
-third column and the values that the archive never had.`;
+third column and the values that the archive never had. It closes collections instead of deleting them.`;
 
 const SECRETS = `
 ## Kinds of secrets
