@@ -203,7 +203,7 @@ spec:
                   minimum: 0
                   maximum: 32
                   default: 1
-                  description: "Number of pods, each with its own volume. One is the primary and accepts writes: the first, unless another was promoted. The others are read replicas, which copy its files and keep serving while it is unavailable. With `storage.objectStore` they read the files from the bucket instead: see `readers`. 0 hibernates the node and keeps the volumes. This is the only field with a stored default, because `kubectl scale` cannot read an absent field. Absent: 1, set by the API server."
+                  description: "Number of pods, each with its own volume. One is the primary and accepts writes: the first, unless another was promoted. The others are read replicas, which copy its files and keep serving while it is unavailable. With `storage.objectStore` they read the files from the bucket instead: see `readers`. 0 hibernates the node and keeps the volumes, except those of cache replicas. This is the only field with a stored default, because `kubectl scale` cannot read an absent field. Absent: 1, set by the API server."
                 readers:
                   type: object
                   description: "With `storage.objectStore` or `storage.filesVolume`, all pods but the primary run in the StatefulSet `NAME-reader`, and their volumes are caches. Otherwise this has no effect. Absent: Cache volumes of `storage.size`."
@@ -1656,7 +1656,7 @@ spec:
                         - Public
                         - Private
                       maxLength: 7
-                      description: "`Public`: any node that proves its key, with the lowest quotas. `Private`: only trusted peers, members of its groups, and archives in its campaigns. Absent: `Private`."
+                      description: "`Public`: also unknown nodes that prove their key, with the lowest quotas. `Private`: only trusted peers, members of its groups, and archives in its campaigns. Absent: `Private`."
                     require:
                       type: string
                       enum:
@@ -1978,7 +1978,7 @@ spec:
                       type: array
                       maxItems: 64
                       x-kubernetes-list-type: set
-                      description: "Networks of all proxies between readers and the pods, including the pods of the Gateway or Ingress controller. Only these may forward a client's address in `X-Forwarded-For`. Pods of earlier releases ignore it. A change restarts the pods. Absent: Only the nearest proxy, and only with a Service of type ClusterIP."
+                      description: "Networks of all proxies between readers and the pods, including the pods of the Gateway or Ingress controller. Only these may forward a client's address in `X-Forwarded-For`. Pods of earlier releases ignore it. A change restarts the pods. Absent: The nearest proxy with a Service of type ClusterIP, otherwise only one in the same pod."
                       items:
                         type: string
                         maxLength: 64
@@ -2259,7 +2259,7 @@ spec:
                   required:
                     - issuer
                     - clientID
-                  description: "Logins with accounts of an OpenID Connect provider. Absent: The chart's `archiveDefaults.login`; without one, users log in with access tokens."
+                  description: "Logins with accounts of an OpenID Connect provider. Absent: The chart's `archiveDefaults.login`; without one, users log in with tokens."
                   properties:
                     issuer:
                       type: string
@@ -2917,7 +2917,7 @@ spec:
                             reason: FieldValueInvalid
                 allowInCrawls:
                   type: object
-                  description: "What the Crawls of this namespace may use at this archive. A Crawl that needs more does not run here. Changes apply without a restart, also to running Crawls. Absent: No Crawl runs here."
+                  description: "What the Crawls of this namespace may use at this archive. Changes apply without a restart, also to running Crawls. Absent: No Crawl runs here."
                   properties:
                     collections:
                       type: array
@@ -3517,7 +3517,7 @@ spec:
                       description: "Also back up the files that stay at sources with `inPlace`. Absent: Backups list these files and their withdrawals, but do not contain them."
                     retention:
                       type: object
-                      description: "Which backups are kept, besides the newest, uncontinued ones and those of a former node id. Absent: All of them."
+                      description: "Which backups are kept, besides the newest, uncontinued or superseded ones, and those of a former node id. Absent: All of them."
                       properties:
                         copies:
                           type: integer
@@ -5815,7 +5815,7 @@ spec:
                           description: Also back up the files that stay at sources with `inPlace`.
                         retention:
                           type: object
-                          description: Which backups are kept, besides the newest, uncontinued ones and those of a former node id.
+                          description: Which backups are kept, besides the newest, uncontinued or superseded ones, and those of a former node id.
                           properties:
                             copies:
                               type: integer

@@ -155,7 +155,7 @@ spec:
                   minLength: 1
                   maxLength: 100
                   pattern: ^[^\x00-\x1f\x7f-\x9f]*$
-                  description: "Its name in status, Events and on the archive's pages. Absent: The name that the peer announces."
+                  description: "Its name in status, Events and, unless administrators give another, on the archive's pages. Absent: See `status.displayName`."
                 origin:
                   type: string
                   enum:

@@ -298,8 +298,8 @@ export const FederationPeerSpecSchema = object(
         absent: "`nodeID` or `nodeRef` identifies the peer.",
       }),
       displayName: displayName({
-        description: "Its name in status, Events and on the archive's pages.",
-        absent: "The name that the peer announces.",
+        description: "Its name in status, Events and, unless administrators give another, on the archive's pages.",
+        absent: "See `status.displayName`.",
       }),
       origin: enumOf(
         {

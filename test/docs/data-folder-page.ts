@@ -52,7 +52,7 @@ share can hold [files and backups](folders.md) instead. Hard links are not neede
 Files are moved into \`blobs/\` by renaming, so nothing may be mounted there. The node checks this at start: it then serves
 what it has, refuses new files, and reports the problem \`volume-split\`.
 
-Only one node can use a folder. A second one exits with code 3, and so does a node whose version is older than the
+Only one node can use a data folder. A second one exits with code 3, and so does a node whose version is older than the
 indexes in the folder.`;
 
 export function dataFolderPage(): string {

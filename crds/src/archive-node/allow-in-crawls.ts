@@ -7,7 +7,7 @@ import { proxiesOfCrawls } from "./outgoing.ts";
 export const allowInCrawls = object(
   {
     description:
-      "What the Crawls of this namespace may use at this archive. A Crawl that needs more does not run here. Changes apply without a restart, also to running Crawls.",
+      "What the Crawls of this namespace may use at this archive. Changes apply without a restart, also to running Crawls.",
     absent: "No Crawl runs here.",
   },
   {

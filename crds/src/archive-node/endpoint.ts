@@ -92,7 +92,7 @@ export const endpoint = object(
         {
           description:
             "Networks of all proxies between readers and the pods, including the pods of the Gateway or Ingress controller. Only these may forward a client's address in `X-Forwarded-For`. Pods of earlier releases ignore it. A change restarts the pods.",
-          absent: "Only the nearest proxy, and only with a Service of type ClusterIP.",
+          absent: "The nearest proxy with a Service of type ClusterIP, otherwise only one in the same pod.",
         },
         network,
         { maxItems: 64 },

@@ -109,7 +109,7 @@ export const trust = object(
       mode: enumOf(
         {
           description:
-            "`Public`: any node that proves its key, with the lowest quotas. `Private`: only trusted peers, members of its groups, and archives in its campaigns.",
+            "`Public`: also unknown nodes that prove their key, with the lowest quotas. `Private`: only trusted peers, members of its groups, and archives in its campaigns.",
           absent: "`Private`.",
         },
         ["Public", "Private"],

@@ -24,7 +24,7 @@ const roleRule = object(
 export const login = object(
   {
     description: "Logins with accounts of an OpenID Connect provider.",
-    absent: "The chart's `archiveDefaults.login`; without one, users log in with access tokens.",
+    absent: "The chart's `archiveDefaults.login`; without one, users log in with tokens.",
   },
   {
     required: {

@@ -333,7 +333,8 @@ export const backup = object(
       }),
       retention: object(
         {
-          description: "Which backups are kept, besides the newest, uncontinued ones and those of a former node id.",
+          description:
+            "Which backups are kept, besides the newest, uncontinued or superseded ones, and those of a former node id.",
           absent: "All of them.",
         },
         {

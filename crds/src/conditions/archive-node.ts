@@ -36,7 +36,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
       Pending: READY_PENDING,
       Ready: "The archive is running as specified. Nothing to do.",
       CrawlsFailed: "The archive is running, but a crawl captured nothing. See the CrawlsFailed condition.",
-      Hibernated: "`spec.replicas` is 0: no pod runs, and the volumes are kept. Raise it to wake the node.",
+      Hibernated: "`spec.replicas` is 0: no pod runs, and the files are kept. Raise it to wake the node.",
       AddressPending:
         "`spec.endpoint.service.type` is LoadBalancer and the Service has no address yet. The archive is reachable inside the cluster. If the cluster has no load balancer controller, choose another type.",
       Starting: "Pods are starting or restarting. Wait; Reconciling reports if it takes too long.",
@@ -79,7 +79,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
     reasons: {
       ...stalled,
       IdentityLost:
-        "The identity Secret is gone or holds a key other than that of `status.nodeID`. Restore it from a backup; it is never regenerated, because peers would not recognise the node.",
+        "The identity Secret is gone or holds a key other than that of `status.nodeID`. Restore the saved key; it is never regenerated, because peers would not recognise the node.",
       SecretInvalid: "The Secret that the message names holds no usable key. Correct or delete it.",
       RotationRefused:
         "`spec.identity.rotation` requests a new identity key, but the Secret with the old one is immutable or may not be changed. The node keeps working with the old key. The message says what to do.",
@@ -331,7 +331,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
       Available: "Nothing to do.",
       Pending: READY_PENDING,
       Unreachable:
-        "A location cannot be read, so requests for its captures fail with 503. No file counts as lost. Fix the volume, the server or the credentials; the source is checked again.",
+        "A location cannot be read, so requests for its files fail with 503. No file counts as lost. Fix the volume, the server or the credentials; the source is checked again.",
       FilesChanged:
         "Indexed files have other content now, and their former captures are not served. Put the originals back, or withdraw them. The archive's page `/sources` names them.",
       FilesMissing:
@@ -390,7 +390,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
     reasons: {
       NoProblems: "Nothing to do.",
       OnlyWarnings: "Nothing has failed. The message names what needs attention.",
-      ProblemsFound: "The archive's page `/state` has the subject, the cause and the remedy of each problem.",
+      ProblemsFound: "The archive's page `/state` has the subject, the cause and the remedy of the primary's problems.",
       NotReported: "A pod is starting or does not respond, so problems may be missing. See the Available condition.",
       Pending: READY_PENDING,
     },

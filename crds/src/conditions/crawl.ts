@@ -17,7 +17,7 @@ const refusals = {
 } as const;
 
 const OWNER_GONE =
-  "The ArchiveNode in `status.owner` was deleted, or has another identity. Edits have no effect. Restore the ArchiveNode with its identity, or delete the Crawl and create it again.";
+  "The ArchiveNode in `status.owner` was deleted, or has another identity. The seeds, terms and invitations cannot change. Restore the ArchiveNode with its identity, or delete the Crawl and create it again.";
 
 export const CRAWL_CONDITIONS = {
   Accepted: {

@@ -36,7 +36,7 @@ export const copiesSufficient = {
 
 export const consentPending = {
   OwnerChanged:
-    "The owner of a mirror wants to delete files, keep fewer copies, show more, add custodians or hand the collection over. Review the change with `kubectl archive mirror ARCHIVE show NAME`, then run the command in the message. `spec.mirror.consent` of a SyncPolicy accepts such changes in advance, except handovers and moved files that would show more. A group's mirrors follow the `consent` for that group.",
+    "The owner of a mirror wants to delete files, keep fewer copies, show more, add custodians or hand the collection over. Review the change with `kubectl archive mirror ARCHIVE show NAME`, then run the command in the message. `spec.mirror.consent` of a SyncPolicy accepts some of these changes in advance, but never a handover. A group's mirrors follow the `consent` for that group.",
   Pending: READY_PENDING,
 } as const;
 

@@ -136,7 +136,7 @@ const LoginConfigSchema = Type.Object(
   },
   {
     description: "Logins with accounts of an OpenID Connect provider.",
-    "x-absent": "users log in with access tokens",
+    "x-absent": "users log in with tokens",
   },
 );
 
@@ -450,7 +450,7 @@ export const NodeConfigSchema = Type.Object({
             maxItems: 64,
             description:
               "`listen.federation` of each read replica: `https://HOST:PORT`. The primary passes reads of peers to them, and restores its files from them if it has lost its volume.",
-            "x-absent": "the pods of the same StatefulSet",
+            "x-absent": "the other pods of the archive's StatefulSets",
           }),
         ),
       },

@@ -11,7 +11,7 @@ const DEFAULT_DAYS = "90";
 
 export const COMMANDS: Commands = {
   "token create": archiveCommand({
-    description: "Creates an access token for a program or a person, and prints it once. Needs a running node.",
+    description: "Creates a personal token for a program or a person, and prints it once. Needs a running node.",
     operands: ["NAME"],
     options: {
       "--role ROLE": { required: "`reader`, `contributor` or `administrator`." },
@@ -35,7 +35,7 @@ export const COMMANDS: Commands = {
     },
   }),
   "token list": archiveCommand({
-    description: "Lists access tokens, without the secrets. Needs a running node.",
+    description: "Lists personal tokens, without the secrets. Needs a running node.",
     run: listing("token-list", {
       ...columnsOf("id", "name"),
       ROLE: ({ grants }) =>
@@ -48,7 +48,7 @@ export const COMMANDS: Commands = {
   }),
   "token revoke": archiveCommand({
     hasPreview: true,
-    description: "Revokes an access token and those created with it, and ends their logins. Needs a running node.",
+    description: "Revokes a personal token and those created with it, and ends their logins. Needs a running node.",
     operands: ["ID"],
     run: async ({ id }, { call, say }) => {
       // Earlier releases return `null`, or only the token.

@@ -149,7 +149,7 @@ export const CrawlConfigSchema = Type.Object({
     {
       default: DEFAULT_CRAWL_LIMITS,
       description:
-        "The crawl ends when it reaches any of these limits. With `campaign`, they apply to each participant, and have no defaults.",
+        "The crawl ends when it reaches any of these limits. With `campaign`, they end only the work of the participant that reaches them, and have no defaults.",
       "x-absent": "the defaults of its fields",
     },
   ),
