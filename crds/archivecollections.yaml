@@ -211,7 +211,7 @@ spec:
                   type: array
                   maxItems: 64
                   x-kubernetes-list-type: atomic
-                  description: "The only peers that may mirror the collection, besides its custodians. Absent: Every peer that may download its files."
+                  description: "The only peers that may mirror the collection, besides its custodians and campaign participants. Absent: Every peer that may download its files."
                   items:
                     type: object
                     description: One archive.

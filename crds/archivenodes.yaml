@@ -350,7 +350,7 @@ spec:
                         type: array
                         maxItems: 64
                         x-kubernetes-list-type: atomic
-                        description: "The only peers that may mirror the collection, besides its custodians. Absent: Every peer that may download its files."
+                        description: "The only peers that may mirror the collection, besides its custodians and campaign participants. Absent: Every peer that may download its files."
                         items:
                           type: object
                           description: One archive.
@@ -1240,7 +1240,7 @@ spec:
                       type: object
                       required:
                         - claimName
-                      description: "A claim, such as a file share, that holds the WARC files in place of a bucket, with the same effects as `objectStore`. It is used after `kubectl archive folder NAME init --for files`. It can be set later, but not changed or removed. Absent: WARC files on the pod's volume, or in `objectStore`."
+                      description: "A claim, such as a file share, that holds the WARC files in place of a bucket (see `objectStore`). It is used after `kubectl archive folder NAME init --for files`. It can be set later, but not changed or removed. Absent: WARC files on the pod's volume, or in `objectStore`."
                       properties:
                         claimName:
                           type: string

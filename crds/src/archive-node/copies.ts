@@ -44,7 +44,7 @@ export const custodians = (place: RulePlace) =>
 
 export const holders = (place: RulePlace) =>
   archives(place, "holders", {
-    description: "The only peers that may mirror the collection, besides its custodians.",
+    description: "The only peers that may mirror the collection, besides its custodians and campaign participants.",
     absent: "Every peer that may download its files.",
   });
 

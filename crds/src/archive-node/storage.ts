@@ -129,7 +129,7 @@ export const storage = object(
       filesVolume: object(
         {
           description:
-            "A claim, such as a file share, that holds the WARC files in place of a bucket, with the same effects as `objectStore`. It is used after `kubectl archive folder NAME init --for files`. It can be set later, but not changed or removed.",
+            "A claim, such as a file share, that holds the WARC files in place of a bucket (see `objectStore`). It is used after `kubectl archive folder NAME init --for files`. It can be set later, but not changed or removed.",
           absent: "WARC files on the pod's volume, or in `objectStore`.",
         },
         { required: { claimName } },

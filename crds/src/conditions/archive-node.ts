@@ -31,7 +31,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
   },
   Ready: {
     meaning:
-      "Available, CertificateValid, TrustSynced, ConfigSynced and StorageReady are all True, Stalled is absent, every pod is ready, the load balancer, if requested, has an address, and the backups need no decision or correction.",
+      "Available, CertificateValid, TrustSynced, ConfigSynced and StorageReady are all True, Stalled is absent, every pod is ready, the load balancer, if requested, has an address, and BackupHealthy has none of the reasons that gate Ready.",
     reasons: {
       Pending: READY_PENDING,
       Ready: "The archive is running as specified. Nothing to do.",
@@ -97,7 +97,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
       MinimumReplicasAvailable:
         "Reads and writes are served. Nothing to do, unless the message reports a problem with a crawl, an ingest source, Redis or similar.",
       PrimaryUnreachable:
-        "Read replicas serve reads while the primary is unavailable. Uploads, crawls, backups and copies from peers wait for it. The message has the cause. If it does not return, run `kubectl archive promote`.",
+        "Read replicas serve reads while the primary is unavailable. Uploads, crawls, backups and copies from peers wait for it. The message has the cause. If it does not return, run `kubectl archive promote`, unless they are cache replicas.",
       MinimumReplicasUnavailable: "No pod is ready. Run `kubectl describe pod` for the pods named in the message.",
       Hibernated: "`spec.replicas` is 0. Raise it to wake the node.",
       PodsStarting: "Pods are starting or restarting. Wait; Reconciling reports if it takes too long.",

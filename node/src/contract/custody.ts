@@ -28,7 +28,7 @@ export const CustodySchema = Type.Object({
     "none",
   ),
   holders: nodeIds(
-    "Node ids of the only peers that may mirror the collection, besides its custodians.",
+    "Node ids of the only peers that may mirror the collection, besides its custodians and campaign participants.",
     "every peer that may download its files",
   ),
   copies: Type.Optional(

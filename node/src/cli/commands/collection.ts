@@ -143,7 +143,7 @@ export const COMMANDS: Commands = {
       "--custodian PEER...":
         "A trusted peer that may copy every file, even of a restricted collection. Its administrators can read the files. Replaces the list.",
       "--holder PEER...":
-        "Only these peers and the custodians may mirror it; `none`: only custodians. Default: all that may download its files.",
+        "Outside campaigns, only these peers and the custodians may mirror it; `none`: only custodians. Default: all that may download its files.",
       "--min-copies N": "Fewer verified copies of a file are reported as too few.",
       "--target-copies N": "Desired number of copies, including that of this archive.",
       "--max-copies N": "Mirrors that divide the files delete surplus copies.",

@@ -66,7 +66,8 @@ export const CollectionChangeSchema = Type.Object({
   custodians: custody.custodians,
   holders: Type.Optional(
     Type.Union([Type.Literal("all"), Type.Required(CustodySchema).properties.holders], {
-      description: "Node ids of the only peers that may mirror it besides its custodians, or `all`",
+      description:
+        "Node ids of the only peers that may mirror it besides its custodians and campaign participants, or `all`",
     }),
   ),
   copies: Type.Optional(

@@ -163,7 +163,7 @@ export const TRASH_OPERATIONS = {
   "trash-restore-collection": operation({
     summary: "Restore a collection from the trash, with its rules, tags and settings",
     description:
-      "What was withdrawn from another collection meanwhile stays hidden: such pages are withdrawn, and such files go " +
+      "What was taken down in another collection meanwhile stays hidden: such pages are withdrawn, and such files go " +
       "into the trash. Within 30 days, its mirrors reopen without consent.",
     input: OfCollection,
     output: Changed,

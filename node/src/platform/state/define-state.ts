@@ -71,7 +71,7 @@ export const KEEPS = {
   index:
     "When the journal is replaced, these come from an index snapshot, or are rebuilt from the journal and the files.",
   cache:
-    "Without these, the node learns or computes their contents again, or repeats some work. The list of freed copies does not return.",
+    "Without these, the node repeats some work, and loses records such as the details of crawl reports and the list of freed copies.",
   member: "These describe one volume or process, and are neither replicated nor backed up.",
 } as const;
 export type Keep = keyof typeof KEEPS;

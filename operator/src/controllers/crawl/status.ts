@@ -53,7 +53,7 @@ export function isUndecided({ metadata, status }: Crawl, { owner }: CrawlView): 
 function rejectionOf(stored: CrawlStatus, { owner }: CrawlView): Rejection | "pending" | undefined {
   if (owner !== undefined) return owner.refusal ?? (owner.version === undefined ? "pending" : undefined);
   if (stored.campaign === undefined) return { reason: "NoMatchingNode", message: "spec.nodeSelector matches nothing" };
-  const message = `ArchiveNode ${stored.owner?.name}, which owns the campaign, is gone or has another identity, so edits have no effect; restore it, or create the Crawl again`;
+  const message = `ArchiveNode ${stored.owner?.name}, which owns the campaign, is gone or has another identity, so the seeds, terms and invitations cannot change; restore it, or create the Crawl again`;
   return { reason: "OwnerGone", message };
 }
 

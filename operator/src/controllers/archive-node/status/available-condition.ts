@@ -39,7 +39,7 @@ export function availableCondition(input: AvailableInput, before: ConditionBefor
       "Available",
       "True",
       "Hibernated",
-      "spec.replicas is 0: no pod runs, and the volumes are kept; raise it to wake the node",
+      "spec.replicas is 0: no pod runs, and the files are kept; raise it to wake the node",
     );
   if (statefulSet === undefined) return storedOrPending("Available", "waiting for the StatefulSet");
   const ready = statefulSet.readyReplicas;
