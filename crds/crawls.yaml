@@ -565,7 +565,7 @@ spec:
                   required:
                     - peerRef
                     - campaign
-                  description: "Accepts the campaign of another archive, which must have invited the ArchiveNodes. `spec.allowInCrawls.peers` of each must list the peer. Absent: The Crawl has its own seeds."
+                  description: "Accepts the campaign of another archive, which must have invited the ArchiveNodes, and decides `interact`. `spec.allowInCrawls.peers` of each must list the peer. Absent: The Crawl has its own seeds."
                   properties:
                     peerRef:
                       type: object

@@ -35,7 +35,7 @@ export const allowInBrowser = object(
         { description: "Secrets that sources may use.", absent: "None." },
         reference({
           description:
-            "Secret with the credentials of a bucket or a WASAPI service, and `host`, the host that may receive them.",
+            "Secret with the credentials of a bucket or a WASAPI service, and `host`, the host name of that service.",
         }),
         { maxItems: 16 },
       ),

@@ -2735,7 +2735,7 @@ spec:
                         required:
                           - name
                         x-kubernetes-map-type: atomic
-                        description: Secret with the credentials of a bucket or a WASAPI service, and `host`, the host that may receive them.
+                        description: Secret with the credentials of a bucket or a WASAPI service, and `host`, the host name of that service.
                         properties:
                           name:
                             type: string

@@ -13,7 +13,7 @@ export const AllowanceSchema = Type.Object(
   {
     folders: paths("Folders that sources may read, with their subfolders. Absolute paths."),
     credentials: paths(
-      "Folders with credentials that sources may use. Each needs a file `host` with the host that may receive them.",
+      "Folders with credentials that sources may use. Each needs a file `host` with the host name of their service.",
     ),
     hosts: Type.Optional(
       Type.Array(Type.String({ pattern: "^([-a-z0-9._]+|\\[[0-9a-f:]+\\]):[1-9][0-9]{0,4}$", maxLength: 260 }), {

@@ -58,7 +58,7 @@ export const SourceConfigSchema = Type.Object({
           Type.String({
             ...PATH,
             description:
-              "Folder with the files `username` and `password`, or `token`; and `host`, the host that may receive them.",
+              "Folder with the files `username` and `password`, or `token`; and `host`, the host name of the service.",
             "x-absent": "none are sent",
           }),
         ),
