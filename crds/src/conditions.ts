@@ -108,7 +108,7 @@ export const FEDERATION_PEER_CONDITIONS = {
       Lost: "The member of a group has been away for longer than the grace period. Restore it, or remove it from the group.",
       TLSFailed: "The TLS 1.3 handshake failed; the message says why.",
       IdentityMismatch:
-        "The address belongs to a node id other than `spec.nodeID`. Correct it, or create a new FederationPeer.",
+        "The address belongs to a node id other than `spec.nodeID`. Correct the address, or create a new FederationPeer.",
       PinMismatch:
         "The peer presented a key that none of `spec.trust.pins` covers. Ask its administrator, then add the new pin.",
       RequestFailed:

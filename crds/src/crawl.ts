@@ -182,7 +182,7 @@ const assign = mapList(
 const join = object(
   {
     description:
-      "Accepts the campaign of another archive, which must have invited the ArchiveNodes, and decides `interact`. `spec.allowInCrawls.peers` of each must list the peer.",
+      "Accepts the campaign of another archive, which must have invited the ArchiveNodes. `spec.allowInCrawls.peers` of each must list the peer. The campaign's `interact` applies.",
     absent: "The Crawl has its own seeds.",
   },
   {

@@ -251,7 +251,8 @@ export const FederationGroupSpecSchema = object(
       confirmRemovals: set(
         {
           description: "Members that lose their access to the archive as soon as the coordinator has removed them.",
-          absent: "A member that another archive removes keeps its access until an administrator here confirms that.",
+          absent:
+            "A member that another archive removes keeps its access until an administrator of this archive confirms the removal.",
         },
         nodeID({ description: "Node id." }),
         { maxItems: 200 },

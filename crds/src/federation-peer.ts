@@ -339,7 +339,7 @@ export const FederationPeerSpecSchema = object(
       admission: enumOf(
         {
           description: "Whether the peer is admitted.",
-          absent: "`Approved` when authored or an approved member, otherwise `Pending`.",
+          absent: "`Approved` for an authored peer or an approved member of a group, otherwise `Pending`.",
         },
         ["Approved", "Pending", "Blocked"],
       ),

@@ -18,7 +18,7 @@ const HEADINGS: Readonly<Record<Keep, string>> = {
 const LIVE_RESTORES: Readonly<Record<LiveRestore, string>> = {
   content: "added from any backup",
   settings: "added from its own backups",
-  restrictions: "only the third column, from its own backups",
+  restrictions: "only what is always kept, from its own backups",
   skipped: "not restored",
 };
 
@@ -33,8 +33,8 @@ const JOURNAL = `
 A promoted replica and an archive that is restored into an empty folder have all of these values. When a former primary
 returns, the later of two values applies. A restore of an older backup returns to the older values. The third column
 lists what is kept in the last two cases, from either side. The last column describes a
-[restore into an existing archive](../operate/backup-and-keys.md#restore-into-an-existing-archive), where "added" means the
-third column and the values that the archive never had. It closes collections instead of deleting them.`;
+[restore into an existing archive](../operate/backup-and-keys.md#restore-into-an-existing-archive). There, "added" covers
+what is always kept and the values that the archive never had. Such a restore closes collections instead of deleting them.`;
 
 const SECRETS = `
 ## Kinds of secrets

@@ -78,7 +78,7 @@ export const visibilityRules = atomicList(
 const aliases = atomicList(
   {
     description:
-      "Paths that the collection had in other software. Links below them are redirected. A path that several items of `spec.collections` share leads to `/memento/`.",
+      "Paths that the collection had in other software. Links below them are redirected. A path that several items of `spec.collections` in an ArchiveNode share leads to `/memento/`. An ArchiveCollection cannot take the path of another collection.",
     absent: "None.",
   },
   string(

@@ -86,7 +86,7 @@ export const copyFigures = {
 export const collectionCopies = mapList(
   {
     description:
-      "The copy map of each collection, in the order of `state`; at most 32. Absent if the archive has no peers and wants no copies. `kubectl archive copies` shows the holders and the files at risk.",
+      "The copy map of each collection, the worst `state` first; at most 32. Absent if the archive has no peers and wants no copies. `kubectl archive copies` shows the holders and the files at risk.",
   },
   "name",
   object(

@@ -109,7 +109,7 @@ export const trust = object(
       mode: enumOf(
         {
           description:
-            "`Public`: also unknown nodes that prove their key, with the lowest quotas. `Private`: only trusted peers, members of its groups, and archives in its campaigns.",
+            "`Private`: only trusted peers, members of its groups, and archives in its campaigns. `Public`: also unknown nodes that prove their key, with the lowest quotas.",
           absent: "`Private`.",
         },
         ["Public", "Private"],
@@ -257,7 +257,7 @@ export const search = object(
       maxPeers: integer(
         {
           description:
-            "Maximum number of peers per query, among those that may have results, plus the holders of mirrors that it names. Pods of earlier releases query at most 64.",
+            "Maximum number of peers per query, among those that may have results. The holders of mirrors that the query names do not count. Pods of earlier releases query at most 64.",
           absent: "16, plus further trusted peers that respond, up to 256.",
         },
         { minimum: 1, maximum: 256 },

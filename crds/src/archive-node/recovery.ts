@@ -25,7 +25,7 @@ export const restore = object(
     required: { request: requestName({ description: "Any name. Each new value starts one restore." }) },
     optional: {
       backup: backupName({
-        description: "Its name, such as one in `status.backup.available` or `status.backup.uncontinued`.",
+        description: "Name of the backup, such as one in `status.backup.available` or `status.backup.uncontinued`.",
         absent: "The default backup, usually the newest.",
       }),
       archive: nodeID({
@@ -170,7 +170,8 @@ export const restoredFrom = object(
     optional: {
       leftOut,
       isKeyMissing: boolean({
-        description: "The archive lacks the key that made this backup under its name. Absent if it makes backups.",
+        description:
+          "Another identity with this archive's name made the backup, and the archive lacks that key. Absent if the archive makes backups.",
       }),
       name: string(
         { description: "Namespace and name of that archive, as far as the backup records them." },

@@ -70,7 +70,7 @@ export const azureContainer = object(
       prefix: string({ description: "Prefix of the blob names.", absent: "The whole container." }, { maxLength: 512 }),
       credentialsRef: reference({
         description:
-          "Secret with `account-key` or `sas-token`, optionally `ca.crt`, and `host` for an ArchiveCollection or a host that is not one of Azure's. A change needs no restart.",
+          "Secret with `account-key` or `sas-token`, and optionally `ca.crt`. It also needs `host` in an ArchiveCollection, or if the host of `endpoint` is not one of Azure's. A change needs no restart.",
         absent: "In an ArchiveNode, `podTemplate.azureIdentity`, if set. Otherwise requests are anonymous.",
       }),
     },
@@ -334,7 +334,7 @@ export const backup = object(
       retention: object(
         {
           description:
-            "Which backups are kept, besides the newest, uncontinued or superseded ones, and those of a former node id.",
+            "Which backups are kept, besides the newest one and those that are uncontinued, superseded or of a former node id.",
           absent: "All of them.",
         },
         {

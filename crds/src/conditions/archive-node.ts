@@ -97,7 +97,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
       MinimumReplicasAvailable:
         "Reads and writes are served. Nothing to do, unless the message reports a problem with a crawl, an ingest source, Redis or similar.",
       PrimaryUnreachable:
-        "Read replicas serve reads while the primary is unavailable. Uploads, crawls, backups and copies from peers wait for it. The message has the cause. If it does not return, run `kubectl archive promote`, unless they are cache replicas.",
+        "Read replicas serve reads while the primary is unavailable. Uploads, crawls, backups and copies from peers wait for it. The message has the cause. If it does not return, run `kubectl archive promote`, unless the replicas are cache replicas.",
       MinimumReplicasUnavailable: "No pod is ready. Run `kubectl describe pod` for the pods named in the message.",
       Hibernated: "`spec.replicas` is 0. Raise it to wake the node.",
       PodsStarting: "Pods are starting or restarting. Wait; Reconciling reports if it takes too long.",
@@ -299,7 +299,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
       DrillFailed:
         "The last restore drill failed. Fix the cause in the message, then run `kubectl archive backup NAME drill`.",
       Incomplete:
-        "The backup lacks damaged or unreadable files, or its plain lists. Fix the cause that the message names.",
+        "The backup omits files that are damaged or unreadable, or its plain lists are missing. Fix the cause that the message names.",
       SecretNotFound: "Create the Secret that the message names.",
       SecretInvalid: "The Secret that the message names is incomplete or invalid. Correct its contents.",
     },

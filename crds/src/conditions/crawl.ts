@@ -27,7 +27,8 @@ export const CRAWL_CONDITIONS = {
       Accepted: "Nothing to do.",
       Pending: READY_PENDING,
       ...refusals,
-      NotTrusted: "`spec.join.peerRef` names no approved FederationPeer of the ArchiveNode with a node id.",
+      NotTrusted:
+        "`spec.join.peerRef` must name a FederationPeer that is approved, has a node id and applies to the ArchiveNode.",
       OwnerGone: OWNER_GONE,
     },
   },

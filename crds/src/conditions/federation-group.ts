@@ -3,7 +3,8 @@ import { type ConditionDefinition, READY_PENDING, reconciling } from "./shared.t
 
 /** Why an ArchiveNode cannot take part. */
 const refusals = {
-  NodeNotFound: "The ArchiveNode that the message names does not exist. Create it, or correct `spec.members`.",
+  NodeNotFound:
+    "The ArchiveNode that the message names does not exist. Create it, or correct its name in `spec.members`. A wrong `spec.nodeRef` needs a new FederationGroup.",
   NotMutual:
     "The founder must list the ArchiveNode, and that must agree with a FederationGroup whose `join.groupRef` names the founder's. The message says what to add.",
   NamespaceNotWatched:

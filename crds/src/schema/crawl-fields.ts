@@ -44,7 +44,10 @@ export const politeness = object(
 );
 
 export const hostLimits = object(
-  { description: "Limits for each host. Resources of pages are still fetched beyond `pages`.", absent: "None." },
+  {
+    description: "Limits for each host. After `pages` is reached, only resources of pages are fetched from it.",
+    absent: "None.",
+  },
   {
     optional: {
       pages: integer({ description: "Pages fetched from a host." }, { minimum: 1, maximum: 100_000_000 }),

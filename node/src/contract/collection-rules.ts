@@ -20,7 +20,7 @@ export const MAX_EXCLUSIONS = 1_000;
 export const CollectionRulesSchema = Type.Object({
   access: Type.Union([Type.Literal("Public"), Type.Literal("Federation"), Type.Literal("Private")], {
     description:
-      "Who may read it: everyone, trusted peers and users with a role in it, or only those users. The access token has all roles. " +
+      "Who may read it: everyone (`Public`), trusted peers and users with a role in it (`Federation`), or only those users (`Private`). The access token has all roles. " +
       "A mirror can be read only if it is `Public`.",
   }),
   embargoSeconds: Type.Integer({

@@ -442,7 +442,7 @@ spec:
                         type: array
                         maxItems: 32
                         x-kubernetes-list-type: atomic
-                        description: "Paths that the collection had in other software. Links below them are redirected. A path that several items of `spec.collections` share leads to `/memento/`. Absent: None."
+                        description: "Paths that the collection had in other software. Links below them are redirected. A path that several items of `spec.collections` in an ArchiveNode share leads to `/memento/`. An ArchiveCollection cannot take the path of another collection. Absent: None."
                         items:
                           type: string
                           maxLength: 255
@@ -650,7 +650,7 @@ spec:
                             required:
                               - name
                             x-kubernetes-map-type: atomic
-                            description: "Secret with `account-key` or `sas-token`, optionally `ca.crt`, and `host` for an ArchiveCollection or a host that is not one of Azure's. A change needs no restart. Absent: In an ArchiveNode, `podTemplate.azureIdentity`, if set. Otherwise requests are anonymous."
+                            description: "Secret with `account-key` or `sas-token`, and optionally `ca.crt`. It also needs `host` in an ArchiveCollection, or if the host of `endpoint` is not one of Azure's. A change needs no restart. Absent: In an ArchiveNode, `podTemplate.azureIdentity`, if set. Otherwise requests are anonymous."
                             properties:
                               name:
                                 type: string
@@ -851,7 +851,7 @@ spec:
                                 reason: FieldValueInvalid
                       hostLimits:
                         type: object
-                        description: "Limits for each host. Resources of pages are still fetched beyond `pages`. Absent: None."
+                        description: "Limits for each host. After `pages` is reached, only resources of pages are fetched from it. Absent: None."
                         properties:
                           pages:
                             type: integer
@@ -1656,7 +1656,7 @@ spec:
                         - Public
                         - Private
                       maxLength: 7
-                      description: "`Public`: also unknown nodes that prove their key, with the lowest quotas. `Private`: only trusted peers, members of its groups, and archives in its campaigns. Absent: `Private`."
+                      description: "`Private`: only trusted peers, members of its groups, and archives in its campaigns. `Public`: also unknown nodes that prove their key, with the lowest quotas. Absent: `Private`."
                     require:
                       type: string
                       enum:
@@ -3111,7 +3111,7 @@ spec:
                       format: int32
                       minimum: 1
                       maximum: 256
-                      description: "Maximum number of peers per query, among those that may have results, plus the holders of mirrors that it names. Pods of earlier releases query at most 64. Absent: 16, plus further trusted peers that respond, up to 256."
+                      description: "Maximum number of peers per query, among those that may have results. The holders of mirrors that the query names do not count. Pods of earlier releases query at most 64. Absent: 16, plus further trusted peers that respond, up to 256."
                     maxConcurrent:
                       type: integer
                       format: int32
@@ -3477,7 +3477,7 @@ spec:
                           type: string
                           maxLength: 20
                           pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
-                          description: "Its name, such as one in `status.backup.available` or `status.backup.uncontinued`. Absent: The default backup, usually the newest."
+                          description: "Name of the backup, such as one in `status.backup.available` or `status.backup.uncontinued`. Absent: The default backup, usually the newest."
                           x-kubernetes-validations:
                             - rule: self.matches(r'^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$')
                               message: must be a time such as 2026-01-31T02:30:00Z
@@ -3517,7 +3517,7 @@ spec:
                       description: "Also back up the files that stay at sources with `inPlace`. Absent: Backups list these files and their withdrawals, but do not contain them."
                     retention:
                       type: object
-                      description: "Which backups are kept, besides the newest, uncontinued or superseded ones, and those of a former node id. Absent: All of them."
+                      description: "Which backups are kept, besides the newest one and those that are uncontinued, superseded or of a former node id. Absent: All of them."
                       properties:
                         copies:
                           type: integer
@@ -5815,7 +5815,7 @@ spec:
                           description: Also back up the files that stay at sources with `inPlace`.
                         retention:
                           type: object
-                          description: Which backups are kept, besides the newest, uncontinued or superseded ones, and those of a former node id.
+                          description: Which backups are kept, besides the newest one and those that are uncontinued, superseded or of a former node id.
                           properties:
                             copies:
                               type: integer
@@ -6288,7 +6288,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
-                  description: The copy map of each collection, in the order of `state`; at most 32. Absent if the archive has no peers and wants no copies. `kubectl archive copies` shows the holders and the files at risk.
+                  description: The copy map of each collection, the worst `state` first; at most 32. Absent if the archive has no peers and wants no copies. `kubectl archive copies` shows the holders and the files at risk.
                   items:
                     type: object
                     required:
@@ -6932,7 +6932,7 @@ spec:
                             description: The whole collection is deleted.
                     isKeyMissing:
                       type: boolean
-                      description: The archive lacks the key that made this backup under its name. Absent if it makes backups.
+                      description: Another identity with this archive's name made the backup, and the archive lacks that key. Absent if the archive makes backups.
                     name:
                       type: string
                       maxLength: 320

@@ -289,7 +289,7 @@ spec:
                           reason: FieldValueInvalid
                 hostLimits:
                   type: object
-                  description: "Limits for each host. Resources of pages are still fetched beyond `pages`. Absent: None. A campaign has 10,000 pages and 10 GiB."
+                  description: "Limits for each host. After `pages` is reached, only resources of pages are fetched from it. Absent: None. A campaign has 10,000 pages and 10 GiB."
                   properties:
                     pages:
                       type: integer
@@ -565,7 +565,7 @@ spec:
                   required:
                     - peerRef
                     - campaign
-                  description: "Accepts the campaign of another archive, which must have invited the ArchiveNodes, and decides `interact`. `spec.allowInCrawls.peers` of each must list the peer. Absent: The Crawl has its own seeds."
+                  description: "Accepts the campaign of another archive, which must have invited the ArchiveNodes. `spec.allowInCrawls.peers` of each must list the peer. The campaign's `interact` applies. Absent: The Crawl has its own seeds."
                   properties:
                     peerRef:
                       type: object

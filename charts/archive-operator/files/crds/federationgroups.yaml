@@ -404,7 +404,7 @@ spec:
                   type: array
                   maxItems: 200
                   x-kubernetes-list-type: set
-                  description: "Members that lose their access to the archive as soon as the coordinator has removed them. Absent: A member that another archive removes keeps its access until an administrator here confirms that."
+                  description: "Members that lose their access to the archive as soon as the coordinator has removed them. Absent: A member that another archive removes keeps its access until an administrator of this archive confirms the removal."
                   items:
                     type: string
                     minLength: 64

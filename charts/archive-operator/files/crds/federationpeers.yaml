@@ -365,7 +365,7 @@ spec:
                     - Pending
                     - Blocked
                   maxLength: 8
-                  description: "Whether the peer is admitted. Absent: `Approved` when authored or an approved member, otherwise `Pending`."
+                  description: "Whether the peer is admitted. Absent: `Approved` for an authored peer or an approved member of a group, otherwise `Pending`."
                 nodeSelector:
                   type: object
                   x-kubernetes-map-type: atomic

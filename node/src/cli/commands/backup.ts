@@ -92,7 +92,7 @@ export const COMMANDS: Commands = {
       "--backup NAME": "Backup to restore. Default: the one that `backups` marks, usually the newest.",
       "--if-present": "Succeeds if the bucket can be read and has no backup of this archive.",
       "--archive NODE-ID":
-        "Archive that made the backup. Default: `archive` in the bucket's settings, else this one. Outside Kubernetes and without `--if-present`, also the only one in the bucket.",
+        "Archive that made the backup. Default: `archive` in the bucket's settings, else this one. Outside Kubernetes and without `--if-present`, a bucket's only archive is used instead of this one.",
       "--from DIR": "Folder with the settings of a bucket. Default: `backup.destination`.",
       "--from-folder DIR": "Folder that holds the backups, in place of a bucket.",
     },

@@ -139,7 +139,7 @@ export const COMMANDS: Commands = {
       "--access LEVEL": "Who may read it: `Public`, `Federation` or `Private`.",
       "--public-name NAME": "Another name for readers. Links with its own name, or a former public one, keep working.",
       "--group GROUP":
-        "The group whose members keep copies of it; only approved members if it is restricted. The number of copies, including this archive's, is the target, else the minimum, else 3, at most the maximum.",
+        "The group whose members keep copies of it; only approved members if it is restricted. The number of copies, including this archive's, is the target, else the minimum, else 3, but never more than the maximum.",
       "--custodian PEER...":
         "A trusted peer that may copy every file, even of a restricted collection. Its administrators can read the files. Replaces the list.",
       "--holder PEER...":

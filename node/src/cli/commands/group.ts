@@ -29,7 +29,7 @@ const CHOICES = {
 } as const;
 const GRACE = {
   "--grace TIME":
-    "How long a member may be away until its copies are replaced. The coordinator sets it; a member accepts no less than it has set, or else joined with. Default: `7d`.",
+    "How long a member may be away until its copies are replaced. The coordinator sets it; at another member, it is the shortest period that the member accepts, initially the one with which it joined. Default: `7d`.",
 } as const;
 const REMOVE = {
   "--remove":

@@ -51,7 +51,7 @@ const IMPORT_PYWB = {
     "--claim NAME=FOLDER...": "With `--archive-node`: a PersistentVolumeClaim, and where it is mounted now.",
     "--claims-in FOLDER": "With `--archive-node`: each folder in this one is the claim of that name.",
     "--data DIR":
-      "The data folder of the running archive. The import then refuses to replace its mirrors, and restricted collections that users manage.",
+      "The data folder of the running archive. The import then refuses to replace its mirrors or the restricted collections that users manage.",
     "--access LEVEL":
       "`Public`, `Federation` or `Private`. Default: `Public`, or the stricter level that a collection has already.",
     "--all-files": "Also publish files that no local index of pywb names.",

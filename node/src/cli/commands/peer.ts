@@ -61,7 +61,8 @@ export const COMMANDS: Commands = {
       "Trusts an archive and connects to it. `URL` is `none` if it has no incoming port. With `--protocol memento` or `cdx`, or with an id from `peer public` as `URL`, it adds an archive that runs other software. That one is never trusted, and receives the addresses that readers look up.",
     operands: ["URL"],
     options: {
-      "--node-id ID": "Its node id. If omitted, it exits with 1; a running node reports the id claimed there.",
+      "--node-id ID":
+        "Its node id. If omitted, the command exits with 1 and, if the node is running, prints the id claimed at that address.",
       ...PEER_OPTIONS,
       "--protocol NAME":
         "`asfp` (default); `memento`: `timemap/link/` is appended to `URL`; `cdx`: `URL` is a CDX server.",

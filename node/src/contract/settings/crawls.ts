@@ -162,7 +162,7 @@ export const CrawlConfigSchema = Type.Object({
         ),
       },
       {
-        description: "Limits for each host. Resources of pages are still fetched beyond `pages`.",
+        description: "Limits for each host. After `pages` is reached, only resources of pages are fetched from it.",
         "x-absent": "none; with `campaign`, 10,000 pages and 10 GiB",
       },
     ),

@@ -18,7 +18,7 @@ const Reply = Type.Object({
     Type.Object({
       name: CollectionName,
       access: Type.Union([Type.Literal("Public"), Type.Literal("Federation"), Type.Literal("Private")], {
-        description: "Who may read it: everyone, trusted peers and users with a role in it, or only those users",
+        description: "Who may read it: everyone; trusted peers and users with a role in it; or only those users",
       }),
     }),
     { description: "The collections" },
