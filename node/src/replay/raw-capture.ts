@@ -13,7 +13,7 @@ import { isFileFault, StorageError } from "../archive/storage/errors.ts";
 import { endingWith, type FileSource } from "../archive/warc/byte-source.ts";
 import { digestKey, parseDigest } from "../archive/warc/digest.ts";
 import { WarcError } from "../archive/warc/errors.ts";
-import { openPayload, withCodingsOf } from "../archive/warc/payload.ts";
+import { openPayload } from "../archive/warc/payload.ts";
 import type { ArchiveRecord, HttpHead } from "../archive/warc/record.ts";
 import { readRecordAt } from "../archive/warc/record-reader.ts";
 import { browserHeaders } from "../contract/browser-settings.ts";
@@ -83,7 +83,7 @@ async function readCapture(
   const payload = await openPayload(record);
   const source = original === undefined ? record : files.use(original).record;
   const held = original === undefined ? payload : await openPayload(source);
-  const http = held === payload ? payload.http : headOf(payload.http, held.http);
+  const http = headOf(payload.http, held.http);
   // Some tools mark a revisit as truncated, because it has no body of its own.
   const cause = source.type === "revisit" ? undefined : fieldOf(source.headers, "warc-truncated");
   const headers = [...browserHeaders(record.headers), ...withOneType(http?.headers ?? contentTypeOf(source))];
@@ -107,7 +107,11 @@ async function readCapture(
  * content coding the body is stored.
  */
 function headOf(own: HttpHead | undefined, original: HttpHead | undefined): HttpHead | undefined {
-  return own === undefined || own.status === NOT_MODIFIED ? (original ?? own) : withCodingsOf(original, own);
+  if (own === undefined || own.status === NOT_MODIFIED) return original ?? own;
+  const stored = original?.headers ?? [];
+  if (fieldOf(own.headers, "content-encoding") === fieldOf(stored, "content-encoding")) return own;
+  const isOfCoding = ([name]: readonly [string, string]): boolean => /^content-(?:encoding|length)$/i.test(name);
+  return { ...own, headers: [...own.headers.filter((field) => !isOfCoding(field)), ...stored.filter(isOfCoding)] };
 }
 
 function contentTypeOf({ contentType }: ArchiveRecord): readonly (readonly [string, string])[] {

@@ -124,7 +124,7 @@ test("a revisit whose original alone was withdrawn is listed, and neither replay
 test.each([
   ["decoded", Buffer.from("decoded"), "Content-Encoding: gzip\r\n", undefined],
   ["other-coding", gzipSync("other"), "Content-Encoding: br\r\n", "gzip"],
-  ["no-coding", gzipSync("none"), "", "gzip"],
+  ["no-coding", gzipSync("none"), "Content-Length: 9999\r\n", "gzip"],
 ])("a revisit declares the content coding that the original's body has: %s", async (name, body, field, coding) => {
   const uri = `http://${name}.example.org/`;
   const { answer } = await replayed(uri, [
@@ -133,6 +133,7 @@ test.each([
   ]);
   expect(answer).toMatchObject({ status: 200, headers: { "content-type": "text/plain" } });
   expect(answer.headers["content-encoding"]).toBe(coding);
+  expect(Object.values(answer.headers)).not.toContain("9999");
 });
 
 test("a revisit that recorded 'not modified' replays with the headers of the capture it refers to", async () => {

@@ -1,5 +1,5 @@
 /** Detects from its first bytes that a body lacks the content coding that it is labelled with. Pure. */
-import { brotliDecompressSync, inflateRawSync, type ZlibOptions } from "node:zlib";
+import { brotliDecompressSync, constants, gunzipSync, inflateRawSync, type ZlibOptions } from "node:zlib";
 
 /** Enough to distinguish text from compressed data. */
 export const PROBE_BYTES = 512;
@@ -46,6 +46,17 @@ export function lacksCoding(first: Uint8Array, coding: string): boolean {
       return isPlain(first, start, inflateRawSync);
     default:
       return false;
+  }
+}
+
+/** Whether a body that is labelled with gzip twice has it once, as when a proxy repeats the header. */
+export function lacksSecondGzip(first: Uint8Array, codings: readonly string[]): boolean {
+  if (codings.slice(-2).join() !== "gzip,gzip") return false;
+  try {
+    const inner = gunzipSync(first.subarray(0, PROBE_BYTES), { finishFlush: constants.Z_SYNC_FLUSH });
+    return inner.length > 0 && lacksCoding(inner, "gzip");
+  } catch {
+    return false;
   }
 }
 

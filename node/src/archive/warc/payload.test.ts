@@ -70,6 +70,8 @@ test.each([
   ["one coding twice", "gzip", gzipSync(gzipSync(TEXT)), "gzip, gzip"],
   ["only the first coding", "br", gzipSync(TEXT), "gzip"],
   ["no coding", "br", TEXT, undefined],
+  ["one coding that both name", "gzip", gzipSync(TEXT), "gzip"],
+  ["no coding, as the second says", "identity", TEXT, undefined],
 ])("two header lines count as one list, for a body with %s", async (_name, second, body, list) => {
   const headers = { "Content-Encoding": "gzip", "content-encoding": second };
   const source = memorySource(warcRecord({ uri: "http://x/", block: httpResponse({ headers, body }) }));

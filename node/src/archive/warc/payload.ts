@@ -12,7 +12,7 @@ import {
 } from "node:zlib";
 import { fieldOf } from "../../contract/header-field.ts";
 import { dechunk } from "./chunked.ts";
-import { lacksCoding, PROBE_BYTES } from "./content-codings.ts";
+import { lacksCoding, lacksSecondGzip, PROBE_BYTES } from "./content-codings.ts";
 import { WarcError } from "./errors.ts";
 import { MAX_HEADER_BYTES } from "./headers.ts";
 import { holdsHttp, httpHeadOf, isChunked } from "./http-block.ts";
@@ -94,8 +94,8 @@ async function withTrueCodings(payload: OpenedPayload): Promise<OpenedPayload> {
     return payload;
   }
   const { first, whole: body } = await peek(payload.body, PROBE_BYTES);
-  const outermost = codings.at(-1) ?? "";
-  if (first.length === 0 || !lacksCoding(first, outermost)) return { ...payload, body };
+  const lacksOne = lacksCoding(first, codings.at(-1) ?? "") || lacksSecondGzip(first, codings);
+  if (first.length === 0 || !lacksOne) return { ...payload, body };
   const left = codings.slice(0, -1).join(", ");
   const headers = http.headers.flatMap(([name, value]) => {
     if (name.toLowerCase() === "content-length" && hasGrownByCoding(payload, Number(value))) return [];
@@ -119,14 +119,9 @@ function codingFieldsOf(http: EncodedBody["http"]): HttpHead["headers"] {
 }
 
 function withOneCodingField(http: HttpHead | undefined): HttpHead | undefined {
-  return http === undefined || codingFieldsOf(http).length < 2 ? http : withCodingsOf(http, http);
-}
-
-/** Gives a head the content codings of another, in one field. */
-export function withCodingsOf(source: HttpHead | undefined, http: HttpHead): HttpHead {
-  const list = codingsOf(source).join(", ");
+  if (http === undefined || codingFieldsOf(http).length < 2) return http;
   const others = http.headers.filter(([name]) => name.toLowerCase() !== CONTENT_ENCODING);
-  return { ...http, headers: list === "" ? others : [...others, ["Content-Encoding", list]] };
+  return { ...http, headers: [...others, ["Content-Encoding", codingsOf(http).join(", ") || "identity"]] };
 }
 
 /** In the order in which they were applied, lower case. */
@@ -134,7 +129,7 @@ function codingsOf(http: EncodedBody["http"]): readonly string[] {
   return codingFieldsOf(http)
     .flatMap(([, value]) => value.toLowerCase().split(","))
     .map((name) => name.trim())
-    .filter((name) => name !== "");
+    .filter((name) => name !== "" && name !== "identity");
 }
 
 interface EncodedBody {
@@ -170,7 +165,7 @@ export async function* decodeContent(
   onCut?: () => void,
 ): AsyncGenerator<Uint8Array, void> {
   const codings = codingsOf(payload.http);
-  const removed = codings.filter((name) => name !== "identity").reverse();
+  const removed = codings.toReversed();
   if (removed.length > MAX_CODINGS) throw new WarcError("UNSUPPORTED_CODING", { coding: codings.join(", ") });
   if (onCut !== undefined && isShorterThanDeclared(payload)) onCut();
   let body = payload.body;
