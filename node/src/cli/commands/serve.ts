@@ -24,7 +24,7 @@ export const COMMANDS: Commands = {
         "One more host name in the domain of `--public-url`, on which pages of public collections run without " +
         "rewritten URLs.",
       "--trust Public|Private":
-        "With `Public`, archives need no approval to become peers. Default: the " +
+        "Who may peer. With `Public`, archives need no approval. Default: the " +
         "previous setting; in a new folder `Public` with `--seed`, otherwise `Private`.",
       "--seed URL...": "An archive through which to discover others. May be repeated.",
       "--advertise URL":

@@ -85,7 +85,7 @@ test.each([
   [{ rules: { excludes: ["example.org"], embargoSeconds: 5 } }, { access: "Private", embargoSeconds: 5 }],
   [{ rules: { sites: ["example.org"] } }, { access: "Private" }],
   [{ exclude: ["example.org"] }, { access: "Private" }],
-  [{ rule: { access: "Private" } }, { access: "Private" }],
+  [{ ruels: { access: "Private" } }, { access: "Private" }],
   [{ rules: { access: "Public" }, note: "Our town" }, { access: "Public" }],
 ])("a mirror with %j has the rules %j", async (members, rules) => {
   const other = { ...MIRROR, name: "other", collection: "other" };

@@ -95,12 +95,16 @@ export function logConfigProblems(problems: readonly ConfigProblem[], logger: Lo
 function collectionsClosedBy({ path, value }: UnknownMember, names: Names): readonly string[] {
   const name = (path.at(-1) ?? "").toLowerCase().replace(/[-_ ]/g, "");
   const isRestriction = RESTRICTING_WORD.test(name) || RESTRICTIONS.some((known) => isMistyped(name, known, 2));
-  const [kind, at, field] = path;
+  const [kind, at] = path;
   if (at === undefined && isRestriction) return [...names.collections, ...names.mirrors];
   if (at === undefined) return isMistyped(name, "collections", 3) ? names.collections : [];
   if (kind !== "collections" && kind !== "mirrors") return [];
-  const restricts = isRestriction || field === "rules" || isRestrictingValue(value);
+  const restricts = isRestriction || isInMirrorRules(path) || isRestrictingValue(value);
   return restricts ? names[kind].slice(Number(at), Number(at) + 1) : [];
+}
+
+function isInMirrorRules([kind, , field = ""]: readonly string[]): boolean {
+  return kind === "mirrors" && isMistyped(field, "rules", 2);
 }
 
 function isRestrictingValue(value: unknown): boolean {
