@@ -418,7 +418,7 @@ export type Operations = {
   "trash-restore-collection": { input: { collection: string }; result: boolean };
   /** Return a file from the trash to its collection. */
   "trash-restore-file": { input: { collection: string; hash: string }; result: boolean };
-  /** The files in the archive's bucket that the restored backup does not know. */
+  /** The files in the archive's bucket that the restored backup does not contain. */
   "unknown-files": { input: Record<string, never>; result: ReadonlyArray<{ hash: string; sizeBytes: number; key: string }> };
   /** Stop listing the unknown files. */
   "unknown-files-dismiss": { input: Record<string, never>; result: { dismissed: number } };

@@ -13,7 +13,7 @@ const PATH = "/api/v1/unknown-files";
 
 export const UNKNOWN_FILE_OPERATIONS = {
   "unknown-files": operation.readOnly({
-    summary: "The files in the archive's bucket that the restored backup does not know",
+    summary: "The files in the archive's bucket that the restored backup does not contain",
     output: Type.Array(UnknownFileSchema),
     run: ({ unknownFiles }, _input, { signal }) => unknownFiles.list(signal),
     http: { route: `GET ${PATH}`, list: { name: "files", keyOf: ({ hash }) => hash } },

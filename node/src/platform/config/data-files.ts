@@ -243,7 +243,7 @@ export const FILE_STATES = {
   unknownFiles: defineState({
     file: "unknown-files.json",
     keep: "member",
-    contents: "files in the bucket that the restored backup does not know",
+    contents: "files in the bucket that the restored backup does not contain",
   }),
   restoringSnapshot: defineState({
     file: "restoring-snapshot",
