@@ -197,7 +197,10 @@ CMD ["caddy", "run", "--config", "/etc/caddy/Caddyfile", "--adapter", "caddyfile
       async () => (await command("peer", "search", "spleenwort")).includes(PAGE),
       WAIT,
     );
-    expect(await command("peer", "peer", "list")).toContain("tunnel");
+    // After a missed probe, the list shows no route until the next one.
+    await expect
+      .poll(() => command("peer", "peer", "list"), { timeout: WAIT.deadlineMs, interval: 1_000 })
+      .toContain("tunnel");
   });
 
   test("new containers keep the identity, the captures and the certificates", async () => {
