@@ -188,7 +188,7 @@ export const SYNC_POLICY_CONDITIONS = {
       NameTaken: "Another mirror with the same `spec.mirror.name` has precedence. See the Conflicted condition.",
       ReleaseTooOld:
         "Pods of a matched node run a release that copies nothing for mirrors, or ignores their quota. Upgrade the ArchiveNode.",
-      Suspended: "`spec.suspend` is true: no node copies files. Set it to false to resume.",
+      Suspended: "`spec.suspend` is true: this SyncPolicy copies no files. Set it to false to resume.",
       DryRun:
         "`spec.mode` is DryRun: nothing is copied, and the message says what would be. Set it to Enforce to start copying.",
     },
