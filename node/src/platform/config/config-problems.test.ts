@@ -5,6 +5,7 @@ import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { newEntry } from "../../contract/campaign-requests.ts";
 import { DEFAULT_CRAWL_LIMITS } from "../../contract/settings/crawls.ts";
 import { embeddedConfig, loadConfig } from "./config.ts";
+import { closeUnknownRestrictions } from "./config-problems.ts";
 
 const WEB = { name: "web", access: "Public" };
 
@@ -98,6 +99,11 @@ test("the node does not start with a mirror's embargo that has no unit", async (
   await expect(loaded({ mirrors: [{ ...MIRROR, rules: { embargo: 30 } }] })).rejects.toThrow(
     "/mirrors/0/rules/embargo: write a duration",
   );
+});
+
+test("closing a mirror declares no collection", () => {
+  const { written } = closeUnknownRestrictions({ mirrors: [{ ...MIRROR, embargo: "1d" }] });
+  expect(written).toEqual({ mirrors: [{ ...MIRROR, embargo: "1d", rules: { access: "Private" } }] });
 });
 
 test("a wrongly indented restriction closes all collections, and a mistyped login rule gives no role", async () => {

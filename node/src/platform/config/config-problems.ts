@@ -51,6 +51,8 @@ export function closeUnknownRestrictions(written: Members): {
     disablesRole: member.path[0] === "login" && member.path[1] === "roles",
   }));
   const closed = new Set(problems.flatMap(({ closedCollections }) => closedCollections));
+  // Closing only a mirror must not declare the default collection.
+  const closesCollections = names.collections.some((name) => closed.has(name));
   const close = (collection: unknown, at: number): unknown =>
     closed.has(names.collections[at] ?? "")
       ? { ...membersOf(collection), access: "Private", networks: [] }
@@ -65,7 +67,7 @@ export function closeUnknownRestrictions(written: Members): {
   return {
     written: {
       ...written,
-      ...(closed.size > 0 && Array.isArray(collections) && { collections: collections.map(close) }),
+      ...(closesCollections && Array.isArray(collections) && { collections: collections.map(close) }),
       ...(Array.isArray(mirrors) && { mirrors: mirrors.map(closeMirror) }),
       ...(Array.isArray(roles) && { login: { ...membersOf(login), roles: roles.filter(isIntact) } }),
     },
