@@ -33,7 +33,8 @@ const EXIT_CHECK_MS = 500;
 /** One for the process, because blocked threads outlive a node that is created again. */
 export const folderGate = perThread(() => new FolderGate());
 const threads = perThread(() => new FolderThreads());
-const ownRelayId = perThread(() => randomUUID());
+/** A second relay with this id would close each file twice, and with it whatever has got its number since. */
+const ownRelayId = perThread(startRelay);
 let send: ((call: FolderCall) => Promise<Outcome>) | undefined;
 
 /** @throws {SourceError} `UNREACHABLE` if the folder does not respond; the system's error */
@@ -44,9 +45,12 @@ export async function callFolder<N extends CallName>(name: N, input: InputOf<N>)
 
 /** Call before starting workers that read folders. */
 export function relayFolderCalls(): void {
-  const relayId = ownRelayId();
-  if (!isMainThread || getEnvironmentData(RELAY) === relayId) return;
-  setEnvironmentData(RELAY, relayId);
+  if (isMainThread) setEnvironmentData(RELAY, ownRelayId());
+}
+
+/** @returns its id, because a process can have several copies of this module */
+function startRelay(): string {
+  const relayId = randomUUID();
   process.on("workerMessage", (message: { readonly relayId: unknown; readonly port: MessagePort }) => {
     if (message.relayId === relayId) relay(message.port);
   });
@@ -54,6 +58,7 @@ export function relayFolderCalls(): void {
   process.on("exit", (code) => {
     if (folderGate().hasBlockedThreads) process.execve?.(process.execPath, ["node", "-e", `process.exit(${code})`], {});
   });
+  return relayId;
 }
 
 /** Call when the node has stopped. The thread of a listing that hangs would keep the process running. */
