@@ -49,7 +49,7 @@ export function lacksCoding(first: Uint8Array, coding: string): boolean {
   }
 }
 
-/** Whether a body that is labelled with gzip twice has it once, as when a proxy repeats the header. */
+/** Whether a body that is labelled with gzip twice is compressed only once, as when a proxy repeats the header. */
 export function lacksSecondGzip(first: Uint8Array, codings: readonly string[]): boolean {
   if (codings.slice(-2).join() !== "gzip,gzip") return false;
   try {

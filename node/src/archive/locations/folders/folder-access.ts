@@ -33,7 +33,7 @@ const EXIT_CHECK_MS = 500;
 /** One for the process, because blocked threads outlive a node that is created again. */
 export const folderGate = perThread(() => new FolderGate());
 const threads = perThread(() => new FolderThreads());
-/** A second relay with this id would close each file twice, and with it whatever has got its number since. */
+/** A second relay with this id would close each file descriptor twice, even if it has been reused. */
 const ownRelayId = perThread(startRelay);
 let send: ((call: FolderCall) => Promise<Outcome>) | undefined;
 
@@ -48,7 +48,7 @@ export function relayFolderCalls(): void {
   if (isMainThread) setEnvironmentData(RELAY, ownRelayId());
 }
 
-/** @returns its id, because a process can have several copies of this module */
+/** @returns an id that distinguishes this relay from those of other copies of this module */
 function startRelay(): string {
   const relayId = randomUUID();
   process.on("workerMessage", (message: { readonly relayId: unknown; readonly port: MessagePort }) => {
