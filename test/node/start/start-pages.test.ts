@@ -52,7 +52,7 @@ withCurl.each(["README.md", "docs/start/one-server.md"])(
         // The default HTTPS port may be in use by another archive on this machine.
         .replace("archive-node serve", "archive-node serve --listen 127.0.0.1:0");
     expect(start).toMatch(/^npm install --no-save\n.*\narchive-node serve --data \S+ --web \S+/);
-    await using shell = new Shell(here(start.replace("npm install --no-save\n", "")).replace(/( #.*)?$/, " &"));
+    await using shell = new Shell(here(start.replace("npm install --no-save\n", "")).concat(" &"));
     const isReady = async () => shell.output.includes("archive-node ready");
     await waitUntil("the archive to be ready", isReady, WAIT);
     const run = async (line: string) => (await runProgram("bash", ["-euc", here(line)], { cwd: ROOT })).stdout;
