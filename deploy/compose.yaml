@@ -21,6 +21,9 @@ services:
       - data:/var/lib/archive-node
       # A folder, because a container does not see it when an editor replaces a mounted file.
       - ./config:/etc/archive-node:ro,z
+      # For backups onto a file share, enable its mount, and the number of the group that may write there.
+      # - /mnt/share:/mnt/share
+    # group_add: ["2000"]
     tmpfs: [/tmp]
     # Running uploads get 40 seconds to finish, and the node 15 more to stop.
     stop_grace_period: 60s

@@ -212,4 +212,19 @@ CMD ["caddy", "run", "--config", "/etc/caddy/Caddyfile", "--adapter", "caddyfile
     );
     expect(await command(ARCHIVE, "identity")).toBe(identity);
   });
+
+  test("the commented lines mount a share, which takes backups through its group", async () => {
+    await host.run("install", "-d", "-g", "2000", "-m", "2770", path("share/backups"));
+    await edit("deploy/compose.yaml", "# - /mnt/share:", `- ${path("share")}:`);
+    await edit("deploy/compose.yaml", "# group_add", "group_add");
+    await appendFile(path("deploy/config/archive.yaml"), "backup: { destination: { folder: /mnt/share/backups } }\n");
+    await compose("down");
+    await compose("up", "--detach", "--pull=never");
+    await loginLink(ARCHIVE);
+    await command(ARCHIVE, "folder", "init", "--for", "backups");
+    await command(ARCHIVE, "backup");
+    expect(await host.run("find", path("share/backups/files"), "-type", "f", "-printf", "%U:%G %m")).toBe(
+      "65532:2000 660",
+    );
+  });
 });

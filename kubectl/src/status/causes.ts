@@ -25,6 +25,7 @@ const CONDITION_OF: ReadonlyMap<string, string> = new Map<ProblemCode, string>([
   ["copies-unattainable", "CopiesSufficient"],
   ["consent-needed", "ConsentPending"],
   ["backup-failed", "BackupHealthy"],
+  ["backup-bucket-unusable", "BackupHealthy"],
   ["backup-drill-failed", "BackupHealthy"],
   ["identity-missing", "BackupHealthy"],
   ["bucket-failing", "ObjectStoreHealthy"],

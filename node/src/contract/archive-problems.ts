@@ -46,10 +46,18 @@ export const PROBLEM_KINDS = {
     "Move it onto the volume.",
   ),
   "index-damaged": error("storage", "the index of captures is damaged", "Run archive-node rebuild."),
-  "bucket-failing": error("storage", "the bucket of the files fails", "Check the bucket and its credentials."),
+  "bucket-failing": error(
+    "storage",
+    "the bucket or folder of the files fails",
+    "Check the bucket and its credentials, or the folder's mount.",
+  ),
   "folder-unresponsive": error("storage", "a mounted folder does not respond", "Check the file server."),
   "file-damaged": error("storage", "a stored file is missing or damaged", "Upload or restore an intact copy."),
-  "files-unknown": warning("storage", "the bucket has files that the archive lacks", "Import or dismiss them."),
+  "files-unknown": warning(
+    "storage",
+    "the bucket or folder has files that the archive lacks",
+    "Import or dismiss them.",
+  ),
   "files-lost": error("storage", "the archive lacks files that it once had", "Upload or restore them."),
 
   "collection-undeclared": error("collections", "files are in no declared collection", "Declare the collection."),
@@ -169,7 +177,21 @@ export const PROBLEM_KINDS = {
     "the last restore drill could not test the backup",
     "Raise the memory limit, then start a drill.",
   ),
-  "backup-bucket-unusable": error("backups", "the bucket for backups cannot be used", "Check it and its credentials."),
+  "backup-bucket-unusable": error(
+    "backups",
+    "the bucket or folder for backups cannot be used",
+    "Check the bucket and its credentials, or the folder's mount.",
+  ),
+  "backup-not-restored": warning(
+    "backups",
+    "the archive has started empty beside the backups of other archives",
+    "If it replaces one of them, stop it, import that archive's key into an empty data folder, and start it there. If it is new, this warning ends with its first backup of files.",
+  ),
+  "restore-in-doubt": warning(
+    "backups",
+    "a damaged backup may have had restrictions that the restored one lacks",
+    "Repeat missing restrictions, then open the collections. This warning ends at the next start.",
+  ),
   "backup-uncontinued": error("backups", "the archive lacks files of a backup", "Restore or supersede the backup."),
   "backup-lacks-restrictions": error("backups", "recent restrictions are not backed up", SEE_LOG),
 

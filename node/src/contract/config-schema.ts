@@ -305,7 +305,7 @@ export const NodeConfigSchema = Type.Object({
   restoreIfPresent: Type.Optional(
     Type.Boolean({
       description:
-        "Starts empty if the bucket of `restoreFrom` has no backup of this archive. A bucket that cannot be read still stops the node.",
+        "Starts empty if `restoreFrom` has no backup of this archive, and names the backups of others. A bucket or folder that cannot be read still stops the node.",
       "x-absent": "a missing backup stops the node",
     }),
   ),

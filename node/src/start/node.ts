@@ -74,7 +74,16 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
   const components = [
     // Probes are served while the archive starts, which can take long after a crash, so that the pod is not killed.
     ...listeners.probes,
-    createRestore({ config, replicas: () => replicasOf(base), secrets, nodeId, identity: identity.keys, logger }),
+    createRestore({
+      config,
+      replicas: () => replicasOf(base),
+      secrets,
+      nodeId,
+      identity: identity.keys,
+      hasBackedUpFiles: () => buckets.status().backup?.backups?.some(({ files }) => files > 0) === true,
+      state,
+      logger,
+    }),
     archive,
     createMissingFileCheck({ config, state, logger, holdings, offloads }),
     watcher,

@@ -103,7 +103,7 @@ describe.skipIf(S3_PROGRAM === undefined)("with a bucket", () => {
     const object = `files/${source.nodeId}/${newer.sha256}`;
     await s3.put(object, Buffer.alloc(newer.bytes.length));
     const damaged = await node.command("restore");
-    expect(damaged.stderr).toContain(`${newer.sha256} is damaged in the bucket`);
+    expect(damaged.stderr).toContain(`${newer.sha256} is damaged in the backup`);
     expect(damaged.exitCode).not.toBe(0);
     await s3.put(object, Buffer.from(newer.bytes));
     const { exitCode, stdout } = await node.command("restore", "--from", s3.secrets.all, "--archive", source.nodeId);

@@ -120,7 +120,9 @@ test("a failure is a problem until the backup is repaired", async () => {
   expect(await lastDrill()).toMatchObject({ damagedFile: moss.sha256 });
   expect(await statePage()).toContain('data-problem="backup-drill-failed"');
   await bucket.delete(`files/${archive.id}/${moss.sha256}`, signal);
-  await command("backup");
+  expect(await statePage()).toMatch(/data-problem="backup-drill-failed"(?:(?!<\/li>).)*Back up now/s);
+  expect(await (await archive.user()).send("/state", "/_backup", {})).toBe(303);
+  await world.pass("5s");
   expect(await (await archive.user()).send("/state", "/_drill", {})).toBe(303);
   await archive.until("the drill", async () => (await lastDrill())?.result === "Succeeded");
   expect(await statePage()).not.toContain("backup-drill-failed");

@@ -167,6 +167,24 @@ test("a share that is new, full or hangs is reported, stops nothing else, and lo
   await succeed("backup");
 });
 
+test("a missing share is one problem, which ends by itself when the share is back", LONG, async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const folder = cleanUp.use(await tempDir("share")).path;
+  await runCommandInProcess("folder", "init", folder);
+  const { command, succeed, reports, start } = await serverWith(backupTo(folder), cleanUp);
+  const problems = async () => (await command("status", "--json")).stdout.match(/(?<="code": ?")backup-[\w-]+/g) ?? [];
+  const { bytes, urls } = sampleFile({ name: "news", pages: 2 });
+  await (await start()).archive.upload(bytes);
+  await succeed("backup");
+  await rm(join(folder, MARKER));
+  await succeed("withdraw-page", urls[0] ?? "", "--collection", "default", "--reason", "law");
+  await reports("Folder for backups");
+  expect((await command("backup")).stderr).toContain("mount its share");
+  expect(await problems()).toEqual(["backup-bucket-unusable"]);
+  await writeFile(join(folder, MARKER), "");
+  await waitUntil("the next backup", async () => (await problems()).length === 0, BUCKET_WAIT);
+});
+
 test("blobs/ on another mount is reported at start, but a link within the volume is not", LONG, async () => {
   await using cleanUp = new AsyncDisposableStack();
   const share = cleanUp.use(smallVolume(1024 ** 2));

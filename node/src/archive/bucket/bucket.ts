@@ -27,14 +27,15 @@ const NOTHING = Buffer.alloc(0);
 
 /** Keys are without the prefix of the settings. Every method throws {BucketError}, {PeerError}, or the signal's reason. */
 export class Bucket implements AsyncDisposable {
+  /** For messages: `bucket NAME` or `folder PATH`. */
   readonly name: string;
   readonly #service: BucketService;
   readonly #settings: BucketSettings;
   readonly #prefix: string;
   readonly #access: Access;
 
-  constructor(service: BucketService, settings: BucketSettings, access: Access) {
-    this.name = settings.bucket;
+  constructor(service: BucketService, settings: BucketSettings, access: Access, kind: "bucket" | "folder" = "bucket") {
+    this.name = `${kind} ${settings.bucket}`;
     this.#service = service;
     this.#settings = settings;
     this.#prefix = settings.prefix ?? "";
@@ -115,7 +116,8 @@ export class Bucket implements AsyncDisposable {
     const fullKey = `${this.#prefix}${key}`;
     const source = similar && { ...similar, key: `${this.#prefix}${similar.key}` };
     try {
-      if (!this.#access.mayWrite) throw new BucketError("READ_ONLY", { bucket: this.name, action: "writing" });
+      if (!this.#access.mayWrite)
+        throw new BucketError("READ_ONLY", { bucket: this.#settings.bucket, action: "writing" });
       const first = await iterator.next();
       const body = first.done === true ? NOTHING : first.value;
       const second = await iterator.next();
@@ -131,7 +133,8 @@ export class Bucket implements AsyncDisposable {
 
   /** Succeeds if the key does not exist. */
   async delete(key: string, signal: AbortSignal): Promise<void> {
-    if (!this.#access.mayDelete) throw new BucketError("READ_ONLY", { bucket: this.name, action: "deleting" });
+    if (!this.#access.mayDelete)
+      throw new BucketError("READ_ONLY", { bucket: this.#settings.bucket, action: "deleting" });
     try {
       await this.#service.delete(`${this.#prefix}${key}`, limitsOf(signal));
     } catch (error) {

@@ -19,7 +19,12 @@ const folderService = async (folder: string) => new (await import("./folder/fold
 export async function openBucket(settings: BucketSettings | FolderSettings, access: Access): Promise<Bucket> {
   if ("folder" in settings) {
     const { folder, prefix } = settings;
-    return new Bucket(await folderService(folder), { endpoint: "the file system", bucket: folder, prefix }, access);
+    return new Bucket(
+      await folderService(folder),
+      { endpoint: "the file system", bucket: folder, prefix },
+      access,
+      "folder",
+    );
   }
   return new Bucket(await PROVIDERS[settings.provider ?? "S3"](settings), settings, access);
 }

@@ -38,10 +38,10 @@ export const StorageError = errorKind("StorageError", {
     `the archived file ${hash} is not on the volume: upload it again, or restore it from a backup`,
   /** The bytes are only in a bucket, and reading them failed. */
   BUCKET_FAILED: ({ hash, reason }: { hash: string; reason: string }) =>
-    `the archived file ${hash} is in the bucket of the object store, which cannot be read now: ${reason}`,
+    `the archived file ${hash} is in the bucket or folder of the object store, which cannot be read now: ${reason}`,
   /** The bytes were only in a bucket, and the object was replaced or deleted. */
   BUCKET_LOST: ({ hash }: { hash: string }) =>
-    `the bucket of the object store no longer has the archived file ${hash}, or its content differs: check that objectStore names the same bucket and prefix as before; otherwise upload the file again, or restore it from a backup`,
+    `the object store no longer has the archived file ${hash}, or its content differs: check that objectStore names the same bucket or folder and prefix as before; otherwise upload the file again, or restore it from a backup`,
   /** The file stays at its source, and cannot be read there now. That does not make it lost. */
   SOURCE_UNAVAILABLE: ({ source, reason }: { source: string; reason: string }) =>
     `a file of the source "${source}" cannot be read now (${reason}): see the status of the source`,

@@ -24,6 +24,7 @@ export interface BackupReader {
 }
 
 const READ_ATTEMPTS = 3;
+const NEWLINE = 0x0a;
 
 /** The reader's functions throw as the bucket does. @throws {BucketError} {PeerError} */
 export async function readBackups(bucket: Pick<Bucket, "list" | "read">, signal: AbortSignal): Promise<BackupReader> {
@@ -53,7 +54,13 @@ export async function readBackups(bucket: Pick<Bucket, "list" | "read">, signal:
 /** The journal of a backup, followed by the restrictions that were made after it. */
 export function withRestrictions(reader: BackupReader, backup: StoredBackup): Readable {
   async function* chunks(): AsyncGenerator<Buffer, void> {
-    yield* reader.journal(backup) as AsyncIterable<Buffer>;
+    let lastByte = NEWLINE;
+    for await (const chunk of reader.journal(backup) as AsyncIterable<Buffer>) {
+      lastByte = chunk.at(-1) ?? lastByte;
+      yield chunk;
+    }
+    // A journal with a damaged end must not make the first restriction unreadable.
+    if (lastByte !== NEWLINE) yield Buffer.of(NEWLINE);
     yield Buffer.from(await reader.restrictions(backup));
   }
   return Readable.from(chunks(), { objectMode: false });

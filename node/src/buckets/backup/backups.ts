@@ -157,16 +157,16 @@ class ScheduledBackups implements Backups {
     countsFromEnd: true,
     run: (signal) => this.#backUpRestrictions(signal),
     onError: (error) => {
-      this.#noteRestrictions(
-        `recent restrictions may be missing from the backup or the archive: ${reportedMessage(error)}`,
-      );
+      // A share that has gone is reported as such. Checking a folder costs little.
+      if (this.#isFolder && this.#restrictionsProblem === undefined) this.#bucket.expire();
+      this.#restrictionsProblem = `recent restrictions may be missing from the backup or the archive: ${reportedMessage(error)}`;
       return undefined;
     },
   });
-  readonly #noteRestrictions: Report;
   readonly #noteUnusable: Report;
   readonly #noteUncontinued: Report;
   #restrictions: RestrictionBackup | undefined;
+  #restrictionsProblem: string | undefined;
   #restored: RestoredBackup | undefined;
   #backups: Scheduler | undefined;
   #last: AdminBackup = {};
@@ -183,7 +183,10 @@ class ScheduledBackups implements Backups {
     this.#metrics = parts.metrics();
     this.#noteUnusable = parts.state.reporter("backup-bucket-unusable");
     this.#noteUncontinued = parts.state.reporter("backup-uncontinued");
-    this.#noteRestrictions = parts.state.reporter("backup-lacks-restrictions");
+    // The problem of an unusable destination says that restrictions do not reach it.
+    parts.state.check("backup-lacks-restrictions", () =>
+      this.#bucket.report.problem === undefined ? this.#restrictionsProblem : undefined,
+    );
   }
 
   readonly status = (): AdminBackup => ({ ...this.#last, ...this.#bucket.report });
@@ -253,6 +256,10 @@ class ScheduledBackups implements Backups {
     return { ...this.#configured, ...this.#parts.policy?.current() };
   }
 
+  get #isFolder(): boolean {
+    return typeof this.#place.destination === "object";
+  }
+
   get #file(): string {
     return dataFiles(this.#parts.config.dataDir).backup;
   }
@@ -301,7 +308,11 @@ class ScheduledBackups implements Backups {
     }
     this.#checking = new AbortController();
     const interrupted = anySignal([signal, this.#checking.signal]);
-    return (await this.#bucket.checkIfDue(this.#inspected, interrupted)) ? 0 : undefined;
+    const wasRejected = this.#bucket.report.check === "Rejected";
+    if (!(await this.#bucket.checkIfDue(this.#inspected, interrupted))) return undefined;
+    const isShareBack = this.#isFolder && wasRejected && this.#bucket.report.check === undefined;
+    if (isShareBack && needsRetry(this.#last)) this.#backups?.runNow();
+    return 0;
   }
 
   async #backUpRestrictions(signal: AbortSignal): Promise<undefined> {
@@ -320,14 +331,13 @@ class ScheduledBackups implements Backups {
     if (!(await restrictions.update(signal))) this.#followNewestBackup();
     else if (this.#restored !== undefined && (await restrictions.lacksBackupSince(this.#restored.time)))
       this.#needFirstBackup();
-    else this.#noteRestrictions(undefined);
+    else this.#restrictionsProblem = undefined;
   }
 
   /** For an archive that was restored under another name, or from another bucket. */
   #needFirstBackup(): void {
-    this.#noteRestrictions(
-      "restrictions made since the restore are not in the bucket until this archive's first backup is complete",
-    );
+    this.#restrictionsProblem =
+      "restrictions made since the restore are not backed up until this archive's first backup is complete";
     if (this.#running === undefined && this.#ended === 0) this.#backups?.runNow();
   }
 

@@ -8,7 +8,7 @@ import {
   trashedIn,
 } from "../../contract/collection-rules.ts";
 import { type Custody, narrowerCustody } from "../../contract/custody.ts";
-import { COLLECTIONS, type CollectionConfig } from "../../contract/settings/collections.ts";
+import { COLLECTIONS, type CollectionConfig, DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
 import type { BackupReader } from "./backup-reader.ts";
 import type { StoredBackup } from "./bucket-layout.ts";
 import type { SelectedBackup } from "./select-backup.ts";
@@ -33,16 +33,20 @@ function storedCollection(name: string, stored: unknown): readonly CollectionCon
 /**
  * The latest rules from the configuration of the archive that made the backup, and those of `made` that it did not
  * override.
+ *
+ * @param isInDoubt - later restrictions may be lost, so all collections must be private
  */
 export async function requiredRules(
   reader: BackupReader,
   { backup, history }: SelectedBackup,
   made: readonly CollectionConfig[],
+  isInDoubt = false,
 ): Promise<readonly CollectionConfig[]> {
   const collectionsOf = async (one: StoredBackup) =>
     ((await reader.origin(one))?.collections ?? []).flatMap((stored) => storedCollection(stored.name, stored));
   const latest = (await Promise.all(history.heads.map(collectionsOf))).flat();
-  return withOthers(withOthers(latest, await collectionsOf(backup)), made);
+  const known = withOthers(withOthers(latest, await collectionsOf(backup)), made);
+  return isInDoubt ? withOthers(known, [DEFAULT_COLLECTION]).map((rules) => ({ ...rules, access: "Private" })) : known;
 }
 
 function withOthers(first: readonly CollectionConfig[], others: readonly CollectionConfig[]) {

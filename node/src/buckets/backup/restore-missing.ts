@@ -63,6 +63,8 @@ interface RestorePlan extends Pick<RestoreReport, "leftOut"> {
   /** Files that the archive has although its own backup records them as withdrawn. */
   readonly kept: readonly FileName[];
   readonly secretsProblem: string | undefined;
+  /** Why later restrictions may be missing. */
+  readonly doubt: string | undefined;
   /** By collection: why no files may be added to it. */
   readonly refusals: ReadonlyMap<string, string | undefined>;
 }
@@ -86,6 +88,7 @@ export async function restoreMissing(parts: RestoreMissingParts, signal: AbortSi
     refusals,
     kept,
     secretsProblem,
+    doubt,
   } = await prepare(parts, reader, selected, signal);
   const objects = await objectsOf(bucket, backup, lacking, signal);
   const hasLeftFiles = (await reader.summary(backup)).leftAtSources !== undefined;
@@ -114,7 +117,7 @@ export async function restoreMissing(parts: RestoreMissingParts, signal: AbortSi
   });
   await reportTakedowns(parts.services, { from: parts.from, archive: backup.archive, files: takedowns }, signal);
   const locked = lockedSecretsMessage(parts.secrets, parts.services.settings);
-  const messages = [progress.message, secretsProblem, locked].filter((message) => message !== undefined);
+  const messages = [doubt, progress.message, secretsProblem, locked].filter((message) => message !== undefined);
   if (messages.length === 0) return progress;
   const failed = progress.failed + (secretsProblem === undefined ? 0 : 1);
   return { ...progress, failed, message: reportedMessage(messages.join("; ")) };
@@ -129,7 +132,7 @@ async function prepare(
 ): Promise<RestorePlan> {
   const { backup } = selected;
   const kinds = kindsWhere(({ liveRestore }) => liveRestore !== "skipped");
-  await checkIntact(reader, selected, () => reader.journal(selected.backup));
+  const doubt = await checkIntact(reader, selected, () => reader.journal(selected.backup));
   const later = await laterRestrictions(reader, selected, kinds);
   await parts.beforeWithdrawals?.(later.restored, signal);
   const live = await readJournal(createReadStream(parts.journal));
@@ -153,7 +156,7 @@ async function prepare(
   });
   const kept = await restoreWithdrawals(parts, live, removalsFor(live, outcomes).filter(isRestored), signal);
   const { missing, withdrawn } = await missingFiles(parts, { live, later, outcomes }, signal);
-  const required = await requiredRules(reader, selected, made);
+  const required = await requiredRules(reader, selected, made, doubt !== undefined);
   const refusals = new Map<string, string | undefined>();
   for (const name of new Set(missing.map((entry) => entry.collection))) {
     const mismatch = mismatched.has(name) ? mismatchMessage(name) : undefined;
@@ -166,6 +169,7 @@ async function prepare(
     takedowns: [...later.files, ...withdrawn],
     refusals,
     kept: isOwn || isNamesake ? kept : [],
+    doubt,
     secretsProblem: found?.damaged?.message,
   };
 }
@@ -241,7 +245,7 @@ async function restoreFile(
 ): Promise<"added" | "withdrawn" | { readonly problem: string }> {
   const { collection, hash, filename, size, origin, at, isGrown } = file;
   const remedy = "upload it again, or restore it from a peer";
-  if (open === undefined) return { problem: `file ${hash} is not in the bucket: ${remedy}` };
+  if (open === undefined) return { problem: `file ${hash} is not in the backup: ${remedy}` };
   const body = open();
   try {
     const options = { collection, filename, sizeBytes: size, sha256: hash, again: false, origin, isExempt: true };
@@ -261,7 +265,7 @@ async function restoreFile(
     if (!(error instanceof IngestError)) throw error;
     // An interrupted file is not a damaged one.
     signal.throwIfAborted();
-    return error.code === "WITHDRAWN" ? "withdrawn" : { problem: `file ${hash} is damaged in the bucket: ${remedy}` };
+    return error.code === "WITHDRAWN" ? "withdrawn" : { problem: `file ${hash} is damaged in the backup: ${remedy}` };
   } finally {
     body.destroy();
   }

@@ -27,6 +27,7 @@ import { dataFiles } from "../../platform/config/data-files.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import { syncFolder } from "../../platform/files/folder-sync.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
+import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { Identity } from "../offload/own-folder.ts";
 import { readBackups } from "./backup-reader.ts";
@@ -40,6 +41,7 @@ import { recordRestoredBackup } from "./restored-backup.ts";
 import type { RestoredSecrets } from "./restored-secrets.ts";
 import type { RestoredTakedowns } from "./restored-takedowns.ts";
 import { selectBackup } from "./select-backup.ts";
+import { describeUnrestored } from "./unrestored.ts";
 
 export interface RestoreParts {
   readonly config: NodeConfig;
@@ -49,6 +51,9 @@ export interface RestoreParts {
   readonly nodeId: () => string;
   /** Opens connections to the pods that may be read replicas. */
   readonly replicas: () => readonly ReplicaSource[];
+  /** Whether this archive has made a backup with files. */
+  readonly hasBackedUpFiles: () => boolean;
+  readonly state: Pick<NodeState, "check">;
   readonly logger: Logger;
 }
 
@@ -65,23 +70,29 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
   const { name, namespace, restoreBackup: at, restoreIfPresent: ifPresent } = config;
   const own = { nodeId: nodeId(), name, namespace };
   const selected = await selectBackup(reader, { own, named, at, ifPresent }, bucket.name);
-  if (selected === undefined) {
-    logger.info({ bucket: bucket.name }, "the bucket has no backup of this archive; starting empty");
-    return;
-  }
+  const hasFiles = selected !== undefined && (await namesFiles(reader.journal(selected.backup)));
+  if (!hasFiles) reportEmptyStart(parts, bucket.name, await describeUnrestored(reader, own.nodeId));
+  if (selected === undefined) return;
   const { backup } = selected;
   // An archive without files gets here at each start, and its own backup would undo its later changes.
-  if ((await readIfExists(journal)) && !(await namesFiles(reader.journal(backup)))) return;
+  if ((await readIfExists(journal)) && !hasFiles) return;
   logger.info({ archive: backup.archive, backupOf: backup.at }, "restoring a backup");
   const draft = `${journal}.restored`;
   const mayBeContinued = (end: JournalPosition) => mayBeContinuedByReplica(parts, end, signal);
   const drafted = await draftRestore({ bucket, reader, selected, draft, mayBeContinued }, signal);
-  await checkIntact(reader, selected, () => createReadStream(draft));
+  const doubt = await checkIntact(reader, selected, () => createReadStream(draft));
+  if (doubt !== undefined) logger.warn(doubt);
+  parts.state.check("restore-in-doubt", () => doubt);
   const { deferred } = drafted;
   const { edits: later, files: withdrawn, restored } = drafted.later;
   const collections = await editsIn(createReadStream(draft), new Set([COLLECTIONS.editKind]));
   const edits = new Map(collections.map((edit) => [editKey(edit), edit]));
-  const required = await requiredRules(reader, selected, madeCollections([...edits.values(), ...later]));
+  const required = await requiredRules(
+    reader,
+    selected,
+    madeCollections([...edits.values(), ...later]),
+    doubt !== undefined,
+  );
   const filled = new Set(restored.copies().flatMap(({ type, collection }) => (type === "added" ? collection : [])));
   const { edits: deferredEdits } = await finalState(Readable.from(deferred, { objectMode: false }));
   const deferredRules = await requiredRules(reader, selected, madeCollections([...deferredEdits.values()]));
@@ -104,6 +115,20 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
   await syncFolder(dataDir);
   await files.installIndexes?.();
   logger.info({ files: drafted.held.size, missing: files.missing.length }, "restored the backup; indexing its files");
+}
+
+function reportEmptyStart(parts: RestoreParts, location: string, others: string | undefined): void {
+  const { config, state, logger, hasBackedUpFiles } = parts;
+  const empty = `${location} has no backup with files for this archive's key or its name "${config.name}", so it has started empty`;
+  if (others === undefined) {
+    logger.info(empty);
+    return;
+  }
+  const cause = `${empty}; there are backups of ${others}`;
+  logger.warn(cause);
+  // In Kubernetes a replacement keeps its name, and the archives of other tenants often share the bucket.
+  if (config.namespace === undefined)
+    state.check("backup-not-restored", () => (hasBackedUpFiles() ? undefined : cause));
 }
 
 async function restoreSecrets(parts: RestoreParts, { secrets, damaged }: RestoredSecrets): Promise<void> {

@@ -19,6 +19,8 @@ export interface Selection {
 export interface SelectedBackup {
   readonly backup: StoredBackup;
   readonly history: History;
+  /** The user has chosen the backup by its name. */
+  readonly isNamed?: boolean;
 }
 
 const NAMES_IN_ERROR = 10;
@@ -42,7 +44,11 @@ export async function selectBackup(
   const history = await readHistory(reader, { ...own, nodeId });
   if (history.backups.length === 0 && ifPresent) return undefined;
   const backup = await selectFrom(reader, history, { ...selection, named, own: { ...own, nodeId } }, bucket);
-  return { backup, history: history.unconfirmed.includes(backup.archive) ? history : withoutNamesakes(history) };
+  return {
+    backup,
+    isNamed: selection.at !== undefined,
+    history: history.unconfirmed.includes(backup.archive) ? history : withoutNamesakes(history),
+  };
 }
 
 /** A restore applies the deletions of the whole history. Those of a namesake would remove this archive's collections. */

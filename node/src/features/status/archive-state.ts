@@ -1,5 +1,6 @@
 /** The input of the status page, and the items that it is turned into. Pure. */
 
+import type { ConfiguredFolders } from "../../buckets/configured-folders.ts";
 import type { AdminStatus } from "../../contract/admin-api.ts";
 import type { ProblemCode } from "../../contract/archive-problems.ts";
 import type { CopySummary } from "../../contract/copy-map.ts";
@@ -49,6 +50,7 @@ export interface MirrorWithFiles {
 /** What describes peers and copies. */
 export interface FederationState extends ArchiveState {
   readonly owner: CollectionOwner;
+  readonly folders?: ConfiguredFolders | undefined;
   /** Names of the collections of this archive. */
   readonly collections: readonly string[];
   /** Of all collections. */

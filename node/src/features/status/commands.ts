@@ -35,7 +35,8 @@ archivedSites:
   url: https://*.OTHER_DOMAIN
   archive: https://archive.DOMAIN`,
   changeBackups: `backup:
-  destination: FOLDER_WITH_BUCKET_SETTINGS
+  destination: { folder: FOLDER_ON_A_SHARE }
+  # Or: destination: FOLDER_WITH_BUCKET_SETTINGS
   schedule: 30 2 * * *`,
   changeCertificate: undefined,
 };
@@ -105,7 +106,8 @@ spec:
 spec:
   backup:
     schedule: 30 2 * * *
-    destinationRef: { name: SECRET }`,
+    destinationRef: { name: SECRET }
+    # Or, for a folder: volume: { claimName: CLAIM }`,
     changeCertificate: `${edit}
 spec:
   tls:

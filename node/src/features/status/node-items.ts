@@ -29,12 +29,19 @@ export function volumeItems({ status }: FederationState, language: Language): re
     : [{ name: areas.storage, state: node.nearlyFull, level: "volume-low" }];
 }
 
-export function bucketItems({ status: { objectStore } }: FederationState, language: Language): readonly StateItem[] {
+export function bucketItems(
+  { status: { objectStore }, folders }: FederationState,
+  language: Language,
+): readonly StateItem[] {
   if (objectStore === undefined) return [];
   const t = STATE_TEXTS[language].node;
   const { isWell, message } = objectStore;
   const checked = isWell === true ? t.available : t.unavailable;
-  const item = { name: t.bucket, state: isWell === undefined ? t.unchecked : checked, reason: reasonOf(message) };
+  const item = {
+    name: folders?.files === undefined ? t.bucket : t.folder,
+    state: isWell === undefined ? t.unchecked : checked,
+    reason: reasonOf(message),
+  };
   if (message || isWell === false) return [{ ...item, level: "bucket-failing" }];
   return [{ ...item, level: isWell === true ? "good" : "waiting" }];
 }
@@ -60,17 +67,17 @@ export function damagedItems({ count, files }: Damage, language: Language): read
 }
 
 export function backupItems(page: FederationState, language: Language): readonly StateItem[] {
-  const { problem, result, uncontinued = [] } = page.status.backup ?? {};
+  const { backup: report = {} } = page.status;
+  const { problem, uncontinued = [] } = report;
   const t = STATE_TEXTS[language].backup;
   const event = "backup-failed";
   const bucket: StateItem = {
-    name: t.bucket,
+    name: page.folders?.backups === undefined ? t.bucket : t.folder,
     state: t.unusable,
     level: "backup-bucket-unusable",
     reason: reasonOf(problem),
     nextStep: t.bucketStep,
-    // The notice of the failed backup names the same cause.
-    notice: result === "Failed" ? undefined : { event, key: "backup bucket", text: `Backups will fail: ${problem}` },
+    notice: failureNotice(report) ?? { event, key: "backup bucket", text: `Backups will fail: ${problem}` },
   };
   const earlier = uncontinued.map(
     ({ backup, archive, files }): StateItem => ({
@@ -111,6 +118,8 @@ function latestBackupItems({ status: { backup }, owner }: FederationState, langu
     ],
   };
   if (result !== "Failed" && !message) return [{ ...item, level: result === undefined ? "waiting" : "good" }];
+  // An unusable destination is the one problem, because no backup can succeed before it is repaired.
+  if (result === "Failed" && backup.problem !== undefined) return [{ ...item, level: "waiting" }];
   const notice = failureNotice(backup);
   const command = commandsFor(owner).backUp;
   return [{ ...item, level: "backup-failed", reason: reasonOf(message), nextStep: t.step, command, notice }];
@@ -131,6 +140,7 @@ function drillItems({ status: { backup } }: FederationState, language: Language)
   if (result === "Untested")
     return [{ ...item, level: "backup-untested", reason: reasonOf(message), nextStep: t.step }];
   if (result === "Succeeded") return [{ ...item, level: "good" }];
+  if (message !== undefined && message === backup.problem) return [{ ...item, level: "waiting" }];
   const notice = { event: "backup-failed", key: `drill ${time}`, text: `A restore drill failed: ${message}` } as const;
   return [{ ...item, level: "backup-drill-failed", reason: reasonOf(message), nextStep: t.step, notice }];
 }

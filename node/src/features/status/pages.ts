@@ -27,6 +27,7 @@ import { copyItems, peerItems } from "./federation-items.ts";
 import { backupItems, bucketItems, certificateItems, damagedItems, nodeItem, replayItems } from "./node-items.ts";
 import type { Problem } from "./problems.ts";
 
+export const BACKUP_PATH = "/_backup";
 export const DRILL_PATH = "/_drill";
 
 interface StatePage extends FederationState {
@@ -37,7 +38,9 @@ interface StatePage extends FederationState {
   readonly damage: Damage;
   readonly campaigns: CampaignList;
   /** Absent without backups. */
-  readonly drill?: { readonly isRunning: boolean; readonly formToken: string } | undefined;
+  readonly backupActions?:
+    | { readonly isBackingUp: boolean; readonly isDrilling: boolean; readonly formToken: string }
+    | undefined;
 }
 
 interface Section {
@@ -50,7 +53,7 @@ interface Section {
 
 export function statePage(page: StatePage, language: Language): string {
   const t = STATE_TEXTS[language];
-  const attention = byCause(page.problems).map((cause) => causeRow(cause, language));
+  const attention = byCause(page.problems).map((cause) => causeRow(cause, page, language));
   const { decisions = 0 } = page;
   const waiting =
     decisions === 0
@@ -67,7 +70,9 @@ ${grid(leading)}<details class="group-more" id="technical"><summary>${t.technica
   return pageOf({ language, title: t.title, main, query: "" });
 }
 
-function causeRow({ lead, related }: Cause, language: Language): Html {
+function causeRow({ lead, related }: Cause, page: StatePage, language: Language): Html {
+  if (lead.code === "backup-failed" || lead.code === "backup-drill-failed")
+    return problemRow(lead, language, backupForm(page, language));
   if (related.length === 0) return problemRow(lead, language);
   const rows = related.map((problem) => problemRow(problem, language));
   const folded = html`<details class="related"><summary>${STATE_TEXTS[language].sameCause(rows.length)}</summary><ul class="plain changes">${rows}</ul></details>`;
@@ -104,7 +109,7 @@ function sectionsOf(page: StatePage, language: Language): Record<"leading" | "te
     {
       ...t.backup,
       items: backupItems(page, language),
-      howToChange: html`${drillForm(page, language)}${howTo(commands.changeBackups)}`,
+      howToChange: html`<div id="drill">${backupForm(page, language)}</div>${howTo(commands.changeBackups)}`,
     },
   ];
   const technical = [
@@ -127,11 +132,16 @@ function sectionsOf(page: StatePage, language: Language): Record<"leading" | "te
   return { leading, technical };
 }
 
-function drillForm({ drill }: StatePage, language: Language): Html | undefined {
-  if (drill === undefined) return undefined;
-  const t = STATE_TEXTS[language].backup.drill;
-  if (drill.isRunning) return html`<p id="drill" role="status">${t.running}</p>`;
-  return html`<form id="drill" class="actions" method="post" action="${DRILL_PATH}">${formTokenField(drill.formToken)}<button>${t.start}</button></form>`;
+function backupForm({ backupActions }: StatePage, language: Language): Html | undefined {
+  if (backupActions === undefined) return undefined;
+  const t = STATE_TEXTS[language].backup;
+  const form = (path: string, label: string): Html =>
+    html`<form method="post" action="${path}">${formTokenField(backupActions.formToken)}<button>${label}</button></form>`;
+  const backup = backupActions.isBackingUp ? html`<p role="status">${t.inProgress}</p>` : form(BACKUP_PATH, t.start);
+  const drill = backupActions.isDrilling
+    ? html`<p role="status">${t.drill.running}</p>`
+    : form(DRILL_PATH, t.drill.start);
+  return html`<div class="actions">${backup}${drill}</div>`;
 }
 
 function link(path: string, { text }: { readonly text: string }): Html {

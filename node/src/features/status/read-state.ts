@@ -1,5 +1,7 @@
 /** Reads the state of the archive for the pages and the problems that describe it. */
+
 import type { ArchiveServices } from "../../archive/archive.ts";
+import type { ConfiguredFolders } from "../../buckets/configured-folders.ts";
 import type { Sync } from "../../federation/sync/sync.ts";
 import type { CollectionOwner } from "../collection-settings/pages.ts";
 import type { CopyService } from "../copies/service.ts";
@@ -10,15 +12,16 @@ interface StateNeeds {
   readonly copies: Pick<CopyService, "summaries">;
   readonly policyProgress: Pick<Sync, "list" | "transfers">;
   readonly owner: CollectionOwner;
+  readonly folders?: ConfiguredFolders;
   readonly archiveState: () => ArchiveState;
 }
 
 const SHOWN_DAMAGED_FILES = 20;
 
 /** Only what is in memory. */
-export function readState({ archiveState, copies, owner, services }: StateNeeds): FederationState {
+export function readState({ archiveState, copies, folders, owner, services }: StateNeeds): FederationState {
   const collections = services.collectionList.all().map(({ name }) => name);
-  return { ...archiveState(), owner, collections, copySummaries: copies.summaries(), nowMs: Date.now() };
+  return { ...archiveState(), owner, folders, collections, copySummaries: copies.summaries(), nowMs: Date.now() };
 }
 
 /** With the progress of the policies, for which missing files are counted. */

@@ -14,7 +14,7 @@ import { readDecisions } from "../decisions/sources.ts";
 import { readMirrors } from "../mirrors/status-items.ts";
 import type { FeatureOptions } from "../options.ts";
 import { STATE_TEXTS } from "./archive-state.ts";
-import { DRILL_PATH, statePage } from "./pages.ts";
+import { BACKUP_PATH, DRILL_PATH, statePage } from "./pages.ts";
 import { readDamage, readFederationState } from "./read-state.ts";
 
 export const statePageRoutes: FastifyPluginAsync<FeatureOptions> = async (app, options) => {
@@ -32,15 +32,24 @@ export const statePageRoutes: FastifyPluginAsync<FeatureOptions> = async (app, o
         allListed(options.campaigns, "ofOtherPages"),
       ]);
       const problems = otherProblems(all, waiting);
-      const drill = options.drills && { isRunning: options.drills.progress.isRunning, formToken: request.formToken };
+      const backupActions = options.drills && {
+        isBackingUp: options.backups?.progress().running !== undefined,
+        isDrilling: options.drills.progress.isRunning,
+        formToken: request.formToken,
+      };
       return sendPage(reply, (language) =>
         statePage(
-          { ...state, problems, mirrors, damage, campaigns, drill, decisions: waiting.decisions.length },
+          { ...state, problems, mirrors, damage, campaigns, backupActions, decisions: waiting.decisions.length },
           language,
         ),
       );
     },
   );
+
+  app.post(BACKUP_PATH, formRoute(ADMINISTRATION), async (request, reply) => {
+    await perform(options, request, BACKUP_OPERATIONS["backup-start"], {});
+    return reply.redirect("/state#drill", 303);
+  });
 
   app.post(DRILL_PATH, formRoute(ADMINISTRATION), async (request, reply) => {
     await perform(options, request, BACKUP_OPERATIONS["backup-drill"], {});

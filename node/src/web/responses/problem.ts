@@ -380,9 +380,9 @@ export const PROBLEMS = {
   },
   "bucket-unavailable": {
     status: 503,
-    title: "The bucket that holds this file is unavailable",
+    title: "The bucket or folder that holds this file is unavailable",
     advice:
-      "Retry after the time in `Retry-After`. `detail` says why the bucket cannot be read; files on the volume are " +
+      "Retry after the time in `Retry-After`. `detail` says why it cannot be read; files on the volume are " +
       "not affected.",
     retryable: true,
     retryAfterMs: 30_000,

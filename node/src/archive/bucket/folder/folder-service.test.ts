@@ -1,4 +1,4 @@
-import { mkdir, readdir, rm, utimes, writeFile } from "node:fs/promises";
+import { chmod, mkdir, readdir, rm, stat, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
@@ -72,6 +72,18 @@ test("the drafts of a crash are removed, but not those that another node is writ
   await utimes(join(drafts, "old"), 0, 0);
   await folder.write("one");
   expect((await readdir(folder.path, { recursive: true })).sort()).toEqual([DRAFTS, `${DRAFTS}/new`, MARKER, "one"]);
+});
+
+test.each([
+  ["777", "770", "660"],
+  ["750", "750", "640"],
+  ["700", "700", "600"],
+])("below a folder with mode %s, folders get %s and files %s", async (top, ofFolder, ofFile) => {
+  await using folder = await folderBucket();
+  await chmod(folder.path, top);
+  await folder.write("a/b/c");
+  const modeOf = async (name: string) => ((await stat(join(folder.path, name))).mode & 0o777).toString(8);
+  expect(await Promise.all([DRAFTS, "a", "a/b", "a/b/c"].map(modeOf))).toEqual([ofFolder, ofFolder, ofFolder, ofFile]);
 });
 
 test("a plain path still means the settings of a bucket, and the error says how to name a folder", async () => {

@@ -135,6 +135,7 @@ async function* piecesOf(parts: AsyncIterable<Buffer> | Buffer[]): AsyncGenerato
 }
 
 function toBucketError(cause: unknown, folder: string): BucketError {
+  if (cause instanceof BucketError) return cause;
   const { code = "" } = cause as NodeJS.ErrnoException;
   if (isNotResponding(cause)) return new BucketError("FOLDER_HANGS", { folder });
   if (code === NO_MARKER) return new BucketError("NO_MARKER", { folder, marker: MARKER });

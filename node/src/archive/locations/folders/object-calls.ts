@@ -6,6 +6,7 @@ import {
   closeSync,
   constants,
   existsSync,
+  fchownSync,
   fstatSync,
   fsyncSync,
   mkdirSync,
@@ -23,7 +24,9 @@ import {
 } from "node:fs";
 import { dirname, join } from "node:path";
 import { NO_FOLDER_FLUSH } from "../../../platform/files/folder-sync.ts";
+import { BucketError } from "../../bucket/errors.ts";
 import { copiedNameOf, DRAFTS, fileNameOf, MARKER, segmentOf } from "./object-names.ts";
+import { denialOf, fileMode, folderMode, isAllowed, shareWithGroup } from "./object-permissions.ts";
 
 interface Target {
   readonly root: string;
@@ -48,8 +51,6 @@ interface Reading extends Target {
 export const NO_MARKER = "NO_MARKER";
 
 const MARKER_TEXT = "archive-node keeps files or backups in this folder, and uses it only while this file exists.\n";
-/** Restricted collections are not for every user of the machine. */
-const MODES = { file: 0o660, folder: 0o770 } as const;
 /** Far more than the clocks of two machines differ. */
 const ABANDONED_MS = 24 * 3_600_000;
 /** FAT has the coarsest times. */
@@ -59,7 +60,7 @@ const LASTING_LEVELS = 2;
 const ABSENT = ["ENOENT", "ENOTDIR"];
 
 export const OBJECT_CALLS = {
-  writeMarker: ({ root }: Target): boolean => writeMarker(root),
+  writeMarker: ({ root }: Target): boolean => explainingDenials(root, () => writeMarker(root)),
   listKeys: marked(listKeys),
   statObjects: marked(({ root, keys }: Target & { readonly keys: readonly string[] }) =>
     keys.flatMap((key) => {
@@ -87,7 +88,12 @@ export const OBJECT_CALLS = {
  */
 export function writeMarker(root: string): boolean {
   if (statOf(join(root, MARKER)) !== undefined) return false;
-  writeFileSync(join(root, MARKER), MARKER_TEXT, { flush: true });
+  withNewFile(root, join(root, MARKER), (fd) => {
+    // If root marks the folder, its owner must still be able to copy all of it.
+    isAllowed(() => fchownSync(fd, statSync(root).uid, -1));
+    writeFileSync(fd, MARKER_TEXT);
+    fsyncSync(fd);
+  });
   flushFolder(root);
   return true;
 }
@@ -97,14 +103,24 @@ function marked<Input extends Target, Result>(step: (input: Input) => Result): (
   const check = ({ root }: Input): void => {
     if (statOf(join(root, MARKER)) === undefined) throw Object.assign(new Error("no marker"), { code: NO_MARKER });
   };
-  return (input) => {
-    check(input);
-    try {
-      return step(input);
-    } finally {
+  return (input) =>
+    explainingDenials(input.root, () => {
       check(input);
-    }
-  };
+      try {
+        return step(input);
+      } finally {
+        check(input);
+      }
+    });
+}
+
+function explainingDenials<T>(root: string, step: () => T): T {
+  try {
+    return step();
+  } catch (error) {
+    const denial = ignoring(ABSENT, () => denialOf(root, error as NodeJS.ErrnoException));
+    throw denial === undefined ? error : new BucketError("FOLDER_DENIED", denial);
+  }
 }
 
 /** The keys with this beginning, up to and including their next slash, in order. */
@@ -136,11 +152,14 @@ function readObject({ root, key, position, length, isDirect }: Reading) {
 /** Flushes each piece, because flushing a whole file could take minutes. */
 function writeDraft(input: Draft & { readonly position: number; readonly bytes: Uint8Array }): void {
   const { root, draft, position, bytes } = input;
-  if (position === 0) ignoring(["EEXIST"], () => mkdirSync(join(root, DRAFTS), MODES.folder));
-  withFile(join(root, DRAFTS, draft), position === 0 ? "w" : "r+", (fd) => {
+  const write = (fd: number): void => {
     for (let at = 0; at < bytes.length; ) at += writeSync(fd, bytes, at, bytes.length - at, position + at);
     fsyncSync(fd);
-  });
+  };
+  if (position === 0) {
+    ensureFolder(root, join(root, DRAFTS));
+    withNewFile(root, join(root, DRAFTS, draft), write);
+  } else withFile(join(root, DRAFTS, draft), "r+", write);
 }
 
 function commitDraft({ root, key, draft, sizeBytes }: Draft & { readonly sizeBytes: number }): void {
@@ -151,7 +170,7 @@ function commitDraft({ root, key, draft, sizeBytes }: Draft & { readonly sizeByt
   if (previous?.size === sizeBytes && written.mtimeMs <= previous.mtimeMs) {
     ignoring(["EPERM"], () => utimesSync(from, written.atime, new Date(previous.mtimeMs + TIME_STEP_MS)));
   }
-  mkdirSync(dirname(to), { recursive: true, mode: MODES.folder });
+  for (const folder of foldersOf(root, key).toReversed()) ensureFolder(root, folder);
   renameSync(from, to);
   for (const folder of [...foldersOf(root, key), root]) flushFolder(folder);
 }
@@ -183,8 +202,27 @@ const statOf = (path: string): Stats | undefined => ignoring(ABSENT, () => statS
 const remove = (path: string): void => ignoring(ABSENT, () => unlinkSync(path));
 const flushFolder = (path: string): void => ignoring([...NO_FOLDER_FLUSH], () => withFile(path, "r", fsyncSync));
 
-function withFile<T>(path: string, flags: string | number, use: (fd: number) => T): T {
-  const fd = openSync(path, flags, MODES.file);
+function ensureFolder(root: string, path: string): void {
+  if (statOf(path) !== undefined) return;
+  const top = statSync(root);
+  ignoring(["EEXIST"], () => {
+    mkdirSync(path, folderMode(top));
+    // Another member of the group could have put a link in its place.
+    withFile(path, constants.O_DIRECTORY | constants.O_NOFOLLOW, (fd) => shareWithGroup(fd, top));
+  });
+}
+
+function withNewFile(root: string, path: string, write: (fd: number) => void): void {
+  const top = statSync(root);
+  const shareAndWrite = (fd: number): void => {
+    shareWithGroup(fd, top);
+    write(fd);
+  };
+  withFile(path, constants.O_WRONLY | constants.O_CREAT | constants.O_NOFOLLOW, shareAndWrite, fileMode(top));
+}
+
+function withFile<T>(path: string, flags: string | number, use: (fd: number) => T, mode?: number): T {
+  const fd = openSync(path, flags, mode);
   try {
     return use(fd);
   } finally {

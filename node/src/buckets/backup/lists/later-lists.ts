@@ -18,7 +18,8 @@ const PAUSE = { factor: 10, maxMs: 5 * 60_000 } as const;
 
 export function createLaterLists({ services, backups, nodeId, state, ...parts }: Parts): Component {
   const { collectionList, withdrawnPages, withdrawals } = services;
-  const report = state.reporter("backup-lacks-restrictions");
+  let failure: string | undefined;
+  state.check("backup-lacks-restrictions", () => (backups.status()?.problem === undefined ? failure : undefined));
   let sent: { readonly mark?: string; readonly key?: string | undefined } = {};
   const run = async (signal: AbortSignal): Promise<number> => {
     const { check, available = [] } = backups.status() ?? {};
@@ -30,11 +31,11 @@ export function createLaterLists({ services, backups, nodeId, state, ...parts }:
       const { sendLaterRestrictions } = await import("./bucket-lists.ts");
       sent = { mark, key: await sendLaterRestrictions({ ...parts, archive: nodeId(), previous: sent.key }, signal) };
     }
-    report(undefined);
+    failure = undefined;
     return POLL_MS + Math.min(PAUSE.maxMs, PAUSE.factor * (performance.now() - beganMs));
   };
   const onError = (error: unknown): number => {
-    report(`recent restrictions may be missing from the plain lists of the backups: ${reportedMessage(error)}`);
+    failure = `recent restrictions may be missing from the plain lists of the backups: ${reportedMessage(error)}`;
     return POLL_MS;
   };
   const scheduler = new Scheduler({ schedule: {}, run, onError });

@@ -66,7 +66,7 @@ export class UnknownFiles implements Component, Postponements {
     parts.state.check("files-unknown", () => {
       const { length } = this.#stored.files;
       if (length === 0) return undefined;
-      return `the restored backup does not know ${length} of the files in the bucket, probably added after it: see the page /unknown-files, or run archive-node restore unknown`;
+      return `the restored backup does not know ${length} of the files in the bucket or folder, probably added after it: see the page /unknown-files, or run archive-node restore unknown`;
     });
   }
 

@@ -3682,6 +3682,7 @@ export interface Texts {
       };
       readonly nearlyFull: string;
       readonly bucket: string;
+      readonly folder: string;
       readonly available: string;
       readonly unavailable: string;
       readonly unchecked: string;
@@ -3855,6 +3856,9 @@ export interface Texts {
         readonly running: string;
       };
       readonly bucket: string;
+      readonly folder: string;
+      readonly start: string;
+      readonly inProgress: string;
       readonly unusable: string;
       readonly bucketStep: string;
       readonly uncontinued: string;

@@ -1,0 +1,74 @@
+/**
+ * Who may use what the node writes into a folder that serves as a bucket. A file share compares user numbers, which differ
+ * between servers, so access goes through the group of the top folder.
+ */
+import { accessSync, constants, fchmodSync, fchownSync, fstatSync, type Stats, statSync } from "node:fs";
+import { dirname } from "node:path";
+
+const { R_OK, W_OK, X_OK } = constants;
+const SET_GROUP_ID = 0o2000;
+/** SMB and FAT take owners and modes from the mount, and a user cannot choose a group of which it is no member. */
+const REFUSALS: readonly unknown[] = ["EPERM", "EACCES", "EINVAL", "ENOTSUP", "EOPNOTSUPP", "ENOSYS"];
+
+/** Others get nothing, because restricted collections are not for every user of the machine. */
+export const fileMode = (top: Stats): number => 0o600 | (top.mode & 0o060);
+export const folderMode = (top: Stats): number => 0o700 | (top.mode & 0o070);
+
+/** Gives a new file or folder the group of the top folder and that group's permissions, whatever the umask. */
+export function shareWithGroup(fd: number, top: Stats): void {
+  if (fstatSync(fd).gid !== top.gid) isAllowed(() => fchownSync(fd, -1, top.gid));
+  const made = fstatSync(fd);
+  const mode = made.isDirectory() ? folderMode(top) : fileMode(top);
+  if (made.gid !== top.gid || (made.mode & 0o777) === mode) return;
+  // systemd's RestrictSUIDSGID refuses any mode with the set-group-ID bit, even if the folder has inherited it.
+  if (!isAllowed(() => fchmodSync(fd, mode | (made.mode & SET_GROUP_ID)))) isAllowed(() => fchmodSync(fd, mode));
+}
+
+export interface Denial {
+  readonly folder: string;
+  /** The file or folder whose permissions are in the way. */
+  readonly path: string;
+  readonly owner: { readonly user: number; readonly group: number; readonly mode: string };
+  /** The node's user number. */
+  readonly user: number;
+  /** The group of the top folder. Absent if a folder above it is in the way. */
+  readonly group?: { readonly id: number; readonly isMember: boolean };
+}
+
+/** @returns `undefined` unless the permissions of a file or folder explain the error */
+export function denialOf(
+  folder: string,
+  error: NodeJS.ErrnoException & { readonly dest?: string },
+): Denial | undefined {
+  if (error.code !== "EACCES") return undefined;
+  const isChange = ["mkdir", "rename", "rmdir", "unlink"].includes(error.syscall ?? "");
+  const [path] = [error.path, error.dest].flatMap((one) => (one && obstacleTo(one, isChange)) ?? []);
+  if (path === undefined) return undefined;
+  const { uid, gid, mode } = statSync(path);
+  const owner = { user: uid, group: gid, mode: (mode & 0o7777).toString(8) };
+  const denial = { folder, path, owner, user: process.geteuid?.() ?? -1 };
+  if (path.length < folder.length) return denial;
+  const id = statSync(folder).gid;
+  return { ...denial, group: { id, isMember: process.getgroups?.().includes(id) === true } };
+}
+
+function obstacleTo(path: string, isChange: boolean): string | undefined {
+  const denies = (one: string, mode: number) => !isAllowed(() => accessSync(one, mode));
+  const above: string[] = [];
+  for (let at = path; at !== dirname(at); at = dirname(at)) above.unshift(dirname(at));
+  const closed = above.find((one) => denies(one, X_OK));
+  if (closed !== undefined) return closed;
+  const isRead = !isChange && statSync(path, { throwIfNoEntry: false }) !== undefined;
+  const needed = isRead ? path : dirname(path);
+  return denies(needed, isRead ? R_OK : W_OK) ? needed : undefined;
+}
+
+export function isAllowed(call: () => void): boolean {
+  try {
+    call();
+    return true;
+  } catch (error) {
+    if (REFUSALS.includes((error as NodeJS.ErrnoException).code)) return false;
+    throw error;
+  }
+}

@@ -1,0 +1,125 @@
+/**
+ * A replacement server lacks its key, or finds the newest backup damaged.
+ *
+ * @module-tag system
+ */
+import { cp, rm } from "node:fs/promises";
+import { join } from "node:path";
+import { Readable } from "node:stream";
+import { text } from "node:stream/consumers";
+import { expect, test } from "vitest";
+import { FULL_ACCESS } from "../../../node/src/archive/bucket/access.ts";
+import { openBucketOfSecret } from "../../../node/src/archive/bucket/open-bucket.ts";
+import { nodeClient } from "../../testkit/clients/node-client.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { simulatedBucket } from "../../testkit/simulation/bucket.ts";
+import { world } from "../../testkit/simulation/world.ts";
+import { tempDir } from "../../testkit/temp-dir.ts";
+
+const { signal } = new AbortController();
+const [fern, moss] = [sampleFile({ name: "fern", pages: 3 }), sampleFile({ name: "moss", pages: 1 })];
+
+async function backedUp(stack: AsyncDisposableStack) {
+  const destination = stack.use(await simulatedBucket()).secrets.all;
+  const { archive } = await MirrorArchive.startAll(stack, "archive");
+  const command = (...args: readonly string[]) => runCommandInProcess(...args, "--data", archive.place.dataDir);
+  const [keys, saved] = [join(archive.place.dataDir, "keys"), stack.use(await tempDir("keys")).path];
+  await cp(keys, saved, { recursive: true });
+  await command("collection", "add", "town", "--access", "Public");
+  await archive.upload("default", fern);
+  await archive.upload("town", moss);
+  await archive.restart(() =>
+    archive.configure({ name: "old-host", backup: { destination }, restoreFrom: destination, restoreIfPresent: true }),
+  );
+  await world.pass("20s");
+  return {
+    archive,
+    command,
+    bucket: stack.use(await openBucketOfSecret(destination, FULL_ACCESS)),
+    status: async () => (await command("status", "--json")).stdout,
+    replace: async (hasKey: boolean, config: object) => {
+      await archive.restart(async () => {
+        await rm(archive.place.dataDir, { recursive: true });
+        if (hasKey) await cp(saved, keys, { recursive: true });
+        await archive.configure(config);
+      });
+      await world.pass("20s");
+    },
+  };
+}
+
+test("an empty start names the other backups, until the archive has their key or a backup of its own files", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { archive, command, status, replace } = await backedUp(stack);
+  const named = new RegExp(`backup-not-restored.*old-host.*node ${archive.id}, .*Z, 2 files`, "s");
+  await replace(false, { name: "new-host" });
+  expect(await status()).toMatch(named);
+  await archive.restart();
+  expect(await status()).toMatch(named);
+  await replace(true, {});
+  expect(await archive.shows("default", fern.urls[0])).toBe(true);
+  expect(await status()).not.toMatch(/backup-not-restored|identity-missing/);
+
+  await replace(false, { name: "annex" });
+  await archive.upload("default", moss);
+  expect(await status()).toContain("backup-not-restored");
+  await command("backup");
+  expect(await status()).not.toContain("backup-not-restored");
+});
+
+const cut = (content: string) => content.slice(0, -10);
+
+test.each([
+  ["an early line", "at start", "journal.ndjson", (content: string) => content.replace("fern", "fErn"), false],
+  ["the journal's end", "at start", "journal.ndjson", cut, true],
+  ["the journal's end", "live", "journal.ndjson", cut, true],
+  ["the summary", "at start", "summary.json", cut, true],
+])(
+  "after damage to %s, the offered backup is restored %s with later takedowns",
+  async (_part, when, name, damage, isInDoubt) => {
+    await using stack = new AsyncDisposableStack();
+    const { archive, command, bucket, status, replace } = await backedUp(stack);
+    const withdraw = async (address = "") => {
+      await archive.place.ask("withdraw-page", { collection: "default", address, reason: "court order" });
+      await world.pass("20s");
+    };
+    await withdraw(fern.urls[1]);
+    await command("backup");
+    await withdraw(fern.urls[2]);
+    const [newest, older = ""] = (await archive.place.ask("backup-status", {})).last.available ?? [];
+    const object = (await bucket.find(`backups/${archive.id}/${newest}/${name}`, signal))!;
+    await bucket.write(
+      object.key,
+      Readable.from([Buffer.from(damage(await text(bucket.read(object, signal))))]),
+      signal,
+    );
+    const { stderr } = await command("restore");
+    expect(stderr).toContain(`restore --backup ${older}`);
+    expect(stderr).not.toContain("delete");
+
+    if (when === "live") {
+      await replace(true, { restoreFrom: undefined, restoreIfPresent: undefined });
+      expect(await command("restore", "--backup", older)).toMatchObject({
+        exitCode: 0,
+        stderr: expect.stringContaining("are private") as string,
+      });
+    } else {
+      await replace(true, { restoreBackup: older });
+      expect((await status()).includes("restore-in-doubt")).toBe(isInDoubt);
+    }
+    await archive.restart();
+    await using reader = nodeClient(archive.node.url, { ca: archive.node.caPem });
+    const isPublic = async (collection: string, url = "") =>
+      (await reader.call(`/${collection}/2026id_/${url}`)).status === 200;
+    const shown = () =>
+      Promise.all([isPublic("town", moss.urls[0]), ...fern.urls.map((url) => isPublic("default", url))]);
+    if (isInDoubt) {
+      expect(await shown()).toEqual([false, false, false, false]);
+      await command("collection", "lift", "default");
+      await command("collection", "set", "town", "--access", "Public");
+    }
+    expect(await shown()).toEqual([true, true, false, false]);
+  },
+);
