@@ -5,6 +5,7 @@ import { lockDataFolder } from "../archive/storage/data-lock.ts";
 import { recoveryKeyHash } from "../contract/delegation.ts";
 import { parseHash } from "../contract/hash-input.ts";
 import { IdentityError } from "../federation/identity/errors.ts";
+import { readDelegation } from "../federation/identity/key-damage.ts";
 import { readKeyFile } from "../federation/identity/key-files.ts";
 import { localNodeId } from "../federation/identity/local-identity.ts";
 import {
@@ -61,7 +62,9 @@ export async function protectIdentityIn(dataDir: string, keyFile: string): Promi
 export async function recoverIdentityIn(dataDir: string, keyFile: string, lost: string | undefined): Promise<Moved> {
   using _lock = lockDataFolder(dataDir);
   const { keys } = localFilesOf(dataDir);
-  const old = parseHash(lost ?? (await localNodeId(keys)) ?? "");
+  // If the key is damaged, the delegation still names the identity.
+  const held = await localNodeId(keys).catch(async () => (await readDelegation(keys))?.node_id);
+  const old = parseHash(lost ?? held ?? "");
   if (old === undefined) {
     throw new StartError("BAD_USAGE", { reason: "specify the lost identity with --node-id: 64 hexadecimal digits" });
   }

@@ -53,6 +53,7 @@ export const PROBLEM_KINDS = {
   ),
   "folder-unresponsive": error("storage", "a mounted folder does not respond", "Check the file server."),
   "file-damaged": error("storage", "a stored file is missing or damaged", "Upload or restore an intact copy."),
+  "key-damaged": error("storage", "a key file is missing or damaged", "Import the exported identity key."),
   "files-unknown": warning(
     "storage",
     "the bucket or folder has files that the archive lacks",

@@ -43,14 +43,15 @@ export function recoveryKeyHash(recoveryPublicKey: KeyObject): string {
 /**
  * Authorizes `servicePublicKey` to act for the identity during `period`.
  *
- * @param recoveryPublicKey - its private key can move the identity
+ * @param recovery - the public half of the key that can move the identity, or its hash
  */
 export function signDelegation(
   identityKey: KeyObject,
   servicePublicKey: KeyObject,
   period: DelegationPeriod,
-  recoveryPublicKey?: KeyObject,
+  recovery?: KeyObject | string,
 ): Delegation {
+  const hash = typeof recovery === "object" ? recoveryKeyHash(recovery) : recovery;
   const identityPublicKey = createPublicKey(identityKey);
   const delegation = {
     node_id: nodeIdOf(identityPublicKey),
@@ -58,7 +59,7 @@ export function signDelegation(
     not_before: period.notBefore,
     not_after: period.notAfter,
     identity_key: spkiOf(identityPublicKey).toString("base64url"),
-    ...(recoveryPublicKey === undefined ? {} : { recovery_key_hash: recoveryKeyHash(recoveryPublicKey) }),
+    ...(hash === undefined ? {} : { recovery_key_hash: hash }),
   };
   return { delegation, sig: signValue(DOMAINS.delegation, delegation, identityKey) };
 }

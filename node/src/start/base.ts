@@ -1,5 +1,6 @@
 /** The first stage of a primary and of a read replica: its identity, its archive, its settings and its logins. */
 import { createCoordination } from "../federation/coordination/create-coordination.ts";
+import { createKeyUpkeep } from "../federation/identity/key-upkeep.ts";
 import { type NodeIdentity, openIdentity } from "../federation/identity/node-identity.ts";
 import { FileWatcher } from "../platform/config/file-watcher.ts";
 import { NodeState } from "../platform/lifecycle/node-state.ts";
@@ -50,8 +51,10 @@ export async function openBase(loaded: Role, logger: Logger, { rootLogger = logg
       logger.warn({ err: error, files }, "changed files not loaded; the previous ones stay in use"),
     );
   };
+  const keyFiles = { keys: config.files.keys, accessTokenFile: identity.tokenFile };
   return {
     ...{ loaded, config, logger, registry, state, identity, nodeId, archive, services, ofOperator, shared, watchFiles },
+    keyUpkeep: loaded.embedded ? createKeyUpkeep(keyFiles, { state, logger, now: () => new Date() }) : undefined,
     work: new RunningWork(),
     metrics: createHttpMetrics(registry),
     secrets: openSecrets(config.dataDir, identity),

@@ -3,6 +3,7 @@ import type { ArchiveServices } from "../archive/archive.ts";
 import type { CollectionList } from "../archive/collections/collection-list.ts";
 import type { Peering } from "../federation/create-peering.ts";
 import { createIdentityExports, type IdentityExports } from "../federation/identity/identity-exports.ts";
+import type { KeyUpkeep } from "../federation/identity/key-upkeep.ts";
 import type { NodeIdentity } from "../federation/identity/node-identity.ts";
 import type { CollectionRecords } from "../federation/mirrors/records/interfaces.ts";
 import type { FederationSettings } from "../federation/settings/federation-settings.ts";
@@ -12,6 +13,7 @@ interface Parts {
   readonly loaded: LoadedConfig;
   readonly services: Pick<ArchiveServices, "collections" | "trash">;
   readonly identity: Pick<NodeIdentity, "reloadKeys">;
+  readonly keyUpkeep: KeyUpkeep | undefined;
   readonly peers: Pick<Peering, "links">;
   readonly peerSettings: Pick<FederationSettings, "peers" | "groups">;
   readonly nodeId: () => string;
@@ -33,6 +35,7 @@ export function createExports(parts: Parts): IdentityExports {
     keysFolder: loaded.config.files.keys,
     hasKey: loaded.embedded,
     nodeId,
+    verify: async () => (await parts.keyUpkeep?.verify()) ?? [],
     isNeeded: () => loaded.config.backup !== undefined || ownsMirroredCollections(collectionList, records),
     isUnused: async () =>
       // The folder in a bucket is named after the node id at the start, and the next start would look in another.

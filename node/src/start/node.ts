@@ -9,7 +9,6 @@ import { createRestore } from "../buckets/backup/backups.ts";
 import { createMissingFileCheck } from "../buckets/backup/missing-files.ts";
 import { recoveryJournal } from "../buckets/offload/readers/bucket-journal.ts";
 import { checkpointAdoption } from "../collect/crawl/failover/adopt-checkpoints.ts";
-import { IdentityRenewal } from "../federation/identity/identity-renewal.ts";
 import { importFormerPromises } from "../federation/sync/replication/former-promises.ts";
 import { dataFiles } from "../platform/config/data-files.ts";
 import { type Logger, withPeerNames } from "../platform/observability/logging.ts";
@@ -67,7 +66,6 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
     void gossip.gossip.keysChanged();
     void secretUpkeep.keysChanged();
   });
-  const keyFiles = { keys: config.files.keys, accessTokenFile: identity.tokenFile };
   const { holdings, offloads, stored } = services;
 
   // They start in this order and stop in reverse.
@@ -87,7 +85,7 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
     archive,
     createMissingFileCheck({ config, state, logger, holdings, offloads }),
     watcher,
-    loaded.embedded ? new IdentityRenewal(keyFiles, () => new Date(), logger) : undefined,
+    base.keyUpkeep,
     ...base.shared.components,
     base.responses,
     node.peerSettings,

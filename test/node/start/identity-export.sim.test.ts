@@ -1,11 +1,12 @@
 /** The identity key is exported in the browser and by a command, and gives an empty folder the same identity. */
-import { readFile, stat, writeFile } from "node:fs/promises";
+import { readFile, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { readNodeKeys } from "../../../node/src/federation/identity/key-files.ts";
 import { logIn } from "../../testkit/clients/logged-in.ts";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import { world } from "../../testkit/simulation/world.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 
 const DEADLINE_MS = 120_000;
@@ -62,3 +63,43 @@ test(
   },
   DEADLINE_MS,
 );
+
+test("a damaged identity key is reported, stops the next start, and is repaired from the export", async () => {
+  await using dir = await tempDir("identity-export");
+  const at = (name: string) => join(dir.path, name);
+  const run = (...args: string[]) => runCommandInProcess(...args, "--data", at("data"));
+  const withFile = (verb: string, file: string) => run("identity", verb, at(file), "--passphrase-file", at("words"));
+  await writeFile(at("words"), PASSPHRASE);
+  await run("identity");
+  await withFile("export", "former.pem");
+  const { stdout: nodeId } = await run("identity", "rotate");
+  await withFile("export", "key.pem");
+  await writeFile(at("recovery.pem"), (await runCommandInProcess("identity", "new-key")).stdout);
+  expect(await run("identity", "protect", at("recovery.pem"))).toMatchObject({ exitCode: 0 });
+  {
+    await using node = await startTestNode({ dataDir: at("data") });
+    const person = await logIn(node);
+    const pem = await readFile(at("data/keys/identity.key"), "utf8");
+    await writeFile(at("data/keys/identity.key"), pem.slice(0, 70) + (pem[70] === "B" ? "C" : "B") + pem.slice(71));
+    await world.pass("70m");
+    expect((await run("status", "--json")).stdout).toContain("key-damaged");
+    expect(await run("verify")).toMatchObject({
+      exitCode: 1,
+      stdout: expect.stringContaining(nodeId.trim()) as string,
+    });
+    expect((await withFile("export", "damaged.pem")).stderr).toContain("identity.key: is damaged");
+    expect(await person.send("/identity", "/identity", { passphrase: PASSPHRASE, repeated: PASSPHRASE })).toBe(409);
+    expect((await person.get("/state")).text).toContain("identity.key: is damaged");
+  }
+  await expect(startTestNode({ dataDir: at("data") })).rejects.toThrow("identity.key: is damaged");
+  expect((await withFile("import", "former.pem")).stderr).toContain("already has the identity");
+  await writeFile(at("data/keys/sealing.keys"), "damaged");
+  expect(await withFile("import", "key.pem")).toMatchObject({ exitCode: 0, stdout: nodeId });
+
+  await using _repaired = await startTestNode({ dataDir: at("data") });
+  expect(await run("verify")).toMatchObject({ exitCode: 0 });
+  await rm(at("data/keys"), { recursive: true });
+  await world.pass("70m");
+  expect((await run("status", "--json")).stdout).toContain("the keys are missing");
+  await expect(stat(at("data/keys/identity.key"))).rejects.toThrow("ENOENT");
+});

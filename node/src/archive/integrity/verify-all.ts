@@ -9,6 +9,8 @@ export interface Verification {
   readonly found: number;
   /** The files that are not repaired yet; at most a thousand. */
   readonly damaged: readonly DamagedFile[];
+  /** What is wrong with each damaged key file, if there are any. */
+  readonly damagedKeys?: readonly string[];
 }
 
 /** Reads every file at full speed. @throws {StorageError} if a file cannot be checked; the signal's reason */

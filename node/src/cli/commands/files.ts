@@ -120,16 +120,17 @@ export const COMMANDS: Commands = {
     isLocalOnly: true,
     description:
       "Reads all stored files in full, also from buckets and sources, and lists those that are missing or damaged. " +
-      "The node repairs them from its peers. Needs a running node. Exits with 1 if some are not repaired yet. " +
+      "The node repairs them from its peers. Also checks the keys in the data folder. Needs a running node. Exits with 1 if some are not repaired yet. " +
       "In an archive with read replicas, it checks only the pod in which it runs.",
     run: async (_input, { call, show }) => {
       const result = await call("verify", {});
-      const { checked, found, damaged } = result;
+      const { checked, found, damaged, damagedKeys = [] } = result;
       const summary = `${checked} files checked, ${found} found missing or damaged\n`;
       const table = damaged.length === 0 ? "" : `not repaired yet:\n${tableOf(damaged, columnsOf("hash", "fault"))}`;
       const note = "archive-node: only the files of this read replica were checked, not those of other pods";
-      await show(result, `${summary}${table}`, result.member === "replica" && note);
-      return damaged.length === 0 ? EXIT_CODES.ok : EXIT_CODES.damaged;
+      const keys = damagedKeys.map((cause) => `${cause}\n`).join("");
+      await show(result, `${summary}${keys}${table}`, result.member === "replica" && note);
+      return damaged.length + damagedKeys.length === 0 ? EXIT_CODES.ok : EXIT_CODES.damaged;
     },
   }),
 };

@@ -1,5 +1,6 @@
 /** `archive-node identity`: prints, exports, replaces or revokes the node's identity. */
 
+import { generateKeyPairSync } from "node:crypto";
 import { open } from "node:fs/promises";
 import { lockDataFolder } from "../../archive/storage/data-lock.ts";
 import { messageOf } from "../../contract/coded-error.ts";
@@ -48,7 +49,8 @@ export const COMMANDS: Commands = {
     },
   }),
   "identity import": command({
-    description: "Gives a data folder the identity in an exported file. It never replaces another identity.",
+    description:
+      "Gives a data folder the identity in an exported file, or repairs its damaged keys from that file. It never replaces another identity.",
     operands: ["FILE"],
     options: { ...DATA, ...PASSPHRASE, ...JSON_OUTPUT },
     run: async ({ data, file, passphraseFile }, io) => {
@@ -91,6 +93,15 @@ export const COMMANDS: Commands = {
         nodeId,
         `protected: move ${keyfile} to a safe place away from this machine, and start the node`,
       );
+    },
+  }),
+  "identity new-key": command({
+    description:
+      "Prints a new, unencrypted private key, such as a recovery key for `identity protect`. It changes no archive.",
+    options: { ...JSON_OUTPUT },
+    run: async (_input, { show }) => {
+      const key = generateKeyPairSync("ed25519").privateKey.export({ type: "pkcs8", format: "pem" }).toString();
+      return show({ key }, key.trimEnd());
     },
   }),
   "identity recover": command({

@@ -29,6 +29,7 @@ export const StoredFilesCheck = Type.Object({
     Type.Object({ hash: Hash, fault: Type.Enum(["missing", "damaged"]), reason: text("What is wrong") }),
     "Files that are not repaired yet; at most a thousand",
   ),
+  damagedKeys: Type.Optional(list(text("What is wrong"), "Key files that are missing or damaged, if there are any")),
   member: Type.Optional(Type.Literal("replica", { description: "A read replica has checked only its own files" })),
 });
 

@@ -17,12 +17,12 @@ export interface IdentityPage extends IdentityExportState {
   readonly nodeId: string;
   readonly owner: CollectionOwner;
   readonly formToken: string;
-  readonly refusal?: "tooShort" | "different" | undefined;
+  readonly refusal?: "tooShort" | "different" | "damaged" | undefined;
 }
 
 export function identityPage(page: IdentityPage, language: Language): string {
   const t = TEXTS[language];
-  const refusals = { tooShort: t.tooShort(PASSPHRASE_CHARS.min), different: t.different };
+  const refusals = { tooShort: t.tooShort(PASSPHRASE_CHARS.min), different: t.different, damaged: t.damaged };
   const main = html`<h1>${t.card.title}</h1>${errorNotice(page.refusal && refusals[page.refusal])}<p>${t.introduction}</p>
 <p class="facts">${t.nodeId(urlText(page.nodeId))}</p>
 ${page.hasKey ? exportForm(page, language) : keptElsewhere(page, language)}`;

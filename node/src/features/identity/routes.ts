@@ -32,6 +32,7 @@ export const identityPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asy
     if (!identityExports.state().hasKey) return show(reply.code(409));
     if (passphrase.length < PASSPHRASE_CHARS.min) return show(reply.code(400), "tooShort");
     if (passphrase !== repeated) return show(reply.code(400), "different");
+    if ((await identityExports.verify()).length > 0) return show(reply.code(409), "damaged");
     const { nodeId, text } = await identityExports.create(passphrase);
     await changes.record(authorOf(callerOf(request)), { action: "export-identity", subject: nodeId });
     const disposition = `attachment; filename="identity-${nodeId.slice(0, 12)}.pem"`;

@@ -1,6 +1,6 @@
 /** Exports the identity of a key folder, imports one, and remembers that the current key has been exported. */
 
-import { createPrivateKey, createPublicKey } from "node:crypto";
+import { createPublicKey } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -12,8 +12,16 @@ import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import { writeDurably } from "../../platform/files/durable-file.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import { IdentityError } from "./errors.ts";
-import { IDENTITY_KEY_FILE, readKeyFile, readOwnMoves, readSealingKeys } from "./key-files.ts";
-import { delegateAgain, localNodeId, RECOVERY_PUBLIC_FILE } from "./local-identity.ts";
+import { findKeyDamage, readDelegation, refuseKeyDamage, requireIdentityKey, withDigest } from "./key-damage.ts";
+import {
+  IDENTITY_KEY_FILE,
+  RECOVERY_PUBLIC_FILE,
+  readKeyFile,
+  readNodeKeys,
+  readOwnMoves,
+  readSealingKeys,
+} from "./key-files.ts";
+import { delegateAgain, localNodeId } from "./local-identity.ts";
 
 /** In the key folder, so that a command can write it while the node runs. */
 const LAST_EXPORT_FILE = "last-export.json";
@@ -23,11 +31,10 @@ export interface IdentityExport {
   readonly text: string;
 }
 
-/** @throws {IdentityError} `NO_IDENTITY_KEY`, `BAD_KEY_FILE`; {KeyExportError} `WEAK_PASSPHRASE` */
+/** @throws {IdentityError} `NO_IDENTITY_KEY`, `BAD_KEY_FILE`, `KEY_DAMAGED`; {KeyExportError} `WEAK_PASSPHRASE` */
 export async function exportIdentity(keysFolder: string, passphrase: string): Promise<IdentityExport> {
-  const pem = await readKeyFile(join(keysFolder, IDENTITY_KEY_FILE));
-  if (pem === undefined) throw new IdentityError("NO_IDENTITY_KEY", { folder: keysFolder });
-  const key = createPrivateKey(pem);
+  await refuseKeyDamage(keysFolder);
+  const key = await requireIdentityKey(keysFolder);
   const recoveryKey = await readKeyFile(join(keysFolder, RECOVERY_PUBLIC_FILE));
   const sealingKeys = await readKeyFile(join(keysFolder, KEY_FILES.sealingKeys));
   const moves = await readOwnMoves(keysFolder);
@@ -41,35 +48,52 @@ export async function recordExport(keysFolder: string, nodeId: string, now: Date
 }
 
 /**
- * The key is written last, so that an interrupted import can be repeated.
+ * Gives a folder an identity. If it has that identity already, only its damaged files are replaced.
  *
  * @throws {KeyExportError} `BAD_EXPORT`
- * @throws {IdentityError} `OTHER_IDENTITY`
+ * @throws {IdentityError} `OTHER_IDENTITY`; `KEY_DAMAGED` if the export cannot repair a file
  */
 export async function importIdentity(keysFolder: string, text: string, passphrase: string, now: Date): Promise<void> {
   const identity = decryptIdentity(text, passphrase);
-  const held = await localNodeId(keysFolder);
-  if (held === nodeIdOf(createPublicKey(identity.key))) return;
-  if (held !== undefined) throw new IdentityError("OTHER_IDENTITY", { nodeId: held });
-  await mkdir(keysFolder, { recursive: true, mode: 0o700 });
-  await writeIdentity(keysFolder, identity, now);
+  const damaged = await findKeyDamage(keysFolder);
+  const held = damaged.has(IDENTITY_KEY_FILE)
+    ? (await readDelegation(keysFolder))?.node_id
+    : await localNodeId(keysFolder);
+  if (held === undefined) {
+    // An unreadable key of an unknown identity is not overwritten.
+    await refuseKeyDamage(keysFolder);
+    await mkdir(keysFolder, { recursive: true, mode: 0o700 });
+    return await writeIdentity(keysFolder, identity, now);
+  }
+  if (held !== nodeIdOf(createPublicKey(identity.key))) throw new IdentityError("OTHER_IDENTITY", { nodeId: held });
+  for (const [name, content] of filesOf(identity))
+    if (damaged.has(name)) await writeDurably(join(keysFolder, name), content);
+  await refuseKeyDamage(keysFolder);
 }
 
 /** Replaces the identity that a new archive has created for itself. Secrets that were entered meanwhile stay readable. */
 async function replaceIdentity(keysFolder: string, identity: ExportedIdentity, now: Date): Promise<void> {
   const sealingKeys = `${identity.sealingKeys ?? ""}\n${await readSealingKeys(keysFolder)}`;
-  for (const file of [RECOVERY_PUBLIC_FILE, KEY_FILES.succession]) await rm(join(keysFolder, file), { force: true });
+  const kept = await readNodeKeys(keysFolder);
+  // After a crash, the old delegation would make the new key look damaged.
+  for (const file of [KEY_FILES.delegation, RECOVERY_PUBLIC_FILE, KEY_FILES.succession])
+    await rm(join(keysFolder, file), { force: true });
   await writeIdentity(keysFolder, { ...identity, sealingKeys }, now);
-  await delegateAgain(keysFolder, identity.key, now);
+  await delegateAgain(keysFolder, identity.key, kept, now);
 }
 
 async function writeIdentity(keysFolder: string, identity: ExportedIdentity, now: Date): Promise<void> {
-  const { key, recoveryKey, moves, sealingKeys } = identity;
-  if (recoveryKey !== undefined) await writeDurably(join(keysFolder, RECOVERY_PUBLIC_FILE), recoveryKey);
-  if (moves.length > 0) await writeDurably(join(keysFolder, KEY_FILES.succession), `${JSON.stringify(moves)}\n`);
-  if (sealingKeys !== undefined) await writeDurably(join(keysFolder, KEY_FILES.sealingKeys), sealingKeys);
-  await recordExport(keysFolder, nodeIdOf(createPublicKey(key)), now);
-  await writeDurably(join(keysFolder, IDENTITY_KEY_FILE), key.export({ type: "pkcs8", format: "pem" }).toString());
+  await recordExport(keysFolder, nodeIdOf(createPublicKey(identity.key)), now);
+  for (const [name, content] of filesOf(identity)) await writeDurably(join(keysFolder, name), content);
+}
+
+/** The contents by file name. The key comes last, so that an interrupted import can be repeated. */
+function filesOf({ key, recoveryKey, moves, sealingKeys }: ExportedIdentity): ReadonlyMap<string, string> {
+  const files = new Map<string, string>();
+  if (recoveryKey !== undefined) files.set(RECOVERY_PUBLIC_FILE, recoveryKey);
+  if (moves.length > 0) files.set(KEY_FILES.succession, `${JSON.stringify(moves)}\n`);
+  if (sealingKeys !== undefined) files.set(KEY_FILES.sealingKeys, withDigest(sealingKeys));
+  return files.set(IDENTITY_KEY_FILE, key.export({ type: "pkcs8", format: "pem" }).toString());
 }
 
 /** The exports and imports of a running node. */
@@ -77,12 +101,14 @@ export interface IdentityExports {
   readonly state: () => IdentityExportState;
   /** @throws as `exportIdentity` */
   readonly create: (passphrase: string) => Promise<IdentityExport>;
+  /** Reads the keys now. @returns what is wrong with each damaged file */
+  readonly verify: () => Promise<readonly string[]>;
   readonly mayImport: () => Promise<boolean>;
   /** @returns whether the node id has changed @throws {KeyExportError} `BAD_EXPORT`; {IdentityError} `IDENTITY_IN_USE` */
   readonly import: (text: string, passphrase: string) => Promise<boolean>;
 }
 
-export interface IdentityExportParts {
+export interface IdentityExportParts extends Pick<IdentityExports, "verify"> {
   readonly keysFolder: string;
   readonly hasKey: boolean;
   readonly nodeId: () => string;
@@ -99,6 +125,7 @@ export function createIdentityExports(parts: IdentityExportParts): IdentityExpor
   const mayImport = async () => hasKey && (await parts.isUnused());
   return {
     mayImport,
+    verify: parts.verify,
     import: async (text, passphrase) => {
       using _permit = await importing.acquire();
       if (!(await mayImport())) throw new IdentityError("IDENTITY_IN_USE", {});

@@ -12,6 +12,8 @@ import { verifyDelegation } from "./delegation.ts";
 import { IdentityError } from "./errors.ts";
 
 export const IDENTITY_KEY_FILE = "identity.key";
+/** Public half of the key that can move the identity. Its private half is kept elsewhere. */
+export const RECOVERY_PUBLIC_FILE = "recovery.pub";
 
 export interface TlsPair {
   /** PEM. */

@@ -3,27 +3,22 @@
  * certificate are renewed after two thirds of their lifetime. Files are written atomically, so a crash leaves either
  * the old or the new one. An existing identity key is never replaced, nor is an externally issued certificate.
  */
-import {
-  createPrivateKey,
-  createPublicKey,
-  generateKeyPairSync,
-  type KeyObject,
-  randomBytes,
-  X509Certificate,
-} from "node:crypto";
+import { createPublicKey, generateKeyPairSync, type KeyObject, randomBytes, X509Certificate } from "node:crypto";
 import { mkdir } from "node:fs/promises";
 import { hostname } from "node:os";
 import { join } from "node:path";
-import { DELEGATION_LIFETIME_MS, recoveryKeyHash, signDelegation } from "../../contract/delegation.ts";
+import { DELEGATION_LIFETIME_MS, signDelegation } from "../../contract/delegation.ts";
 import { KEY_FILES } from "../../contract/documents.ts";
 import { endsOf, isRecovery } from "../../contract/moves.ts";
 import { nodeIdOf } from "../../contract/node-id.ts";
 import { writeDurably } from "../../platform/files/durable-file.ts";
 import { selfSigned } from "./certificate.ts";
 import { IdentityError } from "./errors.ts";
+import { readDelegation, readIdentityKey, recoveryHashOf } from "./key-damage.ts";
 import {
   IDENTITY_KEY_FILE,
   type NodeKeys,
+  RECOVERY_PUBLIC_FILE,
   readKeyFile,
   readNodeKeys,
   readOwnMoves,
@@ -34,8 +29,6 @@ import {
 const RENEW_AFTER = 2 / 3;
 /** Clocks of peers may be behind ours by this much. */
 const CLOCK_SLACK_MS = 5 * 60 * 1000;
-/** Public half of the key that can move the identity. Its private half is kept elsewhere. */
-export const RECOVERY_PUBLIC_FILE = "recovery.pub";
 
 /** Where `curl --cacert` finds the certificate to trust. */
 export function certificateFile(keysFolder: string): string {
@@ -46,20 +39,20 @@ export function certificateFile(keysFolder: string): string {
  * Creates whatever is missing or due for renewal in `keysFolder`, and the access token file.
  *
  * @returns true when something was written
- * @throws {IdentityError} `BAD_KEY_FILE` when a key that must not be replaced cannot be read
+ * @throws {IdentityError} `BAD_KEY_FILE`, `KEY_DAMAGED` when the identity key is unusable
  */
 export async function ensureLocalIdentity(
   folders: { readonly keys: string; readonly accessTokenFile: string },
   now: Date,
 ): Promise<boolean> {
   await mkdir(folders.keys, { recursive: true, mode: 0o700 });
-  const identityKey = await loadOrMakeIdentityKey(join(folders.keys, IDENTITY_KEY_FILE));
+  const identityKey = await loadOrMakeIdentityKey(folders.keys);
   const madeToken = await ensureAccessToken(folders.accessTokenFile);
-  const recoveryKey = await readRecoveryKey(join(folders.keys, RECOVERY_PUBLIC_FILE));
-  if (!(await isDue(folders.keys, { identityKey, recoveryKey }, now))) return madeToken;
+  const recoveryHash = await registeredRecoveryHash(folders.keys);
+  if (!(await isDue(folders.keys, { identityKey, recoveryHash }, now))) return madeToken;
   await writeServiceFiles(
     folders.keys,
-    { identityKey, recoveryKey },
+    { identityKey, recoveryHash },
     await keysBeforeSuccession(folders.keys, now),
     now,
   );
@@ -67,41 +60,33 @@ export async function ensureLocalIdentity(
 }
 
 /** After an import into a running node. Its service key stays, so that its administrator stays logged in. */
-export async function delegateAgain(keysFolder: string, identityKey: KeyObject, now: Date): Promise<void> {
-  const recoveryKey = await readRecoveryKey(join(keysFolder, RECOVERY_PUBLIC_FILE));
-  await writeServiceFiles(keysFolder, { identityKey, recoveryKey }, await readNodeKeys(keysFolder), now);
+export async function delegateAgain(
+  keysFolder: string,
+  identityKey: KeyObject,
+  kept: NodeKeys,
+  now: Date,
+): Promise<void> {
+  const recoveryHash = await registeredRecoveryHash(keysFolder);
+  await writeServiceFiles(keysFolder, { identityKey, recoveryHash }, kept, now);
 }
 
-/** Node id of the identity in `keysFolder`; `undefined` when there is none yet. */
+/** Node id of the identity in `keysFolder`; `undefined` when there is none yet. @throws {IdentityError} if its key is damaged */
 export async function localNodeId(keysFolder: string): Promise<string | undefined> {
-  const key = await readIdentityKey(join(keysFolder, IDENTITY_KEY_FILE));
+  const key = await readIdentityKey(keysFolder);
   return key === undefined ? undefined : nodeIdOf(createPublicKey(key));
 }
 
-async function readIdentityKey(file: string): Promise<KeyObject | undefined> {
-  const text = await readKeyFile(file);
-  if (text === undefined) return undefined;
-  try {
-    return createPrivateKey(text);
-  } catch (error) {
-    throw new IdentityError("BAD_KEY_FILE", { file, reason: "is not a PEM private key" }, { cause: error });
-  }
+/** The delegation comes first, so that a damaged file never changes what peers are told. */
+async function registeredRecoveryHash(keysFolder: string): Promise<string | undefined> {
+  const named = (await readDelegation(keysFolder))?.recovery_key_hash;
+  return named ?? recoveryHashOf(await readKeyFile(join(keysFolder, RECOVERY_PUBLIC_FILE)));
 }
 
-async function readRecoveryKey(file: string): Promise<KeyObject | undefined> {
-  const text = await readKeyFile(file);
-  try {
-    return text === undefined ? undefined : createPublicKey(text);
-  } catch (error) {
-    throw new IdentityError("BAD_KEY_FILE", { file, reason: "is not a PEM public key" }, { cause: error });
-  }
-}
-
-async function loadOrMakeIdentityKey(file: string): Promise<KeyObject> {
-  const held = await readIdentityKey(file);
+async function loadOrMakeIdentityKey(keysFolder: string): Promise<KeyObject> {
+  const held = await readIdentityKey(keysFolder);
   if (held !== undefined) return held;
   const { privateKey } = generateKeyPairSync("ed25519");
-  await writeDurably(file, pemOf(privateKey));
+  await writeDurably(join(keysFolder, IDENTITY_KEY_FILE), pemOf(privateKey));
   return privateKey;
 }
 
@@ -114,21 +99,19 @@ async function ensureAccessToken(file: string): Promise<boolean> {
 
 interface IdentityKeys {
   readonly identityKey: KeyObject;
-  /** Public half. */
-  readonly recoveryKey: KeyObject | undefined;
+  readonly recoveryHash: string | undefined;
 }
 
 /**
- * Whether the keys must be regenerated: they are missing, unreadable, of another identity or recovery key, not valid yet,
+ * Whether the keys must be regenerated: they are missing, damaged, of another identity or recovery key, not valid yet,
  * or past two thirds of their lifetime.
  */
-async function isDue(keysFolder: string, { identityKey, recoveryKey }: IdentityKeys, now: Date): Promise<boolean> {
+async function isDue(keysFolder: string, { identityKey, recoveryHash }: IdentityKeys, now: Date): Promise<boolean> {
   try {
     const keys = await readNodeKeys(keysFolder);
     if (keys.nodeId !== nodeIdOf(createPublicKey(identityKey))) return true;
-    const named = keys.delegation.delegation.recovery_key_hash;
-    if (recoveryKey !== undefined && named !== recoveryKeyHash(recoveryKey)) return true;
-    return isOutOfDate(keys, now);
+    if (keys.delegation.delegation.recovery_key_hash !== recoveryHash) return true;
+    return isOutOfDate(keys, now) || isDamaged(keys.tls);
   } catch (error) {
     if (error instanceof IdentityError) return true;
     throw error;
@@ -144,7 +127,14 @@ function isOutOfDate({ delegation, tls }: NodeKeys, now: Date): boolean {
 /** Whether the certificate was issued externally, in which case its owner renews it. */
 function isExternal({ cert }: Pick<TlsPair, "cert">): boolean {
   const certificate = new X509Certificate(cert);
-  return !certificate.checkIssued(certificate);
+  // Our own certificate names the node id twice, so it is still recognised if one name is damaged.
+  const names = certificate.ca ? [certificate.issuer, certificate.subject] : [certificate.issuer];
+  return !certificate.checkIssued(certificate) && !names.some((name) => /^CN=[0-9a-f]{64}$/.test(name));
+}
+
+function isDamaged(tls: TlsPair): boolean {
+  const certificate = new X509Certificate(tls.cert);
+  return !isExternal(tls) && !certificate.verify(certificate.publicKey);
 }
 
 /**
@@ -170,13 +160,13 @@ async function hasExternalCertificate(keysFolder: string): Promise<boolean> {
 
 async function writeServiceFiles(
   keysFolder: string,
-  { identityKey, recoveryKey }: IdentityKeys,
+  { identityKey, recoveryHash }: IdentityKeys,
   kept: NodeKeys | undefined,
   now: Date,
 ): Promise<void> {
   const period = { notBefore: now.getTime() - CLOCK_SLACK_MS, notAfter: now.getTime() + DELEGATION_LIFETIME_MS };
   const serviceKey = kept?.serviceKey ?? generateKeyPairSync("ed25519").privateKey;
-  const delegation = signDelegation(identityKey, createPublicKey(serviceKey), period, recoveryKey);
+  const delegation = signDelegation(identityKey, createPublicKey(serviceKey), period, recoveryHash);
   if (kept === undefined) await writeDurably(join(keysFolder, KEY_FILES.serviceKey), pemOf(serviceKey));
   await writeDurably(join(keysFolder, KEY_FILES.delegation), `${JSON.stringify(delegation)}\n`);
   if (kept !== undefined || (await hasExternalCertificate(keysFolder))) return;

@@ -15,6 +15,7 @@ import { dataFiles } from "../../platform/config/data-files.ts";
 import type { WatchedFiles } from "../../platform/config/file-watcher.ts";
 import { AccessToken } from "./access-token.ts";
 import { firstFederationDocument, firstTrustDocument } from "./first-documents.ts";
+import { requireIdentityKey } from "./key-damage.ts";
 import { type NodeKeys, readNodeKeys, readPem, readTlsPair, type TlsPair } from "./key-files.ts";
 import { ensureLocalIdentity } from "./local-identity.ts";
 import { DocumentHolder } from "./sequenced-document.ts";
@@ -74,6 +75,8 @@ export async function openIdentity(loaded: LoadedConfig, now: () => Date): Promi
 
   let keysChanged: IdentityListeners["keysChanged"] | undefined;
   const reloadKeys = async (): Promise<void> => {
+    // New secrets must not be sealed with a key that is derived from a damaged one.
+    if (embedded) await requireIdentityKey(config.files.keys);
     keys = await readNodeKeys(config.files.keys);
     keysChanged?.(keys);
   };

@@ -2,9 +2,10 @@
  * Moves a node without an operator to a new identity. The signed statement is written first, so that an interrupted move
  * leaves the node as it was and can be started again.
  */
-import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject } from "node:crypto";
-import { readFile, rm } from "node:fs/promises";
+import { createPublicKey, generateKeyPairSync, type KeyObject } from "node:crypto";
+import { rm } from "node:fs/promises";
 import { join } from "node:path";
+import { recoveryKeyHash } from "../../contract/delegation.ts";
 import { KEY_FILES } from "../../contract/documents.ts";
 import { endsOf, movesTo, type SignedMove } from "../../contract/moves.ts";
 import { nodeIdOf } from "../../contract/node-id.ts";
@@ -12,8 +13,8 @@ import { signRecovery } from "../../contract/recovery.ts";
 import { signSuccession } from "../../contract/succession.ts";
 import { writeDurably } from "../../platform/files/durable-file.ts";
 import { type SignedRevocation, signRevocation } from "../../protocol/revocation.ts";
-import { IDENTITY_KEY_FILE, readOwnMoves, readSealingKeys } from "./key-files.ts";
-import { RECOVERY_PUBLIC_FILE } from "./local-identity.ts";
+import { readDelegation, refuseKeyDamage, requireIdentityKey, withDigest } from "./key-damage.ts";
+import { IDENTITY_KEY_FILE, RECOVERY_PUBLIC_FILE, readOwnMoves, readSealingKeys } from "./key-files.ts";
 
 export interface Moved {
   readonly old: string;
@@ -22,7 +23,8 @@ export interface Moved {
 
 /** Replaces the identity key; service key and certificate are updated by the next `ensureLocalIdentity`. */
 export async function rotateIdentityKey(keysFolder: string, now: Date): Promise<Moved> {
-  const oldKey = createPrivateKey(await readFile(join(keysFolder, IDENTITY_KEY_FILE), "utf8"));
+  await refuseKeyDamage(keysFolder);
+  const oldKey = await requireIdentityKey(keysFolder);
   return moveTo(keysFolder, (newKey) => signSuccession(oldKey, newKey, now.getTime()));
 }
 
@@ -37,14 +39,28 @@ export async function recoverIdentityKey(
   recoveryKey: KeyObject,
   now: Date,
 ): Promise<Moved> {
-  await protectIdentity(keysFolder, createPublicKey(recoveryKey));
+  await writeRecoveryKey(keysFolder, createPublicKey(recoveryKey));
   // An attacker with the identity key probably has the service key too, which must not be valid for the new identity.
   await rm(join(keysFolder, KEY_FILES.serviceKey), { force: true });
-  return moveTo(keysFolder, (newKey) => signRecovery(old, recoveryKey, newKey, now.getTime()));
+  const moved = await moveTo(keysFolder, (newKey) => signRecovery(old, recoveryKey, newKey, now.getTime()));
+  await forgetOtherRecoveryKey(keysFolder, createPublicKey(recoveryKey));
+  return moved;
 }
 
 /** Registers the recovery key. From the next delegation on, the identity declares that this key may move it. */
 export async function protectIdentity(keysFolder: string, recoveryPublicKey: KeyObject): Promise<void> {
+  await writeRecoveryKey(keysFolder, recoveryPublicKey);
+  await forgetOtherRecoveryKey(keysFolder, recoveryPublicKey);
+}
+
+/** A renewal keeps the recovery key of the last delegation. The identity key must be known to be intact. */
+async function forgetOtherRecoveryKey(keysFolder: string, recoveryPublicKey: KeyObject): Promise<void> {
+  const named = (await readDelegation(keysFolder))?.recovery_key_hash;
+  if (named !== undefined && named !== recoveryKeyHash(recoveryPublicKey))
+    await rm(join(keysFolder, KEY_FILES.delegation));
+}
+
+async function writeRecoveryKey(keysFolder: string, recoveryPublicKey: KeyObject): Promise<void> {
   const pem = recoveryPublicKey.export({ type: "spki", format: "pem" }).toString();
   await writeDurably(join(keysFolder, RECOVERY_PUBLIC_FILE), pem);
 }
@@ -53,7 +69,7 @@ async function moveTo(keysFolder: string, sign: (newKey: KeyObject) => SignedMov
   const { privateKey } = generateKeyPairSync("ed25519");
   const move = sign(privateKey);
   const { old } = endsOf(move);
-  await writeDurably(join(keysFolder, KEY_FILES.sealingKeys), await readSealingKeys(keysFolder));
+  await writeDurably(join(keysFolder, KEY_FILES.sealingKeys), withDigest(await readSealingKeys(keysFolder)));
   const led = movesTo(old, await readOwnMoves(keysFolder));
   await writeDurably(join(keysFolder, KEY_FILES.succession), `${JSON.stringify([...led, move])}\n`);
   await writeDurably(
@@ -65,5 +81,5 @@ async function moveTo(keysFolder: string, sign: (newKey: KeyObject) => SignedMov
 
 /** Signs a revocation of the identity in a key folder. */
 export async function revokeIdentityKey(keysFolder: string, now: Date): Promise<SignedRevocation> {
-  return signRevocation(createPrivateKey(await readFile(join(keysFolder, IDENTITY_KEY_FILE), "utf8")), now.getTime());
+  return signRevocation(await requireIdentityKey(keysFolder), now.getTime());
 }

@@ -100,7 +100,10 @@ export async function createListeners(node: WithFeatures, recovery: ReturnType<t
       restores: buckets.restores,
       unknownFiles: buckets.unknownFiles,
       snapshots: buckets.snapshots,
-      verify: (signal) => verifyAll(services.stored, signal),
+      verify: async (signal) => {
+        const damagedKeys = (await node.keyUpkeep?.verify()) ?? [];
+        return { ...(await verifyAll(services.stored, signal)), ...(damagedKeys.length > 0 && { damagedKeys }) };
+      },
       withdrawalRequests: node.withdrawalRequests,
     },
   };

@@ -2233,6 +2233,7 @@ export interface Texts {
     readonly download: string;
     readonly tooShort: (min: number) => string;
     readonly different: string;
+    readonly damaged: string;
     readonly importHeading: string;
     readonly importText: Html;
     readonly inSecret: string;
