@@ -281,15 +281,17 @@ describe("authenticated metrics", () => {
 });
 
 describe("helm test", () => {
-  it("creates an ArchiveNode in a watched namespace with minimal permissions, and cleans up", async () => {
+  it("creates an ArchiveNode in a watched namespace with minimal permissions, and keeps only the pod for --logs", async () => {
     const manifests = await renderTests("rbac.scope=Namespaced", "watchNamespaces={alpha,beta}", "className=blue");
     const role = only(manifests, "Role")[0];
     expect(role?.metadata.namespace).toBe("alpha");
     expect(role).toMatchObject({
       rules: [{ apiGroups: ["archivestream.io"], resources: ["archivenodes"], verbs: ["create", "get", "delete"] }],
     });
-    for (const { metadata } of manifests)
-      expect(metadata.annotations?.["helm.sh/hook-delete-policy"]).toBe("before-hook-creation,hook-succeeded");
+    for (const { kind, metadata } of manifests)
+      expect(metadata.annotations?.["helm.sh/hook-delete-policy"]).toBe(
+        kind === "Pod" ? "before-hook-creation" : "before-hook-creation,hook-succeeded",
+      );
     const [pod] = only(manifests, "Pod");
     expect(pod).toMatchObject({
       metadata: { namespace: "archive-system" },

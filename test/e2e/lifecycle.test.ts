@@ -217,7 +217,8 @@ test("a drain evicts the archive's pod at once and the operator's one by one; al
 });
 
 test("helm test creates an archive, waits until it is Ready, and removes it", async () => {
-  await helm(cluster, ["test", RELEASE, "-n", OPERATOR_NAMESPACE, "--timeout", "5m"]);
+  await helm(cluster, ["test", RELEASE, "-n", OPERATOR_NAMESPACE, "--timeout", "5m", "--logs"]);
+  await kubectl(cluster, ["-n", OPERATOR_NAMESPACE, "delete", "pod", `${RELEASE}-test`]);
   const left = ["-n", OPERATOR_NAMESPACE, "get", "archivenode,pod,serviceaccount", "-o", "name"];
   await waitUntil("nothing to be left", async () => !(await kubectl(cluster, left)).includes("test"), {
     deadlineMs: 60_000,

@@ -39,7 +39,15 @@ test("an operator whose Deployment is deleted takes its finalizers with it", asy
     CLUSTER_WAIT,
   );
   await kubectl(cluster, ["-n", OPERATOR_NAMESPACE, "delete", "deployment", RELEASE]);
-  await kubectl(cluster, ["-n", OPERATOR_NAMESPACE, "wait", "--for=delete", "pod", "--all", "--timeout=120s"]);
+  await kubectl(cluster, [
+    "-n",
+    OPERATOR_NAMESPACE,
+    "wait",
+    "--for=delete",
+    "pod",
+    "--selector=app.kubernetes.io/name!=archive-operator-test",
+    "--timeout=120s",
+  ]);
   expect(await archives.field("anode/library", "{.metadata.finalizers}")).toBe("");
 });
 

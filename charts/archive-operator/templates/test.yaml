@@ -51,7 +51,10 @@ metadata:
     app.kubernetes.io/name: archive-operator-test
     app.kubernetes.io/instance: {{ .Release.Name }}
     app.kubernetes.io/part-of: archivestream
-  annotations: {{- $hook | toYaml | nindent 4 }}
+  annotations:
+    helm.sh/hook: test
+    # The finished pod stays, because Helm before 4.1 deletes hooks before --logs reads them (helm/helm#9098).
+    helm.sh/hook-delete-policy: before-hook-creation
 spec:
   serviceAccountName: {{ $name }}
   restartPolicy: Never
