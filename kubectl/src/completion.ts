@@ -22,7 +22,7 @@ async function choicesFor(typed: readonly string[], ownWords: readonly string[])
   const after = async (words: readonly string[]) => (await (await localCommands())?.choicesAfter(words)) ?? [];
   if (word === "") return [...ownWords, ...(await after([])), "--help", "--version"];
   if (archive !== "") return after(nodeArguments({ word, rest: ["", ...operands] }).filter(Boolean));
-  if (word === "identity") return ["export", "import"];
+  if (word === "identity") return ["create", "export", "import"];
   const archives = await new Cluster(clusterOptions).list("archivenodes", "--request-timeout=5s").catch(() => []);
   return archives.map(({ metadata }) => metadata.name);
 }

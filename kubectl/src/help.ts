@@ -19,6 +19,7 @@ in the cluster:
   export ARCHIVE [--patch]           prints what was set in the browser or by invitation as manifests, without
                                      secrets; --patch: the changes of its ArchiveNode that they need;
                                      with --collection, --query or --rows: its captures instead
+  identity create ARCHIVE FILE       creates the Secret with a new identity, and writes its recovery key to a new file
   identity export ARCHIVE FILE       writes its identity key to a new file, encrypted with a passphrase;
                                      --passphrase-file FILE: reads it there instead of asking
   identity import ARCHIVE FILE       creates the Secret from which a new ArchiveNode takes this identity

@@ -1,10 +1,10 @@
 /**
- * `kubectl archive identity export|import`: moves the identity between its Secret and the encrypted file that
- * `archive-node identity` also reads and writes. The key is never on disk or in an argument without encryption.
+ * `kubectl archive identity create|export|import`: creates the Secret of an identity, or moves the identity between that Secret
+ * and the encrypted file of `archive-node identity`. The identity key is never on disk or in an argument without encryption.
  */
-import { createPrivateKey, createPublicKey, type KeyObject } from "node:crypto";
+import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject } from "node:crypto";
 import { open, readFile } from "node:fs/promises";
-import { ANNOTATIONS, type ArchiveNodeSpec } from "@archivestream/crds";
+import { ANNOTATIONS, type ArchiveNode, type ArchiveNodeSpec } from "@archivestream/crds";
 import {
   decodeSavedText,
   decryptIdentity,
@@ -32,15 +32,45 @@ export interface IdentityRequest {
   readonly passphraseFile: string | undefined;
 }
 
+const ACTIONS = new Map(Object.entries({ create: createKeys, export: exportKey, import: importKey }));
+
 /** @throws {UserError} */
 export async function identity(cluster: Cluster, action: string, request: IdentityRequest): Promise<number> {
-  if (action !== "export" && action !== "import") throw new UserError(`identity ${action}: expected export or import`);
+  const run = ACTIONS.get(action);
+  if (run === undefined) throw new UserError(`identity ${action}: expected create, export or import`);
   try {
-    await (action === "export" ? exportKey : importKey)(cluster, request);
+    await run(cluster, request);
     return 0;
   } catch (error) {
     throw error instanceof KeyExportError ? new UserError(error.message) : error;
   }
+}
+
+async function createKeys(cluster: Cluster, { archive, file, passphraseFile }: IdentityRequest): Promise<void> {
+  if (passphraseFile !== undefined)
+    throw new UserError("identity create has no --passphrase-file: the recovery key is not encrypted", {
+      code: "BAD_USAGE",
+    });
+  const name = await secretName(cluster, archive);
+  if ((await cluster.find("secret", name)) !== undefined)
+    throw new UserError(`Secret ${name} exists, and is never replaced`);
+  const status = (await cluster.find("archivenode", archive))?.status as ArchiveNode["status"];
+  if (status?.nodeID !== undefined)
+    throw new UserError(
+      `ArchiveNode ${archive} has the node id ${status.nodeID}: restore its key with identity import`,
+    );
+  const { privateKey: key } = generateKeyPairSync("ed25519");
+  const recovery = generateKeyPairSync("ed25519");
+  // The file comes first, so that no identity names a recovery key that was never saved.
+  await writeNewFile(file, recovery.privateKey.export({ type: "pkcs8", format: "pem" }).toString());
+  const recoveryKey = recovery.publicKey.export({ type: "spki", format: "pem" }).toString();
+  await cluster.create(secretOf({ name }, { key, recoveryKey, moves: [] })).catch((error: unknown) => {
+    throw new UserError(`${messageOf(error)}; if Secret ${name} does not exist, delete ${file} before you try again`);
+  });
+  process.stdout.write(`${idOf(key)}\n`);
+  process.stderr.write(
+    `created Secret ${name}: keep the recovery key ${file} in a safe place, and save the identity with identity export\n`,
+  );
 }
 
 async function exportKey(cluster: Cluster, { archive, file, passphraseFile }: IdentityRequest): Promise<void> {
@@ -64,7 +94,8 @@ async function importKey(cluster: Cluster, { archive, file, passphraseFile }: Id
   const nodeId = idOf(imported.key);
   const name = await secretName(cluster, archive);
   const existing = await cluster.find("secret", name);
-  if (existing === undefined) await cluster.create(secretOf(name, imported));
+  const annotations = { [ANNOTATIONS.exportedIdentity]: nodeId };
+  if (existing === undefined) await cluster.create(secretOf({ name, annotations }, imported));
   else if (idOf(identityIn(existing).key) === nodeId) await recordExport(cluster, name, nodeId);
   else {
     throw new UserError(
@@ -108,11 +139,11 @@ function identityIn({ metadata, data = {} }: KubeObject): ExportedIdentity {
   }
 }
 
-function secretOf(name: string, { key, recoveryKey, moves, sealingKeys }: ExportedIdentity): object {
+function secretOf(metadata: object, { key, recoveryKey, moves, sealingKeys }: ExportedIdentity): object {
   return {
     apiVersion: "v1",
     kind: "Secret",
-    metadata: { name, annotations: { [ANNOTATIONS.exportedIdentity]: idOf(key) } },
+    metadata,
     stringData: {
       [KEYS.key]: key.export({ type: "pkcs8", format: "pem" }).toString(),
       ...(recoveryKey !== undefined && { [KEYS.recoveryKey]: recoveryKey }),

@@ -3,8 +3,10 @@
  *
  * @module-tag system
  */
+
 import { execFile } from "node:child_process";
-import { readFile, writeFile } from "node:fs/promises";
+import { createPublicKey } from "node:crypto";
+import { readFile, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
@@ -184,6 +186,22 @@ async function sealingKeysOf(name: string): Promise<readonly Buffer[]> {
   const secret = await world.get<KubeObject & { data: Record<string, string> }>("Secret", `${name}-keys`);
   return parseSealingKeys(Buffer.from(secret?.data[KEY_FILES.sealingKeys] ?? "", "base64").toString());
 }
+
+test("identity create makes the Secret and the recovery key of a new archive, and replaces neither", async () => {
+  await using folder = await tempDir("plugin");
+  const file = join(folder.path, "recovery.key");
+  const nodeID = (await archive("identity", "create", "keyed", file)).trim();
+  await expect(archive("identity", "create", "keyed", `${file}.2`)).rejects.toThrow("never replaced");
+  await expect(archive("identity", "create", "unkeyed", file)).rejects.toThrow("cannot be created");
+  expect(await world.get("Secret", "unkeyed-identity")).toBeUndefined();
+  expect((await stat(file)).mode & 0o077).toBe(0);
+  const recovery = createPublicKey(await readFile(file)).export({ type: "spki", format: "pem" });
+  const secret = await world.get("Secret", "keyed-identity");
+  expect(secret).toMatchObject({ data: { "recovery.pub": btoa(recovery.toString()) } });
+  expect(secret?.metadata.annotations).toBeUndefined();
+  await world.ready("keyed");
+  expect(await world.get("ArchiveNode", "keyed")).toMatchObject({ status: { nodeID } });
+});
 
 test("a mirrored archive asks for an export of its key, from which a new archive gets the identity", async () => {
   const folder = await tempDir("plugin");
