@@ -23,6 +23,17 @@ jobs:
       - uses: ./.github/actions/prepare-runner
       - run: npm test
 
+  # Without the tests that are tagged linux or need an API server.
+  macos:
+    runs-on: macos-15
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+        with: { persist-credentials: false }
+      - uses: actions/setup-node@v4
+        with: { node-version: 20 }
+      - run: npm test
+
   # Not in a container: kind uses the runner's own Docker, and a nested engine would need cgroups prepared for it.
   system:
     runs-on: ubuntu-24.04

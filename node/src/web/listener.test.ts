@@ -53,24 +53,28 @@ test.each([false, true])("an idle connection outlasts the 600 s of a load balanc
   await listener.stop(signal());
 });
 
-test.each([false, true])("a long idle connection makes room before any request is ended (TLS: %s)", async (isTls) => {
-  vi.useFakeTimers({ toFake: ["performance"] });
-  onTestFinished(() => void vi.useRealTimers());
-  const { listener, port, asked, answer } = await listening(isTls, 3);
-  const balancer = await connected(port, isTls);
-  await responseTo(balancer, "/absent");
-  const reader = await connected(port, isTls, "127.1.0.1");
-  await responseTo(reader, "/absent");
-  const response = responseTo(balancer, "/");
-  await asked;
-  const unused = await connected(port, isTls);
-  vi.advanceTimersByTime(HTTP_LIMITS.keepAliveMs + 1);
-  await Promise.all([once(reader, "close"), connected(port, isTls, "127.2.0.1")]);
-  answer("the answer");
-  expect(await response).toContain("the answer");
-  expect(await responseTo(unused, "/")).toContain("the answer");
-  await listener.stop(signal());
-});
+test.each([false, true])(
+  "a long idle connection makes room before any request is ended (TLS: %s)",
+  { tags: "linux" },
+  async (isTls) => {
+    vi.useFakeTimers({ toFake: ["performance"] });
+    onTestFinished(() => void vi.useRealTimers());
+    const { listener, port, asked, answer } = await listening(isTls, 3);
+    const balancer = await connected(port, isTls);
+    await responseTo(balancer, "/absent");
+    const reader = await connected(port, isTls, "127.1.0.1");
+    await responseTo(reader, "/absent");
+    const response = responseTo(balancer, "/");
+    await asked;
+    const unused = await connected(port, isTls);
+    vi.advanceTimersByTime(HTTP_LIMITS.keepAliveMs + 1);
+    await Promise.all([once(reader, "close"), connected(port, isTls, "127.2.0.1")]);
+    answer("the answer");
+    expect(await response).toContain("the answer");
+    expect(await responseTo(unused, "/")).toContain("the answer");
+    await listener.stop(signal());
+  },
+);
 
 test.each([
   ["has sent nothing", false, ""],
@@ -110,7 +114,9 @@ test.each([false, true])("an in-flight request finishes before the stop ends (TL
   expect(stopping.aborted).toBe(false);
 });
 
-test("a client that opens too many connections loses its own, but none with a request in flight", async () => {
+test("a client that opens too many connections loses its own, but none with a request in flight", {
+  tags: "linux",
+}, async () => {
   const { listener, port, asked, answer } = await listening(false, 4);
   const open = (localAddress: string) => connected(port, false, localAddress);
   const waiting = await open(HOST);
