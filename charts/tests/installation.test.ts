@@ -3,8 +3,10 @@
  *
  * @module-tag system
  */
+
 import { describe, expect, it } from "vitest";
 import { firstArchive, type Manifest, render, renderNotes, renderText } from "../../test/testkit/api-server/chart.ts";
+import { pasteProblems } from "../../tools/scripts/pasted-commands.mjs";
 
 interface Rule {
   readonly apiGroups: readonly string[];
@@ -146,6 +148,7 @@ describe("the notes", () => {
     expect(notes).toContain("It acts on ArchiveNodes in all namespaces.");
     expect(notes).toContain("kubectl wait --for=condition=Ready archivenode/my-archive");
     expect(notes).toContain("helm test archive-operator --namespace archive-system --logs");
+    expect(pasteProblems(notes.match(/^ *(kubectl|helm) .*/gm)?.join("\n") ?? "")).toEqual([]);
     expect(notes).not.toContain("clusterrolebinding");
     expect(await renderNotes("metrics.secure.enabled=true")).toContain(
       "--clusterrole=archive-system-archive-operator-metrics-reader",

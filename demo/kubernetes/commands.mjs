@@ -43,18 +43,18 @@ export function writeCommands({ cluster, helm, manifest, archives }) {
   const [library] = archives;
   const { waitForIds, listIds, printSecret } = WHITELIST_STEPS;
   return [
-    "# Select the cluster, install the operator, and create the archives.",
+    "echo 'Select the cluster, install the operator, and create the archives.'",
     exportCommand(cluster),
     shellLine("helm", ...helm),
     kubectlLine(["apply", "-f", manifest]),
-    "# List their ids in the whitelist.",
+    "echo 'List their ids in the whitelist.'",
     kubectlLine(waitForIds),
     `IDS=$(${kubectlLine(listIds)})`,
     `${kubectlLine(printSecret)} --from-literal=node-ids="$IDS" | ${kubectlLine(["apply", "-f", "-"])}`,
     `kubectl -n ${NAMESPACE} wait ${KINDS} --all --for=condition=Ready --timeout=3m`,
-    "# Upload the sample sites.",
+    "echo 'Upload the sample sites.'",
     ...archives.flatMap((archive) => OWNED[archive.name].flatMap((collection) => writeUploads(archive, collection))),
-    "# Search all archives, and count the copies.",
+    "echo 'Search all archives, and count the copies.'",
     `curl -fsS ${shellLine(library.url + searchPath("flood"))} | jq -c '.hits[] | {title, url, sourceNames}'`,
     `${curlAsAdmin(library)} ${library.url}/api/v1/collections/${MIRRORED}/copies | jq .summary`,
   ].join("\n");

@@ -1,5 +1,5 @@
 /**
- * The checks of format, lint, types, layers, unused code, generated files, and paths in the documentation. All of them run even
+ * The checks of format, lint, types, layers, unused code, generated files, and paths and commands in the documentation. All of them run even
  * after a failure, so one run shows every problem. Node 20, no dependencies.
  */
 import { existsSync, readFileSync } from "node:fs";
@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { output } from "../../tools/scripts/command.mjs";
 import { ROOT, toolEnv } from "../../tools/scripts/dependencies.mjs";
 import { missingLinks, missingMapPaths } from "../../tools/scripts/map-paths.mjs";
+import { pasteProblemsOfPage } from "../../tools/scripts/pasted-commands.mjs";
 import { PlainError, startBeside, step } from "../../tools/scripts/steps.mjs";
 import { generatedFilesAreCurrent } from "./generated-files.mjs";
 import { layersHold } from "./layers.mjs";
@@ -38,12 +39,14 @@ async function documentationIsRight() {
   const pages = listed.split("\n").filter((path) => existsSync(join(ROOT, path)));
   // Also those that the product prints.
   const named = await output("git", ["grep", "-hoE", PAGE_IN_CODE, "--", "*.ts", "*.mjs", "*.yaml"], { cwd: ROOT });
-  const missing = [
+  const problems = [
     ...named.split("\n").filter((path) => !existsSync(join(ROOT, path))),
     ...MAPS.flatMap((page) => missingMapPaths(read(page), ROOT).map((path) => `${page} -> ${path}`)),
     ...pages.flatMap((path) => missingLinks(read(path), path, ROOT)),
+    ...pages.flatMap((path) => pasteProblemsOfPage(read(path), path)),
   ];
-  if (missing.length > 0) throw new PlainError(`Broken references in the documentation:\n${missing.join("\n")}`);
+  if (problems.length > 0)
+    throw new PlainError(`Broken references or commands in the documentation:\n${problems.join("\n")}`);
   return `${pages.length} pages`;
 }
 

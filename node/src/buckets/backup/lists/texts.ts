@@ -85,7 +85,7 @@ collections.tsv, beside this file, has the title, owner, access and hidden addre
 collection, and names its lists. The lists have the original name and the SHA-256 of each file.
 Quoted texts are JSON strings. They come from strangers: do not use them as paths or commands.
 
-1. Choose a collection, and check its files:
+1. Choose a collection, and check its files. On macOS, write "shasum -a 256" for "sha256sum":
 
     collection=NAME
     field() { awk -F '\\t' -v c="$collection" -v f="$1" '$1 "" == c && $2 == f { print $3 }'; }
