@@ -1,7 +1,6 @@
 /** Why a bucket cannot be used, and what to do. Codes are log-stable: add, never rename. */
 import { errorKind } from "../../contract/coded-error.ts";
 import { peerText } from "../../platform/outgoing/errors.ts";
-import type { Denial } from "../locations/folders/object-permissions.ts";
 
 interface BucketLocation {
   readonly endpoint: string;
@@ -43,18 +42,6 @@ function answerText({ code, message }: ServiceAnswer): string {
 }
 
 const said = (answer: ServiceAnswer | undefined): string => (answer === undefined ? "" : ` (${answerText(answer)})`);
-
-const shellWord = (text: string): string => (/^[\w/.-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);
-
-function denialText({ folder, path, owner, user, group }: Denial): string {
-  const cause = `${path} denies access to the node's user ${user} (owner ${owner.user}, group ${owner.group}, mode ${owner.mode})`;
-  if (group === undefined) return `${cause}: run as root: chmod a+x ${shellWord(path)}`;
-  // With the slash, the commands follow a symbolic link.
-  const top = shellWord(`${folder}/`);
-  return group.isMember
-    ? `${cause}: run as root: chgrp -R ${group.id} ${top} && chmod -R ug+rwX,o-rwx ${top}`
-    : `${cause}: add the user to the folder's group and restart the node; or, if no other user needs the folder, run as root: chown -R ${user} ${top} && chmod -R u+rwX ${top}`;
-}
 
 export const BucketError = errorKind("BucketError", {
   NO_BUCKET: ({ endpoint, bucket }: BucketLocation) =>
@@ -112,10 +99,9 @@ export const BucketError = errorKind("BucketError", {
   /** The folder has no space left, or its quota is reached. */
   FOLDER_FULL: ({ folder }: { folder: string }) => `the folder ${folder} is full: free space there, or raise its quota`,
   /** The folder is read-only, or the node's user lacks a permission. */
-  FOLDER_DENIED: (cause: Denial | { folder: string; reason: string }) =>
-    "owner" in cause
-      ? denialText(cause)
-      : `the folder ${cause.folder} denies access (${cause.reason}): let the node's user write there; with systemd, add it to ReadWritePaths`,
+  FOLDER_DENIED: ({ folder, reason, explanation }: { folder: string; reason: string; explanation?: string }) =>
+    explanation ??
+    `the folder ${folder} denies access (${reason}): let the node's user write there; with systemd, add it to ReadWritePaths`,
   /** The folder's file system returned another error. */
   FOLDER_FAILED: ({ folder, reason }: { folder: string; reason: string }) =>
     `the folder ${folder} cannot be used (${reason}): check its mount and its file server`,

@@ -8,7 +8,7 @@ import { messageOf } from "../../../contract/coded-error.ts";
 import { unlessAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { isNotResponding } from "../../locations/errors.ts";
 import { callFolder, relayFolderCalls } from "../../locations/folders/folder-access.ts";
-import { NO_MARKER, type OBJECT_CALLS } from "../../locations/folders/object-calls.ts";
+import { DENIED, NO_MARKER, type OBJECT_CALLS } from "../../locations/folders/object-calls.ts";
 import { MARKER } from "../../locations/folders/object-names.ts";
 import type { InputOf, ResultOf } from "../../locations/folders/system-calls.ts";
 import type {
@@ -135,10 +135,11 @@ async function* piecesOf(parts: AsyncIterable<Buffer> | Buffer[]): AsyncGenerato
 }
 
 function toBucketError(cause: unknown, folder: string): BucketError {
-  if (cause instanceof BucketError) return cause;
   const { code = "" } = cause as NodeJS.ErrnoException;
   if (isNotResponding(cause)) return new BucketError("FOLDER_HANGS", { folder });
   if (code === NO_MARKER) return new BucketError("NO_MARKER", { folder, marker: MARKER });
+  if (code === DENIED)
+    return new BucketError("FOLDER_DENIED", { folder, reason: "EACCES", explanation: messageOf(cause) });
   if (["ENOSPC", "EDQUOT"].includes(code)) return new BucketError("FOLDER_FULL", { folder }, { cause });
   // The rest has the name of a draft, which would change the status with each attempt.
   const [reason = ""] = messageOf(cause).split(", ", 1);

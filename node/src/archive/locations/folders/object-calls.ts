@@ -24,9 +24,8 @@ import {
 } from "node:fs";
 import { dirname, join } from "node:path";
 import { NO_FOLDER_FLUSH } from "../../../platform/files/folder-sync.ts";
-import { BucketError } from "../../bucket/errors.ts";
 import { copiedNameOf, DRAFTS, fileNameOf, MARKER, segmentOf } from "./object-names.ts";
-import { denialOf, fileMode, folderMode, isAllowed, shareWithGroup } from "./object-permissions.ts";
+import { denialOf, denialText, fileMode, folderMode, isAllowed, shareWithGroup } from "./object-permissions.ts";
 
 interface Target {
   readonly root: string;
@@ -49,6 +48,8 @@ interface Reading extends Target {
 
 /** The `code` of the error that every step throws without the marker. */
 export const NO_MARKER = "NO_MARKER";
+/** The `code` of an error whose message names the permissions that are in the way, and their repair. */
+export const DENIED = "DENIED";
 
 const MARKER_TEXT = "archive-node keeps files or backups in this folder, and uses it only while this file exists.\n";
 /** Far more than the clocks of two machines differ. */
@@ -119,7 +120,7 @@ function explainingDenials<T>(root: string, step: () => T): T {
     return step();
   } catch (error) {
     const denial = ignoring(ABSENT, () => denialOf(root, error as NodeJS.ErrnoException));
-    throw denial === undefined ? error : new BucketError("FOLDER_DENIED", denial);
+    throw denial === undefined ? error : Object.assign(new Error(denialText(denial)), { code: DENIED });
   }
 }
 

@@ -24,7 +24,7 @@ export function shareWithGroup(fd: number, top: Stats): void {
   if (!isAllowed(() => fchmodSync(fd, mode | (made.mode & SET_GROUP_ID)))) isAllowed(() => fchmodSync(fd, mode));
 }
 
-export interface Denial {
+interface Denial {
   readonly folder: string;
   /** The file or folder whose permissions are in the way. */
   readonly path: string;
@@ -50,6 +50,18 @@ export function denialOf(
   if (path.length < folder.length) return denial;
   const id = statSync(folder).gid;
   return { ...denial, group: { id, isMember: process.getgroups?.().includes(id) === true } };
+}
+
+const shellWord = (text: string): string => (/^[\w/.-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);
+
+export function denialText({ folder, path, owner, user, group }: Denial): string {
+  const cause = `${path} denies access to the node's user ${user} (owner ${owner.user}, group ${owner.group}, mode ${owner.mode})`;
+  if (group === undefined) return `${cause}: run as root: chmod a+x ${shellWord(path)}`;
+  // With the slash, the commands follow a symbolic link.
+  const top = shellWord(`${folder}/`);
+  return group.isMember
+    ? `${cause}: run as root: chgrp -R ${group.id} ${top} && chmod -R ug+rwX,o-rwx ${top}`
+    : `${cause}: add the user to the folder's group and restart the node; or, if no other user needs the folder, run as root: chown -R ${user} ${top} && chmod -R u+rwX ${top}`;
 }
 
 function obstacleTo(path: string, isChange: boolean): string | undefined {
