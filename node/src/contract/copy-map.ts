@@ -45,6 +45,9 @@ export const CopySummarySchema = Type.Object({
   fewestCopies: Type.Optional(count("Verified copies that every file has")),
   filesAtRisk: Type.Optional(count("Files with fewer verified copies than `minCopies`, or with none")),
   bytesAtRisk: Type.Optional(FILE_COUNT.bytes),
+  filesNotAtOwner: Type.Optional(
+    count("In a group: files of which the owner has no intact copy; absent if there are none"),
+  ),
   filesDamaged: Type.Optional(count("Files of which no holder claims an intact copy; absent if there are none")),
   filesUnavailable: Type.Optional(count("Files that only holders claim who do not count; absent if there are none")),
   absentHolders: Type.Optional(

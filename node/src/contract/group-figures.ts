@@ -3,9 +3,11 @@ import type { GroupCollection, GroupMember, KeptState } from "./group-view.ts";
 
 export const sum = (numbers: readonly number[]): number => numbers.reduce((total, one) => total + one, 0);
 export const freeBytesOf = ({ space = 0, used = 0 }: GroupMember): number => Math.max(0, space - used);
-/** Its copies do not count. */
+/** Its copies are replaced. */
 export const isGone = (member: GroupMember | undefined): boolean =>
   member === undefined || member.health === "lost" || member.health === "blocked";
+/** Its reports are outdated, so its copies do not count. The grace period delays only their replacement. */
+export const isSilent = (member: GroupMember | undefined): boolean => isGone(member) || member?.health === "away";
 export const takesCopies = (member: GroupMember): boolean => !isGone(member) && member.departure === undefined;
 
 /** The bytes that one holder keeps. */

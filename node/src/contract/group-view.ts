@@ -61,7 +61,9 @@ const CollectionSchema = Type.Object({
   isDivided: flag("Its holders divide its files"),
   copies: count("Copies that it should have, including the owner's"),
   verifiedCopies: Type.Optional(count("Verified copies that every file has. Absent if that is unknown")),
-  reportedCopies: count("Complete copies that archives which are not lost report. They need not be verified"),
+  reportedCopies: count(
+    "Complete copies that archives which are neither away nor lost report. They need not be verified",
+  ),
   isAtRisk: flag("It is not known to have these copies"),
   safety: SafetySchema,
   missingBytes: count("Space that the group lacks for it"),
@@ -155,7 +157,7 @@ export type GroupView = ValueOf<typeof GroupViewSchema>;
 
 const ConsequenceSchema = Type.Object({
   ...Type.Pick(CollectionSchema, ["owner", "ownerName", "collection", "title", "local", "bytes", "copies"]).properties,
-  remainingCopies: count("Complete copies at the other members"),
+  remainingCopies: count("Complete copies at the other members that respond"),
   outcome: stateOf({
     lost: "no complete copy would remain",
     "no-space": "no member has room for a further copy",

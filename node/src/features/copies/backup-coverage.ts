@@ -9,11 +9,13 @@ import { Semaphore } from "../../platform/limits/semaphore.ts";
 const CURRENT_MS = 8 * DAY_MS;
 const READ_MS = 20_000;
 
-/** @returns when the last backup began, unless it is old, or may no longer be in its bucket */
+/** @returns when the last backup began, unless it is old, has failed a drill, or may no longer be in its bucket */
 export function usableBackupMs(backup: AdminBackup | undefined, nowMs: number): number | undefined {
-  const { lastSuccess, result, problem, available } = backup ?? {};
+  const { lastSuccess, result, problem, available, drill } = backup ?? {};
   if (lastSuccess === undefined || result === "Failed" || problem !== undefined || available?.length === 0)
     return undefined;
+  // A later backup reuses the stored files, so only a drill that succeeds shows that the fault is gone.
+  if (drill?.result === "Failed") return undefined;
   const begunMs = Date.parse(lastSuccess);
   return begunMs <= nowMs && nowMs - begunMs < CURRENT_MS ? begunMs : undefined;
 }

@@ -1,6 +1,6 @@
 /** The picture of a group: its members on a circle, and an arrow from each owner to the holders of its collections. Pure. */
 
-import { hasCopy, isGone, shareOf } from "../../contract/group-figures.ts";
+import { hasCopy, isSilent, shareOf } from "../../contract/group-figures.ts";
 import type { GroupMember, GroupView } from "../../contract/group-view.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
@@ -33,7 +33,7 @@ export interface Arrow {
 }
 
 export function arrowsOf({ members, collections }: GroupView): readonly Arrow[] {
-  const gone = new Set(members.filter(isGone).map(({ nodeId }) => nodeId));
+  const silent = new Set(members.filter(isSilent).map(({ nodeId }) => nodeId));
   const arrows = new Map<string, Arrow>();
   for (const collection of collections) {
     const { owner } = collection;
@@ -41,7 +41,7 @@ export function arrowsOf({ members, collections }: GroupView): readonly Arrow[] 
       const before = arrows.get(owner + holder) ?? { collections: 0, bytes: 0, isComplete: true };
       arrows.set(owner + holder, {
         ...{ owner, holder, collections: before.collections + 1, bytes: before.bytes + shareOf(collection) },
-        isComplete: before.isComplete && hasCopy(collection, state) && !gone.has(holder),
+        isComplete: before.isComplete && hasCopy(collection, state) && !silent.has(holder),
       });
     }
   }

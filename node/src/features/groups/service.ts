@@ -118,7 +118,7 @@ export function groupService(
       const approves = facts === undefined ? () => undefined : approvalsOf(facts);
       const statesOf = facts && keptStatesOf(facts);
       return (member) => ({
-        ...whatIfOf(view, approves, member, statesOf),
+        ...whatIfOf(view, approves, member, statesOf, facts?.localFacts),
         ...(member === nodeId() && { outside: outsideOf(view, [...localFacts().values()]) }),
       });
     },

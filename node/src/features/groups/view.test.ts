@@ -29,7 +29,7 @@ test("the count of an owner that responds is verified", () => {
 });
 
 test.for([
-  ["its owner is away", { 1: { health: "away" } }, 3],
+  ["its owner is away", { 1: { health: "away" } }, 2],
   ["its owner has not been asked yet", { 1: { health: "unknown" } }, 3],
   ["its owner is lost", { 1: { health: "lost" } }, 2],
   ["a holder is lost", { 2: { health: "lost" } }, 2],
@@ -189,6 +189,18 @@ test("what if: repairs share the free space", () => {
 test("what if: a holder whose copy is verified has it, although it has not reported that yet", () => {
   const placed = [{ owner: 0, holders: [1, 2], substitutes: [3], states: { 1: "copying", 2: "copying" } }] as const;
   expect(without(1, five(), placed).collections).toMatchObject([{ remainingCopies: 2, repairedBy: [memberId(3)] }]);
+});
+
+test.for([
+  ["the only holder is away", 0, 1, { owner: 0, holders: [1], copies: 2, verified: 1 }, 0, "lost"],
+  ["the owner has not noticed that", 0, 1, { owner: 0, holders: [1], copies: 2 }, 0, "lost"],
+  ["the owner is away", 2, 1, { owner: 1, holders: [2], copies: 2 }, 0, "lost"],
+  ["a holder fails audits", 0, 4, { owner: 0, holders: [1], copies: 2, verified: 1 }, 0, "lost"],
+  ["the substitute is away", 1, 3, { owner: 0, holders: [1, 2], substitutes: [3] }, 2, "no-member"],
+  ["the member itself is away", 1, 1, { owner: 0, holders: [1, 2], copies: 2, verified: 2 }, 2, "enough"],
+] as const)("what if: only good evidence counts: %s", ([, member, away, placed, remainingCopies, outcome]) => {
+  const { collections } = without(member, five({ [away]: { health: "away" } }), [placed]);
+  expect(collections).toMatchObject([{ remainingCopies, outcome }]);
 });
 
 test("what if: a substitute repairs a restricted collection only from members that it has approved", () => {

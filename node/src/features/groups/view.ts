@@ -1,6 +1,6 @@
 /** Builds the view of a group from what this archive knows and what the other members have reported. Pure. */
 
-import { freeBytesOf, isGone, sum, takesCopies } from "../../contract/group-figures.ts";
+import { freeBytesOf, isGone, isSilent, sum, takesCopies } from "../../contract/group-figures.ts";
 import type { GroupMember, GroupView, KeptState, LostMember } from "../../contract/group-view.ts";
 import { cleanTitle } from "../../contract/peer-name.ts";
 import type { WithPresentIds } from "../../contract/placement.ts";
@@ -246,7 +246,7 @@ function collectionOf(owned: Owned, members: Members, states: States, facts: Gro
   holderIds.delete(owner);
   const holders = [...holderIds].map((nodeId) => ({ nodeId, state: stateAt?.get(nodeId) }));
   const present = holders.filter(({ nodeId }) => !isGone(members.get(nodeId)));
-  const complete = present.filter(({ state }) => state === "complete").length;
+  const complete = present.filter(({ nodeId, state }) => state === "complete" && !isSilent(members.get(nodeId))).length;
   const countedHere = countOf(owned, stateAt?.get(facts.self), facts);
   // The owner's count may include a holder that is gone. This archive's own count leaves out those that do not respond.
   const isConfirmed = isCurrent && present.length === holders.length;
@@ -260,7 +260,7 @@ function collectionOf(owned: Owned, members: Members, states: States, facts: Gro
     ...{ owner, ownerName: facts.nameOf(owner), collection, local, bytes, copies, isDivided, holders, verifiedCopies },
     title: cleanTitle(reported.title),
     isRestricted: reported.restricted,
-    reportedCopies: Number(!isOwnerGone) + atHolders,
+    reportedCopies: Number(!isSilent(members.get(owner))) + atHolders,
     isAtRisk: (verifiedCopies ?? 0) < copies,
     missingBytes: isOwnerGone && !isDivided ? boundedSum([unplaced * bytes]) : (reported.missing_bytes ?? 0),
     substitutes: standing.filter((nodeId) => !holderIds.has(nodeId) && nodeId !== owner && !hasRefused(nodeId)),

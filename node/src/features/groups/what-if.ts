@@ -1,26 +1,34 @@
 /** Estimates what the loss of one member would do to the collections of a group. Pure. */
 
-import { freeBytesOf, hasCopy, isGone, shareOf, sum, takesCopies } from "../../contract/group-figures.ts";
+import { freeBytesOf, hasCopy, isGone, isSilent, shareOf, sum, takesCopies } from "../../contract/group-figures.ts";
 import type { Consequence, GroupCollection, GroupMember, GroupView, WhatIf } from "../../contract/group-view.ts";
 import type { LocalFacts } from "../copies/local-facts.ts";
-import type { Approves, States } from "./view.ts";
+import type { Approves, GroupFacts, States } from "./view.ts";
 
 const WORST_FIRST = ["lost", "no-space", "no-approval", "no-member", "repaired", "enough"] as const;
 
-export function whatIfOf(view: GroupView, approves: Approves, member: string, statesOf?: States): WhatIf {
-  const remaining = view.members.filter((one) => one.nodeId !== member && !isGone(one));
+export function whatIfOf(
+  view: GroupView,
+  approves: Approves,
+  member: string,
+  statesOf?: States,
+  localFacts?: GroupFacts["localFacts"],
+): WhatIf {
+  const remaining = view.members.filter((one) => one.nodeId !== member && !isSilent(one));
+  const sharers = view.members.filter((one) => one.nodeId !== member && !isGone(one)).length;
   const members = new Map(remaining.map((one) => [one.nodeId, one]));
   const room = new Map(remaining.filter(takesCopies).map((one) => [one.nodeId, freeBytesOf(one)]));
-  const wasCounted = !isGone(view.members.find(({ nodeId }) => nodeId === member));
+  const wasCounted = !isSilent(view.members.find(({ nodeId }) => nodeId === member));
   const collections = view.collections
     .filter(({ owner, holders }) => owner === member || holders.some(({ nodeId }) => nodeId === member))
     .map((collection) => {
-      const { owner, holders, reportedCopies, verifiedCopies = 0 } = collection;
-      const { state } = holders.find(({ nodeId }) => nodeId === member) ?? {};
-      const hadCopy = wasCounted && (owner === member || hasCopy(collection, state));
-      const left = Math.max(Math.max(reportedCopies, verifiedCopies) - Number(hadCopy), Number(members.has(owner)));
-      return consequenceOf(collection, collection.safety.state === "damaged" ? 0 : left, {
+      const { owner, local = "", safety } = collection;
+      // An owner has the files that its holders are still copying.
+      const atOwner = members.has(owner) && localFacts?.(local)?.summary.filesNotAtOwner === undefined;
+      const left = Math.max(copiesLeft(collection, wasCounted ? member : undefined, members), Number(atOwner));
+      return consequenceOf(collection, safety.state === "damaged" ? 0 : left, {
         members,
+        sharers,
         room,
         approves,
         statesOf,
@@ -34,6 +42,22 @@ export function whatIfOf(view: GroupView, approves: Approves, member: string, st
       .toSorted((a, b) => WORST_FIRST.indexOf(a.outcome) - WORST_FIRST.indexOf(b.outcome)),
     missingBytes: Math.min(Number.MAX_SAFE_INTEGER, sum(collections.map(({ missingBytes }) => missingBytes))),
   };
+}
+
+/**
+ * Reports count only where no verified count is known, because a holder that fails audits still reports a complete copy.
+ *
+ * @param leaver - the member that disappears, unless its copy is not counted now
+ */
+function copiesLeft(one: GroupCollection, leaver: string | undefined, members: Remaining["members"]): number {
+  const { owner, holders, reportedCopies, verifiedCopies, isDivided } = one;
+  const holder = holders.find(({ nodeId }) => nodeId === leaver);
+  const hadCopy = owner === leaver || (holder !== undefined && hasCopy(one, holder.state));
+  if (verifiedCopies === undefined) return reportedCopies - Number(hadCopy);
+  const mayBeCounted = hadCopy || (holder !== undefined && (isDivided || holder.state === undefined));
+  // The owner may not have noticed yet that a holder is away.
+  const responding = holders.filter(({ nodeId }) => members.has(nodeId)).length + Number(members.has(owner));
+  return Math.min(verifiedCopies - Number(mayBeCounted), responding);
 }
 
 type Outside = NonNullable<WhatIf["outside"]>;
@@ -54,6 +78,8 @@ function outcomeOutside({ summary, copies, hasCurrentBackup }: LocalFacts): Outs
 
 interface Remaining {
   readonly members: ReadonlyMap<string, GroupMember>;
+  /** How many members share the offered space, including those that are away. */
+  readonly sharers: number;
   /** Free bytes of those that take copies. Each repair takes some. */
   readonly room: Map<string, number>;
   readonly approves: Approves;
@@ -63,7 +89,7 @@ interface Remaining {
 function consequenceOf(
   one: GroupCollection,
   remainingCopies: number,
-  { members, room, approves, statesOf }: Remaining,
+  { members, sharers, room, approves, statesOf }: Remaining,
 ) {
   const { owner, ownerName, collection, title, local, bytes, copies, isRestricted, isDivided } = one;
   const result = (outcome: Consequence["outcome"], repairedBy: readonly string[] = [], missingBytes = 0) => ({
@@ -86,7 +112,7 @@ function consequenceOf(
   const mayCopy = (id: string) =>
     isRestricted
       ? approves(owner, id) !== false && sources.some((source) => isMutual(source, id))
-      : approves(id, owner) !== false || neededBytes <= fairShareAt(members.get(id), members.size);
+      : approves(id, owner) !== false || neededBytes <= fairShareAt(members.get(id), sharers);
   const fitting = candidates.filter((id) => states?.get(id) !== "full" && (room.get(id) ?? 0) >= neededBytes);
   // Only the owner knows whom the collection admits and who has refused it. It names substitutes accordingly.
   const isNamed = (id: string) => one.substitutes.includes(id);

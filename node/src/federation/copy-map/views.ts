@@ -40,7 +40,7 @@ export function uncountedSummary({ name, mirror }: CollectionConfig, wanted: Wan
   return { collection: name, state: "Unknown", isMirror: mirror !== undefined, ...wanted };
 }
 
-export function summaryOf({ collection, states, counts, isReady }: Census): CopySummary {
+export function summaryOf({ collection, states, rule, counts, isReady }: Census): CopySummary {
   const { wanted } = collection;
   const uncounted = uncountedSummary(collection.config, wanted);
   const holders =
@@ -65,9 +65,22 @@ export function summaryOf({ collection, states, counts, isReady }: Census): Copy
     filesAtRisk: counts.atRisk.files,
     bytesAtRisk: counts.atRisk.bytes,
     ...(counts.damagedFiles > 0 && { filesDamaged: counts.damagedFiles }),
+    ...notAtOwner(collection, rule, counts),
     ...(filesUnavailable > 0 && { filesUnavailable }),
     ...(absentHolders.length > 0 && { absentHolders }),
   };
+}
+
+function notAtOwner(
+  { config, placement }: MappedCollection,
+  { ownerSlot }: CountingRule,
+  counts: CollectionCounts,
+): Pick<CopySummary, "filesNotAtOwner"> {
+  const hasOwnersList = config.mirror === undefined || ownerSlot !== OWN_SLOT;
+  if (placement === undefined || !hasOwnersList) return {};
+  const { claimed = NONE, disproved = NONE } = counts.holders[ownerSlot] ?? {};
+  const filesNotAtOwner = counts.all.files - claimed.files + disproved.files;
+  return filesNotAtOwner > 0 ? { filesNotAtOwner } : {};
 }
 
 export function keepersOf(collection: MappedCollection): readonly string[] {
