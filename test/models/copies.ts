@@ -90,6 +90,7 @@ export class CopyFederation {
     const stored = new Map<string, Edit>();
     const edits: PromisesParts["edits"] = {
       get: async (_kind, key) => stored.get(key),
+      list: async () => [...stored.values()],
       write: async (...written) => {
         for (const edit of written) stored.set(edit.key, { ...edit, editedAt: "" });
       },

@@ -2,12 +2,14 @@
 
 import { resolve } from "node:path";
 import type { Client } from "../client/client.ts";
+import type { RemovedCopies } from "../client/effects.ts";
 import type { Call, OperationInput, OperationName, OperationResult, Operations } from "../features/operations.ts";
 import { commandVariables } from "../platform/config/env.ts";
 import { badUsage } from "../platform/config/errors.ts";
 import { callStrictly } from "../start/control/strict-call.ts";
 import { withCollectionAdvice } from "./collection-advice.ts";
 import { type Io, warn } from "./command-io.ts";
+import { askingFirst, namingRemoved, YES } from "./copy-removal.ts";
 import { commandOn } from "./data-folder.ts";
 import {
   type Command,
@@ -44,23 +46,40 @@ export function archiveCommand<const Operands extends readonly string[] = [], co
   declared: Declared<Operands, Own, ArchiveIo> & {
     /** Adds `--dry-run`. The command makes one change, by an operation that has a preview. */
     readonly hasPreview?: true;
+    /** With `hasPreview`: its operation may delete stored files. Adds `--yes`, without which it asks in a terminal. */
+    readonly removesCopies?: boolean;
   },
 ): Command {
   return {
     ...declared,
-    options: { ...declared.options, ...(declared.hasPreview && DRY_RUN), ...JSON_OUTPUT },
+    options: {
+      ...declared.options,
+      ...(declared.removesCopies && YES),
+      ...(declared.hasPreview && DRY_RUN),
+      ...JSON_OUTPUT,
+    },
     hasTarget: true,
-    run: (all: TargetInput & { readonly json: boolean; readonly dryRun?: boolean }, io, named) => {
+    run: (
+      all: TargetInput & { readonly json: boolean; readonly dryRun?: boolean; readonly yes?: boolean },
+      io,
+      named,
+    ) => {
       const { data, server, tokenFile, caFile, allowHttp, json: _json, ...input } = all;
       const target = () => named ?? targetOf({ data, server, tokenFile, caFile, allowHttp });
-      const calls = callsTo(target);
-      const run = async (given: object, used = calls) => declared.run(given as never, { ...io, ...used, target });
+      let removed: RemovedCopies | undefined;
+      const calls = callsTo(target, (copies) => {
+        removed = copies;
+      });
+      const output = namingRemoved(io, () => removed);
+      const run = async (given: object, used = calls) => declared.run(given as never, { ...output, ...used, target });
       const advise = (error: unknown): never => {
         throw withCollectionAdvice(error, omitsCollection(declared, input));
       };
       if (declared.hasPreview !== true) return run(input).catch(advise);
-      const { dryRun: isDryRun, ...rest } = input;
-      if (isDryRun !== true) return run(rest).catch(advise);
+      const { dryRun: isDryRun, yes, ...rest } = input;
+      const asks = declared.removesCopies === true && yes !== true && process.stdin.isTTY;
+      const confirmed = asks ? { ...calls, call: askingFirst(calls.call, calls.callIfRunning) } : calls;
+      if (isDryRun !== true) return run(rest, confirmed).catch(advise);
       const runWith = (call: Call) =>
         run(rest, { call, callIfRunning: async (name, given) => ({ result: await call(name, given) }) });
       return dryRun(runWith, calls.callIfRunning, io).catch(advise);
@@ -130,16 +149,19 @@ function targetOf({ data, server, ...access }: TargetInput): Target {
   throw badUsage(`${both}give either --data or --server`);
 }
 
-function callsTo(target: () => Target): Pick<ArchiveIo, "call" | "callIfRunning"> {
+function callsTo(
+  target: () => Target,
+  onRemovedCopies: (copies: RemovedCopies) => void,
+): Pick<ArchiveIo, "call" | "callIfRunning"> {
   let client: Promise<Client<Operations>> | undefined;
   const call: Call = async <N extends OperationName>(
     name: N,
     input: OperationInput<N>,
   ): Promise<OperationResult<N>> => {
     const named = target();
-    if ("dataDir" in named) return commandOn(named.dataDir, name, input);
+    if ("dataDir" in named) return commandOn(named.dataDir, name, input, onRemovedCopies);
     client ??= import("./server-client.ts").then(({ clientFor }) => clientFor(named));
-    return (await client).call(name, input) as Promise<OperationResult<N>>;
+    return (await client).call(name, input, { onRemovedCopies }) as Promise<OperationResult<N>>;
   };
   return {
     call,

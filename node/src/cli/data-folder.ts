@@ -2,6 +2,7 @@
 import { resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { isLockedByOtherProcess } from "../archive/storage/data-lock.ts";
+import type { CallOptions } from "../client/client.ts";
 import type { OperationInput, OperationName, OperationResult } from "../features/operations.ts";
 import { commandVariables } from "../platform/config/env.ts";
 import { badUsage } from "../platform/config/errors.ts";
@@ -25,9 +26,14 @@ export function commandOn<C extends OperationName>(
   dataDir: string,
   name: C,
   params: OperationInput<C>,
+  onRemovedCopies?: CallOptions["onRemovedCopies"],
 ): Promise<OperationResult<C>> {
   return onNodeOrLocally(
-    () => callStrictly(dataDir, name, params),
+    async () => {
+      const response = await callStrictly(dataDir, name, params);
+      if (response?.removedCopies !== undefined) onRemovedCopies?.(response.removedCopies);
+      return response;
+    },
     async () => {
       // Loaded lazily, because loading it takes several times as long as a request to a running node.
       const { runOnStoppedNode } = await import("./stopped/stopped-parts.ts");

@@ -19,7 +19,7 @@ export const LOOKUPS: ReadonlySet<OperationName> = new Set([
   "mirror-show",
 ]);
 
-type CallIfRunning = (name: never, input: never) => Promise<{ readonly result: unknown } | undefined>;
+export type CallIfRunning = (name: never, input: never) => Promise<{ readonly result: unknown } | undefined>;
 
 /** @param run - the command, which must reach the archive only through `call` */
 export async function dryRun(run: (call: Call) => Promise<number>, send: CallIfRunning, io: Io): Promise<number> {

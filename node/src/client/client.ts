@@ -2,7 +2,7 @@
 
 import { OPERATIONS_PATH, PREVIEW_SUFFIX } from "../contract/operation-calls.ts";
 import { badOptions, badResponse, type ClientOptions, connect } from "./connection.ts";
-import type { Effects } from "./effects.ts";
+import type { Effects, RemovedCopies } from "./effects.ts";
 import { type UploadOptions, type UploadResult, type UploadSource, upload } from "./upload.ts";
 
 /** The input and the result of each operation, by its name. */
@@ -14,6 +14,8 @@ export interface CallOptions {
   readonly ifMatch?: string | undefined;
   /** Receives the `ETag` of the resource after the operation, if it has one. */
   readonly onEtag?: ((etag: string) => void) | undefined;
+  /** Receives the promised and the last copies that the operation has removed, if there were any. */
+  readonly onRemovedCopies?: ((copies: RemovedCopies) => void) | undefined;
 }
 
 export interface Client<Operations extends OperationTypes> {
@@ -37,7 +39,7 @@ export interface Client<Operations extends OperationTypes> {
 export function createClient<Operations extends OperationTypes>(options: ClientOptions): Client<Operations> {
   const send = connect(options);
   const call = async (name: string, input: unknown, callOptions: CallOptions = {}) => {
-    const { signal, ifMatch, onEtag } = withoutDryRun(callOptions);
+    const { signal, ifMatch, onEtag, onRemovedCopies } = withoutDryRun(callOptions);
     const { headers, body } = await send(`${OPERATIONS_PATH}/${encodeURIComponent(name)}`, {
       method: "POST",
       headers: { "content-type": "application/json", ...(ifMatch !== undefined && { "if-match": ifMatch }) },
@@ -47,6 +49,7 @@ export function createClient<Operations extends OperationTypes>(options: ClientO
     if (!("result" in body)) throw badResponse();
     const etag = headers.get("etag");
     if (etag !== null) onEtag?.(etag);
+    if (body["removedCopies"] !== undefined) onRemovedCopies?.(body["removedCopies"] as RemovedCopies);
     return body["result"];
   };
   return {

@@ -27,5 +27,22 @@ export interface Effects {
     readonly collection?: string;
   }[];
   readonly notes: readonly { readonly code: string; readonly subject?: string }[];
+  readonly removedCopies?: RemovedCopies;
   readonly canUndo: boolean;
+}
+
+/** The promised and the last copies that a change removes. */
+export interface RemovedCopies {
+  /** Numbers of files; at least so many if `isCut`. */
+  readonly promised: number;
+  readonly last: number;
+  readonly isCut: boolean;
+  /** The first 20 of each kind. */
+  readonly files: readonly {
+    readonly collection: string;
+    readonly hash: string;
+    readonly filename?: string;
+    readonly promisedUntil?: string;
+    readonly isLast: boolean;
+  }[];
 }

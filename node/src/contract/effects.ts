@@ -93,6 +93,26 @@ const ShownSchema = Type.Object({
 });
 export type Shown = Static<typeof ShownSchema>;
 
+const RemovedCopiesSchema = Type.Object(
+  {
+    promised: count("Files that this archive has promised a peer to keep"),
+    last: count("Files of which no other archive is known to have a verified copy"),
+    isCut: Type.Boolean({ description: "Not all files were checked, so there may be more" }),
+    files: Type.Array(
+      Type.Object({
+        collection: Type.String(),
+        hash: Type.String(),
+        filename: Type.Optional(Type.String({ description: "Absent unless the caller may read the collection" })),
+        promisedUntil: Type.Optional(Type.String({ description: "RFC 3339" })),
+        isLast: Type.Boolean(),
+      }),
+      { description: "The first 20 promised files, and the first 20 last copies" },
+    ),
+  },
+  { description: "The promised and the last copies that the change removes. Absent if there are none" },
+);
+export type RemovedCopies = Static<typeof RemovedCopiesSchema>;
+
 export const EffectsSchema = Type.Object({
   captures: count("Captures that will no longer be shown"),
   isCut: Type.Boolean({ description: "The count of captures was cut short, so there may be more" }),
@@ -106,6 +126,7 @@ export const EffectsSchema = Type.Object({
   shown: Type.Array(ShownSchema, { description: "What becomes visible, and to whom" }),
   partners: Type.Array(PartnerEffectSchema, { description: "What is expected at each partner. None is contacted" }),
   notes: Type.Array(NoteSchema, { description: "Further effects" }),
+  removedCopies: Type.Optional(RemovedCopiesSchema),
   canUndo: Type.Boolean({ description: "Whether this archive can reverse the change" }),
 });
 export type Effects = Static<typeof EffectsSchema>;

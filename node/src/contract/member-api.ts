@@ -1,4 +1,5 @@
 /** Calls between the members of an archive, on the `federation` port, with the access token. */
+import type { RemovedCopies } from "./effects.ts";
 export const MEMBER_PATHS = {
   /**
    * GET `?bytes=N&mark=HEX&wait=SECONDS`: journal lines after this position (`catalog/journal-page.ts`). 204: there are none, and none arrived
@@ -50,7 +51,7 @@ export interface CommandResponse {
   readonly status: number;
   /** The result with status 200, otherwise the error. */
   readonly body:
-    | { readonly result: unknown }
+    | { readonly result: unknown; readonly removedCopies?: RemovedCopies }
     | { readonly code: string; readonly message: string; readonly problem?: RefusalFacts };
 }
 

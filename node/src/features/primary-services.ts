@@ -30,6 +30,7 @@ import type { Comparisons } from "./checks/comparisons.ts";
 import type { MissingFetches } from "./checks/missing-fetches.ts";
 import type { Reviews } from "./checks/reviews.ts";
 import type { CollectionOwner } from "./collection-settings/pages.ts";
+import type { CopyRemovals } from "./copies/copy-removals.ts";
 import type { CopyService } from "./copies/service.ts";
 import type { CoverageChecks } from "./coverage/coverage-checks.ts";
 import type { GroupService } from "./groups/service.ts";
@@ -64,6 +65,7 @@ export const ON_REPLICA = {
   changes: service<AuditLogService & Pick<AuditLog, "page">>(),
   comparisons: service<Comparisons>(),
   copies: service<CopyService>(),
+  copyRemovals: service<Pick<CopyRemovals, "assess">>(),
   folders: service<ConfiguredFolders>(),
   coverage: service<CoverageChecks>(),
   crawls: service<CrawlLifecycle>(),

@@ -5,15 +5,20 @@ import Value from "typebox/value";
 import { type AccessPolicy, requireRole, requireRoleInAnyCollection } from "../archive/access.ts";
 import { authorOf, type Caller, hasRole } from "../archive/caller.ts";
 import type { AuditLogService } from "../archive/edits/audit-log.ts";
+import type { RemovedCopies } from "../contract/effects.ts";
 import { anySignal } from "../platform/lifecycle/any-signal.ts";
 import { type Permit, Semaphore } from "../platform/limits/semaphore.ts";
 import { OperationError } from "./errors.ts";
-import { type AnyOperation, type Call, isUnchanged, type Operation, timeoutOf } from "./operation.ts";
+import { type AnyOperation, type Call, isUnchanged, type Operation, type Removal, timeoutOf } from "./operation.ts";
 import { refuseDryRun } from "./unknown-fields.ts";
 
 export interface InvokeServices {
   /** Absent for a stopped archive, whose collections are not all known. */
-  readonly access?: Pick<AccessPolicy, "requireRoleIn" | "has" | "byPublicName" | "isDisplaced">;
+  readonly access?: Pick<AccessPolicy, "requireRoleIn" | "has" | "byPublicName" | "isDisplaced" | "isReadable">;
+  /** Absent for a stopped archive, which does not know the copies of others. */
+  readonly copyRemovals?: {
+    readonly assess: (removals: readonly Removal[], signal: AbortSignal) => Promise<RemovedCopies | undefined>;
+  };
   /** Only for a stopped archive. */
   readonly collectionOfPublicName?: (name: string) => string | undefined;
   readonly changes: Pick<AuditLogService, "record">;
@@ -29,6 +34,8 @@ export interface Invocation {
   readonly precondition?: ((etag: string | undefined) => boolean) | undefined;
   /** Receives the `ETag` that belongs to the result. */
   readonly onEtag?: ((etag: string | undefined) => void) | undefined;
+  /** Receives the promised and the last copies that the operation has removed, if there were any. */
+  readonly onRemovedCopies?: ((copies: RemovedCopies) => void) | undefined;
 }
 
 /** Whoever can use the socket or the data folder can read the access token. */
@@ -42,7 +49,7 @@ export async function invoke<Needs, Input extends TObject, Result>(
   operation: Operation<Needs, Input, Result, never>,
   services: NoInfer<Needs> & InvokeServices,
   given: unknown,
-  { caller, isLocal, webUrl, left, precondition, onEtag }: Invocation,
+  { caller, isLocal, webUrl, left, precondition, onEtag, onRemovedCopies }: Invocation,
 ): Promise<Result> {
   const input = admittedInput(operation, services, given, { caller, isLocal }) as never;
   const { audit, version } = operation;
@@ -56,11 +63,31 @@ export async function invoke<Needs, Input extends TObject, Result>(
   // A tag must not be newer than the result, or `If-Match` would overwrite a change that the caller has not seen.
   if (isReading) onEtag?.(etag());
   const author = authorOf(caller);
-  const result = await operation.run(services, input, { caller, author, isLocal, webUrl, signal });
+  const call = { caller, author, isLocal, webUrl, signal };
+  const removed = await removedCopiesOf(operation, services, input, call);
+  const result = await operation.run(services, input, call);
+  if (removed !== undefined) onRemovedCopies?.(removed);
   if (!isReading) onEtag?.(etag());
   const change = typeof audit === "function" && !isUnchanged(result) ? audit(input, result, services) : undefined;
   if (change !== undefined) await services.changes.record(author, change);
   return result ?? (null as Result);
+}
+
+/** The promised and the last copies that an operation would remove now. */
+export async function removedCopiesOf(
+  { removes }: Pick<AnyOperation, "removes">,
+  services: Pick<InvokeServices, "access" | "copyRemovals">,
+  input: never,
+  call: Call,
+): Promise<RemovedCopies | undefined> {
+  if (removes === undefined) return undefined;
+  const found = await services.copyRemovals?.assess(await removes(services as never, input, call), call.signal);
+  if (found === undefined) return undefined;
+  // Nobody here may know what a dark copy contains.
+  const files = found.files.map(({ filename, ...file }) =>
+    filename !== undefined && services.access?.isReadable(call.caller, file.collection) ? { ...file, filename } : file,
+  );
+  return { ...found, files };
 }
 
 function etagOf(stored: unknown): string | undefined {

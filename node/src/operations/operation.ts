@@ -40,6 +40,15 @@ export interface HttpBinding<Result> {
   readonly runsOn?: "any";
 }
 
+/** Stored files of one collection that an operation deletes. */
+export interface Removal {
+  readonly collection: string;
+  /** `withdrawn`: the files of a mirror that wait for the consent to their deletion. A list has hashes. */
+  readonly files: "all" | "withdrawn" | readonly string[];
+  /** The files are deleted only once other copies are verified, so none is a last copy. */
+  readonly awaitsOtherCopies?: true;
+}
+
 export type Fields = Readonly<Record<string, unknown>>;
 
 /** The parts of a stopped archive that a command can open. */
@@ -93,6 +102,15 @@ interface Declaration<Needs, Input extends TObject, Result, PreviewNeeds> {
    * nothing. It needs a running node, so it may use services that `run` lacks in a stopped one.
    */
   readonly preview?: (needs: PreviewNeeds, input: Static<Input>, call: Call) => Promise<Previewed>;
+  /**
+   * For an operation that deletes stored files: which ones. Its preview and its response then name the promised and the last
+   * copies among them. It is called before `run` has checked anything, and only in a running node.
+   */
+  readonly removes?: (
+    needs: PreviewNeeds,
+    input: Static<Input>,
+    call: Call,
+  ) => readonly Removal[] | Promise<readonly Removal[]>;
 }
 
 export interface Operation<Needs = never, Input extends TObject = TObject, Result = unknown, PreviewNeeds = Needs>

@@ -5,20 +5,23 @@ import { type Effects, EffectsSchema, NO_EFFECTS } from "../contract/effects.ts"
 import { PREVIEW_SUFFIX } from "../contract/operation-calls.ts";
 import type { Accepted } from "../contract/schema-fields.ts";
 import { OperationError } from "./errors.ts";
+import { removedCopiesOf } from "./invoke.ts";
 import type { AnyOperation, Operation, Previewed } from "./operation.ts";
 
 export function previewOf<Needs, Input extends TObject, Result, PreviewNeeds>(
   operation: Operation<Needs, Input, Result, PreviewNeeds>,
 ): Operation<Needs & PreviewNeeds, Input, Accepted<Effects>> {
   // Opening a stopped archive can write to it, and does not tell what its partners have reported.
-  const { preview, http: _http, whenStopped: _whenStopped, ...checks } = operation;
+  const { preview, removes: _removes, http: _http, whenStopped: _whenStopped, ...checks } = operation;
   return {
     ...checks,
     output: EffectsSchema,
     audit: "read-only",
     run: async (needs, input, call) => {
       if (preview === undefined) throw new OperationError("NO_PREVIEW", {});
-      return { ...NO_EFFECTS, ...(await preview(needs, input, call)) };
+      const effects = await preview(needs, input, call);
+      const removedCopies = await removedCopiesOf(operation, needs as object, input as never, call);
+      return { ...NO_EFFECTS, ...effects, ...(removedCopies && { removedCopies }) };
     },
   };
 }

@@ -15,7 +15,8 @@ import { matches, planTargets, suspendedTargets } from "../federation/sync/polic
 import { dataFiles } from "../platform/config/data-files.ts";
 import { COPY_LISTS } from "../protocol/copy-lists.ts";
 
-interface Parts extends Pick<CopyMapParts, "loop" | "nodeId" | "indexOf" | "history" | "audit" | "logger"> {
+interface Parts
+  extends Pick<CopyMapParts, "loop" | "nodeId" | "indexOf" | "history" | "audit" | "onDropped" | "logger"> {
   readonly dataDir: string;
   readonly services: ArchiveServices;
   readonly peers: Peering;

@@ -11,6 +11,7 @@ import type {
 import Type, { type TObject, type TSchema } from "typebox";
 import Value from "typebox/value";
 import { requireRoleInAnyCollection } from "../archive/access.ts";
+import { EffectsSchema } from "../contract/effects.ts";
 import { COMMAND_BYTES } from "../contract/member-api.ts";
 import { OPERATIONS_PATH } from "../contract/operation-calls.ts";
 import { OperationError } from "../operations/errors.ts";
@@ -23,7 +24,7 @@ import { refuseUnknown } from "../operations/unknown-fields.ts";
 import { HTTP_LIMITS } from "./app.ts";
 import type { RouteDeclaration } from "./requests/declarations.ts";
 import { refuseIgnoredOptions, refuseQueryInBody } from "./requests/ignored-options.ts";
-import { type PerformServices, perform } from "./requests/perform.ts";
+import { copiesRemovedBy, type PerformServices, perform, removalHeaders } from "./requests/perform.ts";
 import { toProblem } from "./responses/error-mapping.ts";
 import { NEXT, PAGING, pageOf, RELEASED_PAGING } from "./responses/paging.ts";
 import { HttpProblem, PROBLEMS } from "./responses/problem.ts";
@@ -86,6 +87,7 @@ export function addOperationRoutes<Needs>(
         const { limit, after, ...rest } = request.query as { readonly limit?: number; readonly after?: string };
         const query = binding.list === undefined ? (request.query as Fields) : rest;
         const result = await run(operation, inputOf(operation, binding, request, query), reply);
+        reply.headers(removalHeaders(request));
         if (status === 204) return reply.code(status).send();
         if (binding.list === undefined) return reply.code(status).send(result);
         const { items, ...next } = pageOf(
@@ -121,7 +123,8 @@ export function addOperationRoutes<Needs>(
       const operation = named(request);
       refuseUnknown(request.body, operation.input as TObject);
       refuseUnknown(request.query, NoInput);
-      return { result: await run(operation, request.body, reply) };
+      const result = await run(operation, request.body, reply);
+      return { result, removedCopies: copiesRemovedBy(request) };
     },
   });
 }
@@ -156,7 +159,13 @@ const BY_NAME = {
   security,
   params: Type.Object({ name: Type.String({ maxLength: 64, description: "Name of the operation" }) }),
   body: Type.Object({}, { additionalProperties: true, description: "Its input" }),
-  response: { 200: Type.Object({ result: Type.Unknown({ description: "Its result" }) }), ...ProblemReplies },
+  response: {
+    200: Type.Object({
+      result: Type.Unknown({ description: "Its result" }),
+      removedCopies: EffectsSchema.properties.removedCopies,
+    }),
+    ...ProblemReplies,
+  },
 };
 
 /** Pairs of a path parameter and its input field. */

@@ -87,6 +87,7 @@ export type ChangeAction =
   | "hand-over-collection"
   | "verify-copies"
   | "free-copy"
+  | "copies-removed"
   | "start-backup"
   | "cancel-backup"
   | "start-drill"

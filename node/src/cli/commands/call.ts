@@ -8,6 +8,7 @@ import { readInputText } from "../input-file.ts";
 export const COMMANDS: Commands = {
   call: archiveCommand({
     hasPreview: true,
+    removesCopies: true,
     description:
       "Runs an operation by its name, with a JSON object as its input, and prints the result. The exit code says " +
       "only whether the archive accepted the call. The reference of operations lists their names.",

@@ -118,6 +118,7 @@ export const COMMANDS: Commands = {
   }),
   "collection remove": archiveCommand({
     hasPreview: true,
+    removesCopies: true,
     description:
       "Deletes a collection with its files, tags and description. Its name cannot be used again. Needs a running node.",
     operands: ["NAME"],

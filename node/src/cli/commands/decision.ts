@@ -23,6 +23,7 @@ export const COMMANDS: Commands = {
     operands: ["ID", "CHOICE"],
     options: { "--note TEXT": "A comment for the archive that has sent a withdrawal request." },
     hasPreview: true,
+    removesCopies: true,
     run: async ({ id, choice: typed, note }, { call, say }) => {
       const decision = (await call("decision-list", {})).decisions.find((one) => one.id === id);
       if (decision === undefined)

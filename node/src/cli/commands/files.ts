@@ -19,6 +19,7 @@ const IN_COLLECTION = { "--collection NAME": "Its collection. Default: `default`
 export const COMMANDS: Commands = {
   withdraw: archiveCommand({
     hasPreview: true,
+    removesCopies: true,
     description:
       "Removes a file from a collection, with its captures and its text. The bytes are deleted when " +
       "neither another collection nor the trash has the file, but never at a source. Sync from peers does not restore the file, but `upload --again` does, and so does " +

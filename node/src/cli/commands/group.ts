@@ -15,8 +15,9 @@ import type { Commands } from "../declaration.ts";
 import { readInputText } from "../input-file.ts";
 import { given, oneOf } from "../option-values.ts";
 import { printable } from "../printable.ts";
+import { ask } from "../question.ts";
 import { GROUP_COLUMNS, groupText, leavingText, whatIfText } from "./group-tables.ts";
-import { ask, readPasted } from "./invitation.ts";
+import { readPasted } from "./invitation.ts";
 
 const SPACE = "The space that this archive offers to the other members, such as `500Gi` or `2TB`.";
 const CHOICES = {
@@ -201,6 +202,7 @@ export const COMMANDS: Commands = {
   }),
   "group leave": archiveCommand({
     hasPreview: true,
+    removesCopies: true,
     description:
       "Leaves a group, and waits until the copies that this archive keeps are verified elsewhere. Ctrl-C ends only the waiting. By default its own collections stay with their holders.",
     operands: ["NAME"],

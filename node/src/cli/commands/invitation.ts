@@ -10,6 +10,7 @@ import { type ArchiveIo, archiveCommand, listing } from "../archive-command.ts";
 import { print, warn } from "../command-io.ts";
 import type { Commands } from "../declaration.ts";
 import { readInputText } from "../input-file.ts";
+import { ask } from "../question.ts";
 import { columnsOf } from "../table.ts";
 
 /** Loaded on demand, because its schemas take longer to load than most `peer` commands take to run. */
@@ -154,11 +155,4 @@ export async function readPasted(): Promise<string> {
     if (line.trim() === "" || "invitation" in parseInvitation(text)) break;
   }
   return text;
-}
-
-export async function ask(question: string): Promise<string> {
-  process.stderr.write(question);
-  using lines = createInterface({ input: process.stdin, terminal: false });
-  for await (const line of lines) return line.trim();
-  return "";
 }

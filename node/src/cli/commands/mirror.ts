@@ -77,6 +77,7 @@ export const COMMANDS: Commands = {
   }),
   "mirror set": archiveCommand({
     hasPreview: true,
+    removesCopies: true,
     description: "Changes the given options of a mirror. An empty value restores the default.",
     operands: ["NAME"],
     options: {
@@ -148,6 +149,7 @@ export const COMMANDS: Commands = {
   }),
   "mirror consent": archiveCommand({
     hasPreview: true,
+    removesCopies: true,
     description: "Accepts a change that the owner has made. `ID` is from `mirror show`.",
     operands: ["NAME", "ID"],
     run: changing("mirror-consent", ({ name }) => `the change of ${name} is accepted`),
@@ -172,6 +174,7 @@ export const COMMANDS: Commands = {
   }),
   "mirror remove": archiveCommand({
     hasPreview: true,
+    removesCopies: true,
     description: "Stops copying. The files stay read-only, and the owner's restrictions still apply to them.",
     operands: ["NAME"],
     options: { "--delete-files": "Also delete the files. This cannot be undone." },

@@ -12,6 +12,7 @@ const change = (action: keyof typeof DONE, description: string) =>
   archiveCommand({
     description,
     hasPreview: true,
+    removesCopies: action === "erase",
     operands: ["COLLECTION"],
     options: { "--file HASH": "A file of the collection. Default: the whole collection, if that is in the trash." },
     run: async ({ collection, file }, { call, say }) => {

@@ -36,6 +36,7 @@ export const COMMANDS: Commands = {
 function deciding(decision: "accept" | "reject", description: string): Command {
   return archiveCommand({
     hasPreview: true,
+    removesCopies: decision === "accept",
     description: `${description} The decision cannot be changed.`,
     operands: ["PEER", "ID"],
     options: { "--note TEXT": "A comment for the peer." },

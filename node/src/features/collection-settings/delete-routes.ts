@@ -8,6 +8,7 @@ import { CollectionName } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { call, previewCall } from "../calls.ts";
 import type { Routes } from "../feature.ts";
+import { sendOutcome } from "../previews/send-review.ts";
 import { TRASH_PATH } from "../trash/pages.ts";
 import { deletedPage, deletionPage } from "./delete-page.ts";
 import { deletionObstacle } from "./operations.ts";
@@ -51,6 +52,6 @@ export const collectionDeletionRoutes: Routes = async (app, options) => {
         return send(reply.code(400), name, confirm, trash);
       await call(options, request, "collection-remove", { name, trash });
     }
-    return reply.redirect(`${DELETION_PATH}?name=${name}`, 303);
+    return sendOutcome(reply, `${DELETION_PATH}?name=${name}`);
   });
 };

@@ -298,6 +298,8 @@ export const COLLECTION_OPERATIONS = {
       if (!needs.collectionList.deleted().includes(name)) checkDeletable(needs, name, call);
       return withTrash(await deletionEffects(needs, name, call.signal), trash);
     },
+    removes: (needs, { name, trash = false }) =>
+      isDone(needs, name, trash) ? [] : [{ collection: name, files: "all" }],
     audit: ({ name, trash }, isDeleted) =>
       isDeleted
         ? { action: trash === true ? "trash" : "delete-collection", collection: name, subject: name }

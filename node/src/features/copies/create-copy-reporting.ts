@@ -13,6 +13,7 @@ import { dataFiles } from "../../platform/config/data-files.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { fetchListed } from "./absent-files.ts";
 import { CopyAlerts } from "./copy-alerts.ts";
+import { CopyRemovals, type RemovalParts } from "./copy-removals.ts";
 import type { LocalFacts, LocalFactsReader } from "./local-facts.ts";
 import { createCopyMetrics } from "./metrics.ts";
 import { safetyOf } from "./safety.ts";
@@ -20,7 +21,7 @@ import type { CopyService } from "./service.ts";
 import { sharedReading } from "./shared-reading.ts";
 import { doubted } from "./unconfirmed.ts";
 
-interface CopyReportingParts {
+interface CopyReportingParts extends RemovalParts {
   readonly copyMap: CopyMapService;
   readonly incidents: Pick<IncidentLog, "of">;
   readonly holders: Pick<Holders, "full">;
@@ -85,5 +86,5 @@ export function createCopyReporting(parts: CopyReportingParts) {
     nowMs: () => Date.now(),
     logger,
   });
-  return { service, alerts, judged };
+  return { service, alerts, judged, removals: new CopyRemovals(parts) };
 }

@@ -11,7 +11,7 @@ import type { Routes } from "../feature.ts";
 import { operationNamed } from "../operations.ts";
 import { hasEffects } from "../previews/effect-items.ts";
 import { REVIEW } from "../previews/pages.ts";
-import { sendReview } from "../previews/send-review.ts";
+import { sendOutcome, sendReview } from "../previews/send-review.ts";
 import type { Choice, Decision } from "./decision.ts";
 import { DECISION_TEXTS, DECISIONS_PATH, type DecisionsPage, decisionsPage, NOTE_CHARS, PLACES } from "./pages.ts";
 import { readDecisions } from "./sources.ts";
@@ -49,7 +49,7 @@ export const decisionRoutes: Routes = async (app, options) => {
       if (hasEffects(effects)) return sendReview(reply, { effects, question, subject: decision.subject, back });
     }
     await perform(options, request, operation, input);
-    return reply.redirect(from === "list" ? `${back}?done` : back, 303);
+    return sendOutcome(reply, from === "list" ? `${back}?done` : back);
   };
 
   const card = { texts: DECISION_TEXTS, section: "monitoring" } as const;

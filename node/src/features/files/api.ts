@@ -14,6 +14,7 @@ import { COSTLY } from "../../web/limits/limit-untrusted.ts";
 import { currentCaller } from "../../web/requests/authenticate.ts";
 import { adminIn, PUBLIC } from "../../web/requests/declarations.ts";
 import { withSlowChunks } from "../../web/requests/idle-limit.ts";
+import { removalHeaders } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { checkWholeCollection, checkWholeFile, whileFilesAllowed } from "../../web/requests/whole-files.ts";
 import { FileReplies } from "../../web/responses/file-replies.ts";
@@ -217,7 +218,7 @@ const withdrawRoute: Routes = async (app, options) => {
     if (stillIn.length > 0) reply.header("archive-still-in", stillIn.join(", "));
     const others = namesOf(found);
     if (others.length > 0) reply.header("archive-other-files", others.join(", "));
-    reply.headers(revisitsHeader(withdrawn));
+    reply.headers({ ...revisitsHeader(withdrawn), ...removalHeaders(request) });
     if (withdrawn.remainsAt !== undefined) reply.header("archive-remains-at", withdrawn.remainsAt);
     if (withdrawn.isTextOut) return reply.code(204).send(null);
     const detail = "searches may find its text until the indexer has removed it: repeat the request to wait for that";

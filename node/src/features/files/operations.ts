@@ -17,7 +17,7 @@ import { NEXT, PAGING } from "../../web/responses/paging.ts";
 import { BlobInfoSchema, CollectionName, Hash, ListCursor } from "../../web/responses/schemas.ts";
 import { operation } from "../declare.ts";
 import type { FeatureOptions } from "../options.ts";
-import { fileEffects } from "../previews/content-effects.ts";
+import { fileEffects, fileRemoval } from "../previews/content-effects.ts";
 import { erasureEffects, INTO_TRASH, withTrash } from "../trash/deletions.ts";
 import { LOST_REVISITS, lostRevisits } from "../withdrawals/lost-revisits.ts";
 import {
@@ -143,6 +143,7 @@ export const FILE_OPERATIONS = {
       const isInTrash = (await needs.trash.file({ collection, hash })) !== undefined;
       return { ...withdrawn, isInTrash, ...(remainsAt && { remainsAt }), stillIn, ...otherFileFields(others), ...lost };
     },
+    removes: async (needs, { collection, hash }) => [await fileRemoval(needs, collection, hash)],
     preview: async (needs, { collection, hash, reason, askPeers, trash }, call) => {
       const { withdrawals } = needs;
       const { signal } = call;

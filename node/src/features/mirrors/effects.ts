@@ -6,7 +6,7 @@ import type { PartnerEffect } from "../../contract/effects.ts";
 import type { MirrorStatus, PendingConsent } from "../../contract/mirror-status.ts";
 import { localRulesOf, type MirrorSetting } from "../../contract/settings/mirrors.ts";
 import { MirrorError } from "../../federation/mirrors/follow/errors.ts";
-import type { Call, Previewed } from "../../operations/operation.ts";
+import type { Call, Previewed, Removal } from "../../operations/operation.ts";
 import type { FeatureOptions } from "../options.ts";
 import { combined, erasedNote } from "../previews/content-effects.ts";
 import { minutesNotes, shownEffects } from "../previews/shown-effects.ts";
@@ -108,6 +108,20 @@ export async function consentEffects(
   if (change.kind !== "deletions") return { canUndo: false };
   const partners = atOthers(needs, status, "loses-copy");
   return { files: change.files, bytes: change.bytes, partners, notes: [erasedNote(needs)], canUndo: false };
+}
+
+/** A consent in advance also accepts the deletions that are waiting. */
+export function removedByChange(needs: MirrorEffectNeeds, { name, consent }: MirrorSetting): readonly Removal[] {
+  return consent?.deletions === true ? removedByConsent(needs, { name }) : [];
+}
+
+export function removedByConsent(
+  { mirrors }: MirrorEffectNeeds,
+  { name, id }: { readonly name: string; readonly id?: string },
+): readonly Removal[] {
+  const waiting = [...(mirrors.pendingOf(name) ?? []), ...mirrors.declinedOf(name)];
+  const deletes = waiting.some((change) => change.kind === "deletions" && (id ?? change.id) === change.id);
+  return deletes ? [{ collection: name, files: "withdrawn" }] : [];
 }
 
 function atOthers(

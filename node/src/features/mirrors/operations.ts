@@ -13,7 +13,14 @@ import { type Call, operationsWith } from "../../operations/operation.ts";
 import { Named, NoInput, NoResult, OwnerSchema } from "../../operations/setting-operations.ts";
 import type { FeatureOptions } from "../options.ts";
 import { knownPeer } from "../peers/operations.ts";
-import { changeEffects, consentEffects, type MirrorEffectNeeds, removalEffects } from "./effects.ts";
+import {
+  changeEffects,
+  consentEffects,
+  type MirrorEffectNeeds,
+  removalEffects,
+  removedByChange,
+  removedByConsent,
+} from "./effects.ts";
 import { withoutUnchangedRules } from "./shown-status.ts";
 
 type Needs = Pick<FeatureOptions, "federation" | "mirrors" | "mirrorFiles" | "settings">;
@@ -107,6 +114,7 @@ export const MIRROR_OPERATIONS = {
       needs.settings.get("mirrors", setting.name) === undefined
         ? { canUndo: true }
         : changeEffects(needs, setting, call),
+    removes: removedByChange,
     http: "PUT /api/v1/mirrors/:name",
     sentBack: { at: ["entry", "value"] },
   }),
@@ -130,6 +138,7 @@ export const MIRROR_OPERATIONS = {
     run: ({ mirrors }, setting, { author }) => mirrors.change(setting, author),
     version,
     preview: changeEffects,
+    removes: removedByChange,
   }),
   "mirror-remove": operation({
     ...CHANGE,
@@ -145,6 +154,8 @@ export const MIRROR_OPERATIONS = {
     run: ({ mirrors }, { name, files = "keep" }, { author }) => mirrors.remove(name, files, author),
     version,
     preview: removalEffects,
+    removes: ({ mirrors }, { name, files }) =>
+      files === "delete" && mirrors.checkRemoval(name) ? [{ collection: name, files: "all" }] : [],
     http: "DELETE /api/v1/mirrors/:name",
   }),
   "mirror-consent": operation({
@@ -155,6 +166,7 @@ export const MIRROR_OPERATIONS = {
     timeoutMs: ALL_FILES_MS,
     run: ({ mirrors }, { name, id }, { author }) => mirrors.consent(name, id, author),
     preview: consentEffects,
+    removes: removedByConsent,
     http: "POST /api/v1/mirrors/:name/consent",
   }),
   "mirror-decline": operation({

@@ -17,7 +17,7 @@ import { groupPath } from "../groups/paths.ts";
 import type { FeatureOptions } from "../options.ts";
 import { hasEffects } from "../previews/effect-items.ts";
 import { REVIEW, type Review } from "../previews/pages.ts";
-import { sendReview } from "../previews/send-review.ts";
+import { sendOutcome, sendReview } from "../previews/send-review.ts";
 import { mirrorNames } from "./finding-items.ts";
 import { MIRROR_TEXTS, type MirrorRefusal, sentFields } from "./forms.ts";
 import { MirrorForm } from "./offer-routes.ts";
@@ -73,7 +73,7 @@ export const mirrorRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (ap
   /** Makes a change, and then opens the page at `next`. */
   const act = async (reply: FastifyReply, name: string, next: string, change: () => Promise<unknown>) => {
     const refusal = await mirrorRefusalOf(change);
-    return refusal === undefined ? reply.redirect(next, 303) : sendMirror(reply.code(400), name, { refusal });
+    return refusal === undefined ? sendOutcome(reply, next) : sendMirror(reply.code(400), name, { refusal });
   };
 
   app.get(
@@ -101,7 +101,7 @@ export const mirrorRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (ap
         else await perform(options, reply.request, change, setting);
       });
       if (refusal !== undefined) return sendMirror(reply.code(400), name, { refusal, typed });
-      return review === undefined ? reply.redirect("/mirrors", 303) : sendReview(reply, review);
+      return review === undefined ? sendOutcome(reply, "/mirrors") : sendReview(reply, review);
     });
   }
 
@@ -118,7 +118,7 @@ export const mirrorRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (ap
         else await perform(options, request, consent, { name, id });
       });
       if (refusal !== undefined) return sendMirror(reply.code(400), name, { refusal });
-      return review === undefined ? reply.redirect(back, 303) : sendReview(reply, review);
+      return review === undefined ? sendOutcome(reply, back) : sendReview(reply, review);
     });
   }
 

@@ -20,6 +20,7 @@ export interface Notice {
     | "consent-needed"
     | "page-changed"
     | "search-matched"
+    | "copies-removed"
     | CopyEvent;
   /** Identifies what happened. It is sent once. */
   readonly key: string;

@@ -7,7 +7,7 @@ import type { AddressInTime } from "../../contract/address-in-time.ts";
 import type { CollectionHolder } from "../../contract/collection-holders.ts";
 import type { EffectNote, PartnerEffect } from "../../contract/effects.ts";
 import type { Holders } from "../../federation/mirrors/owner/holders.ts";
-import type { Call, Previewed } from "../../operations/operation.ts";
+import type { Call, Previewed, Removal } from "../../operations/operation.ts";
 
 export interface ContentNeeds extends Pick<ArchiveServices, "blobs" | "withdrawnPages"> {
   readonly collectionHolders: Pick<Holders, "known" | "isCutOff">;
@@ -81,6 +81,15 @@ export async function fileEffects(
     notes: [bytesNote(needs, file, call), { code: "other-copies" }],
     canUndo: false,
   };
+}
+
+/** The other versions of a file go with it. */
+export async function fileRemoval(
+  { withdrawals }: Pick<ArchiveServices, "withdrawals">,
+  collection: string,
+  hash: string,
+): Promise<Removal> {
+  return { collection, files: [hash, ...(await withdrawals.versionsOf(collection, hash)).map((one) => one.hash)] };
 }
 
 /** The effects of several changes together. */

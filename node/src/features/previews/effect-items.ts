@@ -1,6 +1,6 @@
 /** Says what a change will do, on a page and on the command line. Pure. */
 
-import type { Effects, Shown } from "../../contract/effects.ts";
+import type { Effects, RemovedCopies, Shown } from "../../contract/effects.ts";
 import type { Accepted } from "../../contract/schema-fields.ts";
 import { catalog, type Texts } from "../../web/ui/catalog.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
@@ -14,15 +14,15 @@ export const PREVIEW_TEXTS = catalog("previews");
 export type ShownEffects = Accepted<Omit<Effects, "shown"> & Partial<Pick<Effects, "shown">>>;
 
 /** Whatever is in `shown` comes with a note. */
-export function hasEffects({ captures, isCut, files, partners, notes }: ShownEffects): boolean {
-  return isCut || captures + files + partners.length + notes.length > 0;
+export function hasEffects({ captures, isCut, files, partners, notes, removedCopies }: ShownEffects): boolean {
+  return removedCopies !== undefined || isCut || captures + files + partners.length + notes.length > 0;
 }
 
 export function effectsSection(effects: ShownEffects, language: Language): Html {
   const t = PREVIEW_TEXTS[language];
   const { facts, period, partners } = linesOf(effects, language);
   const addresses = effects.addresses.map((address) => html`<li class="url">${address}</li>`);
-  return html`<div id="preview"><h2>${t.heading}</h2><ul>${facts.map((fact) => html`<li>${fact}</li>`)}</ul>
+  return html`<div id="preview">${effects.removedCopies && removedCopiesSection(effects.removedCopies, language)}<h2>${t.heading}</h2><ul>${facts.map((fact) => html`<li>${fact}</li>`)}</ul>
 ${period && html`<p class="facts">${period}</p><ul>${addresses}</ul>`}
 ${partners.length === 0 ? undefined : html`<h3>${t.atPartners}</h3><ul>${partners.map(([who, what]) => html`<li><b>${who}</b>: ${what}</li>`)}</ul>`}</div>`;
 }
@@ -34,9 +34,41 @@ export function effectsText(effects: ShownEffects): string {
   const atPartners = partners.map(([who, what]) => plainText(html`${who}: ${what}`));
   return [
     ...facts.map((fact) => plainText(html`${fact}`)),
+    ...(effects.removedCopies === undefined ? [] : [removedCopiesText(effects.removedCopies)]),
     ...list(period, effects.addresses),
     ...list(`${PREVIEW_TEXTS.en.atPartners}:`, atPartners),
   ].join("\n");
+}
+
+export function removedCopiesSection(copies: Accepted<RemovedCopies>, language: Language): Html {
+  return html`${removedLists(copies, language).map(
+    ({ heading, items }) =>
+      html`<p class="notice"><strong>${heading}</strong></p>${items.length === 0 ? undefined : html`<ul>${items.map((item) => html`<li class="url">${item}</li>`)}</ul>`}`,
+  )}`;
+}
+
+export function removedCopiesText(copies: Accepted<RemovedCopies>): string {
+  // Peers choose the names of files.
+  const lineOf = (item: string) => `  ${item.replaceAll(/\s/g, " ")}`;
+  return removedLists(copies, "en")
+    .flatMap(({ heading, items }) => [heading, ...items.map(lineOf)])
+    .join("\n");
+}
+
+function removedLists({ promised, last, isCut, files }: Accepted<RemovedCopies>, language: Language) {
+  const t = PREVIEW_TEXTS[language].removed;
+  const nameOf = ({ hash, filename }: (typeof files)[number]) =>
+    filename === undefined ? hash : `${filename} (${hash})`;
+  const list = (heading: string, count: number, items: readonly string[]) =>
+    count === 0 ? [] : [{ heading, items: count > items.length ? [...items, t.more(count - items.length)] : items }];
+  const promises = files.flatMap((file) =>
+    file.promisedUntil === undefined ? [] : t.until(nameOf(file), FORMATS[language].day(file.promisedUntil)),
+  );
+  return [
+    ...list(t.last(last), last, files.filter(({ isLast }) => isLast).map(nameOf)),
+    ...list(t.promised(promised), promised, promises),
+    ...(isCut ? [{ heading: t.cut, items: [] }] : []),
+  ];
 }
 
 /** A command may talk to a later release, whose codes are then shown as they are. */

@@ -153,6 +153,7 @@ export const TRASH_OPERATIONS = {
       await changes.record(author, { action: "erase", collection, subject: `${file.filename ?? hash}${remains}` });
       return true;
     },
+    removes: (_needs, { collection, hash }) => [{ collection, files: [hash.toLowerCase()] }],
     preview: async (needs, { collection, hash }, call) => {
       const file = await erasableFile(needs, collection, hash.toLowerCase(), call);
       return (file && (await erasureEffects(needs, collection, file.hash, call))) ?? { canUndo: false };
@@ -200,6 +201,7 @@ export const TRASH_OPERATIONS = {
     },
     preview: async (needs, { collection }, { signal }) =>
       isErasable(needs, collection) ? deletionEffects(needs, collection, signal) : { canUndo: false },
+    removes: (needs, { collection }) => (isErasable(needs, collection) ? [{ collection, files: "all" }] : []),
     audit: ({ collection }, isErased) => (isErased ? { action: "erase", collection, subject: collection } : undefined),
     http: { route: `DELETE ${COLLECTION_PATH}`, status: 204 },
   }),

@@ -9,7 +9,7 @@ import { sendPage } from "../../web/responses/send-page.ts";
 import { previewCall } from "../calls.ts";
 import type { FeatureOptions } from "../options.ts";
 import { REVIEW } from "../previews/pages.ts";
-import { sendReview } from "../previews/send-review.ts";
+import { sendOutcome, sendReview } from "../previews/send-review.ts";
 import { TRASH_OPERATIONS } from "./operations.ts";
 import { erasurePage, TEXTS, TRASH_PATH, trashPage } from "./pages.ts";
 
@@ -62,6 +62,6 @@ export const trashRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app
     await (hash === undefined
       ? perform(options, request, TRASH_OPERATIONS[`trash-${action}-collection`], { collection })
       : perform(options, request, TRASH_OPERATIONS[`trash-${action}-file`], { collection, hash }));
-    return reply.redirect(`${TRASH_PATH}?done=${action}`, 303);
+    return sendOutcome(reply, `${TRASH_PATH}?done=${action}`);
   });
 };

@@ -10,7 +10,7 @@ import type { Call, Previewed } from "../../operations/operation.ts";
 import { SignedWithdrawalRequestSchema, WithdrawalResponseSchema } from "../../protocol/withdrawal-request.ts";
 import { operation } from "../declare.ts";
 import type { FeatureOptions } from "../options.ts";
-import { type ContentNeeds, combined, fileEffects, pageEffects } from "../previews/content-effects.ts";
+import { type ContentNeeds, combined, fileEffects, fileRemoval, pageEffects } from "../previews/content-effects.ts";
 import { erasureEffects } from "../trash/deletions.ts";
 import { OTHER_FILES, otherFileFields, withNames, withReach } from "../withdrawals/reach.ts";
 
@@ -85,6 +85,13 @@ export const WITHDRAWAL_REQUEST_OPERATIONS = {
       const { omitted } = noteFor(needs, input.peer, input.note?.trim() ?? "", others);
       if (omitted !== "") all.push({ notes: [{ code: "comment-shortened", subject: omitted }], canUndo: false });
       return withReach(needs, combined(all), { askPeers: false, stillIn: [], others });
+    },
+    removes: async (needs, input, { signal }) => {
+      const { request, state } = requestFor(needs.withdrawalRequests.received, input);
+      const { file } = request;
+      if (file === undefined || state !== "received" || input.decision !== "accept") return [];
+      const reached = await collectionsReached(request, needs.collectionList.asIfRecovered(), needs, signal);
+      return Promise.all(reached.map((name) => fileRemoval(needs, name, file)));
     },
     audit: ({ peer, decision }, { request: { file, address }, isNew }, { federation }) => {
       const subject = `${file ?? address ?? ""}, asked for by ${federation.names.inText(peer)}`;

@@ -9,7 +9,7 @@ import { call, previewCall } from "../calls.ts";
 import { queryOf, withId } from "../decisions/decision-list.ts";
 import type { Routes } from "../feature.ts";
 import { REVIEW } from "../previews/pages.ts";
-import { sendReview } from "../previews/send-review.ts";
+import { sendOutcome, sendReview } from "../previews/send-review.ts";
 import { withdrawalDecisions } from "./decisions.ts";
 import { TEXTS, WITHDRAWAL_REQUESTS_PATH, withdrawalRequestsPage } from "./pages.ts";
 
@@ -67,6 +67,6 @@ export const withdrawalRequestPageRoutes: Routes = async (app, options) => {
       if (!(error instanceof OperationError && ["REFUSED", "WITHDRAWAL_REQUEST_UNKNOWN"].includes(error.code)))
         throw error;
     }
-    return reply.redirect(WITHDRAWAL_REQUESTS_PATH, 303);
+    return sendOutcome(reply, WITHDRAWAL_REQUESTS_PATH);
   });
 };

@@ -1,6 +1,7 @@
 /** The pages before and after the withdrawal of a file. Pure. */
 
 import type { BlobInfo } from "../../archive/archive.ts";
+import type { RemovedCopies } from "../../contract/effects.ts";
 import type { FileOrigin } from "../../contract/file-origin.ts";
 import { catalog } from "../../web/ui/catalog.ts";
 import { formTokenField, joined, urlText } from "../../web/ui/elements.ts";
@@ -9,7 +10,7 @@ import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { filesPath, viewLink } from "../../web/ui/paths.ts";
 import { originText } from "../collections/origin-items.ts";
-import { effectsSection, PREVIEW_TEXTS, type ShownEffects } from "../previews/effect-items.ts";
+import { effectsSection, PREVIEW_TEXTS, removedCopiesSection, type ShownEffects } from "../previews/effect-items.ts";
 import { trashChoice } from "../trash/pages.ts";
 
 export const WITHDRAW_TEXTS = catalog("withdrawals");
@@ -53,7 +54,11 @@ interface OtherFilesPage {
   readonly isCut: boolean;
 }
 
-export function otherFilesPage({ collection, files, isCut }: OtherFilesPage, language: Language): string {
+export function otherFilesPage(
+  { collection, files, isCut }: OtherFilesPage,
+  language: Language,
+  removed?: RemovedCopies,
+): string {
   const t = WITHDRAW_TEXTS[language].file;
   const items = files.map(({ collection, hash, name }) => {
     const link =
@@ -63,6 +68,7 @@ export function otherFilesPage({ collection, files, isCut }: OtherFilesPage, lan
   const main = html`<h1>${t.done}</h1>
 ${items.length === 0 ? undefined : html`<p class="notice">${t.stillShown}</p><ul>${items}</ul>`}
 ${isCut ? html`<p class="notice">${PREVIEW_TEXTS[language].notes["other-files-cut"]()}</p>` : undefined}
+${removed && removedCopiesSection(removed, language)}
 <p><a href="${filesPath(collection)}">${t.back}</a></p>`;
   return pageOf({ language, title: t.done, main, query: "" });
 }

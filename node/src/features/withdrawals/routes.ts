@@ -5,6 +5,7 @@ import { originFor } from "../../archive/access.ts";
 import { hasRole } from "../../archive/caller.ts";
 import { adminIn } from "../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
+import { copiesRemovedBy } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
 import { CollectionName, Hash } from "../../web/responses/schemas.ts";
@@ -12,6 +13,7 @@ import { sendPage } from "../../web/responses/send-page.ts";
 import { filesPath } from "../../web/ui/paths.ts";
 import { call, previewCall } from "../calls.ts";
 import type { Routes } from "../feature.ts";
+import { sendOutcome } from "../previews/send-review.ts";
 import { otherFilesPage, withdrawPage } from "./pages.ts";
 import { withNames } from "./reach.ts";
 
@@ -50,9 +52,11 @@ export const withdrawPageRoutes: Routes = async (app, options) => {
       trash: request.body.trash === "true",
       askPeers: ask !== undefined,
     });
-    if (otherFiles.length === 0 && !isCut) return reply.redirect(filesPath(collection), 303);
+    if (otherFiles.length === 0 && !isCut) return sendOutcome(reply, filesPath(collection));
     const asking = { caller: callerOf(request), signal: requestSignal(request) };
     const { files } = await withNames(services, { files: otherFiles, isCut }, asking);
-    return sendPage(reply, (language) => otherFilesPage({ collection, files, isCut }, language));
+    return sendPage(reply, (language) =>
+      otherFilesPage({ collection, files, isCut }, language, copiesRemovedBy(request)),
+    );
   });
 };

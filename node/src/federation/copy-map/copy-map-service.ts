@@ -10,6 +10,18 @@ export interface FileCopiesQuery {
   readonly limit: number;
 }
 
+/** Selects the files of which another archive has a verified and undisputed copy. */
+export type KeptElsewhere = (hashes: readonly string[]) => Promise<ReadonlySet<string>>;
+
+/** A holder has given up files of an own collection of which this archive has no intact copy. */
+export interface DroppedCopies {
+  readonly collection: string;
+  readonly peer: string;
+  readonly files: number;
+  /** How many of them no other holder lists. */
+  readonly last: number;
+}
+
 /** Collections are given by their local names. The result is `undefined` if there is no such collection. */
 export interface CopyMapService {
   /** One for each collection, from memory. They follow changes within about a second. */
@@ -26,6 +38,8 @@ export interface CopyMapService {
   ) => Promise<FileCopiesPage | undefined>;
   /** Without its name. `undefined` also if no holder has ever listed it. */
   readonly file: (collection: string, hash: string, signal: AbortSignal) => Promise<FileCopies | undefined>;
+  /** For a mirror, it asks the holders first. `undefined` also while the map cannot be read. */
+  readonly keptElsewhere: (collection: string, signal: AbortSignal) => Promise<KeptElsewhere | undefined>;
   /** How many verified copies every file has at these archives. `undefined` while that is unknown. */
   readonly verifiedAmong: (
     collection: string,

@@ -81,6 +81,21 @@ export function copiesOf(pattern: string, rule: CountingRule): PatternCopies | u
 
 export const isAtRisk = ({ verified }: PatternCopies, { minCopies = 1 }: CountingRule): boolean => verified < minCopies;
 
+/** The files that a holder claims and this archive has freed or lost, and how many of them nobody else claims. */
+export function reliedOn(
+  groups: readonly Omit<PatternGroup, "bytes">[],
+  slot: number,
+): { files: number; last: number } {
+  const found = { files: 0, last: 0 };
+  for (const { pattern, files } of groups) {
+    const own = markAt(pattern, OWN_SLOT);
+    if (!isClaim(markAt(pattern, slot)) || (own !== MARKS.gone && own !== MARKS.damaged)) continue;
+    found.files += files;
+    if (!/[vc]/.test(withMark(pattern, slot, MARKS.none))) found.last += files;
+  }
+  return found;
+}
+
 export interface HolderCounts {
   readonly claimed: FileCount;
   readonly verified: FileCount;

@@ -7,6 +7,7 @@ import type { CopyEvidence } from "../sync/replication/copy-evidence.ts";
 import { CopyMapRunner } from "./copy-map-runner.ts";
 import type { CopyMapService, FileCopiesQuery, VerifyReceipt } from "./copy-map-service.ts";
 import { OWN_SLOT } from "./counting.ts";
+import { keptElsewhere } from "./kept-elsewhere.ts";
 import { ListResponder } from "./list-responder.ts";
 import type { HolderWithState, MappedCollection } from "./mapped-collection.ts";
 import type { Mapping } from "./mapping.ts";
@@ -61,6 +62,10 @@ export function createCopyMap(parts: CopyMapParts): CopyMapComponents {
         const states = collection.states();
         return file && fileOf(file, slotsOf(states, parts.nodeId()), collection.ruleOf(states));
       }),
+    keptElsewhere: (name, signal) =>
+      withCollection(name, signal, ({ mapping, collection }) =>
+        keptElsewhere(collection, mapping.client, parts.monotonicMs(), signal),
+      ),
     verifiedAmong: (name, nodeIds, signal) =>
       withCollection(name, signal, async ({ mapping, collection }) => {
         const { counts, rule, isReady } = await mapping.census(collection, nodeIds);

@@ -106,8 +106,9 @@ export class HolderExchange {
     if (result.status !== "pending") holder.index = result.status === "held" ? undefined : result.index;
     if (result.status !== "held") {
       holder.noList(result.status, monotonicMs());
-      if (holder.isAbsent) await collection.dropList(holder);
-      return;
+      if (!holder.isAbsent) return;
+      await collection.reportDropped(holder);
+      return collection.dropList(holder);
     }
     await this.#store({ collection, holder }, result);
     if (result.more) holder.dueMs = 0;
@@ -117,6 +118,12 @@ export class HolderExchange {
   async #store({ collection, holder }: Holding, result: ListPage): Promise<void> {
     const { monotonicMs, nowMs } = this.#parts;
     const at = { collection: collection.name, peer: holder.peer };
+    // A mirror withdraws only what its owner has withdrawn.
+    const withdrawn = result.entries.filter(({ state }) => result.same_name && state === "withdrawn");
+    await collection.reportDropped(
+      holder,
+      withdrawn.map(({ hash }) => hash),
+    );
     const isReset = result.reset || holder.cursor === undefined;
     holder.isAbsent = false;
     if (isReset || (result.more && holder.stateAt(monotonicMs()) === "unreachable")) holder.beginReading(monotonicMs());

@@ -10,7 +10,7 @@ import {
   type ListedIndex,
   type Verification,
 } from "../../protocol/copy-lists.ts";
-import { type CountingRule, OWN_SLOT, type Standing } from "./counting.ts";
+import { type CountingRule, OWN_SLOT, reliedOn, type Standing } from "./counting.ts";
 import { Holder } from "./holder.ts";
 import type { CopyMapParts } from "./parts.ts";
 import { type CollectionPlan, planOf, type WantedCopies } from "./plan.ts";
@@ -311,6 +311,18 @@ export class MappedCollection {
       if (holder.slot !== undefined) standings[holder.slot] = standingOf(holder.peer, state);
     const ownerSlot = this.holders.get(this.owner)?.slot ?? OWN_SLOT;
     return { standings, ownerSlot, countsOwnFiles: among !== undefined, minCopies: this.wanted?.minCopies };
+  }
+
+  /** Call it before the holder's stored list loses these files. @param hashes - default: all */
+  async reportDropped({ peer, slot }: Holder, hashes?: readonly string[]): Promise<void> {
+    if (slot === undefined || hashes?.length === 0 || this.#config.mirror !== undefined) return;
+    const collection = this.name;
+    const groups =
+      hashes === undefined
+        ? await this.call("patterns", { collection })
+        : (await this.call("find", { collection, hashes })).map(({ pattern }) => ({ pattern, files: 1 }));
+    const counts = reliedOn(groups, slot);
+    if (counts.files > 0) await this.#parts.onDropped?.({ collection, peer, ...counts });
   }
 
   /** Removes the holder's list from the store. */

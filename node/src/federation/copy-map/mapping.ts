@@ -145,7 +145,9 @@ export class Mapping {
     const byName = new Map(configs.map((config) => [config.name, config]));
     for (const [name, collection] of this.#mapped) {
       collection.isRemoved = !byName.has(name);
-      if (collection.isRemoved) this.#mapped.delete(name);
+      if (!collection.isRemoved) continue;
+      this.#mapped.delete(name);
+      this.#announceRemoval(collection);
     }
     for (const stored of await this.#parts.call("load", [...byName.keys()])) {
       const config = byName.get(stored.collection);
@@ -153,6 +155,20 @@ export class Mapping {
       this.#mapped.set(config.name, new MappedCollection(this.#parts, this.#parts.call, config, stored));
     }
     this.#configs = configs;
+  }
+
+  /**
+   * A new head makes a holder ask for the list at once, and so find that this copy is gone. A holder that misses the call
+   * finds out with its next confirmation. The mirrors of an own collection learn of its deletion from its record.
+   */
+  #announceRemoval(collection: MappedCollection): void {
+    for (const { holder } of collection.states()) {
+      if (!collection.mayAsk(holder) || (collection.config.mirror === undefined && !holder.isSameName)) continue;
+      const { peer, cursor: since } = holder;
+      void this.client
+        .lists(peer, [{ ...collection.refFor(holder), ...(since && { since }), head: "removed" }])
+        .catch((err: unknown) => this.#parts.logger.debug({ err, peer }, "could not tell a holder of a removed copy"));
+    }
   }
 
   /** Reads only memory, so that the other roles never wait for the store. */

@@ -10,6 +10,7 @@ import type { Logger } from "../../platform/observability/logging.ts";
 import type { CollectionLoop } from "../mirrors/loop/collection-loop.ts";
 import type { PeerCalls } from "../peers/peer-calls.ts";
 import type { AuditOutcome } from "../sync/replication/audit-peer.ts";
+import type { DroppedCopies } from "./copy-map-service.ts";
 import type { SizedFile } from "./store/calls.ts";
 
 export interface PeerFacts {
@@ -31,6 +32,8 @@ export interface CopyPolicy {
 export interface CopyMapParts {
   readonly file: string;
   readonly loop: CollectionLoop;
+  /** Never rejects. */
+  readonly onDropped?: (dropped: DroppedCopies) => Promise<void>;
   /** Returns the same array until the list changes. */
   readonly collections: () => readonly CollectionConfig[];
   /** The policies that copy a collection. Called often. */

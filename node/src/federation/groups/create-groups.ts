@@ -25,7 +25,10 @@ export interface GroupsParts
   readonly records: KeepingParts["records"] & AdoptionParts["records"];
   readonly recordClient: AdoptionParts["recordClient"];
   readonly withdrawalRequests: AdoptionParts["withdrawalRequests"];
-  readonly sync: { readonly mirrors: Pick<KeepingParts, "compare"> & { readonly add: (source: MirrorSource) => void } };
+  readonly sync: {
+    readonly keeping: KeepingParts["promises"];
+    readonly mirrors: Pick<KeepingParts, "compare"> & { readonly add: (source: MirrorSource) => void };
+  };
   readonly mirrorFiles: KeepingParts["filesOf"];
   readonly copyMap: { readonly service: KeepingParts["copyMap"] & PlacerParts["copyMap"] };
   readonly loop: HandoverParts["loop"];
@@ -62,6 +65,7 @@ export function createGroups(parts: GroupsParts) {
     placed: parts.mirrors.placed,
     fetchStatus,
     filesOf: parts.mirrorFiles,
+    promises: parts.sync.keeping,
     compare: parts.sync.mirrors.compare,
     copyMap: parts.copyMap.service,
     report: parts.state.reporter("group-copies-failed"),

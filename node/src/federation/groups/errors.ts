@@ -16,6 +16,8 @@ export const GroupError = errorKind(
       `"${local}" is not a copy that the group "${group}" has released; see archive-node group show ${group}`,
     STILL_NEEDED: ({ local }: { local: string }) =>
       `not enough other copies of "${local}" are verified; to delete it anyway, use archive-node mirror remove --delete-files`,
+    PROMISED: ({ local, hash, until }: { local: string; hash: string; until: string }) =>
+      `this archive has promised a peer to keep the file ${hash} of "${local}" until ${until}; free it then, or delete it anyway with archive-node mirror remove --delete-files`,
     CONSENT_PENDING: ({ local }: { local: string }) =>
       `the owner of "${local}" has withdrawn files or wants fewer copies; decide on that first: archive-node mirror show ${local}`,
     FULL: ({ most }: { most: number }) => `a group can have at most ${most} members; remove one first`,
@@ -73,6 +75,7 @@ export const GroupError = errorKind(
     NOT_COORDINATOR: "operation-refused",
     NOT_RELEASED: "operation-refused",
     STILL_NEEDED: "operation-refused",
+    PROMISED: "operation-refused",
     CONSENT_PENDING: "operation-refused",
     FULL: "operation-refused",
     NOT_JOINED: "operation-refused",

@@ -2,6 +2,7 @@
 
 import type { TObject } from "typebox";
 import { messageOf } from "../../contract/coded-error.ts";
+import type { RemovedCopies } from "../../contract/effects.ts";
 import type { CommandResponse } from "../../contract/member-api.ts";
 import { STRICT_SUFFIX } from "../../contract/operation-calls.ts";
 import type { FeatureOptions } from "../../features/options.ts";
@@ -24,8 +25,10 @@ export function createCommandHandler(services: FeatureOptions, logger: Logger): 
       return { status: 404, body: { code: "COMMAND_UNKNOWN", message } };
     }
     if (name !== sent) refuseUnknown(params, operation.input as TObject);
-    const result: unknown = await invoke(operation, services, params, { ...LOCAL_USER, left });
-    return { status: 200, body: { result } };
+    const removal: { removedCopies?: RemovedCopies } = {};
+    const onRemovedCopies = (removedCopies: RemovedCopies) => void Object.assign(removal, { removedCopies });
+    const result: unknown = await invoke(operation, services, params, { ...LOCAL_USER, left, onRemovedCopies });
+    return { status: 200, body: { result, ...removal } };
   };
   return (...command) => run(...command).catch((error: unknown) => refusalOf(error, logger));
 }

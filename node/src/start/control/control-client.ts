@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { type IncomingMessage, request } from "node:http";
 import { json } from "node:stream/consumers";
 import { messageOf } from "../../contract/coded-error.ts";
+import type { RemovedCopies } from "../../contract/effects.ts";
 import type { OperationInput, OperationName, OperationResult } from "../../features/operations.ts";
 import { OperationError } from "../../operations/errors.ts";
 import { API_ACCESS_PATH, type ApiAccess, withSocketPath } from "./socket-path.ts";
@@ -13,7 +14,7 @@ const NOT_RUNNING: ReadonlySet<unknown> = new Set(["ENOENT", "ECONNREFUSED", "EN
 /** Extra time for the node to report its own timeout. */
 const REFUSAL_MS = 10_000;
 
-type Response<T> = Promise<{ readonly result: T } | undefined>;
+type Response<T> = Promise<{ readonly result: T; readonly removedCopies?: RemovedCopies } | undefined>;
 
 /**
  * @returns the command's result, or `undefined` when no node runs on the folder

@@ -6,6 +6,7 @@ import { createWithheld } from "../../archive/withdrawals/withheld.ts";
 import { createBuckets } from "../../buckets/create-buckets.ts";
 import type { IndexProgress } from "../../contract/copy-map.ts";
 import { withdrawListed } from "../../features/copies/absent-files.ts";
+import { DroppedCopyLog } from "../../features/copies/dropped-copies.ts";
 import { copySites } from "../../federation/copy-sites.ts";
 import { createSearch } from "../../federation/create-search.ts";
 import { createMirrors } from "../../federation/mirrors/follow/create-mirrors.ts";
@@ -62,7 +63,9 @@ export function addCopies(node: WithPeers) {
   });
   const { withdraw, audit } = sync.keeping;
   const loop = new CollectionLoop(logger);
+  const droppedCopies = new DroppedCopyLog({ changes, nameOf: peers.names.of, logger });
   const copyMap = connectCopyMap({
+    onDropped: droppedCopies.record,
     loop,
     ...{ services, peers, gossip, nodeId, history: services.history, audit, logger },
     dataDir: config.dataDir,
@@ -135,7 +138,7 @@ export function addCopies(node: WithPeers) {
   return {
     ...node,
     ...{ buckets, sync, syncMetrics, copyMap, withdrawFile, withdrawalRequests, records, loop, mirrors, publishing },
-    ...{ dividedOf, withheld, search, incidents, recordClient },
+    ...{ dividedOf, withheld, search, incidents, recordClient, droppedCopies },
     /** For files from crawls and sources. The archive owns them like uploads, even if a policy had copied them before. */
     owned: exceptIntoMirrors(sync.keeping.owning(services), services.collectionList),
     mirrorFiles: async (name: string) => mirrors.indexFilesOf(name) ?? sync.mirrors.filesOf(name),

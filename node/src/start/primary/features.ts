@@ -69,7 +69,7 @@ export function addFeatures(node: WithGroups, routes: () => Omit<PublicAppOption
     // The problems include this failure.
     crawls: await allCrawls().catch(() => []),
     campaigns: campaigns.all(),
-    copies: await copies.alerts.check(),
+    copies: [...(await copies.alerts.check()), ...node.droppedCopies.notices],
   }));
   const features = {
     campaigns,

@@ -78,6 +78,7 @@ export async function createListeners(node: WithFeatures, recovery: ReturnType<t
       checkReplicas: recovery.checkReplicas,
       collectionHolders: publishing.holders,
       copies: copies.service,
+      copyRemovals: copies.removals,
       crawls: node.crawls.service,
       federation: node.federation,
       free: sync.keeping.free.bind(sync.keeping),

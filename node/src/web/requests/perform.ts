@@ -1,6 +1,7 @@
 /** Runs an operation for the sender of a request. Routes change the archive only this way. */
 import type { FastifyRequest } from "fastify";
 import type { Static, TObject } from "typebox";
+import type { RemovedCopies } from "../../contract/effects.ts";
 import type { Accepted } from "../../contract/schema-fields.ts";
 import { type Invocation, type InvokeServices, invoke } from "../../operations/invoke.ts";
 import type { Operation } from "../../operations/operation.ts";
@@ -11,6 +12,18 @@ import { requestSignal } from "./request-signal.ts";
 
 export interface PerformServices extends InvokeServices {
   readonly callerOf: CallerOf;
+}
+
+const removed = new WeakMap<FastifyRequest, RemovedCopies>();
+
+/** The promised and the last copies that the operation of a request has removed. */
+export const copiesRemovedBy = (request: FastifyRequest): RemovedCopies | undefined => removed.get(request);
+
+/** Their numbers, for responses that have no body. */
+export function removalHeaders(request: FastifyRequest): Record<string, string> {
+  const copies = removed.get(request);
+  if (copies === undefined) return {};
+  return { "archive-removed-copies": `promised=${copies.promised}, last=${copies.last}${copies.isCut ? ", cut" : ""}` };
 }
 
 export function perform<Needs, Input extends TObject, Result>(
@@ -27,6 +40,7 @@ export function perform<Needs, Input extends TObject, Result>(
     left: requestSignal(request),
     precondition: preconditionOf(request),
     onEtag,
+    onRemovedCopies: (copies: RemovedCopies) => void removed.set(request, copies),
   };
   return withoutIdleLimit(request, () => invoke(operation, services, input, invocation));
 }

@@ -2,7 +2,7 @@
 
 import type { FileCount } from "../../../contract/copy-map.ts";
 import type { Dispute, ListEntry } from "../../../protocol/copy-lists.ts";
-import type { CountingRule, Counts } from "../counting.ts";
+import type { CountingRule, Counts, PatternGroup } from "../counting.ts";
 
 export interface InCollection {
   readonly collection: string;
@@ -153,6 +153,7 @@ export type CopyMapCalls = {
 
   /** Those of the files that some list mentions. */
   readonly find: (input: InCollection & { readonly hashes: readonly string[] }) => readonly PatternFile[];
+  readonly patterns: (input: InCollection) => readonly PatternGroup[];
   readonly count: (input: InCollection & Validity & { readonly rule: CountingRule }) => CollectionCounts;
   readonly files: (input: FilesInput) => { readonly files: readonly PatternFile[]; readonly next: string | undefined };
 };

@@ -45,6 +45,7 @@ export function copyMapQueries(database: DatabaseSync): CopyMapCalls {
     },
     failedAudits: ({ collection }) => audits.failed(tables.idOf(collection)),
     find: ({ collection, hashes }) => tables.find(tables.idOf(collection), hashes),
+    patterns: ({ collection }) => tables.groups(tables.idOf(collection)),
     count: ({ collection, rule, validSinceMs }) => {
       const id = tables.idOf(collection);
       return { ...countCopies(tables.groups(id), rule), ...own.times(id), audits: audits.counts(id, validSinceMs) };

@@ -8,6 +8,7 @@ import type { CopyMapService } from "../../copy-map/copy-map-service.ts";
 import type { Mirrors } from "../../mirrors/follow/mirrors.ts";
 import type { PlacedCopy } from "../../mirrors/follow/placed-mirrors.ts";
 import { onFileChange } from "../../mirrors/loop/collection-events.ts";
+import type { CopyKeeping } from "../../sync/replication/copy-keeping.ts";
 import { GroupError } from "../errors.ts";
 import type { HeldGroup, Keeping, KeptCopy, Memberships } from "../interfaces.ts";
 import { authorOf, giveConsents, giveUpCopy, possibleExit, type UpkeepParts } from "./copy-upkeep.ts";
@@ -25,6 +26,7 @@ export interface KeepingParts extends HoldingParts, UpkeepParts, EvidenceParts {
   readonly services: HoldingParts["services"];
   readonly memberships: Memberships;
   readonly mirrors: UpkeepParts["mirrors"] & Pick<Mirrors, "followed" | "discard" | "declinedOf">;
+  readonly promises: Pick<CopyKeeping, "lastPromiseIn" | "stopPromising">;
   /** Makes a mirror ask its sources for their files. */
   readonly compare: (mirror: string) => void;
   /** Gets the reason of a failed pass, and `undefined` after one that succeeded. */
@@ -136,6 +138,7 @@ export class GroupKeeping implements Keeping, Component {
     others.stopAsking();
     using _turn = await this.#queue.turn(ALL, signal);
     if (!hasSameRole(before, placed.all.get(local))) throw new GroupError("NOT_RELEASED", { group, local });
+    using _leaving = this.#parts.promises.stopPromising(local);
     await this.#checkFree(group, local, signal, others);
     await mirrors.remove(local, "delete", author);
   };
@@ -153,6 +156,8 @@ export class GroupKeeping implements Keeping, Component {
     // The other members must not count on it any more.
     const isAnnounced = this.all(group).some((copy) => copy.local === local && copy.state === "released");
     if (found === undefined || !isAnnounced) throw new GroupError("NOT_RELEASED", { group, local });
+    const promise = await this.#parts.promises.lastPromiseIn(local, signal);
+    if (promise !== undefined) throw new GroupError("PROMISED", { local, ...promise });
     const others = asked ?? new OtherCopies(this.#parts, held, signal);
     if (await others.areConfirmed(found.holding, "delete")) return others;
     const isAsked = awaitsConsent(found.holding) && (this.#parts.mirrors.pendingOf(local)?.length ?? 0) > 0;
@@ -228,7 +233,7 @@ export class GroupKeeping implements Keeping, Component {
       if (await giveConsents(this.#parts, group, decision.holding)) continue;
       const exit = await possibleExit(group, decision, areVerified);
       if (exit === "leave-at-once") await giveUpCopy(this.#parts, group, decision.holding.local ?? "", exit);
-      else if (exit !== undefined) due.push(decision);
+      else if (exit !== undefined && !(await this.#awaitsPromise(group, decision, signal))) due.push(decision);
     }
     const input = due.map(({ holding }) => holding.key).join();
     const run = (until: AbortSignal) => this.#giveUp(group, due, until);
@@ -250,10 +255,18 @@ export class GroupKeeping implements Keeping, Component {
       if (group === undefined || decision === undefined || !hasSameRole(copy, placed.all.get(local))) continue;
       const exit = await possibleExit(group, decision, others.areConfirmed);
       if (exit === undefined) continue;
+      using _leaving = this.#parts.promises.stopPromising(local);
+      if (await this.#awaitsPromise(group, decision, signal)) continue;
       await giveUpCopy(this.#parts, group, local, exit);
       done += 1;
     }
     return done === due.length ? undefined : "retry";
+  }
+
+  /** A consent in advance breaks no promise. A departure can, and its preview names the promised files. */
+  async #awaitsPromise({ setting }: HeldGroup, { holding }: Decision, signal: AbortSignal): Promise<boolean> {
+    if (setting.leave !== undefined) return false;
+    return (await this.#parts.promises.lastPromiseIn(holding.local ?? "", signal)) !== undefined;
   }
 
   /** The volume may have less room than the groups were offered. What was promised and is not copied yet needs some. */

@@ -39,6 +39,7 @@ export type MirrorsParts = Omit<
 export function createMirrors(given: MirrorsParts): {
   readonly service: Mirrors;
   readonly placed: PlacedMirrors;
+  readonly withdrawals: Pick<OwnerWithdrawals, "filesToDelete">;
   readonly files: MirrorSource;
   /** The state of the transfers of an index-only mirror. */
   readonly indexFilesOf: (name: string) => MirrorFiles | undefined;
@@ -103,6 +104,7 @@ export function createMirrors(given: MirrorsParts): {
   return {
     service,
     placed,
+    withdrawals,
     files: { ...mirrorSourceOf(follower.views, services, records), noteChecked },
     indexFilesOf: (name) => indexes.get(name)?.files,
     components: [follower, indexes],

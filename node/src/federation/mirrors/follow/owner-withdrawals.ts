@@ -4,7 +4,7 @@
  * the holder consents.
  */
 import { hash } from "node:crypto";
-import type { ArchiveServices } from "../../../archive/archive.ts";
+import type { ArchiveServices, BlobInfo } from "../../../archive/archive.ts";
 import type { WithdrawnPage } from "../../../archive/withdrawals/withdrawn-pages.ts";
 import { type CollectionChange, causeOf, type FileWithdrawal, subjectOf } from "../../../protocol/collection-feed.ts";
 import type { IndexFiles } from "../index-only/index-files.ts";
@@ -121,7 +121,7 @@ export class OwnerWithdrawals {
   async backlogs(name: string, isDeleted: boolean, signal: AbortSignal): Promise<Backlogs> {
     const reopenings = await this.#parts.reopenings.count(name, signal);
     const deletions = new Tally();
-    for await (const file of this.#filesToDelete(name, isDeleted, signal)) {
+    for await (const file of this.filesToDelete(name, isDeleted, signal)) {
       deletions.add("files", file.hash, file.filename ?? file.hash, file.size);
     }
     return { deletions: deletions.result(), reopenings };
@@ -134,7 +134,7 @@ export class OwnerWithdrawals {
    */
   async delete(name: string, isDeleted: boolean, isReviewed: boolean, signal: AbortSignal): Promise<void> {
     const { services, withdraw } = this.#parts;
-    for await (const { hash } of this.#filesToDelete(name, isDeleted, signal)) {
+    for await (const { hash } of this.filesToDelete(name, isDeleted, signal)) {
       if (isDeleted) await withdraw(name, hash, WITHOUT_WAITING, { cause: "deleted", by: "owner" });
       else if (!isReviewed && (await this.#mayHaveReturned(name, hash, signal))) continue;
       await services.history.discard({ collection: name, hash }, "quarantine");
@@ -143,7 +143,7 @@ export class OwnerWithdrawals {
 
   /** Whether a file waits for deletion that a consent in advance spares. */
   async hasDoubtful(name: string, signal: AbortSignal): Promise<boolean> {
-    for await (const { hash } of this.#filesToDelete(name, false, signal))
+    for await (const { hash } of this.filesToDelete(name, false, signal))
       if (await this.#mayHaveReturned(name, hash, signal)) return true;
     return false;
   }
@@ -155,7 +155,11 @@ export class OwnerWithdrawals {
     return (await services.edits.get(RETURNED, `${name}/${file}`, signal)) !== undefined;
   }
 
-  async *#filesToDelete(name: string, isDeleted: boolean, signal: AbortSignal) {
+  async *filesToDelete(
+    name: string,
+    isDeleted: boolean,
+    signal: AbortSignal,
+  ): AsyncGenerator<Pick<BlobInfo, "hash" | "filename" | "size">, void> {
     const { services, reopenings } = this.#parts;
     for await (const page of services.history.keptFiles(name, "quarantine", signal)) {
       for (const file of page) if (isDeleted || !(await reopenings.has(name, file.hash))) yield file;

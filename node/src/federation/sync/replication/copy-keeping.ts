@@ -10,7 +10,7 @@ import type {
   WithdrawalService,
 } from "../../../archive/archive.ts";
 import type { FileHistory } from "../../../archive/history/file-history.ts";
-import { isIndexed } from "../../../archive/history/listed-names.ts";
+import { collectionOf, isIndexed } from "../../../archive/history/listed-names.ts";
 import type { IngestReceipt } from "../../../archive/ingest/ingest-service.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { unlessAborted } from "../../../platform/lifecycle/unless-aborted.ts";
@@ -37,7 +37,7 @@ export interface CopyKeepingParts {
     readonly stored: Pick<StoredFiles, "check" | "sourceOf">;
     readonly withdrawals: Pick<WithdrawalService, "withdraw">;
     readonly history: Pick<FileHistory, "states" | "readmit">;
-    readonly edits: Pick<ArchiveServices["edits"], "get" | "write">;
+    readonly edits: Pick<ArchiveServices["edits"], "get" | "list" | "write">;
   };
   readonly store: Pick<WantedStore, "call" | "exists">;
   readonly calls: Pick<PeerCalls, "json">;
@@ -76,13 +76,18 @@ export class CopyKeeping {
   readonly #promises: Promises;
   readonly #audits: Audits;
   readonly #checks = new Semaphore(2);
+  /** The mirrors that are being freed as a whole. */
+  readonly #leaving = new Set<{ readonly name: string }>();
 
   constructor(parts: CopyKeepingParts) {
     this.#parts = parts;
     const { archive, store, nowMs } = parts;
     const holds = async (hash: string) =>
       (await archive.holdings.holders(hash, AbortSignal.timeout(CALL_MS))).some(
-        ({ collection, blob }) => blob.fault === undefined && isIndexed(collection),
+        ({ collection, blob }) =>
+          blob.fault === undefined &&
+          isIndexed(collection) &&
+          ![...this.#leaving].some(({ name }) => name === collectionOf(collection)),
       );
     this.#promises = new Promises({ edits: archive.edits, store, nowMs, holds });
     // Picked individually: at run time `archive` has more properties than this type, including a different
@@ -180,7 +185,33 @@ export class CopyKeeping {
     if (sources && (await store.call("originalsAmong", { collection, hashes: [hash] })).length > 0) {
       throw new CopyError("HAS_ORIGINALS", { hash });
     }
+    await this.#promises.checkUnpromised(hash);
     return held.blob.size;
+  }
+
+  readonly openPromises: Promises["open"] = (signal) => this.#promises.open(signal);
+
+  /** The promise for a file of the collection that ends last, if any still binds. @throws {StorageError} */
+  async lastPromiseIn(collection: string, signal: AbortSignal): Promise<{ hash: string; until: string } | undefined> {
+    const open = [...(await this.#promises.open(signal))].sort(([, a], [, b]) => b - a);
+    for (let at = 0; at < open.length; at += MAX_LISTED) {
+      const page = open.slice(at, at + MAX_LISTED);
+      const held = await this.#parts.archive.holdings.heldOf(
+        collection,
+        page.map(([hash]) => hash),
+        signal,
+      );
+      const found = page.find(([hash]) => held.has(hash));
+      if (found !== undefined) return { hash: found[0], until: new Date(found[1]).toISOString() };
+    }
+    return undefined;
+  }
+
+  /** Gives no promises for the files of a mirror until the result is disposed. Call it before `lastPromiseIn`. */
+  stopPromising(name: string): Disposable {
+    const entry = { name };
+    this.#leaving.add(entry);
+    return { [Symbol.dispose]: () => void this.#leaving.delete(entry) };
   }
 
   /**

@@ -11,6 +11,7 @@ import type { WantedStore } from "../wanted/store.ts";
 import { CopyError } from "./errors.ts";
 
 const KIND = "promise";
+const PAGE = 1_000;
 
 /** @param untilMs - epoch milliseconds */
 export function promiseEdit(hash: string, untilMs: number): NewEdit {
@@ -18,7 +19,7 @@ export function promiseEdit(hash: string, untilMs: number): NewEdit {
 }
 
 export interface PromisesParts {
-  readonly edits: Pick<EditService, "get" | "write">;
+  readonly edits: Pick<EditService, "get" | "list" | "write">;
   /** Has the promises of earlier releases, which a full disk may have kept out of the journal. */
   readonly store?: Pick<WantedStore, "call">;
   readonly holds: (hash: string) => Promise<boolean>;
@@ -65,14 +66,33 @@ export class Promises {
     const lock = { [Symbol.dispose]: () => void this.#beingFreed.delete(hash) };
     try {
       using _permit = await this.#locks.acquire(hash);
-      const formerMs = (await this.#parts.store?.call("promisedUntil", hash)) ?? 0;
-      const untilMs = Math.max(formerMs, await this.#promisedUntil(hash));
-      if (untilMs <= this.#parts.nowMs()) return lock;
-      throw new CopyError("PROMISED", { hash, until: new Date(untilMs).toISOString() });
+      await this.checkUnpromised(hash);
+      return lock;
     } catch (error) {
       lock[Symbol.dispose]();
       throw error;
     }
+  }
+
+  /** @throws {CopyError} `PROMISED`; {@link StorageError} */
+  async checkUnpromised(hash: string): Promise<void> {
+    const formerMs = (await this.#parts.store?.call("promisedUntil", hash)) ?? 0;
+    const untilMs = Math.max(formerMs, await this.#promisedUntil(hash));
+    if (untilMs > this.#parts.nowMs())
+      throw new CopyError("PROMISED", { hash, until: new Date(untilMs).toISOString() });
+  }
+
+  /** The ends of the promises that still bind, in epoch milliseconds, by hash. @throws {StorageError} */
+  async open(signal: AbortSignal): Promise<ReadonlyMap<string, number>> {
+    const { edits, nowMs } = this.#parts;
+    const open = new Map<string, number>();
+    let after: string | undefined;
+    do {
+      const page = await edits.list({ kind: KIND, after, limit: PAGE }, signal);
+      for (const { key, value } of page) if (typeof value === "number" && value > nowMs()) open.set(key, value);
+      after = page[PAGE - 1]?.key;
+    } while (after !== undefined);
+    return open;
   }
 
   async #promisedUntil(hash: string): Promise<number> {

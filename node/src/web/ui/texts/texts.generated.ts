@@ -260,6 +260,7 @@ export interface Texts {
       readonly "hand-over-collection": string;
       readonly "verify-copies": string;
       readonly "free-copy": string;
+      readonly "copies-removed": string;
       readonly "start-backup": string;
       readonly "start-drill": string;
       readonly "file-missing": string;
@@ -3204,6 +3205,15 @@ export interface Texts {
     readonly onlyFromBackups: string;
     readonly onlyFromCopies: string;
     readonly nothing: string;
+    readonly removed: {
+      readonly title: string;
+      readonly last: (files: number) => string;
+      readonly promised: (files: number) => string;
+      readonly until: (file: string, day: string) => string;
+      readonly more: (files: number) => string;
+      readonly cut: string;
+      readonly proceed: string;
+    };
     readonly confirm: string;
     readonly cancel: string;
     readonly questions: {

@@ -1,0 +1,21 @@
+import { expect, test } from "vitest";
+import type { Call } from "../features/operations.ts";
+import { askingFirst } from "./copy-removal.ts";
+
+const LAST = { promised: 0, last: 1, isCut: false, files: [{ collection: "news", hash: "abc", isLast: true }] };
+
+test.for([
+  ["is made after a yes", LAST, "y", ["asked", "mirror-remove"]],
+  ["is not made by default", LAST, "", ["asked", "refused"]],
+  ["of spare copies needs no question", undefined, "", ["mirror-remove"]],
+] as const)("a removal %s", async ([, removedCopies, answer, expected]) => {
+  const events: string[] = [];
+  const call = (async (name: string) => void events.push(name)) as Call;
+  const ask = async (question: string) => {
+    events.push(/last known copy.*abc/s.test(question) ? "asked" : question);
+    return answer;
+  };
+  const asking = askingFirst(call, async () => ({ result: { removedCopies } }), ask);
+  await asking("mirror-remove", { name: "news", files: "delete" }).catch(() => events.push("refused"));
+  expect(events).toEqual(expected);
+});

@@ -1,0 +1,131 @@
+/** Finds the promised and the last copies among the files that an operation deletes. */
+import type { ArchiveServices, BlobInfo } from "../../archive/archive.ts";
+import type { RemovedCopies } from "../../contract/effects.ts";
+import { wholeSeconds } from "../../contract/whole-seconds.ts";
+import type { CopyMapService, KeptElsewhere } from "../../federation/copy-map/copy-map-service.ts";
+import type { OwnerWithdrawals } from "../../federation/mirrors/follow/owner-withdrawals.ts";
+import { filesOf } from "../../federation/mirrors/follow/stored-files.ts";
+import type { Sync } from "../../federation/sync/sync.ts";
+import type { Removal } from "../../operations/operation.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
+import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
+import type { Logger } from "../../platform/observability/logging.ts";
+import type { LocalFactsReader } from "./local-facts.ts";
+
+export interface RemovalParts {
+  readonly services: Pick<ArchiveServices, "blobs" | "collectionList" | "history" | "holdings">;
+  readonly copyMap: Pick<CopyMapService, "keptElsewhere">;
+  readonly sync: Pick<Sync, "keeping">;
+  readonly mirrors: { readonly withdrawals: Pick<OwnerWithdrawals, "filesToDelete"> };
+  readonly localFacts: Pick<LocalFactsReader, "all">;
+  readonly logger: Logger;
+}
+
+type StoredFile = Pick<BlobInfo, "hash" | "filename" | "origin">;
+
+/** A removal from an own collection can be a takedown. */
+const LIMIT_MS = { own: 3_000, mirror: 10_000 } as const;
+const MAX_NAMED = 20;
+const PAGE = 1_000;
+
+export class CopyRemovals {
+  readonly #parts: RemovalParts;
+
+  constructor(parts: RemovalParts) {
+    this.#parts = parts;
+  }
+
+  /** Never rejects, so that it cannot prevent a takedown. @returns `undefined` if there are no such copies */
+  async assess(removals: readonly Removal[], until: AbortSignal): Promise<RemovedCopies | undefined> {
+    if (removals.length === 0) return undefined;
+    const hasMirror = removals.some(({ collection }) => this.#mirrorOf(collection) !== undefined);
+    const signal = anySignal([until, AbortSignal.timeout(LIMIT_MS[hasMirror ? "mirror" : "own"])]);
+    const found: RemovedCopies = { promised: 0, last: 0, isCut: false, files: [] };
+    try {
+      await unlessAborted(this.#count(removals, found, signal), signal);
+    } catch (err) {
+      if (!signal.aborted) this.#parts.logger.warn({ err }, "could not check a removal for promised and last copies");
+      return { ...structuredClone(found), isCut: true };
+    }
+    return found.files.length === 0 ? undefined : found;
+  }
+
+  async #count(removals: readonly Removal[], found: RemovedCopies, signal: AbortSignal): Promise<void> {
+    const { services, sync } = this.#parts;
+    const promises = await sync.keeping.openPromises(signal);
+    const staying = new Set(services.collectionList.all().map(({ name }) => name));
+    for (const { collection } of removals) staying.delete(collection);
+    for (const removal of removals) {
+      if (this.#mirrorOf(removal.collection)?.isIndexOnly === true) continue;
+      for await (const copy of this.#copiesOf(removal, promises, staying, signal))
+        add(found, removal.collection, copy, promises.get(copy.hash));
+    }
+  }
+
+  /** Leaves out the files that a staying collection has too, and this archive's originals unless they are promised. */
+  async *#copiesOf(
+    removal: Removal,
+    promises: ReadonlyMap<string, number>,
+    staying: ReadonlySet<string>,
+    signal: AbortSignal,
+  ): AsyncGenerator<RemovedFile, void> {
+    const { services, copyMap } = this.#parts;
+    const isMirror = this.#mirrorOf(removal.collection) !== undefined;
+    let keptAmong: KeptElsewhere | undefined = removal.awaitsOtherCopies && (async (hashes) => new Set(hashes));
+    for await (const page of this.#pagesOf(removal, signal)) {
+      signal.throwIfAborted();
+      const copies = page.filter(({ hash, origin }) => isMirror || origin?.peer !== undefined || promises.has(hash));
+      if (copies.length === 0) continue;
+      const hashes = copies.map(({ hash }) => hash);
+      keptAmong ??= await copyMap.keptElsewhere(removal.collection, signal);
+      const [elsewhere, held] = await Promise.all([keptAmong?.(hashes), services.holdings.filesOf(hashes, signal)]);
+      const here = new Set(held.filter(({ collection }) => staying.has(collection)).map(({ hash }) => hash));
+      yield* copies
+        .filter(({ hash }) => !here.has(hash))
+        .map((file) => ({ ...file, isLast: !elsewhere?.has(file.hash) }));
+    }
+  }
+
+  async *#pagesOf({ collection, files }: Removal, signal: AbortSignal): AsyncGenerator<readonly StoredFile[], void> {
+    const { services, mirrors, localFacts } = this.#parts;
+    const { blobs, history } = services;
+    if (files === "all") {
+      yield* filesOf(services, collection, signal);
+      yield* history.keptFiles(collection, "quarantine", signal);
+      yield* history.keptFiles(collection, "trash", signal);
+    } else if (files === "withdrawn") {
+      const isDeleted = localFacts.all().get(collection)?.isDeleted === true;
+      const page: StoredFile[] = [];
+      for await (const file of mirrors.withdrawals.filesToDelete(collection, isDeleted, signal))
+        if (page.push(file) === PAGE) yield page.splice(0);
+      yield page;
+    } else {
+      const stored = async (hash: string) =>
+        (await blobs.blob(collection, hash, signal)) ?? (await blobs.blob(collection, hash, signal, "trash")) ?? [];
+      yield (await Promise.all([...new Set(files)].map(stored))).flat();
+    }
+  }
+
+  #mirrorOf(collection: string) {
+    return this.#parts.services.collectionList.all().find(({ name }) => name === collection)?.mirror;
+  }
+}
+
+type RemovedFile = StoredFile & { readonly isLast: boolean };
+
+function add(
+  found: RemovedCopies,
+  collection: string,
+  { hash, filename, isLast }: RemovedFile,
+  untilMs: number | undefined,
+): void {
+  const isPromised = untilMs !== undefined;
+  found.promised += Number(isPromised);
+  found.last += Number(isLast);
+  if (!((isPromised && found.promised <= MAX_NAMED) || (isLast && found.last <= MAX_NAMED))) return;
+  found.files.push({
+    ...{ collection, hash, isLast },
+    ...(filename !== undefined && { filename }),
+    ...(isPromised && { promisedUntil: wholeSeconds(new Date(untilMs)) }),
+  });
+}
