@@ -94,6 +94,8 @@ export interface StateItem {
   readonly nextStep?: Part;
   /** Carries out or helps with the next step. */
   readonly command?: string | undefined;
+  /** Shown separately, so that nobody pastes both. */
+  readonly alternativeCommand?: string | undefined;
   /** For a problem that has its own event. It is sent once for each key. */
   readonly notice?:
     | {

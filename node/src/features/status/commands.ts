@@ -11,8 +11,10 @@ export interface Commands {
   readonly convertPolicy: (nodeId: string, collection: string) => string;
   readonly diagnoseNode: string | undefined;
   readonly backUp: string;
-  /** Restores a backup that the archive does not continue, or supersedes it. */
+  /** Restores a backup that the archive does not continue. */
   readonly resolveBackup: (backup: string, nodeId: string) => string;
+  /** Absent where `resolveBackup` is a manifest, which shows both choices. */
+  readonly supersedeBackup?: (backup: string) => string;
   readonly changePeers?: string;
   readonly changePolicies?: string;
   readonly changeReplay: string;
@@ -26,8 +28,8 @@ const STANDALONE: Commands = {
     `archive-node mirror add ${collection} --peer ${nodeId} --take-over --data DIR`,
   diagnoseNode: undefined,
   backUp: "archive-node backup --data DIR",
-  resolveBackup: (backup, nodeId) => `archive-node restore --backup ${backup} --archive ${nodeId} --data DIR
-# Or: archive-node backup --supersede ${backup} --data DIR`,
+  resolveBackup: (backup, nodeId) => `archive-node restore --backup ${backup} --archive ${nodeId} --data DIR`,
+  supersedeBackup: (backup) => `archive-node backup --supersede ${backup} --data DIR`,
   changeReplay: `publicUrl: https://archive.DOMAIN
 replayHost: https://replay.DOMAIN
 # Or, with a second domain:
@@ -46,8 +48,7 @@ export function commandsFor({ kind, archive }: CollectionOwner): Commands {
   const edit = `# kubectl edit archivenode ${archive}`;
   return {
     diagnosePeer: "kubectl describe federationpeers\nkubectl archive why federationpeer/NAME",
-    approvePeer: (nodeId) => `# Find NAME for the node ID ${nodeId.slice(0, 12)}…
-kubectl get federationpeers -o wide
+    approvePeer: (nodeId) => `kubectl get federationpeers -o wide | grep ${nodeId.slice(0, 12)}
 kubectl patch federationpeer NAME --type merge --patch '{"spec":{"admission":"Approved"}}'`,
     diagnosePolicy: (name) =>
       // The operator names the policy for `restoreFrom` after that field.

@@ -88,6 +88,7 @@ export function backupItems(page: FederationState, language: Language): readonly
       reason: t.uncontinuedReason,
       nextStep: t.uncontinuedStep,
       command: commandsFor(page.owner).resolveBackup(backup, archive),
+      alternativeCommand: commandsFor(page.owner).supersedeBackup?.(backup),
       notice: {
         event,
         key: `uncontinued backup ${backup}`,

@@ -42,6 +42,7 @@ export const STATUS_OPERATIONS = {
             message,
             remedy: textOf(remedy),
             command,
+            alternativeCommand: problem.alternativeCommand,
             path,
             sameCauseAs: leads.get(problem),
           };

@@ -161,8 +161,8 @@ export function itemSummary({ name, label = html`${name}`, path, state, level, f
   return html`<b>${path === undefined ? label : html`<a href="${path}">${label}</a>`}</b> <span class="mark ${isProblem(level) ? "attention" : level}">${state}</span> <span class="facts">${joined(facts)}</span>`;
 }
 
-export function itemDetails({ reason, nextStep, command }: StateItem, language: Language): Html {
+export function itemDetails({ reason, nextStep, command, alternativeCommand }: StateItem, language: Language): Html {
   return html`${reason === undefined ? undefined : html`<p>${reason}</p>`}
 ${nextStep === undefined ? undefined : html`<p><b>${STATE_TEXTS[language].nextStep}</b> ${nextStep}</p>`}
-${command === undefined ? undefined : html`<pre>${command}</pre>`}`;
+${[command, alternativeCommand].filter((text) => text !== undefined).map((text) => html`<pre>${text}</pre>`)}`;
 }

@@ -8,7 +8,16 @@ import { type FederationState, isProblem, STATE_TEXTS, type StateItem } from "./
 export interface Problem
   extends Pick<
     StateItem,
-    "collection" | "label" | "origin" | "state" | "facts" | "path" | "command" | "notice" | "sharedText"
+    | "collection"
+    | "label"
+    | "origin"
+    | "state"
+    | "facts"
+    | "path"
+    | "command"
+    | "alternativeCommand"
+    | "notice"
+    | "sharedText"
   > {
   readonly code: ProblemCode;
   readonly severity: Severity;

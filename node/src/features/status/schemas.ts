@@ -12,6 +12,7 @@ const ProblemSchema = Type.Object({
   message: text("Its state, and the cause if that is known"),
   remedy: text("What to do"),
   command: Type.Optional(text("A command that helps with that")),
+  alternativeCommand: Type.Optional(text("A command to run instead, if the remedy offers a choice")),
   path: Type.Optional(text("The page on which the subject is changed")),
   sameCauseAs: Type.Optional(count("The index of another problem in this list, whose remedy comes first")),
 });
