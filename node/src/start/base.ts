@@ -1,7 +1,10 @@
 /** The first stage of a primary and of a read replica: its identity, its archive, its settings and its logins. */
+import { endsOf } from "../contract/moves.ts";
 import { createCoordination } from "../federation/coordination/create-coordination.ts";
 import { createKeyUpkeep } from "../federation/identity/key-upkeep.ts";
 import { type NodeIdentity, openIdentity } from "../federation/identity/node-identity.ts";
+import { readOwnRecord } from "../federation/peers/own-record.ts";
+import { dataFiles } from "../platform/config/data-files.ts";
 import { FileWatcher } from "../platform/config/file-watcher.ts";
 import { NodeState } from "../platform/lifecycle/node-state.ts";
 import { RunningWork } from "../platform/lifecycle/running-work.ts";
@@ -29,6 +32,7 @@ export async function openBase(loaded: Role, logger: Logger, { rootLogger = logg
   const state = new NodeState();
   const identity = await openIdentity(loaded, () => new Date());
   const nodeId = () => identity.keys().nodeId;
+  if (loaded.embedded) await logLostIdentity(config.dataDir, identity, logger);
   const tokenChanged = tokenReporter(state, logger);
   if (identity.token.problem !== undefined) tokenChanged(identity.token.problem);
 
@@ -61,4 +65,15 @@ export async function openBase(loaded: Role, logger: Logger, { rootLogger = logg
     responses: new ResponseCache({ services, identity, store: shared.coordination, configDigest: loaded.digest }),
     ...(await createLogins(identity, services, config.login)),
   };
+}
+
+/** A data folder without any keys gets a new identity, which is intended for a copy, but not after a loss. */
+async function logLostIdentity(dataDir: string, identity: NodeIdentity, logger: Logger): Promise<void> {
+  const { nodeId, moves } = identity.keys();
+  const former = (await readOwnRecord(dataFiles(dataDir).ownRecord))?.record.node_id;
+  if (former === undefined || former === nodeId || moves.some((move) => endsOf(move).old === former)) return;
+  logger.warn(
+    { former, nodeId },
+    "this archive had another node id; to get it back, stop the archive, move its folder keys away, and run archive-node identity import",
+  );
 }

@@ -96,10 +96,14 @@ test("a damaged identity key is reported, stops the next start, and is repaired 
   await writeFile(at("data/keys/sealing.keys"), "damaged");
   expect(await withFile("import", "key.pem")).toMatchObject({ exitCode: 0, stdout: nodeId });
 
-  await using _repaired = await startTestNode({ dataDir: at("data") });
+  await using repaired = await startTestNode({ dataDir: at("data") });
   expect(await run("verify")).toMatchObject({ exitCode: 0 });
   await rm(at("data/keys"), { recursive: true });
   await world.pass("70m");
   expect((await run("status", "--json")).stdout).toContain("the keys are missing");
   await expect(stat(at("data/keys/identity.key"))).rejects.toThrow("ENOENT");
+  expect(repaired.log()).not.toContain("had another node id");
+  await repaired.stop();
+  await using keyless = await startTestNode({ dataDir: at("data") });
+  expect(keyless.log()).toContain("had another node id");
 });
