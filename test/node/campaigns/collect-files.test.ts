@@ -27,17 +27,16 @@ const DATE = "2026-05-06T07:08:09Z";
 const signal = () => AbortSignal.timeout(DEADLINE_MS);
 const sha1 = (body: string) => `sha1:${digestOf("sha1", body)}`;
 
-function page(uri: string, declared = uri, more = {}): Buffer {
-  const fields = { "WARC-Payload-Digest": sha1(declared), ...more };
+function page(uri: string, declared = uri): Buffer {
+  const fields = { "WARC-Payload-Digest": sha1(declared) };
   return gzipEach([warcRecord({ type: "response", uri, date: DATE, fields, block: httpResponse({ body: uri }) })]);
 }
 
-function revisit(uri: string, more = {}): Buffer {
+function revisit(uri: string): Buffer {
   const fields = {
     "WARC-Payload-Digest": sha1(uri),
     "WARC-Refers-To-Target-URI": uri,
     "WARC-Refers-To-Date": DATE,
-    ...more,
   };
   const block = httpResponse({ body: "" });
   return gzipEach([warcRecord({ type: "revisit", uri, date: "2026-06-07T08:09:10Z", fields, block })]);
@@ -120,33 +119,6 @@ test("earlier payloads are those of local files, and never one whose original is
   // The run that stored the original is no longer in the reports.
   state.earlier = state.reported.slice(0, 2);
   expect(await contributions.earlierPayloads("vote", "town.example", signal())).toEqual(expected);
-});
-
-test("the results of a site's search are no earlier payloads, because a revisit of them has no text", async () => {
-  const { contributions, state, keep } = await campaign();
-  const [home, results] = ["https://town.example/", "https://town.example/?q=hall"];
-  const marked = { "WARC-Search-Results": "true" };
-  state.reported = [
-    await keep(page(results, results, marked)),
-    await keep(revisit(results, marked)),
-    await keep(page(home)),
-  ];
-  state.earlier = state.reported;
-  expect(await contributions.earlierPayloads("vote", "town.example", signal())).toMatchObject([{ url: home }]);
-});
-
-test("search results are found in time in a file that is a single gzip member", { tags: "full" }, async () => {
-  const { contributions, state, keep } = await campaign();
-  const records = Array.from({ length: 3_000 }, (_none, at) =>
-    warcRecord({
-      uri: `https://town.example/${at}`,
-      fields: at % 2 === 0 ? {} : { "WARC-Search-Results": "true" },
-      block: httpResponse({ body: String(at).padEnd(10_000) }),
-    }),
-  );
-  state.reported = [await keep(gzipEach([Buffer.concat(records)]))];
-  state.earlier = state.reported;
-  expect(await contributions.earlierPayloads("vote", "town.example", signal())).toHaveLength(1_500);
 });
 
 test("the owner rejects a result whose files have no capture of its site, before it reports them as held", async () => {

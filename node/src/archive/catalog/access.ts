@@ -53,6 +53,28 @@ export function isVisible(scope: AccessScope, capture: SeenCapture): boolean {
   );
 }
 
+/**
+ * Whether the present rules show an original whenever they show its revisit, now and as both grow older. An excluded or
+ * withdrawn original serves only revisits of its own URL, because another URL may be opened without it.
+ */
+export function isShownWhenever(
+  collection: CollectionConfig,
+  { original, revisit }: Readonly<Record<"original" | "revisit", SeenCapture>>,
+  now: Date,
+  withdrawn: Hiding | undefined,
+): boolean {
+  const isSameUrl = original.urlkey === revisit.urlkey;
+  const isWithdrawn = ({ urlkey, timestamp }: SeenCapture): boolean => withdrawn?.hides(urlkey, timestamp) === true;
+  if (isWithdrawn(original) && !(isSameUrl && isWithdrawn(revisit))) return false;
+  if (collection.embargoSeconds > 0 && original.timestamp > revisit.timestamp) return false;
+  return ruleSetOf(collection, now)
+    .outcomesOverTime([original, revisit])
+    .every(
+      ([ofOriginal, ofRevisit]) =>
+        ofOriginal === "shown" || (ofRevisit !== "shown" && (isSameUrl || ofOriginal === "embargo")),
+    );
+}
+
 /** The keys by which a requested URL is hidden. Appending a request body or tracking parameters evades no rule. */
 export function requestedKeysOf(url: string | undefined): readonly string[] {
   if (url === undefined) return [];

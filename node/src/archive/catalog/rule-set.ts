@@ -9,7 +9,7 @@
 import { firstMoment, lastMoment } from "../../contract/address-in-time.ts";
 import type { CollectionRules } from "../../contract/collection-rules.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
-import { timestampOf, timestampText } from "../../contract/timestamp.ts";
+import { epochSecondsOf, timestampOf, timestampText } from "../../contract/timestamp.ts";
 import { readingsOf, widerAddresses } from "../../contract/typed-address.ts";
 import { EVERY_ADDRESS, hasPeriod, parseRule, type VisibilityRule } from "../../contract/visibility-rule.ts";
 import { ALL_TIMES, type HiddenCaptures, type Hiding } from "../withdrawals/hidden-captures.ts";
@@ -52,6 +52,8 @@ export class RuleSet implements Hiding {
   readonly #index: KeyRanges<Clause>;
   /** For each layer, the last time that is not under embargo. */
   readonly #cutoffs: readonly number[];
+  readonly #embargoesMs: readonly number[];
+  readonly #hourMs: number;
   #ranges: readonly HiddenCaptures[] | undefined;
 
   /** @param hour - since 1970. Ages are rounded to it, so that the indexes can cache; never in favour of showing. */
@@ -63,9 +65,9 @@ export class RuleSet implements Hiding {
     const rules = this.#clauses.map(({ rule }) => rule);
     this.hasEmbargo = collection.embargoSeconds > 0 && rules.some(({ ignoresEmbargo }) => ignoresEmbargo);
     this.isMoving = this.hasEmbargo || rules.some(({ newerMs, olderMs }) => (newerMs ?? olderMs) !== undefined);
-    this.#cutoffs = layers.map(({ embargoSeconds }) =>
-      this.hasEmbargo && embargoSeconds > 0 ? timeAt(hourMs - embargoSeconds * 1_000) : LAST_TIME,
-    );
+    this.#embargoesMs = layers.map(({ embargoSeconds }) => (this.hasEmbargo ? embargoSeconds * 1_000 : 0));
+    this.#hourMs = hourMs;
+    this.#cutoffs = this.#cutoffsAt(hourMs);
   }
 
   get isEmpty(): boolean {
@@ -96,6 +98,28 @@ export class RuleSet implements Hiding {
   excludesAlways(urlkey: string): boolean {
     const clauses = this.#index.containing(urlkey);
     return this.#timesOf(clauses, undefined).every((time) => this.#outcome(clauses, time) === "excluded");
+  }
+
+  /** The outcomes for these captures now, and in each later hour in which their ages may change one. */
+  outcomesOverTime(
+    captures: readonly { readonly urlkey: string; readonly timestamp: string }[],
+  ): readonly (readonly Decision["outcome"][])[] {
+    const covered = captures.map(({ urlkey, timestamp }) => ({ timestamp, clauses: this.#index.containing(urlkey) }));
+    const changes = covered.flatMap(({ timestamp, clauses }) => {
+      const ages = [...this.#embargoesMs, ...clauses.flatMap(({ rule }) => [rule.newerMs ?? 0, rule.olderMs ?? 0])];
+      const hours = ages.map((ageMs) => Math.floor((epochSecondsOf(timestamp) * 1_000 + ageMs) / HOUR_MS));
+      return hours.flatMap((hour) => [hour - 1, hour, hour + 1].map((one) => one * HOUR_MS));
+    });
+    return [this.#hourMs, ...new Set(changes.filter((hourMs) => hourMs > this.#hourMs))].map((hourMs) =>
+      covered.map(({ timestamp, clauses }) => {
+        const moved = clauses.map((clause) => ({ ...clause, ...periodOf(clause.rule, hourMs) }));
+        return this.#outcome(moved, Number(timestamp), this.#cutoffsAt(hourMs));
+      }),
+    );
+  }
+
+  #cutoffsAt(hourMs: number): readonly number[] {
+    return this.#embargoesMs.map((embargoMs) => (embargoMs > 0 ? timeAt(hourMs - embargoMs) : LAST_TIME));
   }
 
   /** The same decisions as ranges that do not overlap. */
@@ -132,12 +156,12 @@ export class RuleSet implements Hiding {
     return [...times].filter((time) => time <= LAST_TIME);
   }
 
-  #outcome(clauses: readonly Clause[], time: number): Decision["outcome"] {
+  #outcome(clauses: readonly Clause[], time: number, cutoffs = this.#cutoffs): Decision["outcome"] {
     if (decidingClause(clauses, time)?.rule.action === "exclude") return "excluded";
     if (!this.hasEmbargo) return "shown";
     const isExempt = (layer: number) =>
       clauses.some((clause) => clause.layer === layer && clause.rule.ignoresEmbargo && covers(clause, time));
-    return this.#cutoffs.every((cutoff, layer) => time <= cutoff || isExempt(layer)) ? "shown" : "embargo";
+    return cutoffs.every((cutoff, layer) => time <= cutoff || isExempt(layer)) ? "shown" : "embargo";
   }
 }
 

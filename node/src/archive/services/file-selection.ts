@@ -31,8 +31,6 @@ export interface FileSelectionService {
     hash: string,
     signal: AbortSignal,
   ) => AsyncIterable<readonly RevisitTarget[]>;
-  /** The digests, as keys, of the results of sites' searches in a file. @throws {StorageError} if it cannot be read */
-  readonly searchResultsIn: (collection: string, hash: string, signal: AbortSignal) => Promise<ReadonlySet<string>>;
   /** For each target, the hash of the file that has it; `undefined` if the collection lacks it. */
   readonly originalsOf: (
     collection: string,

@@ -46,12 +46,13 @@ export async function startLocally(dataDir: string, request: CrawlRequest | stri
   const archive = openArchive({ config, entries: {}, logger, registry, state, isCommand: true });
   await archive.start(NEVER);
   started.defer(() => archive.stop(NEVER));
-  const { intake, edits, settings } = archive.services;
+  const { intake, originals, edits, settings } = archive.services;
   const metrics = createCrawlMetrics(registry);
   const secrets = await openStoppedSecrets(dataDir);
   const crawls = createCrawls({
     config,
     intake,
+    originals,
     edits,
     settings,
     browsers: new BrowserLimit(),

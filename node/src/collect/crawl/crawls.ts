@@ -25,7 +25,7 @@ import { SiteCrawls } from "./sites/site-crawls.ts";
 import type { SiteSource } from "./sites/site-source.ts";
 
 export interface CrawlsParts
-  extends Pick<CrawlPollerParts, "intake" | "sharing" | "metrics" | "logger" | "keepsUnknown"> {
+  extends Pick<CrawlPollerParts, "intake" | "originals" | "sharing" | "metrics" | "logger" | "keepsUnknown"> {
   readonly config: Pick<NodeConfig, "dataDir" | "limits">;
   readonly settings: Settings;
   readonly edits: Pick<EditService, "write" | "list">;

@@ -9,7 +9,7 @@ import { anySignal } from "../lifecycle/any-signal.ts";
 import { releaseMemoryWhenIdle } from "../lifecycle/idle-memory.ts";
 import { unlessAborted } from "../lifecycle/unless-aborted.ts";
 import { ThreadError } from "./errors.ts";
-import { thisThread } from "./this-thread.ts";
+import { type ParentPort, thisThread } from "./this-thread.ts";
 import { type WorkLimits, watchWork } from "./work-limits.ts";
 
 export interface WorkerOptions {
@@ -25,6 +25,8 @@ export interface WorkerOptions {
   readonly idleMs?: number | undefined;
   /** Whether an idle thread stays, because another would take too long to start. Asked when `idleMs` has passed. */
   readonly isKept?: () => boolean;
+  /** What the thread may call in turn, with the function that `handleCalls` returns. */
+  readonly serves?: Signatures;
 }
 
 /**
@@ -49,9 +51,8 @@ interface Failure {
 }
 type ReplyMessage =
   /** Sent once, when the thread has loaded all it needs. */
-  | { readonly id: 0; readonly up: true }
-  | { readonly id: number; readonly value: unknown }
-  | { readonly id: number; readonly failure: Failure };
+  { readonly id: 0; readonly up: true } | Reply;
+type Reply = { readonly id: number; readonly value: unknown } | { readonly id: number; readonly failure: Failure };
 
 const CLOSE = "close";
 
@@ -187,7 +188,8 @@ export class WorkerCalls<S extends Signatures> {
     this.#up = up;
     let cause: Omit<ThreadError<"WORKER_LOST">["details"], "worker"> = { reason: "ended" };
     this.#isUp = false;
-    worker.on("message", (reply: ReplyMessage) => {
+    worker.on("message", (reply: ReplyMessage | CallMessage) => {
+      if ("call" in reply) return void answer(reply, worker, () => this.#options.serves ?? {}, this.#options);
       if (!("up" in reply)) return this.#onReply(reply);
       this.#isUp = true;
       if (idleMs !== undefined) this.#idleTimer = setTimeout(() => this.#retireIfIdle(), idleMs).unref();
@@ -205,7 +207,7 @@ export class WorkerCalls<S extends Signatures> {
     return worker;
   }
 
-  #onReply(reply: Exclude<ReplyMessage, { up: true }>): void {
+  #onReply(reply: Reply): void {
     this.#unanswered -= 1;
     this.#idleTimer?.refresh();
     const waiting = this.#waiting.get(reply.id);
@@ -233,32 +235,61 @@ export interface CallHandlerOptions {
  * The worker's side: handles one call at a time, in order.
  *
  * @param handlers - called for each message, so that resources can be opened lazily
+ * @returns a function that calls what the parent `serves`, at any time. It fails with `CLOSED` once the thread is closed
  */
-export function handleCalls<S extends Signatures>(
+export function handleCalls<S extends Signatures, Served extends Signatures = Signatures>(
   handlers: () => S,
-  { name, errorOf, close }: CallHandlerOptions,
-): void {
+  options: CallHandlerOptions,
+): ParentCall<Served> {
+  const { name, close } = options;
   const { port } = thisThread();
   if (port === null) throw new Error(`${name} runs as a worker thread`);
   port.postMessage({ id: 0, up: true });
   releaseMemoryWhenIdle();
   let last: Promise<void> = Promise.resolve();
-  const answer = async ({ id, call, input }: CallMessage): Promise<void> => {
-    try {
-      port.postMessage({ id, value: await handlers()[call]?.(input as never) });
-    } catch (error) {
-      const known = error instanceof CodedError ? error : errorOf?.(error);
-      port.postMessage({ id, failure: plain(known ?? unexpected(error, name)) });
-    }
-  };
-  port.on("message", (message: CallMessage | typeof CLOSE) => {
+  const waiting = new Map<number, (reply: Reply) => void>();
+  let nextId = 1;
+  let closed: ThreadError | undefined;
+  port.on("message", (message: CallMessage | Reply | typeof CLOSE) => {
+    // Replies are not queued, because the running call may be waiting for one.
+    if (message !== CLOSE && !("call" in message)) return void waiting.get(message.id)?.(message);
     last = last.then(async () => {
-      if (message !== CLOSE) return answer(message);
+      if (message !== CLOSE) return answer(message, port, handlers, options);
+      closed = new ThreadError("CLOSED", { worker: name });
+      for (const [id, resolve] of waiting) resolve({ id, failure: plain(closed) });
       close?.();
       port.close();
       return undefined;
     });
   });
+  return async (call, input): Promise<never> => {
+    if (closed !== undefined) throw closed;
+    const id = nextId++;
+    port.postMessage({ id, call, input } satisfies CallMessage);
+    const reply = await new Promise<Reply>((resolve) => waiting.set(id, resolve));
+    waiting.delete(id);
+    if ("failure" in reply) throw codedErrorOf(reply.failure);
+    return reply.value as never;
+  };
+}
+
+type ParentCall<S extends Signatures> = <N extends keyof S & string>(
+  name: N,
+  input: Parameters<S[N]>[0],
+) => Promise<Awaited<ReturnType<S[N]>>>;
+
+async function answer(
+  { id, call, input }: CallMessage,
+  caller: Pick<ParentPort, "postMessage">,
+  handlers: () => Signatures,
+  { name, errorOf }: CallHandlerOptions,
+): Promise<void> {
+  try {
+    caller.postMessage({ id, value: await handlers()[call]?.(input as never) });
+  } catch (error) {
+    const known = error instanceof CodedError ? error : errorOf?.(error);
+    caller.postMessage({ id, failure: plain(known ?? unexpected(error, name)) });
+  }
 }
 
 function plain({ name, code, details, message }: CodedError): Failure {

@@ -8,15 +8,11 @@ import type { StoredCapture } from "../../archive/catalog/stored-capture.ts";
 import type { FileIntegrity } from "../../archive/integrity/file-integrity.ts";
 import type { CaptureLimits, FileSelectionService, RevisitTarget } from "../../archive/services/file-selection.ts";
 import { endingWith, type FileSource } from "../../archive/warc/byte-source.ts";
-import { digestKey } from "../../archive/warc/digest.ts";
-import { WarcError } from "../../archive/warc/errors.ts";
 import type { ArchiveRecord } from "../../archive/warc/record.ts";
-import { readArchive, readRecordAt } from "../../archive/warc/record-reader.ts";
+import { readRecordAt } from "../../archive/warc/record-reader.ts";
 import type { HiddenCaptures } from "../../archive/withdrawals/hidden-captures.ts";
 import { firstMoment, lastMoment } from "../../contract/address-in-time.ts";
 import { fieldOf } from "../../contract/header-field.ts";
-import { holdsResults } from "../../contract/site-search.ts";
-import { RecentValues } from "../../platform/limits/recent-values.ts";
 import { identifiesContent } from "../../replay/raw-capture.ts";
 
 interface Parts {
@@ -25,13 +21,9 @@ interface Parts {
 }
 
 const CAPTURES_PER_CALL = 1_000;
-const CACHE_BYTES = 4 * 1024 ** 2;
-const DIGEST_BYTES = 100;
 
 export function fileSelection(parts: Parts): FileSelectionService {
   const { index } = parts;
-  // Many sites of a campaign share a file.
-  const results = new RecentValues<ReadonlySet<string>>(CACHE_BYTES);
   return {
     matching: async (collection, hashes, limits, signal) => {
       const captures = rangesOf(limits);
@@ -43,16 +35,6 @@ export function fileSelection(parts: Parts): FileSelectionService {
       return found;
     },
     revisitsIn: (...file) => revisitsIn(parts, ...file),
-    searchResultsIn: async (collection, hash, signal) => {
-      const known = results.get(hash);
-      if (known !== undefined) return known;
-      const sequence = await index.read("sequenceOf", { collection, hash }, signal);
-      if (sequence === undefined) return new Set();
-      await using source = await parts.integrity.openToCopy(hash);
-      const digests = await searchResultsOf(source, withoutMedia(capturesOf(parts, sequence, signal)), signal);
-      results.set(hash, digests, (digests.size + 1) * DIGEST_BYTES);
-      return digests;
-    },
     originalsOf: (collection, targets, signal) => {
       const keyed = targets.map(({ url, ...rest }) => ({ ...rest, urlkey: surt(url) }));
       return index.read("originalFiles", { collection, targets: keyed }, signal);
@@ -76,31 +58,6 @@ async function* capturesOf(
     yield captures;
     if (captures.length < CAPTURES_PER_CALL) return;
   }
-}
-
-async function* withoutMedia(
-  batches: AsyncIterable<readonly StoredCapture[]>,
-): AsyncGenerator<StoredCapture, undefined> {
-  for await (const batch of batches) yield* batch.filter(({ mime }) => !/^(?:image|audio|video|font)\//.test(mime));
-}
-
-/** In one pass: opening each record would take a request to a bucket, or decode all before it in its gzip member. */
-async function searchResultsOf(
-  source: FileSource,
-  captures: AsyncIterator<StoredCapture, undefined>,
-  signal: AbortSignal,
-): Promise<ReadonlySet<string>> {
-  const digests = new Set<string>();
-  let next = (await captures.next()).value;
-  if (next === undefined) return digests;
-  for await (const entry of readArchive(source, signal, () => (next?.place.skip === 0 ? next.place.offset : 0))) {
-    const { offset, skip } = next.place;
-    if (entry.kind === "damage" || entry.record.place.offset !== offset || entry.record.place.skip !== skip) continue;
-    if (holdsResults(entry.record)) digests.add(digestKey(next.digest));
-    next = (await captures.next()).value;
-    if (next === undefined) return digests;
-  }
-  throw new WarcError("NO_RECORD", { offset: next.place.offset, reason: "the file has changed" });
 }
 
 async function* revisitsIn(

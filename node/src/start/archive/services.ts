@@ -57,6 +57,7 @@ import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { PackageSigner } from "../../protocol/package-signature.ts";
 import { previewGain, previewLoss } from "../../replay/loss-preview.ts";
+import { UsableOriginals } from "../../replay/usable-originals.ts";
 import { createPackageService } from "../../replay/wacz/wacz-export.ts";
 import { createCaptureRecords } from "../../replay/warc-records.ts";
 import { captureServices } from "./capture-services.ts";
@@ -173,6 +174,7 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
     edits: engines.edits,
     holdings: holdingQueries(engines),
     fileSelection: fileSelection(engines),
+    originals: new UsableOriginals(engines),
     fileIndex: engines.fileIndex,
     ...ofCaptures,
     watches: createWatchService({

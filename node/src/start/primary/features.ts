@@ -52,6 +52,7 @@ export function addFeatures(node: WithGroups, routes: () => Omit<PublicAppOption
   const crawls = createCrawls({
     ...{ config, settings, edits, state, logger, archiveUid, browsers, sharing, secrets },
     sites: campaigns.sites,
+    originals: services.originals,
     intake: checks.services.comparisons.watching(intake),
     metrics: createCrawlMetrics(registry),
   });

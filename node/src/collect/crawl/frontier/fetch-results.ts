@@ -3,7 +3,6 @@ import type { DatabaseSync } from "node:sqlite";
 import { withoutSession } from "../../../archive/captures/session-ids.ts";
 import { prepared } from "../../../archive/storage/database.ts";
 import { BROWSER_PROBLEMS, FAILURES } from "../../../contract/crawl-requests.ts";
-import { withoutRoute } from "../../../contract/page-route.ts";
 import type { ProblemKind } from "../report/crawl-report.ts";
 import { isSuspect } from "../report/page-fingerprint.ts";
 import type { OpenFile } from "../warc/warc-writer.ts";
@@ -12,7 +11,7 @@ import { LearntSessions } from "./learnt-sessions.ts";
 import { NestedCopies } from "./nested-copies.ts";
 import { IS_URL_CUT_SHORT } from "./page-omissions.ts";
 import { cookiesDigest, type QueuedLinks } from "./queued-links.ts";
-import type { KnownPayload, Loaded, QueuedTarget, Settled, Target } from "./targets.ts";
+import type { KnownPayload, Loaded, Original, QueuedTarget, Settled, Target } from "./targets.ts";
 import { IS_PAGE } from "./url-totals.ts";
 
 export const MAX_DETAIL_CHARS = 300;
@@ -140,14 +139,15 @@ export class FetchResults {
     });
   }
 
-  #remember({ target, result, seeds = [], payload, loaded, repeatingLink, file, recordedIn }: Settled): void {
+  #remember({ target, result, seeds = [], payload, loaded, repeatingLink, file, originals = [] }: Settled): void {
     for (const seed of seeds) {
       const add = "INSERT OR IGNORE INTO seeds (url, site) VALUES (:seed, :site)";
       prepared(this.#database, add).run({ seed, site: target.site ?? null });
     }
-    if (payload !== undefined) this.#keepPayload(target.url, payload, recordedIn);
+    if (payload !== undefined) this.#keepPayload(target.url, payload);
+    for (const original of originals) this.#keepOriginal(original);
     for (const one of loaded) {
-      this.#keepPayload(one.url, one.payload, file?.name);
+      this.#keepPayload(one.url, one.payload);
       if (one.isComplete) this.#recordFetched(one, target, file);
     }
     if (target.origin === "entry" && result === "fetched") {
@@ -207,10 +207,13 @@ export class FetchResults {
     ).run({ host: new URL(target.url).host, pages: isPage ? 1 : 0, bytes });
   }
 
-  #keepPayload(url: string, { digest, date }: KnownPayload, file: string | undefined): void {
+  #keepPayload(url: string, { digest, date }: KnownPayload): void {
     const payload = { url, digest, date };
     prepared(this.#database, "INSERT OR REPLACE INTO payloads VALUES (:url, :digest, :date)").run(payload);
-    const original = { ...payload, url: withoutRoute(url), file: file ?? null };
-    prepared(this.#database, "INSERT OR IGNORE INTO originals VALUES (:digest, :url, :date, :file)").run(original);
+  }
+
+  #keepOriginal({ digest, url, date, file }: Original): void {
+    const original = { digest, url, date, file: file ?? null };
+    prepared(this.#database, "INSERT OR REPLACE INTO originals VALUES (:digest, :url, :date, :file)").run(original);
   }
 }

@@ -286,6 +286,17 @@ export class Frontier {
     });
   }
 
+  /** Takes back results whose content is gone. @param lost - each the id of a page, with its URL or one that it loaded */
+  fetchAgain(lost: readonly { readonly id: number; readonly url: string }[]): void {
+    const fetched = prepared(this.#database, "SELECT * FROM urls WHERE (id = :id OR key = :key) AND date IS NOT NULL");
+    inTransaction(this.#database, () => {
+      for (const { id, url } of lost) {
+        const rows = fetched.all({ id, key: withoutSession(url) }).filter((row) => row["state"] === "fetched");
+        for (const row of rows) this.#results.takeBack(row, true);
+      }
+    });
+  }
+
   /** Requeues a seed with its other scheme. @returns false if the run already has that URL */
   retryAs({ id }: QueuedTarget, url: string, attempts: 0 | 1): boolean {
     const { changes } = prepared(
@@ -404,11 +415,16 @@ export class Frontier {
     return row === undefined ? undefined : { digest: String(row["digest"]), date: String(row["date"]) };
   }
 
-  /** Where the archive has a payload; `undefined`: nowhere. */
+  /** Where a payload was stored. It may have been withdrawn since. */
   original(digest: string): Original | undefined {
     const row = prepared(this.#database, "SELECT url, date, file FROM originals WHERE digest = ?").get(digest);
     if (row === undefined) return undefined;
-    return { url: String(row["url"]), date: String(row["date"]), file: (row["file"] ?? undefined) as Original["file"] };
+    return {
+      digest,
+      url: String(row["url"]),
+      date: String(row["date"]),
+      file: (row["file"] ?? undefined) as Original["file"],
+    };
   }
 
   settle(settled: Settled): void {

@@ -74,8 +74,10 @@ export interface KnownPayload {
   readonly date: string;
 }
 
-/** The capture with a payload that the archive has, perhaps of another URL. */
+/** The capture with a payload that was stored, perhaps of another URL. */
 export interface Original {
+  /** As returned by `payloadKey`. */
+  readonly digest: string;
   readonly url: string;
   readonly date: string;
   /** Name of the file that has it, if this crawl wrote it. */
@@ -111,6 +113,8 @@ export interface Settled {
   readonly redirect: Redirected | undefined;
   readonly payload: KnownPayload | undefined;
   readonly loaded: readonly Loaded[];
+  /** Where its payload and those of `loaded` are stored. */
+  readonly originals?: readonly Original[];
   /** Contains all records of the settled URL. */
   readonly file: OpenFile | undefined;
   /** Name of the file that got its response, which may have been finished since. */

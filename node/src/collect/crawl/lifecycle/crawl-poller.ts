@@ -4,6 +4,7 @@ import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import type { IntakeService } from "../../../archive/archive.ts";
+import type { OriginalService } from "../../../archive/services/revisit-service.ts";
 import type { SettingsView } from "../../../archive/settings/settings.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import { WorkerCalls } from "../../../platform/threads/worker-calls.ts";
@@ -28,6 +29,7 @@ export interface CrawlPollerParts {
   readonly siteCrawls: SiteCrawls | undefined;
   readonly retention: CrawlRetention;
   readonly intake: IntakeService;
+  readonly originals: OriginalService;
   readonly sharing: Pick<SharedCrawls, "pollPeers" | "shares" | "applyProgress" | "overall" | "pauseMs">;
   readonly metrics: CrawlMetrics;
   readonly logger: Logger;
@@ -247,6 +249,7 @@ export class CrawlPoller {
       url: new URL("../run/crawl.worker.ts", import.meta.url),
       name: "crawl",
       workerData: { folder, reserveBytes },
+      serves: this.#parts.originals,
       resourceLimits: { maxOldGenerationSizeMb: HEAP_MB },
     });
     return this.#thread;

@@ -90,7 +90,7 @@ export interface CrawlTask extends Omit<CrawlConfig, "campaign"> {
   readonly isPaused?: boolean;
   /** Number of the run. A new number starts the crawl again. */
   readonly round?: number;
-  /** The run stores everything again, instead of referring to files of earlier runs, which may have been withdrawn. */
+  /** The run stores everything again, instead of referring to files of earlier runs. */
   readonly isFull?: boolean;
   /** Patterns that were just added to `exclude`. Matching URLs are removed from the queue. */
   readonly newExclusions?: readonly string[];

@@ -17,7 +17,6 @@ import { crawlHeadersWithLogin, hasSecrets, robotNameOf } from "../fetch/request
 import { MAX_ROBOTS_BYTES, type RobotsText, SiteRules } from "../fetch/robots.ts";
 import { withSecondTry } from "../fetch/second-try.ts";
 import type { Problem } from "../frontier/findings.ts";
-import type { Frontier } from "../frontier/frontier.ts";
 import { STAGES, type Stage } from "../frontier/queue-order.ts";
 import { seedListOf } from "../frontier/seed-list.ts";
 import { causeOf, type QueuedTarget } from "../frontier/targets.ts";
@@ -27,6 +26,7 @@ import type { CrawlState, CrawlTask, RenewedLogin } from "./crawl-calls.ts";
 import type { FreeSpace } from "./free-space.ts";
 import { PageCaptures } from "./page-captures.ts";
 import { reachedLimit } from "./run-limits.ts";
+import type { RunOriginalsParts } from "./run-originals.ts";
 import { RunRecords } from "./run-records.ts";
 import { RunSeeds } from "./run-seeds.ts";
 import { busy, type Failure, failureOf, isLastAttempt, missingList } from "./site-failures.ts";
@@ -47,9 +47,7 @@ const WITHIN_SCOPE: readonly Stage[] = ["main"];
 /** These resources belong to pages that were captured, and have only let other pages go first. */
 const AT_PAGE_LIMIT: readonly Stage[] = ["unused", "iiif"];
 
-export interface RunParts {
-  readonly folder: string;
-  readonly frontier: Frontier;
+export interface RunParts extends RunOriginalsParts {
   readonly turns: HostThrottle;
   readonly nowMs: () => number;
   /** These three are shared by all crawls. */
@@ -79,7 +77,7 @@ export class CrawlRun {
     this.#parts = parts;
     this.#seeds = new RunSeeds(config, parts.frontier);
     const { headersFor: baseHeaders, isNamed } = this.#seeds;
-    this.#records = new RunRecords(config, parts);
+    this.#records = new RunRecords(config, { ...parts, requeued: () => this.requeued() });
     const { secrets } = this.#records;
     const hasCookies = (url: string) => this.#fetcher.cookies.header(url) !== "";
     const headersFor =

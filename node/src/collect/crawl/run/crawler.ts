@@ -33,8 +33,9 @@ import { CrawlRun } from "./crawl-run.ts";
 import { FreeSpace } from "./free-space.ts";
 import { definitionOf, destinationOf, readRunDefinition } from "./run-definition.ts";
 import { reachedLimit } from "./run-limits.ts";
+import type { RunOriginalsParts } from "./run-originals.ts";
 
-export interface CrawlerParts {
+export interface CrawlerParts extends Pick<RunOriginalsParts, "archive"> {
   /** Contains one folder per crawl. */
   readonly folder: string;
   /** Bytes that stay free on the volume. */
@@ -227,6 +228,7 @@ export class Crawler {
     const run = new CrawlRun(config, {
       folder,
       frontier,
+      archive: this.#parts.archive,
       turns: this.#turns,
       nowMs: this.#parts.nowMs,
       room: this.#freeSpace,

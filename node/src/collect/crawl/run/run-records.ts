@@ -2,20 +2,20 @@ import type { BrowserSettings } from "../../../contract/browser-settings.ts";
 import { redactPage } from "../../sessions/redact-page.ts";
 import { type SecretMasker, secretsOf } from "../../sessions/secret-masker.ts";
 import { type FetchedPage, payloadKey } from "../fetch/fetched-page.ts";
-import type { Frontier } from "../frontier/frontier.ts";
 import type { FetchResult, QueuedTarget, Settled } from "../frontier/targets.ts";
 import { crawlInfo, recordsOf } from "../warc/records.ts";
 import { type NewRecord, WarcWriter } from "../warc/warc-writer.ts";
 import type { CrawlTask } from "./crawl-calls.ts";
+import { RunOriginals, type RunOriginalsParts } from "./run-originals.ts";
 
 /** The usual size of WARC files. */
 const FILE_BYTES = 1024 ** 3;
 /** Keeps the delay short until crawled pages are searchable. */
 const FILE_AGE_MS = 10 * 60_000;
 
-export interface RunRecordsParts {
-  readonly folder: string;
-  readonly frontier: Frontier;
+export interface RunRecordsParts extends RunOriginalsParts {
+  /** Called when URLs have returned to the queue. */
+  readonly requeued?: () => void;
   readonly nowMs: () => number;
 }
 
@@ -23,6 +23,7 @@ export class RunRecords {
   readonly #config: CrawlTask;
   readonly #parts: RunRecordsParts;
   readonly #writer: WarcWriter;
+  readonly #originals: RunOriginals;
   /** `undefined` when the crawl uses no saved session. */
   readonly secrets: SecretMasker | undefined;
   #fileSinceMs = 0;
@@ -31,11 +32,13 @@ export class RunRecords {
     this.#config = config;
     this.#parts = parts;
     this.#writer = new WarcWriter(parts.folder);
+    this.#originals = new RunOriginals(config, parts);
     this.secrets = config.login === undefined ? undefined : secretsOf(config.login);
   }
 
   /** Makes everything that was fetched so far available to the archive. @throws file system errors */
   async finishFile(): Promise<void> {
+    if (await this.#originals.requeueHollow()) this.#parts.requeued?.();
     await this.#writer.finish();
     this.#parts.frontier.noteFile(this.#writer.open);
   }
@@ -47,16 +50,14 @@ export class RunRecords {
 
   /** @returns the names of the files that are needed to read it, first the one that got it */
   async record(page: FetchedPage, browser?: BrowserSettings): Promise<readonly string[]> {
-    if (this.secrets === undefined) return this.#record(page, browser);
-    await using anonymous = await redactPage(page, this.secrets, this.#parts.folder);
-    return await this.#record(anonymous, browser);
-  }
-
-  async #record(page: FetchedPage, browser: BrowserSettings | undefined): Promise<readonly string[]> {
-    const original = this.#parts.frontier.original(payloadKey(page));
-    const records = recordsOf(page, original, browser);
-    const referred = records[0]?.type === "revisit" ? original?.file : undefined;
-    return [...(await this.write(records)), ...(referred === undefined ? [] : [referred])];
+    await using anonymous = this.secrets && (await redactPage(page, this.secrets, this.#parts.folder));
+    const stored = anonymous ?? page;
+    const revisit = await this.#originals.revisitFor(stored);
+    const files = await this.write(recordsOf(stored, revisit?.original, browser));
+    const own = { digest: payloadKey(stored), url: stored.url, date: stored.date.toISOString(), file: files[0] };
+    if (!stored.isCut) this.#originals.note(page, { revisit, original: revisit?.original ?? own });
+    const referred = revisit?.original.file;
+    return referred === undefined ? files : [...files, referred];
   }
 
   /** A campaign reports the files of each site. */
@@ -78,7 +79,8 @@ export class RunRecords {
   }
 
   settle(target: QueuedTarget, result: FetchResult, of: Partial<Settled> = {}): void {
-    const settled = { ...NOTHING, ...of, target, result, file: this.#writer.open };
+    const fetched = { ...NOTHING, ...of, target, result, file: this.#writer.open };
+    const settled = { ...fetched, originals: this.#originals.settle(fetched) };
     this.#parts.frontier.settle(this.secrets === undefined ? settled : withoutSecrets(settled, this.secrets));
   }
 }

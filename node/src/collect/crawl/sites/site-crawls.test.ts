@@ -11,6 +11,7 @@ import { hasBrowser } from "../../../../../test/testkit/clients/browser.ts";
 import { type SiteHandler, startWebsite, type Website } from "../../../../../test/testkit/servers/website.ts";
 import { tempDir } from "../../../../../test/testkit/temp-dir.ts";
 import { waitUntil } from "../../../../../test/testkit/wait-until.ts";
+import type { OriginalService } from "../../../archive/services/revisit-service.ts";
 import { DEFAULT_CRAWL_LIMITS } from "../../../contract/settings/crawls.ts";
 import { BrowserLimit } from "../../browser/browser-limit.ts";
 import { Crawler } from "../run/crawler.ts";
@@ -34,8 +35,9 @@ async function setUp(initial: Partial<SiteCrawlSettings> = {}) {
   const nowMs = () => Date.now() + aheadMs;
   let listed: readonly SiteOrder[] = [];
   let reported: SiteCrawlProgress | undefined;
+  const archive: OriginalService = { originalFor: async ({ candidate }) => candidate, lossVersion: async () => "" };
   const start = () => ({
-    crawler: new Crawler({ folder: folder.path, reserveBytes: 0, nowMs }),
+    crawler: new Crawler({ folder: folder.path, reserveBytes: 0, nowMs, archive }),
     crawls: new SiteCrawls({
       source: {
         crawls: async () => [

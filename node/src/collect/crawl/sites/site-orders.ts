@@ -38,7 +38,7 @@ export interface SiteProgress {
   readonly files: readonly { readonly hash: string; readonly size: number }[];
 }
 
-/** A capture whose payload is in the collection, so that a revisit record can refer to it. */
+/** A capture whose payload is in the collection. A revisit record can refer to it once the archive has confirmed it. */
 export interface HeldPayload {
   /** As in `WARC-Payload-Digest`: `sha1:` and base 32. */
   readonly digest: string;

@@ -40,8 +40,7 @@ export function recordsOf(
     [RESULTS_FIELD]: page.isResults === true ? "true" : undefined,
     [BROWSER_FIELD]: browser && isPage(page) ? browserFieldOf(browser) : undefined,
   };
-  const isSame = original !== undefined && !page.isCut && page.body.size > 0;
-  const response: NewRecord = isSame
+  const response: NewRecord = original
     ? { ...common, type: "revisit", fields: { ...payload, ...referring(original) }, block: blockOf(page.head) }
     : {
         ...common,

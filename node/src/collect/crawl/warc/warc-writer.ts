@@ -3,7 +3,7 @@
  * extension `.open`; without it the file is finished, and the archive may take it.
  */
 import { createHash, randomUUID } from "node:crypto";
-import { createReadStream, createWriteStream } from "node:fs";
+import { createReadStream, createWriteStream, existsSync } from "node:fs";
 import { open as openFile, readdir, rename, rm, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { Readable } from "node:stream";
@@ -161,6 +161,10 @@ export async function unstoredFiles(folder: string): Promise<readonly string[]> 
   const names = await readdir(folder).catch((): string[] => []);
   return names.filter((name) => name.endsWith(EXTENSION) || name.endsWith(OPEN)).map((name) => join(folder, name));
 }
+
+/** Whether the file with this name is open, or waits for the archive to take it. */
+export const isUnstored = (folder: string, name: string): boolean =>
+  existsSync(openFilePath(folder, name)) || existsSync(join(folder, `${name}${EXTENSION}`));
 
 /** The name that a finished file had as an open file. */
 export const nameOfFile = (path: string): string => basename(path, EXTENSION);

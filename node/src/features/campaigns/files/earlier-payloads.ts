@@ -1,6 +1,6 @@
 /**
  * Finds the payloads that earlier runs stored of a site, wherever it was crawled. Only those in local files count, so a
- * revisit record never depends on the word of a peer, and can be replayed here.
+ * revisit record never depends on the word of a peer. They are candidates, which `UsableOriginals` checks at each use.
  */
 import { setTimeout as delay } from "node:timers/promises";
 import type { RevisitTarget } from "../../../archive/services/file-selection.ts";
@@ -99,16 +99,13 @@ async function readFile(
   signal: AbortSignal,
 ): Promise<void> {
   const isFull = () => payloads.size + referred.size >= MAX_PAYLOADS;
-  // Results are not indexed, so a page that became a revisit of them would have no text.
-  const results = await fileSelection.searchResultsIn(collection, hash, signal);
-  const isUsable = ({ digest }: RevisitTarget) => digest && !results.has(digestKey(digest));
   for await (const capture of fileCaptures.of(collection, hash, signal)) {
     if (isFull()) return;
-    if (hasPayload(capture) && isUsable(capture)) payloads.set(digestKey(capture.digest), payloadOf(capture));
+    if (hasPayload(capture)) payloads.set(digestKey(capture.digest), payloadOf(capture));
   }
   for await (const targets of fileSelection.revisitsIn(collection, hash, signal)) {
     if (isFull()) return;
-    for (const target of targets.filter(isUsable)) referred.set(payloadOf(target).digest, target);
+    for (const target of targets.filter(({ digest }) => digest)) referred.set(payloadOf(target).digest, target);
   }
 }
 

@@ -1,0 +1,118 @@
+/**
+ * Deduplicates the responses of a run. The crawl's table of originals only suggests where some content is: the archive
+ * confirms each original before a revisit refers to it, and supplies those that the table lacks.
+ */
+import type { OriginalService, PlannedRevisit } from "../../../archive/services/revisit-service.ts";
+import { RecentValues } from "../../../platform/limits/recent-values.ts";
+import { type FetchedPage, payloadKey } from "../fetch/fetched-page.ts";
+import type { Frontier } from "../frontier/frontier.ts";
+import type { Original, Settled } from "../frontier/targets.ts";
+import { isUnstored, sha1Field } from "../warc/warc-writer.ts";
+import type { CrawlTask } from "./crawl-calls.ts";
+
+export interface RunOriginalsParts {
+  readonly folder: string;
+  readonly frontier: Frontier;
+  /** Absent: everything is stored in full. */
+  readonly archive?: OriginalService | undefined;
+}
+
+export interface Revisit {
+  readonly planned: PlannedRevisit;
+  readonly original: Original;
+  /** From before the original was confirmed. */
+  readonly lossVersion: string;
+}
+
+/** How a response was stored. Without `revisit`, it is the original itself. */
+interface Recorded {
+  readonly original: Original;
+  readonly revisit: Revisit | undefined;
+}
+
+/** Some responses never settle, such as robots.txt. */
+const UNSETTLED_BYTES = 16 * 1024 ** 2;
+
+export class RunOriginals {
+  readonly #config: CrawlTask;
+  readonly #parts: RunOriginalsParts;
+  /** By the digest and date of the response. */
+  readonly #unsettled = new RecentValues<Recorded>(UNSETTLED_BYTES);
+  /** The revisits in the open file, each with the id of the URL for which it was fetched. */
+  #revisits = new Map<Revisit, number>();
+  #lossVersion: string | undefined;
+
+  constructor(config: CrawlTask, parts: RunOriginalsParts) {
+    this.#config = config;
+    this.#parts = parts;
+  }
+
+  /** @returns `undefined` if the response has to be stored in full */
+  async revisitFor(page: FetchedPage): Promise<Revisit | undefined> {
+    const { archive, frontier } = this.#parts;
+    const { name, collection, campaign, isFull, round } = this.#config;
+    if (archive === undefined || page.isCut || page.body.size === 0) return undefined;
+    const known = frontier.original(payloadKey(page));
+    // The earlier files of a campaign may not have reached its owner, so only its orders name earlier content.
+    const crawl = campaign !== undefined || isFull === true || round === 1 ? undefined : name;
+    if (known === undefined && crawl === undefined) return undefined;
+    const content = { digest: sha1Field(page.payloadSha1), isResults: page.isResults === true };
+    const planned = { collection, url: page.url, date: page.date.toISOString(), ...content };
+    try {
+      this.#lossVersion ??= await archive.lossVersion(collection);
+      const lossVersion = this.#lossVersion;
+      const found = await archive.originalFor({ ...planned, crawl, candidate: known && this.#asCandidate(known) });
+      if (found === undefined) return undefined;
+      const { url, date } = found;
+      const file = url === known?.url && date === known.date ? known.file : undefined;
+      return { planned, lossVersion, original: { digest: payloadKey(page), url, date, file } };
+    } catch {
+      // The node is stopping, or its catalog fails, which is reported there.
+      return undefined;
+    }
+  }
+
+  /** @param page - as it was fetched, before secrets were removed */
+  note(page: FetchedPage, recorded: Recorded): void {
+    const urlChars = page.url.length + recorded.original.url.length;
+    this.#unsettled.set(`${payloadKey(page)} ${page.date.toISOString()}`, recorded, urlChars);
+  }
+
+  /** @returns the originals for the crawl's table. Until a URL settles, a crash can still remove its records */
+  settle({ target, payload, loaded }: Settled): readonly Original[] {
+    const payloads = [payload, ...loaded.map((one) => one.payload)];
+    const all = payloads.flatMap((one) => (one && this.#unsettled.get(`${one.digest} ${one.date}`)) ?? []);
+    for (const { revisit } of all) if (revisit !== undefined) this.#revisits.set(revisit, target.id);
+    return all.map(({ original }) => original);
+  }
+
+  /**
+   * Requeues the URLs whose revisits in the open file have lost their originals since they were written. The preview of a
+   * withdrawal cannot count them.
+   *
+   * @returns whether there were any
+   */
+  async requeueHollow(): Promise<boolean> {
+    const { archive, frontier } = this.#parts;
+    const revisits = this.#revisits;
+    if (archive === undefined || revisits.size === 0) return false;
+    this.#revisits = new Map();
+    const hollow: { readonly id: number; readonly url: string }[] = [];
+    try {
+      this.#lossVersion = await archive.lossVersion(this.#config.collection);
+      for (const [{ planned, original, lossVersion }, id] of revisits) {
+        if (lossVersion === this.#lossVersion) continue;
+        const found = await archive.originalFor({ ...planned, candidate: this.#asCandidate(original) });
+        if (found === undefined) hollow.push({ id, url: planned.url });
+      }
+    } catch {
+      // The node is stopping. Its search for revisits without content reports those that remain.
+    }
+    frontier.fetchAgain(hollow);
+    return hollow.length > 0;
+  }
+
+  #asCandidate({ url, date, file }: Original): PlannedRevisit["candidate"] {
+    return { url, date, isPending: file !== undefined && isUnstored(this.#parts.folder, file) };
+  }
+}

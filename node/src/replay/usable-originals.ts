@@ -1,0 +1,147 @@
+/** Decides for crawls and campaigns whether a response may be stored as a revisit. In doubt, it is stored in full. */
+import { createHash } from "node:crypto";
+import { recordTimestamp } from "../archive/captures/record-date.ts";
+import { surt } from "../archive/captures/surt.ts";
+import { isShownWhenever, type SeenCapture } from "../archive/catalog/access.ts";
+import type { CaptureIndex } from "../archive/catalog/capture-index.ts";
+import type { StoredCapture } from "../archive/catalog/stored-capture.ts";
+import type { CollectionList } from "../archive/collections/collection-list.ts";
+import type { FileIntegrity } from "../archive/integrity/file-integrity.ts";
+import type { OriginalRef, OriginalService, PlannedRevisit } from "../archive/services/revisit-service.ts";
+import { endingWith } from "../archive/warc/byte-source.ts";
+import { digestKey, toBase32 } from "../archive/warc/digest.ts";
+import { openPayload } from "../archive/warc/payload.ts";
+import { readRecordAt } from "../archive/warc/record-reader.ts";
+import type { WithdrawnPages } from "../archive/withdrawals/withdrawn-pages.ts";
+import { fieldOf } from "../contract/header-field.ts";
+import { holdsResults } from "../contract/site-search.ts";
+import { unlessAborted } from "../platform/lifecycle/unless-aborted.ts";
+import { RecentValues } from "../platform/limits/recent-values.ts";
+import type { Logger } from "../platform/observability/logging.ts";
+
+export interface RevisitParts {
+  readonly index: Pick<CaptureIndex, "scan" | "read">;
+  readonly integrity: Pick<FileIntegrity, "open" | "openToCopy" | "damaged" | "suspect">;
+  readonly collectionList: Pick<CollectionList, "all" | "digest">;
+  readonly withdrawnPages: Pick<WithdrawnPages, "hiddenIn" | "digest">;
+  readonly logger: Pick<Logger, "warn">;
+}
+
+const LOOKUP_MS = 30_000;
+/** The slowest reading of an original that a crawl waits for. */
+const MIN_BYTES_PER_MS = 5_000;
+/** A file that could not be read is not tried again for this long, so that a silent bucket does not delay every page. */
+const AVOIDED_MS = 600_000;
+const AVOIDED_BYTES = 1024 ** 2;
+/** Limits for one URL: captures that are listed, and records that are read. */
+const MAX_LISTED = 10_000;
+const MAX_READ = 3;
+
+const seenAs = ({ url, date }: OriginalRef): SeenCapture => ({
+  urlkey: surt(url),
+  timestamp: recordTimestamp(date) ?? "",
+});
+
+export class UsableOriginals implements OriginalService {
+  readonly #parts: RevisitParts;
+  /** Until when each file is avoided, by hash. */
+  readonly #avoided = new RecentValues<number>(AVOIDED_BYTES);
+
+  constructor(parts: RevisitParts) {
+    this.#parts = parts;
+  }
+
+  readonly originalFor: OriginalService["originalFor"] = async (revisit) => {
+    const { candidate, crawl } = revisit;
+    if (candidate !== undefined && this.#isShown(seenAs(candidate), revisit)) {
+      if (candidate.isPending) return candidate;
+      const { urlkey, timestamp } = seenAs(candidate);
+      const named = await this.#sameContent(revisit, urlkey, timestamp);
+      if ((await this.#firstIntact(named, revisit)) !== undefined) return candidate;
+    }
+    return crawl === undefined ? undefined : this.#inFilesOfCrawl(revisit);
+  };
+
+  async #inFilesOfCrawl(revisit: PlannedRevisit): Promise<OriginalRef | undefined> {
+    const { collection, crawl } = revisit;
+    const own: StoredCapture[] = [];
+    for (const capture of await this.#sameContent(revisit, surt(revisit.url), undefined)) {
+      const { origin } = (await this.#parts.index.read("blob", { collection, hash: capture.hash })) ?? {};
+      if (origin?.crawl === crawl && this.#isShown(capture, revisit)) own.push(capture);
+      if (own.length === MAX_READ) break;
+    }
+    return this.#firstIntact(own, revisit);
+  }
+
+  readonly lossVersion: OriginalService["lossVersion"] = async (collection) => {
+    const { index, collectionList, withdrawnPages, integrity } = this.#parts;
+    const last = await index.read("lastWithdrawn", collection);
+    return [last?.sequence, collectionList.digest, withdrawnPages.digest, integrity.damaged.size].join(" ");
+  };
+
+  #isShown(original: SeenCapture, revisit: PlannedRevisit): boolean {
+    const { collectionList, withdrawnPages } = this.#parts;
+    const collection = collectionList.all().find(({ name }) => name === revisit.collection);
+    if (collection === undefined) return false;
+    const captures = { original, revisit: seenAs(revisit) };
+    return isShownWhenever(collection, captures, new Date(), withdrawnPages.hiddenIn(collection.name));
+  }
+
+  /** The captures of a key that have the content according to the catalog, newest first. @param time - absent: any */
+  async #sameContent(
+    { collection, digest }: PlannedRevisit,
+    keyFrom: string,
+    time: string | undefined,
+  ): Promise<readonly StoredCapture[]> {
+    const range = { keyFrom, keyTo: undefined, timeFrom: time, timeTo: time, descending: true };
+    const found: StoredCapture[] = [];
+    let listed = 0;
+    for await (const batch of this.#parts.index.scan(collection, range, AbortSignal.timeout(LOOKUP_MS))) {
+      found.push(...batch.filter((capture) => hasContent(capture) && digestKey(capture.digest) === digest));
+      listed += batch.length;
+      if (listed >= MAX_LISTED) break;
+    }
+    return found;
+  }
+
+  async #firstIntact(captures: readonly StoredCapture[], revisit: PlannedRevisit): Promise<OriginalRef | undefined> {
+    const { integrity, logger } = this.#parts;
+    for (const capture of captures.slice(0, MAX_READ)) {
+      const { hash, place } = capture;
+      if (integrity.damaged.has(hash) || (this.#avoided.get(hash) ?? 0) > performance.now()) continue;
+      const signal = AbortSignal.timeout(LOOKUP_MS + Math.ceil(place.length / MIN_BYTES_PER_MS));
+      try {
+        const original = await unlessAborted(this.#verified(capture, revisit, signal), signal);
+        if (original !== undefined) return original;
+      } catch (error) {
+        this.#avoided.set(hash, performance.now() + AVOIDED_MS);
+        integrity.suspect(hash);
+        logger.warn({ err: error, hash }, "cannot read an earlier file of a crawl; its content is stored again");
+      }
+    }
+    return undefined;
+  }
+
+  /** Reads the whole payload: damage may not have been noticed yet, and a peer's record may state a false digest. */
+  async #verified(
+    { hash, place, url }: StoredCapture,
+    { digest, isResults }: PlannedRevisit,
+    signal: AbortSignal,
+  ): Promise<OriginalRef | undefined> {
+    await using source = await this.#parts.integrity.openToCopy(hash);
+    await using opened = await readRecordAt(endingWith(source, place), place, signal);
+    const { record } = opened;
+    const date = fieldOf(record.headers, "warc-date");
+    const isTruncated = fieldOf(record.headers, "warc-truncated") !== undefined;
+    if (date === undefined || isTruncated || holdsResults(record) !== isResults) return undefined;
+    const sha1 = createHash("sha1");
+    for await (const chunk of (await openPayload(record)).body) sha1.update(chunk);
+    return `sha1:${toBase32(sha1.digest())}` === digest ? { url, date } : undefined;
+  }
+}
+
+/** A record inside a shared gzip member does not count, because reading it decodes all records before it. */
+function hasContent({ type, status, original, method, place }: StoredCapture): boolean {
+  const isWhole = type === "response" && status !== 206 && status !== 304;
+  return isWhole && original === undefined && method === undefined && place.skip === 0;
+}
