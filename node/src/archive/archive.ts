@@ -49,7 +49,7 @@ import type {
   OriginalSources,
   RawCaptureService,
 } from "./services/raw-capture-service.ts";
-import type { OriginalService } from "./services/revisit-service.ts";
+import type { HollowRevisitService, OriginalService } from "./services/revisit-service.ts";
 import type { LeafSearchService, SearchService } from "./services/search-services.ts";
 import type { SiteListService } from "./services/site-list.ts";
 import type { StoredFiles } from "./services/stored-files.ts";
@@ -311,6 +311,7 @@ export interface ArchiveServices extends CaptureServices {
   readonly pages: PageService;
   readonly fileSelection: FileSelectionService;
   readonly originals: OriginalService;
+  readonly hollowRevisits: HollowRevisitService;
   readonly fileIndex: FileIndexService;
   readonly siteNotes: SiteNoteService;
   /** Those of these collections that have files whose text is still to be indexed. */

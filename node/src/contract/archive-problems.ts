@@ -92,6 +92,11 @@ export const PROBLEM_KINDS = {
   "crawl-failed": error("collecting", "a configured or scheduled crawl captured nothing", "See its report."),
   "single-crawl-failed": warning("collecting", "a single crawl captured nothing", "Repeat or delete it."),
   "crawl-cannot-run": error("collecting", "a crawl cannot run", SEE_PAGE),
+  "revisits-hollow": warning(
+    "collecting",
+    "the latest captures of some URLs refer to content that is missing or hidden",
+    "Crawl them again, add the files with their originals, or withdraw them.",
+  ),
   "site-login-unusable": error("collecting", "a saved site login no longer works", "Save it again, or delete it."),
   "source-failing": error("collecting", "a source cannot be read", SEE_PAGE),
   "source-incomplete": warning("collecting", "a source has files that are left out", SEE_PAGE),

@@ -149,6 +149,9 @@ export const COMMAND_ACTIONS = [
 export const CommandSchema = Type.Object(
   {
     action: Type.Enum(COMMAND_ACTIONS),
+    onlyChanges: Type.Optional(
+      Type.Boolean({ description: "For `start`: stores revisits for unchanged content, as a scheduled run does." }),
+    ),
     peers: Type.Optional(
       Type.Array(NodeIdSchema, {
         maxItems: CAMPAIGN_LIMITS.invited,

@@ -20,6 +20,7 @@ import { EXPORT_OPERATIONS } from "./exports/operations.ts";
 import { FILE_OPERATIONS } from "./files/operations.ts";
 import { GROUP_OPERATIONS } from "./groups/operations.ts";
 import { HOLDER_OPERATIONS } from "./holders/operations.ts";
+import { HOLLOW_REVISIT_OPERATIONS } from "./hollow-revisits/operations.ts";
 import { IDENTITY_OPERATIONS } from "./identity/operations.ts";
 import { INVITATION_OPERATIONS } from "./invitations/operations.ts";
 import { LOGIN_ROLE_OPERATIONS } from "./login-roles/operations.ts";
@@ -63,6 +64,7 @@ export const OPERATIONS = {
   ...DECISION_OPERATIONS,
   ...EXPORT_OPERATIONS,
   ...FILE_OPERATIONS,
+  ...HOLLOW_REVISIT_OPERATIONS,
   ...OMISSION_OPERATIONS,
   ...GROUP_OPERATIONS,
   ...HOLDER_OPERATIONS,

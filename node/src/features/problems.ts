@@ -4,6 +4,7 @@ import type { Language } from "../web/ui/language.ts";
 import { copyProblems } from "./copies/status-items.ts";
 import { crawlProblems } from "./crawls/problems.ts";
 import { holderProblems } from "./holders/problems.ts";
+import { hollowRevisitProblems } from "./hollow-revisits/hollow-items.ts";
 import { mirrorProblems } from "./mirrors/status-items.ts";
 import type { FeatureOptions } from "./options.ts";
 import { otherArchiveProblems } from "./other-archives/problems.ts";
@@ -38,6 +39,7 @@ const SOURCES: Readonly<Record<string, ProblemSource<FeatureOptions>>> = {
   identity: ({ identityExports }, { language }) => identityItems(identityExports.state(), language),
   tokens: tokenProblems,
   crawls: crawlProblems,
+  revisits: hollowRevisitProblems,
   settings: settingProblems,
   translations: translationProblems,
   trash: trashProblems,

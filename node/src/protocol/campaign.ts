@@ -103,6 +103,8 @@ const DefinitionSchema = Type.Object({
   created: Time,
   /** The version that created the campaign, or in which a person last started it again. Scheduled runs follow it. */
   started: Time,
+  /** The run of `started` writes revisit records for unchanged content, as scheduled runs do. */
+  only_changes: Type.Optional(Type.Boolean()),
   /** The version in which a person last stopped it. Runs that began earlier have ended. */
   stopped: Type.Optional(Time),
   /** The version in which a person last asked to retry failures. */

@@ -269,7 +269,7 @@ function originals({ capture, record }: Revisit): readonly Wanted[] {
   return tries;
 }
 
-function sameBytes({ digest }: StoredCapture): (other: StoredCapture) => boolean {
+export function sameBytes({ digest }: StoredCapture): (other: StoredCapture) => boolean {
   const key = digestKey(digest);
   return (other) => other.type !== "revisit" && key !== NO_DIGEST && digestKey(other.digest) === key;
 }

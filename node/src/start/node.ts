@@ -148,6 +148,7 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
     ...features.campaigns.components.work,
     node.crawls,
     features.checks.services.missingFetches,
+    node.services.hollowRevisits,
     features.archiveCopies.component,
     features.sources.component,
     ...buckets.components,

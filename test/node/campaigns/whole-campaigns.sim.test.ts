@@ -12,6 +12,7 @@ import {
 } from "../../testkit/federation/campaign-archives.ts";
 import { killable, MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import type { SiteHandler } from "../../testkit/servers/website.ts";
+import { world } from "../../testkit/simulation/world.ts";
 
 const FULL = { tags: "full", timeout: 480_000 };
 const LEASE = { leaseSeconds: 15 };
@@ -121,6 +122,26 @@ test("a scheduled run stores only what has changed, also where its site has move
   await owner.kill();
   await campaign.until([first, next], { done: 2 }, { state: "complete", earlierRuns: [{}, { run }] });
   expect(sites.map(({ counts }) => counts())).toEqual(sites.map(() => [3, 3, 3]));
+});
+
+test("a run that a person starts can store only what has changed or was withdrawn", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { owner } = await MirrorArchive.startAll(cleanUp, "owner");
+  const sites = await startSites(cleanUp, 1);
+  const campaign = new DeclaredCampaign(owner);
+  await campaign.declare({ seeds: seedsOf(sites), campaign: { invite: [], ...LEASE } });
+  await campaign.until([owner], { done: 1 }, { state: "complete" });
+  const { run } = await campaign.progress(owner);
+  const url = sites[0]?.url;
+  const to = new Date().toISOString().replace(/\D/g, "").slice(0, 14);
+  await owner.place.ask("withdraw-page", { collection: "default", address: `${url}/one`, to, reason: "order" });
+  await world.pass("2s");
+  await owner.place.ask("campaign-change", { name: campaign.name, command: { action: "start", onlyChanges: true } });
+  await campaign.until([owner], { done: 1 }, { state: "complete", earlierRuns: [{ run }] });
+  const typesOf = async (path: string) =>
+    (await owner.api.get(`/default/cdx?url=${url}${path}`)).text.match(/text\/html|warc\/revisit/g);
+  expect(await typesOf("/one")).toEqual(["text/html"]);
+  expect(await typesOf("/two")).toEqual(["text/html", "warc/revisit"]);
 });
 
 test("a site that refuses a participant stays refused until it is assigned to another", FULL, async () => {

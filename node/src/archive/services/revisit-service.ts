@@ -1,4 +1,6 @@
 /** The interfaces for finding the originals of new revisits, and the stored revisits that have none. */
+import type { Component } from "../../platform/lifecycle/component.ts";
+import type { RevisitCursor } from "../catalog/revisits.ts";
 
 /** A capture with content of its own, as a revisit record names it. */
 export interface OriginalRef {
@@ -30,3 +32,33 @@ export type OriginalService = {
   /** Changes when captures of the collection may have been withdrawn, hidden or damaged. */
   readonly lossVersion: (collection: string) => Promise<string>;
 };
+
+/** A revisit that is listed but cannot be replayed, because its collection lacks or hides the original. */
+export interface HollowRevisit {
+  readonly url: string;
+  /** 14 digits. */
+  readonly timestamp: string;
+  /** The hash of the file that has the revisit. */
+  readonly file: string;
+  /** Whether the URL has no later capture. */
+  readonly isLatest: boolean;
+}
+
+export interface HollowSummary {
+  readonly total: number;
+  /** How many are the latest capture of their URL. */
+  readonly latest: number;
+  readonly examples: readonly HollowRevisit[];
+}
+
+/** As a component, it keeps the summaries current. Only the primary starts it. */
+export interface HollowRevisitService extends Component {
+  /** Searches the next part of the collection now. A page may be empty although more follow. */
+  page(
+    collection: string,
+    after: RevisitCursor | undefined,
+    signal: AbortSignal,
+  ): Promise<{ readonly captures: readonly HollowRevisit[]; readonly next: RevisitCursor | undefined }>;
+  /** The result of the last search in the background; `undefined` before the first, and for mirrors. */
+  summaryOf(collection: string): HollowSummary | undefined;
+}

@@ -275,7 +275,13 @@ export const COMMANDS: Commands = {
   "campaign pause": plain("pause", "Pauses the run and the schedule at all participants.", "paused"),
   "campaign resume": plain("resume", "Resumes a paused campaign.", "resumed"),
   "campaign stop": plain("stop", "Ends the current run at all participants.", "the run is stopped"),
-  "campaign start": plain("start", "Starts a new run of all sites now.", "a new run has started"),
+  "campaign start": archiveCommand({
+    description: "Starts a new run of all sites now.",
+    operands: ["NAME"],
+    options: { "--only-changes": "Stores only what has changed, as a scheduled run does. Default: stores everything." },
+    run: ({ name, onlyChanges }, io) =>
+      change(io, name, { action: "start", ...(onlyChanges && { onlyChanges }) }, "a new run has started"),
+  }),
   "campaign delete": archiveCommand({
     hasPreview: true,
     description: "Deletes a campaign that this archive owns. Captures stay in the archive.",

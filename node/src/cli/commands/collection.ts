@@ -101,6 +101,27 @@ export const COMMANDS: Commands = {
       return show(captures, tableOf(captures, { CAPTURED: "timestamp", URL: "url", REASON: "reason" }));
     },
   }),
+  "collection hollow-revisits": archiveCommand({
+    description: "Lists the revisits whose original is missing or hidden. Needs a running node.",
+    operands: ["NAME"],
+    run: async ({ name: collection }, { call, show }) => {
+      let page = await call("hollow-revisit-list", { collection });
+      const captures = [...page.captures];
+      while (page.next !== undefined) {
+        page = await call("hollow-revisit-list", { collection, after: page.next });
+        captures.push(...page.captures);
+      }
+      return show(
+        captures,
+        tableOf(captures, {
+          CAPTURED: "timestamp",
+          URL: "url",
+          LATEST: ({ isLatest }) => (isLatest ? "yes" : "no"),
+          FILE: "file",
+        }),
+      );
+    },
+  }),
   "collection add": archiveCommand({
     description: "Creates a collection. Needs a running node.",
     operands: ["NAME"],

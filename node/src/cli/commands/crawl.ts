@@ -126,7 +126,15 @@ export const COMMANDS: Commands = {
     "crawl-stop",
     "Ends the run of a crawl, and discards its queue. The captures and the schedule stay.",
   ),
-  "crawl repeat": onCrawl("crawl-repeat", "Runs a crawl again."),
+  "crawl repeat": archiveCommand({
+    description: "Runs a crawl again.",
+    operands: ["ID"],
+    options: { "--only-changes": "Stores only what has changed, as a scheduled run does. Default: stores everything." },
+    run: async ({ id, onlyChanges }, { call, show }) => {
+      const status = await call("crawl-repeat", { id, ...(onlyChanges && { onlyChanges }) });
+      return show(status, reportOf(status));
+    },
+  }),
   "crawl retry": onCrawl("crawl-retry", "Fetches the URLs again that failed in the last run."),
   "crawl omissions": archiveCommand({
     description:
@@ -159,10 +167,7 @@ export const COMMANDS: Commands = {
   }),
 };
 
-function onCrawl(
-  name: `crawl-${"status" | "pause" | "resume" | "stop" | "repeat" | "retry"}`,
-  description: string,
-): Command {
+function onCrawl(name: `crawl-${"status" | "pause" | "resume" | "stop" | "retry"}`, description: string): Command {
   const run = showing(name, (status) => `${status.isPaused ? "paused, " : ""}${reportOf(status)}`);
   return archiveCommand({ description, operands: ["ID"], run });
 }

@@ -105,7 +105,8 @@ export type CrawlCommand = "pause" | "resume" | "stop" | "repeat";
 export type RetryCommand = "retry" | "retry-in-browser" | "continue";
 
 export type CrawlChange =
-  | { readonly action: CrawlCommand | RetryCommand | "delete" }
+  /** `onlyChanges`: a repeated run refers to what earlier runs stored, as a scheduled one does. */
+  | { readonly action: CrawlCommand | RetryCommand | "delete"; readonly onlyChanges?: boolean | undefined }
   /** Replaces the definition. */
   | { readonly action: "edit"; readonly request: CrawlRequest }
   /** Replaces the schedule and its time zone. */

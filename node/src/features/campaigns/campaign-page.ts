@@ -147,6 +147,7 @@ function runControls({ status: { definition, progress }, mayRun }: CampaignPage,
     ["pause", isOpen ? t.pause : t.pauseSchedule, !paused && (isOpen || terms.schedule !== undefined)],
     ["stop", t.stop, isOpen],
     ["start", CAMPAIGN_TEXTS[language].page.start, !isOpen && mayRun],
+    ["start-changes", t.repeatChanges, !isOpen && mayRun && progress?.run !== undefined],
   ];
 }
 

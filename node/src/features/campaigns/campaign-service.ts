@@ -50,7 +50,7 @@ export interface CampaignRequest extends CampaignOptions {
 
 /** Only the owner can make these. The first line works whoever owns the entry, except `delete`; the others only for users'. */
 export type CampaignChange =
-  | { readonly action: CrawlCommand | "retry" | "continue" | "delete" }
+  | { readonly action: CrawlCommand | "retry" | "continue" | "delete"; readonly onlyChanges?: boolean }
   | { readonly action: "invite" | "uninvite"; readonly peers: readonly string[] }
   /** `peer`: the owner or an invited archive; `undefined` ends the assignment. */
   | { readonly action: "assign"; readonly sites: readonly string[]; readonly peer: string | undefined }

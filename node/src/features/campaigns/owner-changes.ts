@@ -70,7 +70,7 @@ export function revisionOf(change: CampaignChange, context: ChangeContext): Revi
     case "resume":
       return { isPaused: change.action === "pause" };
     case "repeat":
-      return { command: "repeat", isPaused: false };
+      return { command: "repeat", isPaused: false, onlyChanges: change.onlyChanges };
     case "stop":
     case "retry":
     case "continue":

@@ -47,7 +47,18 @@ const OfOmissions = Type.Object({
   after: Type.Optional(Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER })),
 });
 const Command = Type.Union([
-  Type.Object({ action: Type.Enum(["pause", "resume", "stop", "start", "retry", "continue", "browser-for-scripts"]) }),
+  Type.Object({
+    action: Type.Enum([
+      "pause",
+      "resume",
+      "stop",
+      "start",
+      "start-changes",
+      "retry",
+      "continue",
+      "browser-for-scripts",
+    ]),
+  }),
   Type.Object({ action: Type.Literal("approve"), digest: Type.String({ maxLength: 64 }) }),
 ]);
 
@@ -134,6 +145,8 @@ export const campaignPageRoutes: Routes = async (app, options) => {
 
 async function run(options: FeatureOptions, request: FastifyRequest, name: string, form: Static<typeof Command>) {
   if (form.action === "approve") return call(options, request, "campaign-approve", { name, digest: form.digest });
+  if (form.action === "start-changes")
+    return call(options, request, "campaign-change", { name, command: { action: "start", onlyChanges: true } });
   const command =
     form.action === "browser-for-scripts"
       ? { action: "use-browser" as const, sites: await sitesWithScripts(options, request, name) }

@@ -2,6 +2,7 @@
 
 import type { BlobInfo } from "../../archive/archive.ts";
 import type { OmissionList } from "../../archive/services/omission-service.ts";
+import type { HollowSummary } from "../../archive/services/revisit-service.ts";
 import type { FileOrigin } from "../../contract/file-origin.ts";
 import { joined, table } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
@@ -11,6 +12,7 @@ import { pageOf } from "../../web/ui/layout.ts";
 import { filesPath } from "../../web/ui/paths.ts";
 import { shownName } from "../../web/ui/slots.ts";
 import { collectionExports } from "../exports/export-items.ts";
+import { hollowSection } from "../hollow-revisits/hollow-items.ts";
 import { omissionSection } from "../omissions/omission-items.ts";
 import { tagList, tagsPath } from "../tags/pages.ts";
 import { originText } from "./origin-items.ts";
@@ -35,6 +37,7 @@ export interface FilesPage extends CollectionHead {
   readonly isFirst: boolean;
   /** Only for administrators. */
   readonly omissions?: OmissionList | undefined;
+  readonly hollow?: HollowSummary | undefined;
 }
 
 export function filesPage(page: FilesPage, language: Language): string {
@@ -43,6 +46,7 @@ export function filesPage(page: FilesPage, language: Language): string {
   const main = html`${collectionHead(page, "files", language)}
 ${totals?.captures === 0 ? undefined : collectionExports(name, page.exportRows, language)}
 ${files === undefined ? html`<p class="empty">${t.noDownloads}</p>` : fileList(page, files, language)}
+${page.hollow && hollowSection(name, page.hollow, language)}
 ${page.omissions && omissionSection(name, page.omissions, language)}`;
   const title = html`${t.filesAndExports}: ${shownName(name)}`;
   return pageOf({ language, title, main, query: "", collections: [name] });

@@ -79,11 +79,12 @@ export const collectionPageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOption
       ...(await headOf(options, caller, name)),
       isFirst: after === undefined,
       exportRows: rowLimitOf(caller),
-      // The list has hidden captures, which the administrator of a mirror may not see.
-      omissions:
-        after === undefined && access.isManageable(caller, name)
-          ? services.omissions.list(name, { limit: FILES, after: undefined })
-          : undefined,
+      // The lists have hidden captures, which the administrator of a mirror may not see.
+      ...(after === undefined &&
+        access.isManageable(caller, name) && {
+          omissions: services.omissions.list(name, { limit: FILES, after: undefined }),
+          hollow: services.hollowRevisits.summaryOf(name),
+        }),
     };
     if (!access.isDownloadable(caller, name))
       return sendPage(reply, (language) => filesPage({ ...head, files: undefined, next: undefined }, language));

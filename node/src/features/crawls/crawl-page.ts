@@ -85,11 +85,13 @@ function copyPath({ isOver, state, timestamp, collection, seed }: CrawlStatus): 
 function controls({ crawl, mayRun, formToken }: CrawlPage, language: Language): Html {
   const t = CRAWL_TEXTS[language].crawl;
   const { id, isOver, isPaused, settings } = crawl;
-  const offered: readonly (readonly [CrawlChange["action"], string, boolean])[] = [
+  const mayRepeat = (isOver || crawl.state === "elsewhere") && !isPaused && mayRun;
+  const offered: readonly (readonly [CrawlChange["action"] | "repeat-changes", string, boolean])[] = [
     ["resume", t.resume, isPaused && mayRun && settings.suspend !== true],
     ["pause", isOver ? t.pauseSchedule : t.pause, !isPaused && (!isOver || settings.schedule !== undefined)],
     ["stop", t.stop, !isOver],
-    ["repeat", hasStarted(crawl) ? t.repeat : t.runNow, (isOver || crawl.state === "elsewhere") && !isPaused && mayRun],
+    ["repeat", hasStarted(crawl) ? t.repeat : t.runNow, mayRepeat],
+    ["repeat-changes", t.repeatChanges, mayRepeat && hasStarted(crawl)],
   ];
   const buttons = offered.map(([action, text, isOffered]) =>
     isOffered

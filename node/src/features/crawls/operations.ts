@@ -229,7 +229,22 @@ export const CRAWL_OPERATIONS = {
   "crawl-pause": command("pause", "pause-crawl", "Suspend the run and the schedule of a crawl"),
   "crawl-resume": command("resume", "resume-crawl", "Continue a paused crawl"),
   "crawl-stop": command("stop", "stop-crawl", "End the run of a crawl, and keep what it has fetched"),
-  "crawl-repeat": command("repeat", "repeat-crawl", "Run a crawl again"),
+  "crawl-repeat": operation({
+    ...WITH_STATUS,
+    summary: "Run a crawl again",
+    input: Type.Object({
+      id: CrawlId,
+      onlyChanges: Type.Optional(
+        Type.Boolean({
+          description: "Stores revisits for unchanged content, as a scheduled run does. Default: stores everything",
+        }),
+      ),
+    }),
+    run: (needs, { id, onlyChanges }, call) => change(needs, id, { action: "repeat", onlyChanges }, call),
+    audit: ({ onlyChanges }, crawl) =>
+      changed("repeat-crawl", crawl, onlyChanges === true ? "only changes" : undefined),
+    http: `POST ${PATH}/:id/repeat`,
+  }),
   "crawl-continue": command("continue", "continue-crawl", "Capture what the last run cut short, with a larger budget"),
   "crawl-retry": command("retry", "retry-crawl", "Fetch the URLs again that failed in the last run"),
   "crawl-retry-in-browser": command(

@@ -43,6 +43,7 @@ const Change = Type.Object({
     "resume",
     "stop",
     "repeat",
+    "repeat-changes",
     "retry",
     "retry-in-browser",
     "continue",
@@ -116,6 +117,7 @@ export const crawlPageRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = asy
   const change = (request: FastifyRequest, id: string, { action, exclude = "", ...when }: Static<typeof Change>) => {
     if (action === "exclude") return call(options, request, "crawl-exclude", { id, patterns: linesOf(exclude) });
     if (action === "schedule") return call(options, request, "crawl-schedule", { id, ...scheduleOf(when) });
+    if (action === "repeat-changes") return call(options, request, "crawl-repeat", { id, onlyChanges: true });
     return call(options, request, `crawl-${action}`, { id });
   };
 

@@ -56,6 +56,7 @@ import { createWatchService } from "../../features/watches/watch-service.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { PackageSigner } from "../../protocol/package-signature.ts";
+import { HollowRevisits } from "../../replay/hollow-revisits.ts";
 import { previewGain, previewLoss } from "../../replay/loss-preview.ts";
 import { UsableOriginals } from "../../replay/usable-originals.ts";
 import { createPackageService } from "../../replay/wacz/wacz-export.ts";
@@ -175,6 +176,7 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
     holdings: holdingQueries(engines),
     fileSelection: fileSelection(engines),
     originals: new UsableOriginals(engines),
+    hollowRevisits: new HollowRevisits(engines),
     fileIndex: engines.fileIndex,
     ...ofCaptures,
     watches: createWatchService({

@@ -243,7 +243,11 @@ export class CrawlLifecycle {
       case "retry-in-browser":
       case "stop":
         if (change.action === "retry-in-browser") await this.#parts.browsers.check();
-        await this.#put(name, withCommand(record, change.action, runKey, nowMs()), author);
+        await this.#put(
+          name,
+          withCommand(record, change.onlyChanges === true ? "repeat-changes" : change.action, runKey, nowMs()),
+          author,
+        );
         return changed();
     }
   }

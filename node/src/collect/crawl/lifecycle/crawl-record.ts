@@ -22,7 +22,7 @@ export interface CrawlRecord {
   readonly isSuspended?: boolean | undefined;
   /** A stop of the current run was requested. */
   readonly isStopped: boolean;
-  /** A user requested the current run, so it does not refer to earlier ones. */
+  /** The current run does not refer to earlier ones, which is the default when a user requests it. */
   readonly isFull?: boolean;
   /** When the schedule starts the next run. */
   readonly nextMs?: number | undefined;
@@ -118,7 +118,7 @@ const refused = (reason: string) => new CrawlError("CHANGE_REFUSED", { reason })
 /** @throws {CrawlError} `CHANGE_REFUSED` */
 export function withCommand(
   record: CrawlRecord,
-  command: CrawlCommand | RetryCommand,
+  command: CrawlCommand | RetryCommand | "repeat-changes",
   runKey: string | undefined,
   nowMs: number,
 ): CrawlRecord {
@@ -134,8 +134,9 @@ export function withCommand(
     case "stop":
       return record.isOver ? record : { ...record, isStopped: true };
     case "repeat":
+    case "repeat-changes":
       if (!isIdle(record)) throw refused("the crawl has not ended yet");
-      return { ...withNewRun(record, runKey, nowMs), isFull: true, isPaused: false };
+      return { ...withNewRun(record, runKey, nowMs), isFull: command === "repeat", isPaused: false };
     case "retry":
       return withRetry(record, "failures", runKey);
     case "retry-in-browser":

@@ -30,14 +30,15 @@ interface Recorded {
   readonly revisit: Revisit | undefined;
 }
 
-/** Some responses never settle, such as robots.txt. */
-const UNSETTLED_BYTES = 16 * 1024 ** 2;
+/** Responses are remembered until their URL settles, which some never do, such as robots.txt. */
+const RECENT_BYTES = 16 * 1024 ** 2;
 
 export class RunOriginals {
   readonly #config: CrawlTask;
   readonly #parts: RunOriginalsParts;
   /** By the digest and date of the response. */
-  readonly #unsettled = new RecentValues<Recorded>(UNSETTLED_BYTES);
+  readonly #recent = new RecentValues<Recorded>(RECENT_BYTES);
+  readonly #settled = new WeakSet<Recorded>();
   /** The revisits in the open file, each with the id of the URL for which it was fetched. */
   #revisits = new Map<Revisit, number>();
   #lossVersion: string | undefined;
@@ -75,15 +76,20 @@ export class RunOriginals {
   /** @param page - as it was fetched, before secrets were removed */
   note(page: FetchedPage, recorded: Recorded): void {
     const urlChars = page.url.length + recorded.original.url.length;
-    this.#unsettled.set(`${payloadKey(page)} ${page.date.toISOString()}`, recorded, urlChars);
+    this.#recent.set(`${payloadKey(page)} ${page.date.toISOString()}`, recorded, urlChars);
   }
 
   /** @returns the originals for the crawl's table. Until a URL settles, a crash can still remove its records */
   settle({ target, payload, loaded }: Settled): readonly Original[] {
     const payloads = [payload, ...loaded.map((one) => one.payload)];
-    const all = payloads.flatMap((one) => (one && this.#unsettled.get(`${one.digest} ${one.date}`)) ?? []);
-    for (const { revisit } of all) if (revisit !== undefined) this.#revisits.set(revisit, target.id);
-    return all.map(({ original }) => original);
+    const all = payloads.flatMap((one) => (one && this.#recent.get(`${one.digest} ${one.date}`)) ?? []);
+    // A browser lists a cached response for each page that uses it.
+    const fresh = all.filter((one) => !this.#settled.has(one));
+    for (const one of fresh) {
+      this.#settled.add(one);
+      if (one.revisit !== undefined) this.#revisits.set(one.revisit, target.id);
+    }
+    return fresh.map(({ original }) => original);
   }
 
   /**

@@ -6,10 +6,10 @@ import type { CampaignChange, CampaignOptions } from "../campaign-service.ts";
 import { CampaignError } from "../errors.ts";
 
 /** @throws {CampaignError} `CAMPAIGN_INVALID` */
-export function changeOf({ action, peers = [], sites = [] }: CampaignCommand): CampaignChange {
+export function changeOf({ action, peers = [], sites = [], onlyChanges }: CampaignCommand): CampaignChange {
   switch (action) {
     case "start":
-      return { action: "repeat" };
+      return { action: "repeat", ...(onlyChanges && { onlyChanges }) };
     case "invite":
     case "uninvite":
       return { action, peers: some(peers, "an archive") };

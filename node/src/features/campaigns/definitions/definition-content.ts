@@ -18,6 +18,8 @@ export interface ContentParts extends Pick<Content, "owner" | "id" | "invited" |
   readonly version: number;
   readonly isPaused: boolean;
   readonly command?: "stop" | "repeat" | "retry" | "continue" | undefined;
+  /** For `repeat`. */
+  readonly onlyChanges?: boolean | undefined;
   /** Sites that are tried again even if their assignment is the same. */
   readonly reassigned?: readonly string[] | undefined;
 }
@@ -82,14 +84,17 @@ function runOf({
   before,
   version,
   command,
-}: ContentParts): Pick<Content, "created" | "started" | "stopped" | "retried" | "continued"> {
+  onlyChanges,
+}: ContentParts): Pick<Content, "created" | "started" | "only_changes" | "stopped" | "retried" | "continued"> {
   const created = before?.created ?? version;
-  if (before === undefined || command === "repeat") return { created, started: version };
+  if (before === undefined || command === "repeat")
+    return { created, started: version, ...(onlyChanges && { only_changes: true }) };
   const stopped = command === "stop" ? version : before.stopped;
   const retried = command === "retry" ? version : before.retried;
   const continued = command === "continue" ? version : before.continued;
   return {
     ...{ created, started: before.started },
+    ...(before.only_changes && { only_changes: true }),
     ...(stopped !== undefined && { stopped }),
     ...(retried !== undefined && { retried }),
     ...(continued !== undefined && { continued }),

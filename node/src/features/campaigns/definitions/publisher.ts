@@ -60,7 +60,7 @@ export interface PublisherParts {
   readonly report: (problem: string | undefined) => void;
 }
 
-export interface Revision extends Pick<ContentParts, "command" | "reassigned"> {
+export interface Revision extends Pick<ContentParts, "command" | "onlyChanges" | "reassigned"> {
   /** Replaces the entry of a user in the same write; `null` deletes it. */
   readonly crawl?: CrawlConfig | null;
   readonly seeds?: SeedEdit;
@@ -188,12 +188,12 @@ export class Publisher {
     const before = live?.definition;
     const version = this.#nextVersion(stored === undefined ? [] : [stored]);
     const { seeds, change, problem = listed.problem } = await this.#seeds(crawl.name, before, listed, version);
-    const { command, reassigned, isPaused = live?.local.isPaused === true } = revision;
+    const { command, onlyChanges, reassigned, isPaused = live?.local.isPaused === true } = revision;
     const source = problem === undefined ? listed.source : live?.local.source;
     const local = { isPaused, ...(source !== undefined && { source }) };
     const id = before?.id ?? randomBytes(16).toString("hex");
     const invited = this.#invited(crawl, before);
-    const parts = { crawl, before, version, id, invited, seeds, declared, isPaused, command, reassigned };
+    const parts = { crawl, before, version, id, invited, seeds, declared, isPaused, command, onlyChanges, reassigned };
     const content = contentOf({ ...parts, owner: literalId(peers.nodeId()) });
     if (
       live === undefined ||

@@ -243,10 +243,10 @@ export class CampaignWorker {
     }
   }
 
-  /** A run that a person started stores everything again, as with other crawls. */
+  /** By default, a run that a person started stores everything again, as with other crawls. */
   #fetchPayloads({ definition }: HeldCampaign, site: string, job: SiteJob): void {
     const { contributions, wake } = this.#parts;
-    const isFull = this.#run === definition.started;
+    const isFull = this.#run === definition.started && definition.only_changes !== true;
     job.fetchPayloads(async (signal) => (isFull ? [] : contributions.earlierPayloads(this.#name, site, signal)), wake);
   }
 

@@ -1665,6 +1665,7 @@ export interface Texts {
       readonly resume: string;
       readonly stop: string;
       readonly repeat: string;
+      readonly repeatChanges: string;
       readonly runNow: string;
       readonly delete: string;
       readonly deleteHint: string;
@@ -2218,6 +2219,17 @@ export interface Texts {
     readonly lost: (files: string) => string;
     readonly collectedIn: (year: string) => string;
     readonly collectedBetween: (from: string, to: string) => string;
+  };
+  readonly hollowRevisits: {
+    readonly state: string;
+    readonly reason: (count: number) => string;
+    readonly step: string;
+    readonly heading: (count: string) => string;
+    readonly explanation: string;
+    readonly columns: readonly [string, string, string];
+    readonly latest: string;
+    readonly earlier: string;
+    readonly more: string;
   };
   readonly identity: {
     readonly card: {
