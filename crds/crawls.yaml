@@ -404,7 +404,7 @@ spec:
                             type:
                               type: string
                               maxLength: 1024
-                              description: Text to type.
+                              description: Text to type, or option of a `select`.
                             into:
                               type: string
                               minLength: 1

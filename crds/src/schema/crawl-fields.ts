@@ -83,7 +83,7 @@ const step = (id: string, field: string) =>
     {
       optional: {
         click: selector("CSS selector of an element to click."),
-        type: string({ description: "Text to type." }, { maxLength: 1024 }),
+        type: string({ description: "Text to type, or option of a `select`." }, { maxLength: 1024 }),
         into: selector("CSS selector of the field that gets the text of `type`."),
         wait: selector("CSS selector of an element to wait for, 10 seconds at most."),
       },

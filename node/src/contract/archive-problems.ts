@@ -90,6 +90,11 @@ export const PROBLEM_KINDS = {
   "text-not-indexed": warning("search", "the text of some files is not searchable", SEE_LOG),
 
   "crawl-failed": error("collecting", "a configured or scheduled crawl captured nothing", "See its report."),
+  "crawl-seeds-missed": warning(
+    "collecting",
+    "some seeds of a crawl got no page",
+    "Continue the crawl, raise its limits, or correct the seeds.",
+  ),
   "single-crawl-failed": warning("collecting", "a single crawl captured nothing", "Repeat or delete it."),
   "crawl-cannot-run": error("collecting", "a crawl cannot run", SEE_PAGE),
   "revisits-hollow": warning(

@@ -153,7 +153,7 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
         <script>fetch("/closed/own")</script>`,
     };
     await using site = await startWebsite((path) => ({ headers }, response) => {
-      agents.add(headers["user-agent"]?.replace(/^Mozilla.*Safari\S+/, "Chrome"));
+      agents.add(headers["user-agent"]);
       response.writeHead(200, { "content-type": path === "/" ? "text/html" : "text/plain" }).end(pages[path] ?? path);
     });
     const { stderr } = await runNodeCommand("crawl", `${site.url}/`, "--browser", "--data", node.dataDir);
@@ -163,7 +163,7 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
       "/open",
     ]);
     expect(stderr).toMatch(/whose requests robots.txt excludes.*closed\/tab/);
-    expect([...agents]).toEqual(["archive-node/1.0 (web archive)", "Chrome archive-node/1.0 (web archive)"]);
+    expect([...agents]).toEqual([expect.stringMatching(/^Mozilla.*Chrome.* archive-node\/1\.0 \(web archive\)$/)]);
   });
 
   test("a server's search is used once, and other words lead to the search of the archive", {

@@ -33,6 +33,21 @@ describe.skipIf(!hasBrowser())("steps", { timeout: 300_000 }, () => {
     await expect.poll(found, { timeout: 30_000 }).toContain("Herbarium");
   });
 
+  test("choose from a select by label or value, also if it is hidden", async () => {
+    const list = (id: string, style = "") =>
+      `<select id="${id}" style="${style}" onchange="fetch('/${id}/' + value)"><option>All<option value="f">Ferns<option value="m">Mosses</select>`;
+    await using site = await startWebsite({
+      "/": `<title>Flora</title><p>Choose a group.</p>${list("shown")}${list("styled", "display:none")}`,
+      "/shown/f": "Spleenwort",
+      "/styled/m": "Haircap",
+    });
+    const { stderr } = await crawl(`${site.url}/`, 'type "Ferns" into #shown', 'type "m" into #styled');
+    expect(stderr).not.toContain("step");
+    expect(site.asked).toEqual(expect.arrayContaining(["/shown/f", "/styled/m"]));
+    expect((await run("check", `${site.url}/`)).stdout).toContain("Your two steps work in the archive.");
+    expect((await crawl(`${site.url}/`, 'type "Palms" into #shown')).stderr).toContain("(type into #shown (");
+  });
+
   test("that match nothing are reported, and the check tells them from those that replay breaks", async () => {
     await using site = await startWebsite({
       "/": `<title>Minutes</title><p>The minutes of the council.</p><button id="more">More</button><script>

@@ -5,7 +5,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { isStartFailure } from "../../collect/browser/start-failure.ts";
 import type { CrawlInput, CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import { CrawlError } from "../../collect/crawl/errors.ts";
-import { reportLines } from "../../collect/crawl/report/crawl-report.ts";
+import { reportLines, seedLines } from "../../collect/crawl/report/crawl-report.ts";
 import { readSteps } from "../../collect/crawl/step-lines.ts";
 import { cutOffBy, isCutShort } from "../../contract/crawl-requests.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
@@ -50,7 +50,8 @@ const CRAWL = {
       "includes all below it.",
     "--step STEP...":
       'With `--browser`: `click SELECTOR`, `type "TEXT" into SELECTOR` or `wait SELECTOR`, on the pages that begin with ' +
-      "the URL, or with that of a preceding `on URL`. Steps can change the site. For administrators.",
+      "the URL, or with that of a preceding `on URL`. In a `select`, `type` chooses that option. " +
+      "Steps can change the site. For administrators.",
     "--scope SCOPE":
       "Links to follow: `page` for none, `prefix` for those below the folder of the URL, `host`, or `domain`. " +
       "Default: `page`.",
@@ -208,7 +209,8 @@ function reportOf(status: CrawlStatus): string {
       : [`to list what each page lacks: archive-node crawl omissions ${id}`]),
     ...(isOver && isCutShort(status) ? [`to continue with a larger budget: archive-node crawl continue ${id}`] : []),
   ];
-  return [summaryOf(status), ...lines, ...steps].join("\n");
+  const seeds = report?.seedsWithoutPage ? seedLines(report.seedsWithoutPage).map((line) => `  ${line}`) : [];
+  return [summaryOf(status), ...seeds, ...lines, ...steps].join("\n");
 }
 
 /** Says how a list was read. */
@@ -292,7 +294,9 @@ function summaryOf(status: CrawlStatus): string {
 }
 
 function lacksOf({ failed, report, trouble }: Pick<CrawlStatus, "failed" | "report" | "trouble">): readonly string[] {
+  const seeds = report?.seedsWithoutPage?.count ?? 0;
   return [
+    ...(seeds === 0 ? [] : [`${seeds} ${seeds === 1 ? "seed" : "seeds"} without a page`]),
     ...(failed === 0 ? [] : [`${failed} failed`]),
     ...(report?.incomplete === undefined ? [] : [`${report.incomplete} incomplete`]),
     ...(trouble === undefined ? [] : [trouble]),

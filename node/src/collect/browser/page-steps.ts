@@ -76,6 +76,9 @@ async function runStep(page: Page, step: PageStep, budget: number): Promise<Outc
     if ("wait" in step) await element.waitFor(options);
     else if ((await element.count()) === 0) return "missing";
     else if ("click" in step) await element.click(options);
+    // Sites hide a list behind a styled copy of it, so it need not be visible.
+    else if ((await element.and(page.locator("select")).count()) > 0)
+      await element.selectOption(step.type, { ...options, force: true });
     else await element.fill(step.type, options);
     return "done";
   } catch (error) {

@@ -26,7 +26,10 @@ const Selector = { minLength: 1, maxLength: 1024 };
 const PageStepSchema = Type.Union([
   Type.Object({ click: Type.String({ ...Selector, description: "Click this element (CSS selector)." }) }),
   Type.Object({
-    type: Type.String({ maxLength: 1024, description: "Text to type." }),
+    type: Type.String({
+      maxLength: 1024,
+      description: "Text to type, or the label or value of an option of a `select`.",
+    }),
     into: Type.String({ ...Selector, description: "Field to type into (CSS selector)." }),
   }),
   Type.Object({ wait: Type.String({ ...Selector, description: "Wait until this element exists (CSS selector)." }) }),

@@ -52,7 +52,7 @@ export function crawlPage(page: CrawlPage, language: Language): string {
   const main = html`<h1>${t.title} <span class="url">${title}</span></h1>${refusalNotice(page.refusal, language)}
 <p><b role="status" id="status">${resultText(crawl, language)}</b></p>
 <div id="live"${nextPlace(page)}><p${runningMark(crawl)}>${facts}</p>${controls(page, language)}${links(page, language)}
-<div>${isOneList ? undefined : summary(crawl, causes, language)}${isOneList ? undefined : causesBySite(causes, language)}${retries(page, language)}</div>
+<div>${isOneList ? undefined : missedSeeds(crawl, language)}${isOneList ? undefined : summary(crawl, causes, language)}${isOneList ? undefined : causesBySite(causes, language)}${retries(page, language)}</div>
 <div class="crawl-columns">${urlLists(page, language)}</div></div>
 ${isOneList ? undefined : crawlSettings(page, language)}${LIVE_SCRIPT}${unsavedInputGuard(language)}`;
   return pageOf({ language, title: `${t.title} ${title}`, main, query: "" });
@@ -142,6 +142,18 @@ function links({ crawl, isOneList }: CrawlPage, language: Language): Html {
   const excluded = crawl.excluded > 0 && !isOneList ? crawlPath(name, { list: "excluded" }) : undefined;
   const back = isOneList ? link(crawlPath(name), t.overview) : link("/crawls", t.all);
   return html`<p class="crawl-actions">${link(copy, t.open)}${seeds}${runs}${hasStarted(crawl) ? ofRun : undefined}${link(excluded, t.excludedUrls)}${back}<noscript>${link("", t.refresh)}</noscript></p>`;
+}
+
+function missedSeeds({ id, isOver, report }: CrawlStatus, language: Language): Html | undefined {
+  if (!isOver || report?.seedsWithoutPage === undefined) return undefined;
+  const t = CRAWL_TEXTS[language];
+  const { count, examples } = report.seedsWithoutPage;
+  const items = examples.map(
+    ({ url, problem }) =>
+      html`<li><span class="crawl-seed">${url}</span><span class="facts">${problem ? t.problems[problem] : t.results.noTurn}</span></li>`,
+  );
+  const all = html`<p><a href="${resultsPath("seeds", id, { problems: "on" })}">${t.results.seeds}</a></p>`;
+  return html`<h2>${t.seedsWithoutPage(count)}</h2><ul class="plain">${items}</ul>${count > items.length ? all : undefined}`;
 }
 
 function summary({ report }: CrawlStatus, causes: readonly OmissionCause[], language: Language): Html | undefined {

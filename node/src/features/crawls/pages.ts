@@ -123,6 +123,7 @@ export function figures(crawl: CrawlStatus, language: Language): readonly string
   const errors = retriedCount(crawl.report, "failures") - failed;
   return [
     ...(crawl.seeds !== undefined && crawl.seeds !== 1 ? [t.seeds(crawl.seeds)] : []),
+    ...(crawl.report?.seedsWithoutPage ? [t.seedsWithoutPage(crawl.report.seedsWithoutPage.count)] : []),
     t.pages(pages),
     FORMATS[language].size(bytes),
     ...(failed === 0 ? [] : [t.failed(failed)]),

@@ -77,9 +77,10 @@ function seedsTable({ seeds = [], isOpen }: SeedsPage, language: Language): Html
   const { results: t, none, form } = CRAWL_TEXTS[language];
   const { number, size } = FORMATS[language];
   if (seeds.length === 0) return html`<p class="empty">${none}</p>`;
+  const unfinished = (bytes: number) => (isOpen ? t.open : bytes === 0 ? t.noTurn : t.kinds.interrupted);
   const rows = seeds.map(({ url, result, pages, bytes, detail, ...seed }) => [
     html`<span class="crawl-seed">${url}</span>`,
-    isOpen && result === "interrupted" ? t.open : t.kinds[result],
+    result === "interrupted" ? unfinished(bytes) : t.kinds[result],
     number(pages),
     size(bytes),
     problemsCell(seed, detail, language),

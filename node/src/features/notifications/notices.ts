@@ -77,6 +77,7 @@ function crawlNotice(
   const isBlocked = blocked > captured || isDisallowed;
   const isFailed = hasFailed(crawl);
   const limit = isLimit(crawl.state) ? `; it reached its ${crawl.state.replace("byte", "size").replace("-", " ")}` : "";
+  const seeds = report?.seedsWithoutPage ? `; seeds without a page: ${report.seedsWithoutPage.count}` : "";
   const [event, happened] = isBlocked
     ? (["crawl-blocked", isDisallowed ? "was blocked by robots.txt" : `was blocked on ${blocked} pages`] as const)
     : isFailed
@@ -85,7 +86,7 @@ function crawlNotice(
   return {
     event,
     key: `crawl ${key}`,
-    text: `The crawl ${name} ${happened}: ${pages} ${pages === 1 ? "page" : "pages"} captured, ${failed} failed${limit}${lacksText(beyondHostLimit(report), report?.incomplete)}`,
+    text: `The crawl ${name} ${happened}: ${pages} ${pages === 1 ? "page" : "pages"} captured, ${failed} failed${limit}${seeds}${lacksText(beyondHostLimit(report), report?.incomplete)}`,
   };
 }
 

@@ -4,7 +4,7 @@ import type { SettingProblem, SettingsView } from "../../archive/settings/settin
 import type { CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import type { CrawlLifecycle } from "../../collect/crawl/lifecycle/crawl-lifecycle.ts";
 import { obstacleText } from "../../collect/crawl/lifecycle/obstacle-text.ts";
-import { isLoss } from "../../collect/crawl/report/crawl-report.ts";
+import { isLoss, seedsWithoutPageText } from "../../collect/crawl/report/crawl-report.ts";
 import type { CampaignProgress, CampaignViews, ParticipantState } from "../../contract/campaign-view.ts";
 import { beyondHostLimit, cutOffBy, hasFailed } from "../../contract/crawl-requests.ts";
 import {
@@ -109,6 +109,7 @@ function completed({ state, report }: CrawlStatus): Outcome {
   const kinds = (report?.omissions ?? []).flatMap(({ kind }) => (isLoss(kind) ? kind : [])).join(", ");
   const leftOut = beyondHostLimit(report);
   const lacks = [
+    report?.seedsWithoutPage && seedsWithoutPageText(report.seedsWithoutPage),
     leftOut > 0 && `URLs that hostLimits left out: ${leftOut}`,
     report?.incomplete !== undefined && `incomplete pages: ${report.incomplete} (${kinds})`,
   ].filter(Boolean);

@@ -4,7 +4,7 @@ import type { RouteOptions } from "../../../platform/outgoing/web-client.ts";
 import type { FreeSpace } from "../run/free-space.ts";
 import { CookieJar } from "./cookies.ts";
 import { type Allowance, type FetchedPage, fetchPage } from "./fetched-page.ts";
-import { asForPage, type HeadersFor, type RequestHeaders, withReferer } from "./request-headers.ts";
+import { asForPage, type HeadersFor, type RequestHeaders, withAgent, withReferer } from "./request-headers.ts";
 
 /** Time limit for one body. Some never end, such as radio streams. */
 const LONGEST_BODY_MS = 30 * 60_000;
@@ -35,6 +35,8 @@ export interface Budget extends Disposable {
 interface Cause {
   readonly referer?: string | undefined;
   readonly isPage?: boolean;
+  /** Replaces the crawler's, if the URL is fetched for a browser. */
+  readonly userAgent?: string | undefined;
 }
 
 export class PageFetcher {
@@ -85,10 +87,15 @@ export class PageFetcher {
   }
 
   /** @throws {PeerError}; the signal's reason; file system errors */
-  async get(url: string, maxBytes: number, signal: AbortSignal, { referer, isPage }: Cause = {}): Promise<FetchedPage> {
+  async get(
+    url: string,
+    maxBytes: number,
+    signal: AbortSignal,
+    { referer, isPage, userAgent }: Cause = {},
+  ): Promise<FetchedPage> {
     const { folder, nowMs } = this.#parts;
     const budget = this.budget(maxBytes);
-    const plain = withReferer(this.#parts.headersFor(url), referer);
+    const plain = withReferer(withAgent(this.#parts.headersFor(url), userAgent), referer);
     const headers = isPage === true ? asForPage(plain) : plain;
     try {
       const page = await fetchPage(

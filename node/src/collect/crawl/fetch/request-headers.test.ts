@@ -1,6 +1,8 @@
+import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import {
   asForPage,
+  browserAgentOf,
   crawlHeaders,
   crawlHeadersWithCredentials,
   robotNameOf,
@@ -21,6 +23,16 @@ test("the contact is part of the user agent", () => {
     "archive-node/1.0 (web archive; crawler@example.org)",
     "museum-bot/2.0 (crawler@example.org)",
   ]);
+});
+
+test("the user agent of browser crawls has the version of Playwright's Chromium", () => {
+  const file = new URL("browsers.json", import.meta.resolve("playwright-core"));
+  const { browsers } = JSON.parse(readFileSync(file, "utf8")) as { browsers: Record<string, string>[] };
+  const version = browsers.find(({ name }) => name === "chromium")?.["browserVersion"]?.split(".")[0];
+  expect(browserAgentOf({})).toContain(` Chrome/${version}.0.0.0 Safari/537.36 archive-node/1.0 (web archive)`);
+  expect(browserAgentOf({ userAgent: "museum-bot/2.0", contact: "a@example.org" })).toBe(
+    "museum-bot/2.0 (a@example.org)",
+  );
 });
 
 test("configured headers go to the domains of the seeds only, and those that may be secret are not stored", () => {
@@ -64,7 +76,8 @@ test.each([
   (url, isHidden) => {
     const headersFor = crawlHeadersWithCredentials(crawlHeaders({}, []), { "https://www.example.org": "ada:fern" });
     const { sent, stored, isLoggedIn = false } = headersFor(url, { cookie: "ticket=7" });
-    expect([sent, stored, isLoggedIn]).toEqual([{ cookie: "ticket=7" }, isHidden ? {} : sent, isHidden]);
+    const agent = { "user-agent": browserAgentOf({}) };
+    expect([sent, stored, isLoggedIn]).toEqual([{ cookie: "ticket=7", ...agent }, isHidden ? agent : sent, isHidden]);
   },
 );
 

@@ -24,6 +24,11 @@ export interface RequestHeaders {
 export type HeadersFor = (url: string, browserHeaders?: Readonly<Record<string, string>>) => RequestHeaders;
 
 const CRAWLER_AGENT = `${ROBOT_NAME}/1.0 (web archive)`;
+/**
+ * The version is that for which Playwright was made. The installed one is unknown when the first page is fetched, and
+ * can differ between browser pods.
+ */
+const BROWSER_AGENT = `Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/156.0.0.0 Safari/537.36 ${CRAWLER_AGENT}`;
 const PLAIN = /^(?:accept(?:-.*)?|dnt|from|referer|sec-.*|upgrade-insecure-requests)$/i;
 
 /** Such a crawl never falls back to HTTP, where others could read what it sends. */
@@ -61,6 +66,16 @@ export function crawlHeaders(settings: Settings, seeds: readonly string[]): Head
 export function withReferer(headers: RequestHeaders, referer: string | undefined): RequestHeaders {
   if (referer === undefined) return headers;
   return { ...headers, sent: { referer, ...headers.sent }, stored: { referer, ...headers.stored } };
+}
+
+/** For all requests of a crawl with a browser. Sites send other pages to robots, and tie sessions to the user agent. */
+export const browserAgentOf = ({ userAgent = BROWSER_AGENT, contact }: Settings): string =>
+  withContact(userAgent, contact);
+
+export function withAgent(headers: RequestHeaders, userAgent: string | undefined): RequestHeaders {
+  if (userAgent === undefined) return headers;
+  const agent = { "user-agent": userAgent };
+  return { ...headers, sent: { ...headers.sent, ...agent }, stored: { ...headers.stored, ...agent } };
 }
 
 /** Some sites send data instead of the page to a client that accepts anything. The settings take precedence. */
@@ -158,12 +173,10 @@ function headersOfCrawler({ userAgent, contact }: Settings): Readonly<Record<str
 }
 
 function headersInBrowser(
-  { userAgent, contact }: Settings,
+  settings: Settings,
   headers: Readonly<Record<string, string>>,
 ): Readonly<Record<string, string>> {
-  const name = userAgent ?? headers["user-agent"]?.concat(" ", CRAWLER_AGENT);
-  const agent = name === undefined ? {} : { "user-agent": withContact(name, contact) };
-  return { ...headers, ...agent, ...senderOf(contact) };
+  return { ...headers, "user-agent": browserAgentOf(settings), ...senderOf(settings.contact) };
 }
 
 const senderOf = (contact = ""): Readonly<Record<string, string>> =>

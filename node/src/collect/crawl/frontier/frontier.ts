@@ -15,11 +15,12 @@ import { FetchResults, MAX_DETAIL_CHARS } from "./fetch-results.ts";
 import { Findings, type Problem } from "./findings.ts";
 import { MIGRATIONS } from "./frontier-schema.ts";
 import { OrderedSites } from "./ordered-sites.ts";
-import { FIRST_IN_STAGE, QUEUE_INDEX, STAGES, type Stage } from "./queue-order.ts";
+import { QueueOrder, STAGES, type Stage } from "./queue-order.ts";
 import { QueuedLinks } from "./queued-links.ts";
 import { RunClock } from "./run-clock.ts";
 import type { SeedList } from "./seed-list.ts";
 import { keepSeedResults } from "./seed-results.ts";
+import { seedsWithoutPage } from "./seeds-without-page.ts";
 import { StoredControls } from "./stored-controls.ts";
 import {
   type FetchResult,
@@ -69,6 +70,7 @@ export class Frontier {
   readonly sites: OrderedSites;
   readonly controls: StoredControls;
   readonly clock: RunClock;
+  readonly order: QueueOrder;
   readonly #database: DatabaseSync;
   readonly #findings: Findings;
   readonly #links: QueuedLinks;
@@ -78,7 +80,7 @@ export class Frontier {
   constructor(file: string, maxUrlChars?: number) {
     this.#database = openForWriting(file, MIGRATIONS);
     inTransaction(this.#database, () => openTrapTables(this.#database));
-    this.#database.exec(QUEUE_INDEX);
+    this.order = new QueueOrder(this.#database);
     this.clock = new RunClock(this.#database);
     this.#findings = new Findings(this.#database);
     this.#links = new QueuedLinks(this.#database, this.#findings, maxUrlChars);
@@ -139,6 +141,7 @@ export class Frontier {
       );
       this.#findings.clear();
       this.sites.clear();
+      this.order.clear();
       this.controls.clear();
       this.#database
         .prepare("INSERT INTO run (id, definition, begun_ms, state) VALUES (1, :definition, :nowMs, :state)")
@@ -236,8 +239,7 @@ export class Frontier {
 
   /** Hosts with queued URLs. */
   get hosts(): readonly string[] {
-    const rows = this.#database.prepare("SELECT DISTINCT host FROM urls WHERE state = 'waiting'").iterate();
-    return Array.from(rows, (row) => String(row["host"]));
+    return this.order.hosts;
   }
 
   /** Hosts with queued or in-progress URLs. */
@@ -323,9 +325,10 @@ export class Frontier {
 
   /** Page problems and crawler traps. */
   report(): CrawlReport {
-    const { pages: captured = 0, state = "waiting" } = this.run ?? {};
+    const { pages: captured = 0, state = "waiting", seeds = 0 } = this.run ?? {};
     const counts = { captured, failed: this.count("failed"), excluded: this.count("excluded") };
-    return this.#findings.report(counts, hasEnded(state));
+    const missed = hasEnded(state) && seeds > 1 ? seedsWithoutPage(this.#database) : undefined;
+    return { ...this.#findings.report(counts, hasEnded(state)), ...(missed && { seedsWithoutPage: missed }) };
   }
 
   take(host: string, stages: readonly Stage[] = STAGES): QueuedTarget | undefined {
@@ -339,7 +342,7 @@ export class Frontier {
   }
 
   has(host: string, stages: readonly Stage[]): boolean {
-    return this.#first(host, stages) !== undefined;
+    return this.order.next(host, stages) !== undefined;
   }
 
   #setState(id: number, state: string): void {
@@ -347,9 +350,7 @@ export class Frontier {
   }
 
   #first(host: string, stages: readonly Stage[]): QueuedTarget | undefined {
-    const first = prepared(this.#database, FIRST_IN_STAGE);
-    let row: ReturnType<typeof first.get>;
-    for (const stage of stages) row ??= first.get({ host, stage });
+    const row = this.order.next(host, stages);
     if (row === undefined) return undefined;
     return {
       id: Number(row["id"]),

@@ -6,9 +6,10 @@ import { type CrawlScope, Scope, siteOf } from "../scope/scope.ts";
 import type { SiteProgress, SiteTask } from "../sites/site-orders.ts";
 import type { FetchResults } from "./fetch-results.ts";
 import { countIncomplete, IS_URL_CUT_SHORT, IS_URL_QUEUE_FULL } from "./page-omissions.ts";
+import { IS_START } from "./queue-order.ts";
 import type { QueuedLinks } from "./queued-links.ts";
 import { seedListOf } from "./seed-list.ts";
-import { type FetchResult, seedTarget } from "./targets.ts";
+import { type FetchResult, type QueuedTarget, seedTarget } from "./targets.ts";
 import { type UrlTotals, urlTotals } from "./url-totals.ts";
 
 export interface SiteSeed {
@@ -70,6 +71,22 @@ export class OrderedSites {
       this.#sql("UPDATE urls SET state = 'held' WHERE site = ? AND state = 'waiting'").run(site);
       this.#sql("UPDATE orders SET key = NULL WHERE site = ?").run(site);
     });
+  }
+
+  /** Leaves a URL that was taken, and the queued pages of its site, to the next order. Start pages stay in the queue. */
+  defer({ id, site = "" }: QueuedTarget, withResources: boolean): void {
+    inTransaction(this.#database, () => {
+      this.#sql("UPDATE urls SET state = 'held' WHERE id = ?").run(id);
+      this.#sql(
+        `UPDATE urls SET state = 'held'
+         WHERE site = :site AND state = 'waiting' AND (level = 0 OR :withResources) AND NOT (${IS_START})`,
+      ).run({ site, withResources: Number(withResources) });
+    });
+  }
+
+  /** What was received for a URL, including what a browser loaded. */
+  bytesOf({ id }: QueuedTarget): number {
+    return Number(this.#sql("SELECT bytes FROM urls WHERE id = ?").get(id)?.["bytes"] ?? 0);
   }
 
   seedsOf(site: string): readonly SiteSeed[] {

@@ -6,7 +6,6 @@ import { prepared } from "../../../archive/storage/database.ts";
 import type { ImportMap } from "../links/import-map.ts";
 import { omitted } from "../report/omissions.ts";
 import type { Findings } from "./findings.ts";
-import { STAGE } from "./queue-order.ts";
 import { type LinkSource, MAX_REPEATS, type Redirected, type Settled, type Target } from "./targets.ts";
 
 /**
@@ -86,14 +85,15 @@ export class QueuedLinks {
   }
 
   /**
-   * Makes way for a URL that the main stage needs, if a later stage has it. A linked page that has come into the scope is
+   * Makes way for a URL that the pages in the scope need, if a later stage has it. A linked page that has come into the scope is
    * fetched again, so that its links are followed. Its first result stays under another key.
    */
   #supersede(key: string, { level, origin }: Target): void {
     if (origin !== undefined && origin !== "entry") return;
-    const known = prepared(this.#database, `SELECT state, origin FROM urls WHERE key = ? AND ${STAGE} <> 'main'`).get(
-      key,
-    );
+    const known = prepared(
+      this.#database,
+      "SELECT state, origin FROM urls WHERE key = ? AND origin IN ('linked', 'unused', 'iiif')",
+    ).get(key);
     if (known?.["state"] === "waiting") prepared(this.#database, "DELETE FROM urls WHERE key = ?").run(key);
     else if (known?.["origin"] === "linked" && level === 0) prepared(this.#database, DETACH).run({ key });
   }
@@ -154,12 +154,19 @@ export class QueuedLinks {
    * Sites redirect clients without a cookie in a loop, or to the same URL with a session id. A URL that redirected is
    * therefore requested again when there is a new cookie or id to send.
    */
-  follow({ url: from }: Target, { target, nextCookies }: Redirected): "loop" | undefined {
+  follow({ url: from, seed }: Target, { target, nextCookies }: Redirected): "loop" | undefined {
     if (target === undefined) return undefined;
     const key = withoutSession(target.url);
     const url = key === target.url ? null : target.url;
     if (target.depth === 0 && target.level === 0) this.#detachFromOtherSite(target);
     this.add([target]);
+    if (target.depth === 0 && target.level === 0 && target.origin === undefined) {
+      // Another seed may have linked to this seed's start page, which must not wait among those links.
+      prepared(
+        this.#database,
+        "UPDATE urls SET depth = 0, chain = 0, hops = :hops, seed = :seed WHERE key = :key AND state = 'waiting' AND level = 0 AND depth > 0",
+      ).run({ key, hops: target.hops, seed: seed ?? null });
+    }
     const { changes } = prepared(
       this.#database,
       `UPDATE urls SET state = 'waiting', repeats = repeats + 1, attempts = 0, url = :url

@@ -125,9 +125,19 @@ function summaryOf({ report, trouble, sites: _sites, ...progress }: CrawlProgres
     .slice(0, SUMMARY.traps)
     .map((trap) => ({ ...trap, place: short(trap.place), example: short(trap.example) }));
   const omissions = report.omissions?.map((omission) => ({ ...omission, example: short(omission.example) }));
+  const seedsWithoutPage = report.seedsWithoutPage && {
+    ...report.seedsWithoutPage,
+    examples: report.seedsWithoutPage.examples.map((seed) => ({ ...seed, url: short(seed.url) })),
+  };
   return {
     ...progress,
-    report: { ...report, problems, traps, ...(omissions === undefined ? {} : { omissions }) },
+    report: {
+      ...report,
+      problems,
+      traps,
+      ...(omissions === undefined ? {} : { omissions }),
+      ...(seedsWithoutPage && { seedsWithoutPage }),
+    },
     ...(trouble === undefined ? {} : { trouble: short(trouble) }),
   };
 }

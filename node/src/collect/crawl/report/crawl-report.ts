@@ -113,6 +113,18 @@ export const IncompletePageSchema = Type.Object({
   omissions: Type.Array(OmissionSchema),
 });
 
+const SeedsWithoutPageSchema = Type.Object(
+  {
+    count: Count,
+    examples: Type.Array(Type.Object({ url: Type.String(), problem: Type.Optional(ProblemKindSchema) }), {
+      maxItems: MAX_EXAMPLES,
+      description: "The first of them. Without `problem`, the run ended before the seed's turn.",
+    }),
+  },
+  { description: "The seeds that got no page, once a run with several seeds has ended. Absent if there are none." },
+);
+export type SeedsWithoutPage = Static<typeof SeedsWithoutPageSchema>;
+
 export const CrawlReportSchema = Type.Object({
   captured: Type.Integer({ minimum: 0, description: "Pages that were captured, excluding those with a problem." }),
   failed: Type.Integer({ minimum: 0, description: "URLs that could not be fetched." }),
@@ -144,6 +156,7 @@ export const CrawlReportSchema = Type.Object({
       description: "What was cut short, held back or cannot be recorded. Absent if there is nothing.",
     }),
   ),
+  seedsWithoutPage: Type.Optional(SeedsWithoutPageSchema),
   incomplete: Type.Optional(
     Type.Integer({ minimum: 0, description: "URLs of which a reader loses something. Absent if there are none." }),
   ),
@@ -178,6 +191,26 @@ const TRAP_TEXTS: Readonly<Record<TrapKind, string>> = {
   "endless-series": "endless series of pages without new content",
   "repeating-path": "links with repeating path segments",
 };
+
+const NAMED_SEEDS = { count: 3, chars: 100 };
+
+/** The first URLs, for a message of one line. */
+export function namedSeeds({ count, examples }: SeedsWithoutPage): string {
+  const urls = examples.slice(0, NAMED_SEEDS.count).map(({ url }) => url.slice(0, NAMED_SEEDS.chars));
+  return [...urls, ...(count > urls.length ? ["…"] : [])].join(", ");
+}
+
+export const seedsWithoutPageText = (seeds: SeedsWithoutPage): string =>
+  `seeds without a page: ${seeds.count} (${namedSeeds(seeds)})`;
+
+/** One line for each seed, with the cause. */
+export function seedLines({ count, examples }: SeedsWithoutPage): readonly string[] {
+  const lines = examples.map(
+    ({ url, problem }) => `no page of ${url}: ${problem ? PROBLEM_TEXTS[problem] : "the run ended before its turn"}`,
+  );
+  const more = count - lines.length;
+  return more === 0 ? lines : [...lines, `no page of ${more} more: see "Results by start URL" on the crawl's page`];
+}
 
 export interface ReportLine {
   /** Such as `3 × login form instead of the page`. */

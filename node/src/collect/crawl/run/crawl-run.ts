@@ -13,7 +13,7 @@ import { CrawlError } from "../errors.ts";
 import { ownProxyOf } from "../fetch/crawl-proxy.ts";
 import type { HostThrottle, Politeness } from "../fetch/host-throttle.ts";
 import { PageFetcher } from "../fetch/page-fetcher.ts";
-import { crawlHeadersWithLogin, hasSecrets, robotNameOf } from "../fetch/request-headers.ts";
+import { browserAgentOf, crawlHeadersWithLogin, hasSecrets, robotNameOf } from "../fetch/request-headers.ts";
 import { MAX_ROBOTS_BYTES, type RobotsText, SiteRules } from "../fetch/robots.ts";
 import { withSecondTry } from "../fetch/second-try.ts";
 import type { Problem } from "../frontier/findings.ts";
@@ -22,8 +22,11 @@ import { seedListOf } from "../frontier/seed-list.ts";
 import { causeOf, type QueuedTarget } from "../frontier/targets.ts";
 import { decodedBody, redirection } from "../links/page-links.ts";
 import type { PageReader } from "../links/page-reader.ts";
+import type { SiteTask } from "../sites/site-orders.ts";
+import { SiteTurns } from "../sites/site-turns.ts";
 import type { CrawlState, CrawlTask, RenewedLogin } from "./crawl-calls.ts";
 import type { FreeSpace } from "./free-space.ts";
+import { HostRotation, type HostTurn } from "./host-rotation.ts";
 import { PageCaptures } from "./page-captures.ts";
 import { reachedLimit } from "./run-limits.ts";
 import type { RunOriginalsParts } from "./run-originals.ts";
@@ -43,9 +46,9 @@ const GATEWAY_PAUSES_MS = [2_000, 8_000];
 const BY_ROBOTS: Problem = { kind: "robots" };
 
 /** Linked pages are on many hosts, so they would use up the limits faster than the pages in the scope. */
-const WITHIN_SCOPE: readonly Stage[] = ["main"];
+const WITHIN_SCOPE: readonly Stage[] = ["start", "resources", "pages"];
 /** These resources belong to pages that were captured, and have only let other pages go first. */
-const AT_PAGE_LIMIT: readonly Stage[] = ["unused", "iiif"];
+const AT_PAGE_LIMIT: readonly Stage[] = ["resources", "unused", "iiif"];
 
 export interface RunParts extends RunOriginalsParts {
   readonly turns: HostThrottle;
@@ -63,7 +66,10 @@ export class CrawlRun {
   readonly #records: RunRecords;
   readonly #pages: PageCaptures;
   readonly #rules: SiteRules;
-  readonly #hosts: Set<string>;
+  readonly #hosts: HostRotation;
+  /** Hosts whose robots.txt is being fetched for a URL that is crawled without a browser. */
+  readonly #plainHosts = new Set<string>();
+  readonly #siteTurns: SiteTurns;
   readonly #seeds: RunSeeds;
   readonly #isExcluded: (url: string) => boolean;
   #exclusions: Exclusions;
@@ -75,6 +81,7 @@ export class CrawlRun {
   constructor(config: CrawlTask, parts: RunParts) {
     this.#config = config;
     this.#parts = parts;
+    this.#siteTurns = new SiteTurns(parts.frontier.sites, parts.nowMs);
     this.#seeds = new RunSeeds(config, parts.frontier);
     const { headersFor: baseHeaders, isNamed } = this.#seeds;
     this.#records = new RunRecords(config, { ...parts, requeued: () => this.requeued() });
@@ -91,10 +98,12 @@ export class CrawlRun {
       headersFor,
     });
     if (config.login !== undefined) this.#fetcher.cookies.restore(config.login.cookies, seedListOf(config).urls);
-    this.#hosts = new Set(parts.frontier.hosts);
+    parts.frontier.order.orderByDepth(config.depth !== undefined);
+    this.#hosts = new HostRotation(parts.frontier, config.limits);
     // A run that is handed sites must finish each one, whatever is left of the others.
     const hasAllSeeds = config.campaign === undefined && config.share === undefined;
     this.#stages = config.linkedPages === true && hasAllSeeds ? WITHIN_SCOPE : STAGES;
+    this.#hosts.load(this.#stages);
     this.#exclusions = exclusionsOf(config.exclude ?? []);
     this.#isExcluded = (url) => this.#exclusions.matches(url);
     this.#rules = new SiteRules((url) => this.#robots(url), parts.nowMs, {
@@ -137,7 +146,7 @@ export class CrawlRun {
         this.#parts.frontier.clock.tick(this.#parts.nowMs());
         const end = this.#end(running.size === 0);
         if (end !== undefined && running.size === 0) return this.#resultOf(end);
-        const target = end === undefined && running.size < this.#maxRunning ? await this.#next() : undefined;
+        const target = end === undefined && running.size < this.#maxRunning ? await this.#next(running) : undefined;
         if (target === undefined) await Promise.race([...running, delay(TICK_MS, undefined, { signal })]);
         else this.#begin(target, running);
       }
@@ -177,7 +186,9 @@ export class CrawlRun {
   }
 
   /** In a campaign, only these sites are fetched from now on. */
-  keepSites(sites: ReadonlySet<string>): void {
+  keepSites(orders: readonly SiteTask[]): void {
+    const sites = new Set(orders.map(({ site }) => site));
+    this.#siteTurns.follow(orders);
     this.#seeds.keepSites(sites);
     for (const site of sites) if (!this.#seeds.hasSite(site)) this.startSite(site);
     this.#maxRunning = Math.min(MAX_RUNNING.most, Math.max(MAX_RUNNING.usual, sites.size));
@@ -185,7 +196,7 @@ export class CrawlRun {
 
   /** Picks up URLs that returned to the queue. */
   requeued(): void {
-    for (const host of this.#parts.frontier.hosts) this.#hosts.add(host);
+    this.#hosts.load(this.#stages);
   }
 
   #begin(target: QueuedTarget, running: Set<Promise<void>>): void {
@@ -202,23 +213,19 @@ export class CrawlRun {
     const limit = reachedLimit(run, limits, nowMs);
     this.#chooseStages(limit === "page-limit", isIdle);
     const hasRoom = reachedLimit(run, { ...limits, pages: Number.POSITIVE_INFINITY }, nowMs) === undefined;
-    if (hasRoom && this.#hosts.size > 0) return undefined;
+    if (hasRoom && !this.#hosts.isEmpty) return undefined;
     // A campaign waits for its next sites, which then share the open file.
     if (limit !== undefined || this.#config.campaign !== undefined) return limit;
     return this.#stateWithEmptyQueue;
   }
 
   #chooseStages(isAtPageLimit: boolean, isIdle: boolean): void {
-    const isWithinScope = this.#stages === WITHIN_SCOPE && !(isIdle && this.#hosts.size === 0);
+    const isWithinScope = this.#stages === WITHIN_SCOPE && !(isIdle && this.#hosts.isEmpty);
     const stages = isAtPageLimit ? AT_PAGE_LIMIT : isWithinScope ? WITHIN_SCOPE : STAGES;
-    if (stages !== this.#stages) this.requeued();
+    if (stages !== this.#stages) this.#hosts.load(stages);
     this.#stages = stages;
-    if (!isAtPageLimit) return;
     // Otherwise the run would wait for the turn of a host that has only pages left.
-    for (const host of this.#hosts) {
-      if (this.#parts.frontier.has(host, stages)) return;
-      this.#hosts.delete(host);
-    }
+    if (isAtPageLimit) this.#hosts.dropFinished();
   }
 
   get #stateWithEmptyQueue(): CrawlState {
@@ -252,26 +259,27 @@ export class CrawlRun {
     return true;
   }
 
-  #readyHost(): string | undefined {
-    // Called ten times a second, possibly with thousands of hosts, so nothing is copied.
-    for (const host of this.#hosts) if (this.#parts.turns.mayStart(host, this.#config)) return host;
+  async #next(running: ReadonlySet<unknown>): Promise<QueuedTarget | undefined> {
+    const { turns, room } = this.#parts;
+    const nextTurn = () => this.#hosts.next((host) => turns.mayStart(host, this.#config), running.size);
+    if (nextTurn() === undefined || !(await room.isEnough())) return undefined;
+    for (let turn = nextTurn(); turn !== undefined; turn = nextTurn()) {
+      const target = this.#hosts.take(turn);
+      if (target === undefined || this.#setAside(target, turn)) continue;
+      turns.start(turn.host, this.#politenessFor(target));
+      // A host keeps its place while its robots.txt is fetched, or a long list would begin with nothing but those.
+      if (this.#rules.known(target.url) !== undefined) this.#hosts.pass(turn, target);
+      return target;
+    }
     return undefined;
   }
 
-  async #next(): Promise<QueuedTarget | undefined> {
-    const { frontier, turns, room } = this.#parts;
-    if (this.#readyHost() === undefined || !(await room.isEnough())) return undefined;
-    for (let host = this.#readyHost(); host !== undefined; host = this.#readyHost()) {
-      const target = frontier.take(host, this.#stages);
-      if (target === undefined) this.#hosts.delete(host);
-      else if (this.#isTakenAway(target)) this.#hold(target);
-      else if (this.#isUnwanted(target)) this.#records.settle(target, "absent");
-      else {
-        turns.start(host, this.#politenessFor(target));
-        return target;
-      }
-    }
-    return undefined;
+  /** @returns whether the target is one that a campaign does not want now */
+  #setAside(target: QueuedTarget, { lane }: HostTurn): boolean {
+    if (this.#isTakenAway(target)) this.#hold(target);
+    else if (this.#isUnwanted(target)) this.#records.settle(target, "absent");
+    else return lane !== "start" && this.#siteTurns.deferIfOver(target);
+    return true;
   }
 
   /** A saved page has several connections, which must not multiply the site's `Crawl-delay` rate for a whole book. */
@@ -309,7 +317,9 @@ export class CrawlRun {
       if (rules === undefined) {
         await this.#fetchRules(target, host);
       } else if (rules.allows(target.url)) {
+        this.#siteTurns.requested(target);
         await this.#pages.capture(target, this.#signal);
+        this.#siteTurns.received(target);
         turns.succeeded(host, pauseMs);
       } else {
         this.#records.settle(target, "excluded", { problem: BY_ROBOTS });
@@ -358,7 +368,8 @@ export class CrawlRun {
    * between them.
    */
   async #fetchRules(target: QueuedTarget, host: string): Promise<void> {
-    const { delayMs } = await this.#rules.fetch(target.url);
+    if (!this.#pages.isInBrowser(target)) this.#plainHosts.add(host);
+    const { delayMs } = await this.#rules.fetch(target.url).finally(() => this.#plainHosts.delete(host));
     this.#parts.frontier.requeue(target, 0);
     this.#hosts.add(host);
     this.#parts.turns.succeeded(host, Math.max(this.#config.delayMs, delayMs));
@@ -416,10 +427,15 @@ export class CrawlRun {
     else this.#records.settle(target, "failed", { problem });
   }
 
+  #agentForRobots(url: string): string | undefined {
+    return this.#plainHosts.has(new URL(url).host) ? undefined : browserAgentOf(this.#config);
+  }
+
   async #robots(url: string): Promise<RobotsText> {
+    const userAgent = this.#agentForRobots(url);
     let at = url;
     for (let redirects = 0; redirects <= MAX_ROBOTS_REDIRECTS; redirects += 1) {
-      const get = () => this.#fetcher.get(at, MAX_ROBOTS_BYTES, this.#signal);
+      const get = () => this.#fetcher.get(at, MAX_ROBOTS_BYTES, this.#signal, { userAgent });
       await using page = await withSecondTry(get, this.#config.delayMs, this.#signal);
       if (page.status >= 500 || page.status === 429) throw busy(page);
       const isPart = page.isCut && page.body.size < MAX_ROBOTS_BYTES && page.isAllThereIs !== true;

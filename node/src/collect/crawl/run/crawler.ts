@@ -397,7 +397,7 @@ function applyOrders(config: CrawlTask, { frontier, running }: OpenCrawl): void 
 
 function keepOrderedSites({ campaign, orders = [] }: CrawlTask, { sites }: Frontier, run: CrawlRun): void {
   if (campaign === undefined) return;
-  run.keepSites(new Set(orders.flatMap((order) => (sites.has(order) ? order.site : []))));
+  run.keepSites(orders.filter((order) => sites.has(order)));
 }
 
 async function finishFileIfDue({ frontier: { run }, campaign, running }: OpenCrawl, nowMs: number): Promise<void> {

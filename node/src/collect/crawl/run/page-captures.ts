@@ -13,6 +13,7 @@ import { type FetchedPage, payloadKey } from "../fetch/fetched-page.ts";
 import type { HostThrottle } from "../fetch/host-throttle.ts";
 import type { FetcherParts, PageFetcher } from "../fetch/page-fetcher.ts";
 import { refererFor } from "../fetch/referrer.ts";
+import { browserAgentOf } from "../fetch/request-headers.ts";
 import type { SiteRules } from "../fetch/robots.ts";
 import { withSecondTry } from "../fetch/second-try.ts";
 import type { Problem } from "../frontier/findings.ts";
@@ -44,6 +45,7 @@ import type { Scope } from "../scope/scope.ts";
 import { renderedRecords } from "../warc/records.ts";
 import { gapsIn } from "./browser-gaps.ts";
 import type { CrawlTask } from "./crawl-calls.ts";
+import type { HostRotation } from "./host-rotation.ts";
 import { LoadedReferences } from "./loaded-references.ts";
 import { isOutOfTime } from "./run-limits.ts";
 import type { RunRecords } from "./run-records.ts";
@@ -61,7 +63,7 @@ export interface PageCapturesParts {
   readonly turns: HostThrottle;
   readonly scopeOf: (target: Target) => Scope;
   /** Hosts with queued URLs. Those of new links are added. */
-  readonly hosts: Set<string>;
+  readonly hosts: Pick<HostRotation, "add">;
   readonly headersFor: FetcherParts["headersFor"];
   readonly isExcluded: (url: string) => boolean;
 }
@@ -159,7 +161,8 @@ export class PageCaptures {
     // Its site may be taken away during the request.
     this.#scopes.set(target, this.#parts.scopeOf(target));
     const isPage = target.level === 0 && target.origin !== "sitemap";
-    const cause = { referer: refererFor(target.url, target.source), isPage };
+    const userAgent = this.isInBrowser(target) ? browserAgentOf(this.#config) : undefined;
+    const cause = { referer: refererFor(target.url, target.source), isPage, userAgent };
     const get = () => this.#parts.fetcher.get(withoutRoute(target.url), this.#config.limits.bytes, signal, cause);
     const pauseMs = Math.max(this.#config.delayMs, this.#parts.rules.known(target.url)?.delayMs ?? 0);
     await using page = await withSecondTry(get, pauseMs, signal);
@@ -170,7 +173,7 @@ export class PageCaptures {
       return;
     }
     const isInterstitial = this.#isInterstitial(page, target, found);
-    const settings = this.#isInBrowser(target) ? this.#settings : undefined;
+    const settings = this.isInBrowser(target) ? this.#settings : undefined;
     const files = isInterstitial ? [] : await this.#parts.records.record(page, settings);
     const [recordedIn] = files;
     this.#parts.records.addSiteFiles(target, files);
@@ -178,7 +181,7 @@ export class PageCaptures {
     await this.#parts.records.finishFileIfDue();
   }
 
-  #isInBrowser({ isInBrowser }: Target): boolean {
+  isInBrowser({ isInBrowser }: Target): boolean {
     return isInBrowser === true || (this.#config.browser === true && this.#config.campaign === undefined);
   }
 
@@ -298,7 +301,7 @@ export class PageCaptures {
    */
   async #render(page: FetchedPage, target: QueuedTarget, found: PageAnalysis, signal: AbortSignal): Promise<Rendered> {
     const plain: Rendered = { ...found, result: "fetched", bytes: 0, loaded: [] };
-    if (!this.#isInBrowser(target) || !(found.needsBrowser || this.#hasSteps(page, target, found))) return plain;
+    if (!this.isInBrowser(target) || !(found.needsBrowser || this.#hasSteps(page, target, found))) return plain;
     await using taken = this.#tabs.take(new URL(page.url).host);
     const { browser, references, uncounted } = taken.tab;
     using _open = references.during({ target, source: found.source });

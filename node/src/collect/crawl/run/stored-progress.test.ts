@@ -135,7 +135,8 @@ test.each<[string, string, Partial<CrawlTask["limits"]>, Partial<CrawlTask>, str
   ["only excluded URLs", "/", { pages: 2 }, { scope: "Host", exclude: ["skipped"] }, "finished"],
   ["a page", "/", { pages: 2 }, { scope: "Host" }, "page-limit"],
   ["a sitemap", "/last", { pages: 1 }, { scope: "Host" }, "page-limit"],
-  ["an image", "/image", { pages: 1 }, {}, "page-limit"],
+  ["nothing", "/image", { pages: 1 }, {}, "finished"],
+  ["an image", "/image", { bytes: PAGE.length + 21 }, {}, "byte-limit"],
   ["one byte", "/last", { bytes: PAGE.length - 1 }, {}, "byte-limit"],
   ["one byte", "/last", { pages: 1, bytes: PAGE.length - 1 }, {}, "page-limit"],
 ])("the state of a run that leaves %s of %s at the limit %j", async (_left, seed, limits, more, state) => {
@@ -266,7 +267,7 @@ test("linked pages come after the scope, lead no further, and keep to the crawl'
   await using place = await setUp();
   await place.until(taskOf([`${site.url}/in/`], { scope: "Prefix", linkedPages: true, exclude: ["skipped"] }));
   const asked = site.asked.filter((path) => !/robots|sitemap/.test(path));
-  expect(asked).toEqual(["/in/", "/in/next", "/in/download", "/out", "/leaf.png", "/file"]);
+  expect(asked).toEqual(["/in/", "/in/next", "/in/download", "/file", "/out", "/leaf.png"]);
   expect(internal.asked).toEqual([]);
 });
 

@@ -73,7 +73,7 @@ export class CampaignRun {
     return storing.filter(({ site }) => this.#sites.filesOf(site).some(({ content }) => content === undefined)).length;
   }
 
-  #progressOf({ site, key, attempt }: SiteTask, before: KnownTotals | undefined, facts: RunFacts): SiteProgress {
+  #progressOf({ site, key, attempt, turn }: SiteTask, before: KnownTotals | undefined, facts: RunFacts): SiteProgress {
     const isFinal = facts.hasReachedLimit || !this.#sites.hasUrls(site, "waiting", "running");
     const isCurrent = before?.key === key && before.isFinal === isFinal && (isFinal || facts.nowMs < before.untilMs);
     const known = isCurrent ? before : this.#totals(site, key, isFinal, facts.nowMs);
@@ -81,6 +81,9 @@ export class CampaignRun {
     const { result, urls: _urls, ...totals } = known.totals;
     const open = { site, attempt, ...totals, files: [] };
     if (!isFinal) return { ...open, state: "crawling" };
+    // Another site may take over its last deferred resource. The next order then renews the totals.
+    const isResting = turn !== undefined && result === "interrupted" && !facts.hasReachedLimit;
+    if (isResting) return { ...open, state: "resting", turn: turn.number };
     const files = this.#sites.filesOf(site);
     const stored = files.flatMap(({ name, content }) => (facts.pendingFiles.has(name) ? [] : (content ?? [])));
     return stored.length < files.length

@@ -143,10 +143,14 @@ export const taskNameOf = ({ name, campaign }: Pick<SiteCrawl, "name" | "campaig
   `campaign.${hash("sha256", `${name}\n${campaign}`).slice(0, 24)}`;
 
 function keyOf(order: SiteOrder, before: Listed | undefined): string {
-  const { site, seeds, browser = false, attempt = "", continued } = order;
+  const { site, seeds, browser = false, attempt = "", continued, turn } = order;
   const known = before?.keys.get(site);
   if (known !== undefined && isDeepStrictEqual(known.order, order)) return known.key;
-  return hash("sha256", JSON.stringify([browser, attempt, seeds, ...(continued ? [continued] : [])]), "base64url");
+  return hash(
+    "sha256",
+    JSON.stringify([browser, attempt, seeds, ...(continued ? [continued] : []), ...(turn ? [turn] : [])]),
+    "base64url",
+  );
 }
 
 /** Patterns are compiled only when the settings have changed. */

@@ -2,6 +2,15 @@
 import type { SiteResult } from "../frontier/url-totals.ts";
 import type { ProblemKind } from "../report/crawl-report.ts";
 
+/** What a site may use before it rests. Its start pages are always fetched. */
+export interface SiteTurn {
+  /** How many turns it has had. */
+  readonly number: number;
+  readonly pages: number;
+  readonly bytes: number;
+  readonly seconds: number;
+}
+
 export interface SiteOrder {
   /** As returned by `siteOf`. Seeds of other sites are ignored. */
   readonly site: string;
@@ -12,14 +21,21 @@ export interface SiteOrder {
   readonly attempt?: number | string | undefined;
   /** When it is higher than in that order, the pages that were cut short are captured again with a larger budget. */
   readonly continued?: number | undefined;
+  /** Absent: the site is crawled to its end. */
+  readonly turn?: SiteTurn | undefined;
 }
 
 export interface SiteProgress {
   readonly site: string;
   /** That of the order. The progress always includes all its seeds. */
   readonly attempt: SiteOrder["attempt"];
-  /** `storing`: nothing more is fetched, so it needs no capacity. `ended`: all its files are in the archive. */
-  readonly state: "crawling" | "storing" | "ended";
+  /**
+   * `resting`: its turn is over, and it waits for another order. `storing`: nothing more is fetched. Neither needs
+   * capacity. `ended`: all its files are in the archive.
+   */
+  readonly state: "crawling" | "resting" | "storing" | "ended";
+  /** While it rests, the number of the turn that is over. */
+  readonly turn?: number;
   /** Present when it has ended. */
   readonly result?: SiteResult;
   /** The totals of this site in this run at this node. */

@@ -74,6 +74,7 @@ export class CampaignWorker {
     for (const [site, job] of this.#jobs) if (!this.#mayKeep(campaign, site, job)) this.#release(site);
     this.#settle();
     this.#claim(this.#publish(campaign));
+    this.#beginTurns(campaign.held);
     const { held, board, firstKeptRun, readySinceMs } = this.#publish(campaign);
     if (firstKeptRun !== undefined) reports.keepFrom(this.#name, firstKeptRun);
     await this.#prepare(held, board, signal);
@@ -227,13 +228,25 @@ export class CampaignWorker {
     const { nodeId, nowMs, random } = this.#parts;
     const isReady = this.#mayWork(held) && this.#stateOf(held) === "active" && !held.definition.paused;
     if (!isReady || run !== this.#run || this.#hasUnsettled()) return;
-    const busy = [...this.#jobs.values()].filter(({ needsCapacity }) => needsCapacity).length;
-    const count = Math.min(ownTermsOf(held).capacity - busy, REPORT_LIMITS.claims - this.#jobs.size);
+    const count = Math.min(this.#freeCapacity(held), REPORT_LIMITS.claims - this.#jobs.size);
     if (count <= 0) return;
     for (const site of board.queues.choose({ self: nodeId(), count, members, except: this.#jobs, random })) {
       this.#jobs.set(site, new SiteJob({ site, at: nowMs(), pages: 0, bytes: 0 }, this.#network.postponementsOf(site)));
     }
     this.#settleByMs = nowMs() + SETTLE_MS;
+  }
+
+  #freeCapacity(held: HeldCampaign): number {
+    return ownTermsOf(held).capacity - [...this.#jobs.values()].filter(({ needsCapacity }) => needsCapacity).length;
+  }
+
+  /** Resting sites get the capacity that no new site needs. Claimed sites are finished even if the capacity is now 0. */
+  #beginTurns(held: HeldCampaign): void {
+    if (this.#hasUnsettled() || held.definition.paused) return;
+    const jobs = [...this.#jobs.values()];
+    const count = Math.max(this.#freeCapacity(held), jobs.some(({ needsCapacity }) => needsCapacity) ? 0 : 1);
+    const resting = jobs.filter(({ isResting }) => isResting).sort((a, b) => a.turn - b.turn);
+    for (const job of resting.slice(0, count)) job.beginTurn();
   }
 
   async #prepare(held: HeldCampaign, { rules }: MergedCampaign["board"], signal: AbortSignal): Promise<void> {

@@ -5,6 +5,7 @@ import type { Claim } from "../../../protocol/campaign-reports.ts";
 import type { HeldCampaign } from "../definitions/interfaces.ts";
 import type { SiteDemand } from "../progress/site-verdict.ts";
 import type { WorkParts } from "./parts.ts";
+import { turnOf } from "./turn-size.ts";
 
 export interface VersionedOrder {
   readonly order: SiteOrder;
@@ -17,7 +18,8 @@ export class SiteJob {
   isSettled = false;
   readonly #postponements: number;
   #claim: Claim;
-  #isStoring = false;
+  #state: SiteProgress["state"] = "crawling";
+  #turn = 0;
   #order: VersionedOrder | undefined;
   #orderedFor: HeldCampaign | undefined;
   #payloads: readonly HeldPayload[] | undefined;
@@ -34,7 +36,23 @@ export class SiteJob {
   }
 
   get needsCapacity(): boolean {
-    return !this.#isStoring;
+    return this.#state === "crawling";
+  }
+
+  get isResting(): boolean {
+    return this.#state === "resting";
+  }
+
+  /** How many turns it had before this one. */
+  get turn(): number {
+    return this.#turn;
+  }
+
+  /** Takes effect with the next `prepare`. */
+  beginTurn(): void {
+    this.#turn += 1;
+    this.#state = "crawling";
+    this.#orderedFor = undefined;
   }
 
   /** `undefined` until it can be crawled. */
@@ -60,7 +78,15 @@ export class SiteJob {
     const version = since > held.approved ? held.approved : held.definition.version;
     const asked = Math.max(demand.retrySince, demand.browserSince);
     const attempt = this.#postponements === 0 ? asked : `${asked} ${this.#postponements}`;
-    const order = { site, seeds, browser: demand.browser, attempt, continued: held.definition.continued };
+    const turn = turnOf(held, this.#turn);
+    const order = {
+      site,
+      seeds,
+      browser: demand.browser,
+      attempt,
+      continued: held.definition.continued,
+      ...(turn && { turn }),
+    };
     this.#order = seeds.length === 0 ? undefined : { order, version };
     this.#orderedFor = held;
   }
@@ -82,13 +108,14 @@ export class SiteJob {
   }
 
   /** @returns whether anything has changed */
-  note({ state, pages, bytes }: SiteProgress): boolean {
-    const [before, wasStoring] = [this.#claim, this.#isStoring];
+  note({ state, turn, pages, bytes }: SiteProgress): boolean {
+    const [before, stateBefore] = [this.#claim, this.#state];
     this.#claim = { ...before, pages, bytes };
-    this.#isStoring = state !== "crawling";
+    // The crawler may not have the order for this turn yet.
+    this.#state = state === "resting" && turn !== this.#turn ? "crawling" : state;
     // The crawler has saved them.
     this.#payloads &&= [];
-    return wasStoring !== this.#isStoring || before.pages !== pages || before.bytes !== bytes;
+    return stateBefore !== this.#state || before.pages !== pages || before.bytes !== bytes;
   }
 
   end(): void {

@@ -1502,6 +1502,7 @@ export interface Texts {
     readonly pages: (pages: number) => string;
     readonly failed: (urls: number) => string;
     readonly errorResponses: (urls: number) => string;
+    readonly seedsWithoutPage: (seeds: number) => string;
     readonly incomplete: (urls: number) => string;
     readonly excluded: (urls: number) => string;
     readonly moreSeeds: (seeds: number) => string;
@@ -1643,6 +1644,7 @@ export interface Texts {
         readonly limited: string;
         readonly interrupted: string;
       };
+      readonly noTurn: string;
       readonly cutShort: string;
       readonly continue: string;
       readonly continuesPages: (pages: number) => string;

@@ -1,0 +1,32 @@
+/** Finds the seeds that got no page, in the database of a crawl. */
+import type { DatabaseSync } from "node:sqlite";
+import { prepared } from "../../../archive/storage/database.ts";
+import { MAX_EXAMPLES, type ProblemKind, type SeedsWithoutPage } from "../report/crawl-report.ts";
+import { unrecordedIn } from "./unrecorded-urls.ts";
+import { HAS_PAGE } from "./url-totals.ts";
+
+const OF_SEED = "FROM urls INDEXED BY seed_urls WHERE seed = start.id";
+const IS_REFUSAL = "coalesce(problem, '') IN ('bot-check', 'login', 'session-expired')";
+
+/**
+ * `cause` is the URL at which the seed's redirects ended. A seed that only redirects to the page of another seed has none.
+ * A page without bytes is what the size limit leaves of a response.
+ */
+const WITHOUT_PAGE = `
+  SELECT coalesce(start.url, start.key) AS url, count(*) OVER () AS seeds,
+    coalesce(cause.problem, CASE WHEN cause.state = 'failed' THEN 'unreachable' WHEN cause.status >= 400 THEN 'error'
+      WHEN cause.state = 'fetched' THEN 'empty' END) AS problem
+  FROM urls AS start INDEXED BY seed_urls CROSS JOIN urls AS cause
+  WHERE start.seed = start.id AND NOT EXISTS (SELECT 1 ${OF_SEED} AND ${HAS_PAGE} AND bytes IS NOT 0 AND NOT ${IS_REFUSAL})
+    AND cause.id = (SELECT min(id) ${OF_SEED} AND level = 0 AND (sent IS NULL OR problem NOT NULL OR state <> 'fetched'))
+  ORDER BY start.id LIMIT ${MAX_EXAMPLES}`;
+
+export function seedsWithoutPage(database: DatabaseSync): SeedsWithoutPage | undefined {
+  const rows = prepared(database, WITHOUT_PAGE).all();
+  const unrecorded = unrecordedIn(database);
+  const examples = rows.map(({ url, problem }) => ({
+    url: unrecorded(String(url)),
+    ...(problem !== null && { problem: problem as ProblemKind }),
+  }));
+  return rows[0] && { count: Number(rows[0]["seeds"]), examples };
+}

@@ -1,0 +1,62 @@
+/** Counts what the sites of a campaign use in their turns, and ends the turns. Runs in the crawl thread. */
+import type { OrderedSites } from "../frontier/ordered-sites.ts";
+import type { QueuedTarget } from "../frontier/targets.ts";
+import type { SiteTask } from "./site-orders.ts";
+
+interface LeftOfTurn {
+  /** Of the order. */
+  readonly key: string;
+  readonly untilMs: number;
+  pages: number;
+  bytes: number;
+  /** Even the shortest turn has one request. */
+  hasBegun: boolean;
+}
+
+export class SiteTurns {
+  readonly #sites: OrderedSites;
+  readonly #nowMs: () => number;
+  #left = new Map<string | undefined, LeftOfTurn>();
+
+  constructor(sites: OrderedSites, nowMs: () => number) {
+    this.#sites = sites;
+    this.#nowMs = nowMs;
+  }
+
+  /** A changed order begins a new turn. */
+  follow(orders: readonly SiteTask[]): void {
+    const before = this.#left;
+    this.#left = new Map();
+    for (const { site, key, turn } of orders) {
+      if (turn === undefined) continue;
+      const { pages, bytes, seconds } = turn;
+      const known = before.get(site);
+      const untilMs = this.#nowMs() + seconds * 1_000;
+      this.#left.set(site, known?.key === key ? known : { key, untilMs, pages, bytes, hasBegun: false });
+    }
+  }
+
+  /** Takes the target and its like out of the queue, if the turn of their site is over. @returns whether it was */
+  deferIfOver(target: QueuedTarget): boolean {
+    const left = this.#left.get(target.site);
+    if (left?.hasBegun !== true) return false;
+    const withResources = left.bytes <= 0 || this.#nowMs() >= left.untilMs;
+    const isOver = withResources || (left.pages <= 0 && isNewPage(target));
+    if (isOver) this.#sites.defer(target, withResources);
+    return isOver;
+  }
+
+  requested(target: QueuedTarget): void {
+    const left = this.#left.get(target.site);
+    if (left === undefined) return;
+    left.hasBegun = true;
+    if (isNewPage(target)) left.pages -= 1;
+  }
+
+  received(target: QueuedTarget): void {
+    const left = this.#left.get(target.site);
+    if (left !== undefined) left.bytes -= this.#sites.bytesOf(target);
+  }
+}
+
+const isNewPage = ({ level, hops, origin }: QueuedTarget): boolean => level === 0 && hops === 0 && origin !== "sitemap";
