@@ -29,6 +29,7 @@ import type { WaczReceipt } from "./ingest/ingest-wacz.ts";
 import type { NewFile } from "./ingest/new-file.ts";
 import type { Room } from "./ingest/room.ts";
 import type { FileFault } from "./integrity/damaged-files.ts";
+import type { JournalFixity } from "./journal-fixity/journal-fixity.ts";
 import type { InPlaceFiles } from "./locations/in-place/in-place-files.ts";
 import type { SiteFile } from "./locations/in-place/place.ts";
 import type { MemberState } from "./replica/member-state.ts";
@@ -289,6 +290,7 @@ export interface ArchiveServices extends CaptureServices {
   readonly trash: Trash;
   readonly withdrawnPages: PageWithdrawalService;
   readonly journal: JournalService;
+  readonly journalFixity: JournalFixity;
   /** `undefined` while it is unknown. */
   readonly memberState: () => MemberState | undefined;
   readonly edits: EditService;

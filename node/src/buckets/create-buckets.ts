@@ -25,7 +25,10 @@ import { UnknownFiles } from "./offload/restore/unknown-files.ts";
 import { IndexSnapshots } from "./offload/snapshots/index-snapshots.ts";
 
 interface BucketsParts
-  extends Omit<BackupsParts, "stored" | "survey" | "collectionList" | "metrics" | "unlessRead" | "recoverRestrictions">,
+  extends Omit<
+      BackupsParts,
+      "stored" | "journalFixity" | "survey" | "collectionList" | "metrics" | "unlessRead" | "recoverRestrictions"
+    >,
     Pick<OffloadingParts, "identity"> {
   readonly services: ArchiveServices;
   readonly registry: Registry;
@@ -53,7 +56,7 @@ export interface Buckets extends Pick<Offloading, "recover"> {
 }
 
 export function createBuckets({ services, registry, ...parts }: BucketsParts): Buckets {
-  const { stored, collectionList } = services;
+  const { stored, collectionList, journalFixity } = services;
   const { objectStore: store, primary } = parts.config;
   // Also without backups and read replicas: a snapshot from earlier settings must not outlast a takedown.
   const snapshots = store && new IndexSnapshots({ ...parts, services, objectStore: store });
@@ -61,6 +64,7 @@ export function createBuckets({ services, registry, ...parts }: BucketsParts): B
   const restores: Restores = new Restores({
     ...parts,
     services,
+    journalFixity,
     backupEnded: () => backups.idle(),
     beforeWithdrawals: (restored, signal) => unknownFiles.protect(restored, signal),
     onRestored: async (signal) => {
@@ -83,6 +87,7 @@ export function createBuckets({ services, registry, ...parts }: BucketsParts): B
     survey,
     stored,
     collectionList,
+    journalFixity,
     unlessRead: guard.unlessHeld,
     onBackedUp: snapshots?.afterBackup,
     recoverRestrictions: (signal) => restrictionRecovery.complete(signal),

@@ -15,6 +15,7 @@ const GROUPS: Readonly<Record<string, () => Promise<{ readonly COMMANDS: Command
   coverage: () => import("./commands/coverage.ts"),
   copy: () => import("./commands/archive-copy.ts"),
   "backup backups restore": () => import("./commands/backup.ts"),
+  journal: () => import("./commands/journal.ts"),
   folder: () => import("./commands/folder.ts"),
   identity: () => import("./commands/identity.ts"),
   group: () => import("./commands/group.ts"),

@@ -9,6 +9,7 @@ import { access, rename, rm } from "node:fs/promises";
 import { finalState } from "../archive/catalog/journal-state.ts";
 import { deletedEdits, PreviousCatalog } from "../archive/catalog/previous-catalog.ts";
 import { collectionOf } from "../archive/history/listed-names.ts";
+import { refuseDamage } from "../archive/journal-fixity/journal-fixity.ts";
 import { lockDataFolder } from "../archive/storage/data-lock.ts";
 import { isDeletedCollection } from "../contract/collection-rules.ts";
 import { EXIT_CODES } from "../contract/exit-codes.ts";
@@ -21,6 +22,8 @@ import { NodeState } from "../platform/lifecycle/node-state.ts";
 import { createLogger } from "../platform/observability/logging.ts";
 import { createRegistry } from "../platform/observability/registry.ts";
 import { useOutgoingConfig } from "../platform/outgoing/outgoing-settings.ts";
+import { stoppedJournalFixity } from "../start/archive/journal-fixity.ts";
+import { lastRun } from "../start/archive/last-run.ts";
 import { type Adoption, openArchive } from "../start/archive/open-archive.ts";
 import type { Io } from "./command-io.ts";
 
@@ -43,6 +46,10 @@ export async function rebuild(options: RebuildOptions, { show }: Io): Promise<nu
   await checkCollection(loaded, options.adopt);
   using _lock = lockDataFolder(config.dataDir);
   const { catalog, journal } = dataFiles(config.dataDir);
+  // Before the catalog is set aside, which may be the only other record of a restriction.
+  const backups = config.backup?.destination ?? (await lastRun(config.dataDir)).backups;
+  const fixity = stoppedJournalFixity(config.dataDir, backups, createLogger("warn", config.name));
+  refuseDamage(await fixity.repair(new AbortController().signal));
   const indexes = filesKeptAs(config.dataDir, "index");
   for (const file of indexes) await setAside(file);
   const { left, missing, adopted, files, captures } = await fill(

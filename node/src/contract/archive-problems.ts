@@ -46,6 +46,7 @@ export const PROBLEM_KINDS = {
     "Move it onto the volume.",
   ),
   "index-damaged": error("storage", "the index of captures is damaged", "Run archive-node rebuild."),
+  "journal-damaged": error("storage", "the journal is damaged", "Run archive-node journal repair."),
   "bucket-failing": error(
     "storage",
     "the bucket or folder of the files fails",

@@ -98,6 +98,8 @@ export type SnapshotResponse =
 
 /** Length of the journal, in responses with journal lines. */
 export const JOURNAL_END_HEADER = "archive-journal-end";
+/** Marks the refusal of a member whose journal is damaged at the requested position. */
+export const JOURNAL_DAMAGED_HEADER = "archive-journal-damaged";
 
 /** `http` or `https`: the protocol that the client used with the replica that forwards its request. */
 export const READER_PROTOCOL_HEADER = "archive-reader-protocol";

@@ -23,6 +23,7 @@ import { HOLDER_OPERATIONS } from "./holders/operations.ts";
 import { HOLLOW_REVISIT_OPERATIONS } from "./hollow-revisits/operations.ts";
 import { IDENTITY_OPERATIONS } from "./identity/operations.ts";
 import { INVITATION_OPERATIONS } from "./invitations/operations.ts";
+import { JOURNAL_OPERATIONS } from "./journal/operations.ts";
 import { LOGIN_ROLE_OPERATIONS } from "./login-roles/operations.ts";
 import { MIRROR_OPERATIONS } from "./mirrors/operations.ts";
 import { NOTIFICATION_OPERATIONS } from "./notifications/operations.ts";
@@ -70,6 +71,7 @@ export const OPERATIONS = {
   ...HOLDER_OPERATIONS,
   ...IDENTITY_OPERATIONS,
   ...INVITATION_OPERATIONS,
+  ...JOURNAL_OPERATIONS,
   ...LOGIN_ROLE_OPERATIONS,
   ...MIRROR_OPERATIONS,
   ...NOTIFICATION_OPERATIONS,

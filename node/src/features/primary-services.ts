@@ -4,6 +4,7 @@ import type { NameCheck } from "../archive/collections/new-collection.ts";
 import type { AuditLog, AuditLogService } from "../archive/edits/audit-log.ts";
 import type { PartialUploads } from "../archive/ingest/partial-uploads.ts";
 import type { Verification } from "../archive/integrity/verify-all.ts";
+import type { JournalFixity } from "../archive/journal-fixity/journal-fixity.ts";
 import type { BackupsOnDemand } from "../buckets/backup/backups.ts";
 import type { Drills } from "../buckets/backup/drill/drills.ts";
 import type { WriteFolderLists } from "../buckets/backup/lists/folder-lists.ts";
@@ -120,6 +121,7 @@ export const ON_REPLICA = {
         "report" | "admit" | "known" | "isCutOff" | "full" | "hasWithdrawals" | "custodyNeed" | "admittedUnder"
       >
     >(),
+  journalFixity: service<JournalFixity>(),
   relayedPeers: service<() => readonly RelayedPeer[]>(),
   unknownFiles: service<Pick<UnknownFiles, "list" | "importInto" | "dismiss">>(),
   restores: service<Pick<Restores, "begin" | "cancel" | "manual" | "requested" | "atStart">>(),

@@ -52,7 +52,7 @@ export interface Removal {
 export type Fields = Readonly<Record<string, unknown>>;
 
 /** The parts of a stopped archive that a command can open. */
-export type StoppedPart = "nothing" | "federation" | "invitations" | "withdrawals" | "sessions" | "lists";
+export type StoppedPart = "nothing" | "federation" | "invitations" | "withdrawals" | "sessions" | "lists" | "journal";
 
 interface Declaration<Needs, Input extends TObject, Result, PreviewNeeds> {
   /** One line in the imperative, or a noun phrase for what it returns. */

@@ -1,5 +1,6 @@
 /** Creates the part of a primary that recovers its files from the read replicas of the same archive. */
 import type { ArchiveServices } from "../archive/archive.ts";
+import { memberCopy } from "../archive/replica/journal-copies.ts";
 import { MissingFiles } from "../archive/replica/missing-files.ts";
 import { createPrimary } from "../archive/replica/primary.ts";
 import { PrimaryRecovery, type ReplicaSource } from "../archive/replica/primary-recovery.ts";
@@ -19,7 +20,7 @@ import { memberCredentials } from "./control/member-proof.ts";
 interface PrimaryRecoveryParts {
   readonly loaded: LoadedConfig;
   readonly identity: NodeIdentity;
-  readonly services: Pick<ArchiveServices, "journal" | "holdings" | "withdrawals">;
+  readonly services: Pick<ArchiveServices, "journal" | "journalFixity" | "holdings" | "withdrawals">;
   readonly secrets: SecretStore;
   readonly state: NodeState;
   readonly logger: Logger;
@@ -29,6 +30,12 @@ interface PrimaryRecoveryParts {
 export function createPrimaryRecovery(parts: PrimaryRecoveryParts): PrimaryRecovery {
   const { services, state, logger, restart } = parts;
   const { config } = parts.loaded;
+  services.journalFixity.addCopies(async function* (signal) {
+    await using opened = new AsyncDisposableStack();
+    const replicas = replicasOf(parts).map((replica) => opened.adopt(replica, replica.close));
+    for (const replica of replicas)
+      yield memberCopy(dataFiles(config.dataDir).journal, `the read replica ${replica.url}`, replica, signal);
+  });
   return new PrimaryRecovery({
     journal: services.journal,
     state,

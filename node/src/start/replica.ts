@@ -6,6 +6,7 @@
 import { verifyAll } from "../archive/integrity/verify-all.ts";
 import { followPlaces } from "../archive/replica/follow-places.ts";
 import { Follower } from "../archive/replica/follower.ts";
+import { memberCopy } from "../archive/replica/journal-copies.ts";
 import { canAnswerFor } from "../archive/replica/member-state.ts";
 import { createPeerReadMetrics, createReplicaMetrics } from "../archive/replica/metrics.ts";
 import { PendingRestrictions } from "../archive/replica/pending-restrictions.ts";
@@ -66,6 +67,9 @@ export async function createReplica(loaded: Role, primaryUrl: string, logger: Lo
     state,
     logger,
   };
+  services.journalFixity.addCopies(async function* (signal) {
+    yield memberCopy(dataFiles(dataDir).journal, "the primary", following.primary, signal);
+  });
   const reader =
     objectStore &&
     createBucketReader({
@@ -135,8 +139,16 @@ export async function createReplica(loaded: Role, primaryUrl: string, logger: Lo
     depart: async () => ({ peers: 0, told: 0 }),
     reports: { peers: () => NO_PEERS, discoveries: () => NO_DISCOVERIES, policies: () => NO_POLICIES },
   });
-  const verify = (signal: AbortSignal) => verifyAll(services.stored, signal);
-  const commands = createReplicaHandler({ connection, identity, state, verify });
+  const verify = (signal: AbortSignal) => verifyAll(services, signal);
+  const commands = createReplicaHandler({
+    connection,
+    identity,
+    state,
+    verify,
+    dataDir,
+    journalFixity: services.journalFixity,
+    isRejoining: rejoin.isPending,
+  });
   const watcher = base.watchFiles(admin, ({ tls }) => federation.useTls(tls));
   return {
     components: [

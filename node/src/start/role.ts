@@ -2,7 +2,7 @@
 import type { ArchiveServices } from "../archive/archive.ts";
 import { createRejoin } from "../archive/promotion/rejoin.ts";
 import { replicaPosition } from "../archive/promotion/replica-position.ts";
-import { assignmentOf, isPrimary, needsRestart } from "../archive/promotion/roles.ts";
+import { assignmentOf, isJoined, isPrimary, needsRestart } from "../archive/promotion/roles.ts";
 import { finishRewind, readTerm, writeTerm } from "../archive/promotion/term-file.ts";
 import type { Follower } from "../archive/replica/follower.ts";
 import { createPrimary } from "../archive/replica/primary.ts";
@@ -123,9 +123,11 @@ interface RejoinSetupParts {
 export function setUpRejoin({ loaded, identity, ...parts }: RejoinSetupParts): {
   readonly components: readonly Component[];
   readonly outdated: AbortSignal;
+  /** Whether the journal has yet to be compared with that of a promoted primary. */
+  readonly isPending: () => Promise<boolean>;
 } {
   const outdated = new AbortController();
-  if (loaded.assigned === undefined) return { components: [], outdated: outdated.signal };
+  if (loaded.assigned === undefined) return { components: [], outdated: outdated.signal, isPending: async () => false };
   const credentials = memberCredentials(identity);
   const rejoin = createRejoin({
     ...parts,
@@ -136,5 +138,7 @@ export function setUpRejoin({ loaded, identity, ...parts }: RejoinSetupParts): {
     credentials,
     restart: () => outdated.abort(),
   });
-  return { components: [rejoin], outdated: outdated.signal };
+  const { started } = loaded.assigned;
+  const isPending = async () => !isJoined(started, (await readTerm(loaded.config.dataDir)).joined);
+  return { components: [rejoin], outdated: outdated.signal, isPending };
 }

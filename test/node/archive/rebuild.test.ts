@@ -179,7 +179,7 @@ test("an interrupted rebuild keeps the old catalog for the next one", async () =
   await withArchive(dir.path, async (archive) => expect(await answersOf(archive, FILES)).toEqual(before));
 });
 
-test("an incomplete line after a crash is truncated; a damaged line is recovered from the old catalog", async () => {
+test("an incomplete line after a crash is truncated; a damaged line is recovered from the catalog after a review", async () => {
   await using dir = await filled();
   const journal = join(dir.path, "journal.ndjson");
   const { size } = await stat(journal);
@@ -188,9 +188,14 @@ test("an incomplete line after a crash is truncated; a damaged line is recovered
   expect((await stat(journal)).size).toBe(size);
   const [first = "", second = "", ...rest] = (await readFile(journal, "utf8")).split("\n");
   await writeFile(journal, [first, "x".repeat(second.length), ...rest].join("\n"));
+  expect((await rebuild(dir.path)).stderr).toContain("run archive-node journal repair");
+  const review = await runCommandInProcess("journal", "repair", "--data", dir.path);
+  const [, id = ""] = /journal accept (\w+)/.exec(review.stdout) ?? [];
+  const accepted = await runCommandInProcess("journal", "accept", id, "--data", dir.path);
+  expect(accepted.stdout).toContain("written again from the catalog: 1");
   const rebuilt = await runNodeCommand("rebuild", "--data", dir.path);
   expect(rebuilt.stderr).toContain("a line of the journal cannot be read");
-  expect(rebuilt.stdout).toContain("3 files, 90 captures; 1 files were not in the journal");
+  expect(rebuilt.stdout).toContain("3 files, 90 captures; 0 files were not in the journal");
   await withArchive(dir.path, async (archive) => expect(await answersOf(archive, FILES)).toEqual(before));
 });
 

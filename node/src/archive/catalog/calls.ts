@@ -172,7 +172,16 @@ export type CatalogWrites = {
   readonly skip: (journalEnd: number) => void;
   /** Appends lines from another journal, of which this one is a prefix. `unread` then returns them. */
   readonly follow: (input: JournalLines) => void;
+  /** @returns the values that were stored */
+  readonly restate: (input: Restatement) => readonly Edit[];
 };
+
+/** Lines that repeat what the catalog knows, for a journal that has lost it. */
+export interface Restatement {
+  readonly lines: readonly (JournalEntry | Withdrawal | Edit)[];
+  /** The catalog's offset when they were read. A line is left out if a later one has the same subject. */
+  readonly since: number;
+}
 
 /** Complete journal lines, exactly as stored. */
 export interface JournalLines {

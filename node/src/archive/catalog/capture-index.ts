@@ -19,6 +19,7 @@ import type {
   Committed,
   JournalLines,
   NewReading,
+  Restatement,
   ScanInput,
   ScanPosition,
   Withdraw,
@@ -141,6 +142,11 @@ export class CaptureIndex implements CaptureReader {
   /** See `CatalogWrites`. @throws as `commit` */
   replaceReading(reading: NewReading): Promise<number | undefined> {
     return this.#write((limit) => this.#checked(this.#writer).call("replaceReading", reading, limit));
+  }
+
+  /** See `CatalogWrites`. @throws as `edit` */
+  restate(restatement: Restatement): Promise<ReturnType<CatalogWrites["restate"]>> {
+    return this.#writeEvenIfFull((limit) => this.#checked(this.#writer).call("restate", restatement, limit));
   }
 
   /** For what may restrict or delete. New files never get the reserve. */

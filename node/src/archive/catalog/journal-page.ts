@@ -4,6 +4,7 @@
  */
 import { hash } from "node:crypto";
 import { closeSync, openSync, readSync } from "node:fs";
+import type { ByteRange } from "./journal-digests.ts";
 
 /** A position in a journal. */
 export interface JournalPosition {
@@ -21,6 +22,9 @@ export interface JournalPage {
 
 /** Covers several lines. */
 const MARKED_BYTES = 4_096;
+
+/** The bytes on which the mark of a position depends. */
+export const markedRange = (end: number): ByteRange => ({ start: Math.max(0, end - MARKED_BYTES), end });
 
 export const JOURNAL_START: JournalPosition = { bytes: 0, mark: hash("sha256", "") };
 
@@ -75,7 +79,7 @@ function markAt(file: number, end: number): string {
 }
 
 function markedBytes(file: number, end: number): Buffer {
-  return readAt(file, Math.max(0, end - MARKED_BYTES), end);
+  return readAt(file, markedRange(end).start, end);
 }
 
 function readAt(file: number, start: number, end: number): Buffer {

@@ -10,6 +10,15 @@ import { closeSync, fstatSync, fsyncSync, ftruncateSync, openSync, readSync, wri
 import { type FileOrigin, readOrigin } from "../../contract/file-origin.ts";
 import { isSha256Hex } from "../../contract/sha256-hex.ts";
 import { type Cause, type Decider, readCause } from "../../contract/withdrawal-cause.ts";
+import {
+  type DigestRecord,
+  indexAfter,
+  JournalDigests,
+  readRange,
+  recordsOf,
+  truncateDigests,
+  writeAt,
+} from "./journal-digests.ts";
 
 /** The metadata of a file that cannot be derived from its content. */
 export interface JournalEntry {
@@ -66,13 +75,22 @@ const READ_BYTES = 1 << 16;
 
 export class Journal {
   readonly #file: number;
+  readonly #path: string;
+  readonly #keepsDigests: boolean;
 
-  /** Truncates a last line that a crash left incomplete. */
-  constructor(path: string) {
+  /** Truncates a last line that a crash left incomplete. @param keepsDigests - for the one writer of an archive's journal */
+  constructor(path: string, { keepsDigests = false } = {}) {
     this.#file = openSync(path, "a+");
+    this.#path = path;
+    this.#keepsDigests = keepsDigests;
     const bytes = this.bytes;
+    using digests = new JournalDigests(path);
+    // A line that has a digest was complete, so the lack of its line feed is damage.
+    const digested = digests.lastWithin(bytes)?.end ?? 0;
+    if (this.#endOfLastLine(bytes) < digested) this.#endLineAt(digested);
     const whole = this.#endOfLastLine(bytes);
     if (whole < bytes) ftruncateSync(this.#file, whole);
+    if (keepsDigests) this.#addDigests(digests, digests.truncate(whole), whole);
   }
 
   /** Length of all whole lines. */
@@ -87,12 +105,20 @@ export class Journal {
 
   /** Appends whole lines as they are. They are on disk when this returns. */
   appendLines(lines: Uint8Array): void {
+    const start = this.bytes;
+    using digests = this.#keepsDigests ? new JournalDigests(this.#path) : undefined;
+    const last = digests?.truncate(start);
+    // Damage must not swallow the new line.
+    if (last?.end === start && readRange(this.#file, { start: start - 1, end: start })[0] !== 10)
+      this.#endLineAt(start);
     for (let at = 0; at < lines.length; ) at += writeSync(this.#file, lines, at);
     fsyncSync(this.#file);
+    if (digests !== undefined) this.#addDigests(digests, last, start, lines);
   }
 
   /** Removes everything that was appended since the journal had this length. */
   truncate(bytes: number): void {
+    if (bytes < this.bytes) truncateDigests(this.#path, bytes);
     ftruncateSync(this.#file, bytes);
     fsyncSync(this.#file);
   }
@@ -108,20 +134,33 @@ export class Journal {
   }
 
   /** The whole lines between two offsets, some at a time. */
-  *chunks(start: number, end: number): Generator<{ readonly lines: Buffer; readonly offset: number }, void> {
-    for (let offset = start, wanted = READ_BYTES; offset < end; ) {
-      const buffer = Buffer.allocUnsafe(Math.min(wanted, end - offset));
-      const read = readSync(this.#file, buffer, 0, buffer.length, offset);
-      const whole = buffer.subarray(0, read).lastIndexOf(10) + 1;
-      if (whole === 0 && read < wanted) return;
-      if (whole === 0) wanted *= 2;
-      else yield { lines: buffer.subarray(0, whole), offset };
-      offset += whole;
-    }
+  chunks(start: number, end: number): ReturnType<typeof journalChunks> {
+    return journalChunks(this.#file, start, end);
   }
 
   close(): void {
     closeSync(this.#file);
+  }
+
+  /** Adds late digests for the lines between the last record and `start`, and then the digests of the new lines. */
+  #addDigests(digests: JournalDigests, last: DigestRecord | undefined, start: number, added?: Uint8Array): void {
+    let index = indexAfter(last);
+    try {
+      for (const { lines, offset } of this.chunks(last?.end ?? 0, start)) {
+        const records = recordsOf(lines, { start: offset, index, isLate: true });
+        digests.write(records);
+        index += records.length;
+      }
+      if (added !== undefined) digests.write(recordsOf(added, { start, index, isLate: false }));
+    } catch {
+      // A full volume must not prevent a start or a takedown. Checks count the lines as unverified, and the next write catches up.
+    }
+  }
+
+  /** Opens the file again, because `#file` can only append. */
+  #endLineAt(end: number): void {
+    using opened = new DisposableStack();
+    writeAt(opened.adopt(openSync(this.#path, "r+"), closeSync), Buffer.from("\n"), end - 1);
   }
 
   #endOfLastLine(bytes: number): number {
@@ -134,6 +173,23 @@ export class Journal {
       end = start;
     }
     return 0;
+  }
+}
+
+/** Like `Journal.chunks`, for a reader. */
+export function* journalChunks(
+  file: number,
+  start: number,
+  end: number,
+): Generator<{ readonly lines: Buffer; readonly offset: number }, void> {
+  for (let offset = start, wanted = READ_BYTES; offset < end; ) {
+    const buffer = Buffer.allocUnsafe(Math.min(wanted, end - offset));
+    const read = readSync(file, buffer, 0, buffer.length, offset);
+    const whole = buffer.subarray(0, read).lastIndexOf(10) + 1;
+    if (whole === 0 && read < wanted) return;
+    if (whole === 0) wanted *= 2;
+    else yield { lines: buffer.subarray(0, whole), offset };
+    offset += whole;
   }
 }
 
@@ -158,6 +214,11 @@ export function parseLine(line: string): Omit<JournalLine, "end"> {
   } catch {
     return UNREADABLE;
   }
+}
+
+export function isReadable(line: string): boolean {
+  const { entry, withdrawal, edit } = parseLine(line);
+  return (entry ?? withdrawal ?? edit) !== undefined || line.trim() === "";
 }
 
 function decisionIn({ replacedBy, cause, by, isDateUnknown }: Partial<Withdrawal>): Partial<Withdrawal> {

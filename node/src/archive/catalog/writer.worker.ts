@@ -8,6 +8,7 @@ import type { DatabaseSync } from "node:sqlite";
 import { threadMain } from "../../platform/threads/this-thread.ts";
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import { followJournal } from "../history/history-table.ts";
+import { dropOutdatedDigests, noteDigested } from "../journal-fixity/outdated-digests.ts";
 import { checkDatabase, inTransaction, openForWriting, prepared } from "../storage/database.ts";
 import { StorageError, storageErrorOf } from "../storage/errors.ts";
 import { limitPageCache } from "../storage/page-caches.ts";
@@ -19,15 +20,17 @@ import { readSpool } from "./capture-spool.ts";
 import { applySkippedEdits, storeEdit } from "./edits.ts";
 import { type Edit, Journal, type JournalEntry, type Withdrawal } from "./journal.ts";
 import { journalBytes } from "./journal-bytes.ts";
+import { editKey } from "./journal-state.ts";
 import { countNotes, indexNotes } from "./notes.ts";
 import { namedEntries, rename } from "./same-name.ts";
 import { MIGRATIONS, UPDATE_TIMES } from "./schema.ts";
-import { type SupersededLines, supersededLines } from "./superseded-lines.ts";
+import { keyOf, type SupersededLines, supersededLines } from "./superseded-lines.ts";
 import { deleteBlob, recordWithdrawal } from "./withdrawal.ts";
 
 /** Records the journal offset up to which lines are applied. */
 function advance(database: DatabaseSync, journalEnd: number): void {
   prepared(database, "UPDATE meta SET value = ? WHERE name = 'journal_bytes'").run(String(journalEnd));
+  noteDigested(database, journalEnd);
 }
 
 const KNOWN =
@@ -139,12 +142,14 @@ export const main = await threadMain((files: CatalogFiles) => {
     const database = opening.use(openForWriting(files.database, MIGRATIONS));
     if (isChecked) checkDatabase(database, files.database);
     limitPageCache(database, "bulkWriter");
-    const journal = opening.adopt(new Journal(files.journal), (one) => one.close());
+    const isFromEarlierRelease = dropOutdatedDigests(database, files.journal);
+    const journal = opening.adopt(new Journal(files.journal, { keepsDigests: true }), (one) => one.close());
     if (journal.bytes < journalBytes(database)) {
       const reason = "it is shorter than the offset recorded in the catalog";
       throw new StorageError("INDEX_DAMAGED", { file: files.journal, reason });
     }
     inTransaction(database, () => {
+      if (isFromEarlierRelease) noteDigested(database, journalBytes(database));
       indexNotes(database);
       applySkippedEdits(database, journal);
       followJournal(database, journal, journalBytes(database));
@@ -254,6 +259,18 @@ export const main = await threadMain((files: CatalogFiles) => {
       write(edits, journalEnd, (database) => {
         for (const edit of edits) storeEdit(database, edit);
       });
+    },
+    restate: ({ lines, since }) => {
+      const subjectOf = (line: JournalEntry | Withdrawal | Edit | undefined) =>
+        line && ("kind" in line ? editKey(line) : keyOf(line));
+      const later = open().journal.linesFrom(since);
+      const changed = new Set(later.map(({ entry, withdrawal, edit }) => subjectOf(entry ?? withdrawal ?? edit)));
+      const current = lines.filter((line) => !changed.has(subjectOf(line)));
+      const edits = current.filter((line) => "kind" in line);
+      write(current, undefined, (database) => {
+        for (const edit of edits) storeEdit(database, edit);
+      });
+      return edits;
     },
     unread: (limit) => {
       const { database, journal } = open();

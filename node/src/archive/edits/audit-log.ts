@@ -98,6 +98,8 @@ export type ChangeAction =
   | "initialize-folder"
   | "import-unknown-files"
   | "dismiss-unknown-files"
+  | "repair-journal"
+  | "accept-journal"
   | "restore-backup"
   | "save-session"
   | "remove-session"

@@ -15,6 +15,7 @@ import type { Logger } from "../../platform/observability/logging.ts";
 import { background } from "../../platform/scheduling/background.ts";
 import { backoffMs } from "../../platform/scheduling/backoff.ts";
 import type { ArchiveServices } from "../archive.ts";
+import { damageError, WHOLE_JOURNAL } from "../journal-fixity/damaged-lines.ts";
 import { ReplicaProgress } from "../replica/progress.ts";
 import { commonLength, type HandOverParts, handOver } from "./hand-over.ts";
 import { isJoined } from "./roles.ts";
@@ -25,7 +26,7 @@ export interface RejoinParts extends Pick<HandOverParts, "connection" | "credent
   readonly assignment: PrimaryAssignment;
   /** Whether this member is the former primary, which has stepped down. */
   readonly isReleased: boolean;
-  readonly services: Pick<ArchiveServices, "journal" | "stored">;
+  readonly services: Pick<ArchiveServices, "journal" | "journalFixity" | "stored">;
   readonly state: NodeState;
   readonly logger: Pick<Logger, "warn">;
   /** Closes and reopens the archive. Aborts the signal of `start`. */
@@ -81,6 +82,9 @@ async function rejoin(parts: RejoinParts, signal: AbortSignal): Promise<void> {
 async function reconcile(parts: RejoinParts, note: Report, signal: AbortSignal): Promise<void> {
   const { dataDir, assignment, services, primary, logger } = parts;
   const { journal } = dataFiles(dataDir);
+  // A damaged line would look like the beginning of another history, and be handed over.
+  const damaged = await services.journalFixity.repairRange(WHOLE_JOURNAL, signal);
+  if (damaged.length > 0) throw damageError(damaged);
   const { bytes } = await services.journal.place(signal);
   const common = await commonLength(journal, bytes, primary, signal);
   if (common === bytes) {

@@ -6,6 +6,7 @@ import { pipeline } from "node:stream/promises";
 import { dataFiles, filesKeptAs } from "../../platform/config/data-files.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import { syncFolder } from "../../platform/files/folder-sync.ts";
+import { truncateDigests } from "../catalog/journal-digests.ts";
 
 interface StoredTerm {
   readonly joined: number;
@@ -44,6 +45,7 @@ export async function finishRewind(dataDir: string): Promise<void> {
   // Without its memory, the replica serves readers only after it has caught up.
   for (const file of [...indexes, replica]) await rm(file, { force: true });
   await syncFolder(dataDir);
+  truncateDigests(journal, rewindTo);
   await using file = await open(journal, "r+");
   await file.truncate(rewindTo);
   await file.sync();

@@ -12,7 +12,7 @@ import { background } from "../../platform/scheduling/background.ts";
 import { backoffMs } from "../../platform/scheduling/backoff.ts";
 import type { JournalPage, JournalPosition, JournalService } from "../archive.ts";
 import { JOURNAL_START } from "../catalog/journal-page.ts";
-import { StorageError } from "../storage/errors.ts";
+import { isJournalDamage, StorageError } from "../storage/errors.ts";
 import { estimateLines, lastLines, lineGroups } from "./line-groups.ts";
 import type { PendingRestrictions } from "./pending-restrictions.ts";
 import type { Primary } from "./primary.ts";
@@ -131,6 +131,8 @@ export class Follower implements Component {
         if (signal.aborted) return;
         await this.#readAhead(signal);
         await this.#parts.restrictions.closeIfPending();
+        // The lines that the primary cannot serve may be restrictions.
+        if (isJournalDamage(error)) await this.#parts.restrictions.close();
         this.#failed(error);
         failures += 1;
         pauseMs = backoffMs(RETRY, failures);

@@ -4,6 +4,7 @@ import { Readable } from "node:stream";
 import { json } from "node:stream/consumers";
 import {
   type IndexSnapshot,
+  JOURNAL_DAMAGED_HEADER,
   JOURNAL_END_HEADER,
   JOURNAL_WAIT_SECONDS,
   MEMBER_PATHS,
@@ -15,6 +16,7 @@ import type { MemberConnection, MemberResponse } from "../../platform/outgoing/m
 import type { JournalPage, JournalPosition } from "../archive.ts";
 import type { FileContent } from "../ingest/ingest-lines.ts";
 import type { SharedPlace } from "../locations/in-place/shared-places.ts";
+import { StorageError } from "../storage/errors.ts";
 
 interface RequestedPosition extends JournalPosition {
   /** After a promotion, a position that the primary lacks is expected, and no sign that it lost files. */
@@ -69,6 +71,8 @@ export function createPrimary(
       const lines = Buffer.concat(await response.body.toArray({ signal }));
       if (response.status === 204) return { lines, end: after.bytes };
       if (response.status === 410) return undefined;
+      if (response.headers[JOURNAL_DAMAGED_HEADER] !== undefined)
+        throw new StorageError("JOURNAL_DAMAGED", { reason: "at the other member" });
       if (response.status !== 200) throw refusal(response.status, "its journal");
       return { lines, end: Number(response.headers[JOURNAL_END_HEADER]) };
     },

@@ -9,7 +9,11 @@ export type { FetchFile, JournalLines, JournalPage, JournalPosition };
 export interface JournalService {
   /** The end of the journal. First completes a failed `take`, and throws `StorageError` if that fails again. */
   place(signal: AbortSignal): Promise<JournalPosition>;
-  /** The lines after a position; `undefined` if the journal up to there is not a prefix of this one. */
+  /**
+   * The intact lines after a position; `undefined` if the journal up to there is not a prefix of this one.
+   *
+   * @throws {StorageError} `JOURNAL_DAMAGED` if damage at the position cannot be repaired
+   */
   page(after: JournalPosition, signal: AbortSignal): Promise<JournalPage | undefined>;
   /**
    * Applies lines of the primary's journal, and fetches their files. Only one call may run at a time, and nothing else

@@ -6,6 +6,9 @@ export const StorageError = errorKind("StorageError", {
   /** An index file is corrupt. */
   INDEX_DAMAGED: ({ file, reason }: { file: string; reason: string }) =>
     `${file} is damaged (${reason}): stop the node and run archive-node rebuild --data DIR; no archived file is lost`,
+  /** Lines of the journal have changed since they were written. */
+  JOURNAL_DAMAGED: ({ reason }: { reason: string }) =>
+    `the journal is damaged (${reason}), so restrictions could be lost: run archive-node journal repair`,
   /** A later version of the program wrote the index file, in a form this one does not know. */
   INDEX_NEWER: ({ file, version, known }: { file: string; version: number; known: number }) =>
     `${file} was written by a later version of archive-node (schema ${version}, this one knows up to ${known}): run that` +
@@ -59,6 +62,9 @@ export const StorageError = errorKind("StorageError", {
     `the index did not respond within ${Math.round(afterMs / 1000)} s: check the volume and what else uses it`,
 });
 export type StorageError<Code = string> = Extract<typeof StorageError.prototype, { code: Code }>;
+
+export const isJournalDamage = (error: unknown): boolean =>
+  error instanceof StorageError && error.code === "JOURNAL_DAMAGED";
 
 const FILE_FAULTS: ReadonlySet<StorageError["code"]> = new Set([
   "BLOB_MISSING",

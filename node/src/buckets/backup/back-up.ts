@@ -13,6 +13,7 @@ import { openBucketOfSecret } from "../../archive/bucket/open-bucket.ts";
 import { inParts, PART_BYTES, sendFile } from "../../archive/bucket/send-file.ts";
 import { journalPart } from "../../archive/catalog/journal-state.ts";
 import { keyOf } from "../../archive/catalog/superseded-lines.ts";
+import { requireIntactLines } from "../../archive/journal-fixity/damaged-lines.ts";
 import type { SealedSecret } from "../../archive/secrets/sealed-secrets.ts";
 import type { SecretStore } from "../../archive/secrets/secret-store.ts";
 import { StorageError } from "../../archive/storage/errors.ts";
@@ -111,6 +112,8 @@ export async function backUp(parts: BackupParts, signal: AbortSignal): Promise<M
   const sending = { ...parts, at, bucket, end, sealed, origin, ownJournal, previous: backups.at(-1) };
   const { unheld, ...omissions } = await sendArchive(sending, signal);
   parts.onComplete();
+  // No backup expires for one whose journal was damaged while it was sent.
+  await requireIntactLines(parts.journal, signal);
   await removeOldBackups(
     { bucket, archive, keep: place, at, ownJournal, unheld, expire: parts.expire, nowMs: Date.parse(parts.at) },
     signal,
@@ -175,6 +178,8 @@ async function sendArchive(parts: Sending, signal: AbortSignal): Promise<Sent> {
     ...(lists && { lists }),
     origin,
   };
+  // Sending the files can take hours. The summary must not vouch for damage from that time.
+  await requireIntactLines(journal, signal);
   await writeSummary(bucket, { archive, at }, summary, signal);
   if (parts.sealed.length > 0) {
     const body = Readable.from([Buffer.from(JSON.stringify(parts.sealed))]);

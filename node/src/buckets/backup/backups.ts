@@ -42,6 +42,7 @@ export interface BackupsParts {
   readonly collectionList: Pick<ArchiveServices["collectionList"], "declared">;
   readonly secrets: SecretStore;
   readonly survey: Survey;
+  readonly journalFixity: Pick<ArchiveServices["journalFixity"], "requireIntact" | "onIntact">;
   readonly nodeId: () => string;
   /** The node id of the archive, and its former ones. */
   readonly ownIds: () => readonly string[];
@@ -238,6 +239,10 @@ class ScheduledBackups implements Backups {
     const wakeForRequest = (): void => {
       if (this.#isNew(requests.current()?.backup)) this.#backups?.runNow();
     };
+    this.#parts.journalFixity.onIntact(() => {
+      this.checkAgain();
+      if (needsRetry(this.#last) && this.#running === undefined) this.#backups?.runNow();
+    });
     requests.onChange(wakeForRequest);
     wakeForRequest();
     this.#publish();
@@ -428,11 +433,12 @@ function reportAfter(
 }
 
 async function attempt(
-  { collectionList, stored, secrets, survey, logger, unlessRead, recoverRestrictions }: BackupsParts,
+  { collectionList, stored, secrets, survey, logger, unlessRead, recoverRestrictions, journalFixity }: BackupsParts,
   run: Omit<BackupParts, "collections" | "stored" | "secrets" | "survey" | "expire">,
   signal: AbortSignal,
 ): Promise<Outcome> {
   try {
+    await journalFixity.requireIntact(signal);
     await recoverRestrictions(signal);
     // Loaded lazily: most nodes have no backups, and the S3 client takes memory and time to load.
     const { backUp } = await import("./back-up.ts");

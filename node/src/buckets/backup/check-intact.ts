@@ -1,11 +1,12 @@
 /** Refuses to restore from damaged journals: skipping a line could lose a file, or undo a takedown. */
 import { createHash } from "node:crypto";
 import type { Readable } from "node:stream";
-import { parseLine } from "../../archive/catalog/journal.ts";
+import { isReadable } from "../../archive/catalog/journal.ts";
 import type { BackupReader } from "./backup-reader.ts";
 import { type StoredBackup, summaryKey } from "./bucket-layout.ts";
 import { BackupError } from "./errors.ts";
 import { laterBackups } from "./later-restrictions.ts";
+import { matchesDigest } from "./restriction-digests.ts";
 import type { SelectedBackup } from "./select-backup.ts";
 
 /**
@@ -84,15 +85,12 @@ async function checkRestrictions(reader: BackupReader, backup: StoredBackup): Pr
     [backup.successor, "restrictions"] as const,
   ]) {
     const lines = await reader.restrictions({ ...backup, [other]: undefined });
-    if (object !== undefined && !lines.split("\n").every(isReadable))
+    if (object !== undefined && !lines.split("\n").every(isIntactLine))
       throw new BackupError("DAMAGED_RECORD", { key: object.key, dispensable: "its unreadable lines" });
   }
 }
 
-export function isReadable(line: string): boolean {
-  const { entry, withdrawal, edit } = parseLine(line);
-  return (entry ?? withdrawal ?? edit) !== undefined || line.trim() === "";
-}
+export const isIntactLine = (line: string): boolean => isReadable(line) && matchesDigest(line.trimEnd());
 
 async function digestOf(content: AsyncIterable<Buffer>, bytes: number): Promise<string> {
   const hash = createHash("sha256");

@@ -8,13 +8,17 @@ import { appendFile, rename, rm } from "node:fs/promises";
 import { Readable } from "node:stream";
 import { READ_ONLY } from "../../archive/bucket/access.ts";
 import { namedArchive, openBucketOfSecret } from "../../archive/bucket/open-bucket.ts";
+import { catalogFiles } from "../../archive/catalog/calls.ts";
 import { type Edit, parseLine } from "../../archive/catalog/journal.ts";
+import { truncateDigests } from "../../archive/catalog/journal-digests.ts";
 import type { JournalPosition } from "../../archive/catalog/journal-page.ts";
 import { editKey, finalState } from "../../archive/catalog/journal-state.ts";
 import { RESTRICTING_KINDS, restrictedEdits } from "../../archive/edits/merge-edits.ts";
 import { type JournalHistory, mergeJournals, readJournal } from "../../archive/history/merge-journal.ts";
 import { outcomesOf } from "../../archive/history/merge-outcome.ts";
 import { closedIfDisputed } from "../../archive/history/merge-values.ts";
+import { requireIntactLines } from "../../archive/journal-fixity/damaged-lines.ts";
+import { prepareStoppedJournal } from "../../archive/journal-fixity/inspect-journal.ts";
 import { isNameUnknown, type ReplicaSource } from "../../archive/replica/primary-recovery.ts";
 import type { SecretStore } from "../../archive/secrets/secret-store.ts";
 import { leftOutMessage } from "../../contract/backup-messages.ts";
@@ -77,6 +81,11 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
   // An archive without files gets here at each start, and its own backup would undo its later changes.
   if ((await readIfExists(journal)) && !hasFiles) return;
   logger.info({ archive: backup.archive, backupOf: backup.at }, "restoring a backup");
+  if (await readIfExists(journal)) {
+    // The settings in this journal become a part of the restored one.
+    prepareStoppedJournal(catalogFiles(dataDir));
+    await requireIntactLines(journal, signal);
+  }
   const draft = `${journal}.restored`;
   const mayBeContinued = (end: JournalPosition) => mayBeContinuedByReplica(parts, end, signal);
   const drafted = await draftRestore({ bucket, reader, selected, draft, mayBeContinued }, signal);
@@ -111,6 +120,7 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
   const { report } = drafted.later;
   if (report.leftOut) logger.warn(leftOutMessage(report.leftOut));
   await recordRestoredBackup(dataDir, backup, await reader.summary(backup), report, own);
+  truncateDigests(journal, 0);
   await rename(draft, journal);
   await syncFolder(dataDir);
   await files.installIndexes?.();

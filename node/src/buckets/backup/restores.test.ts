@@ -27,6 +27,7 @@ test.each([
       return [];
     },
     onRestored: cancel,
+    journalFixity: { repair: async () => ({}) },
     requests: { current: () => undefined, onChange: () => undefined },
     logger: { info: () => undefined, error: () => undefined },
     backupEnded: async () => undefined,

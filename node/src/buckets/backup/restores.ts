@@ -1,5 +1,6 @@
 /** Runs restores into the running archive, one at a time: those that the federation document requests, and those of the command line. */
 import { randomUUID } from "node:crypto";
+import { type JournalFixity, refuseDamage } from "../../archive/journal-fixity/journal-fixity.ts";
 import {
   type RestoredBackup,
   type RestoreReport,
@@ -21,6 +22,7 @@ import type { RestoreMissingParts, RestoreProgress } from "./restore-missing.ts"
 import { readRestoredBackup } from "./restored-backup.ts";
 
 export interface RestoresParts extends Pick<RestoreMissingParts, "services" | "secrets" | "beforeWithdrawals"> {
+  readonly journalFixity: Pick<JournalFixity, "repair">;
   readonly config: NodeConfig;
   readonly nodeId: () => string;
   readonly ownIds: () => readonly string[];
@@ -176,6 +178,7 @@ export class Restores implements Component {
       const folder = from ?? config.backup?.destination;
       if (folder === undefined) throw new BackupError("NO_SOURCE", {});
       await unlessAborted(backupEnded(), signal);
+      refuseDamage(await this.#parts.journalFixity.repair(signal));
       const { restoreMissing } = await import("./restore-missing.ts");
       const { journal } = dataFiles(config.dataDir);
       const own = { nodeId: nodeId(), name: config.name, namespace: config.namespace };

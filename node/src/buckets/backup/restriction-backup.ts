@@ -19,6 +19,7 @@ import { eventDecoder } from "../../archive/history/decode.ts";
 import { mergeJournals, readJournal } from "../../archive/history/merge-journal.ts";
 import { outcomesOf } from "../../archive/history/merge-outcome.ts";
 import { closedIfDisputed } from "../../archive/history/merge-values.ts";
+import { maskDamage } from "../../archive/journal-fixity/damaged-lines.ts";
 import type { BackupLocation } from "../../contract/bucket-fields.ts";
 import { COLLECTIONS } from "../../contract/settings/collections.ts";
 import { type BackupReader, readBackups, readCurrent } from "./backup-reader.ts";
@@ -27,6 +28,7 @@ import { knownFacts } from "./continuity.ts";
 import { type ArchiveName, readHistory } from "./history.ts";
 import { namesFiles } from "./journal-lines.ts";
 import { OwnJournal } from "./own-journal.ts";
+import { withDigest } from "./restriction-digests.ts";
 
 interface Parts {
   /** Path of the journal. */
@@ -107,7 +109,7 @@ export class RestrictionBackup {
     );
     const key = (ownIds.includes(backup.archive) ? restrictionsKey : successorKey)(backup.archive, backup.at);
     // Read each time, because a former primary may have added lines.
-    const text = (await readCurrent(bucket, key, signal)) + due.map(lineText).join("");
+    const text = (await readCurrent(bucket, key, signal)) + due.map(lineText).map(withDigest).join("");
     await bucket.write(key, inParts(Readable.from([Buffer.from(text)]), PART_BYTES), signal);
     this.#unsent = [...waiting];
     return true;
@@ -144,6 +146,7 @@ export class RestrictionBackup {
     let rest = Buffer.alloc(0);
     for await (const chunk of journalPart(journal, this.#readBytes) as AsyncIterable<Buffer>) {
       const bytes = Buffer.concat([rest, chunk]);
+      maskDamage(journal, bytes, this.#readBytes);
       // The last line may still be incomplete.
       const length = bytes.lastIndexOf("\n") + 1;
       this.#unsent.push(...select(bytes.subarray(0, length), this.#readBytes).filter((line) => this.#isWanted(line)));

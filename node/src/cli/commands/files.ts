@@ -8,6 +8,7 @@ import { archiveCommand } from "../archive-command.ts";
 import { warn } from "../command-io.ts";
 import type { Commands } from "../declaration.ts";
 import { columnsOf, tableOf } from "../table.ts";
+import { journalExitCode, journalText } from "./journal.ts";
 import { otherFileWarnings } from "./other-files.ts";
 import { printPeerNames } from "./peer-operands.ts";
 
@@ -121,7 +122,7 @@ export const COMMANDS: Commands = {
     isLocalOnly: true,
     description:
       "Reads all stored files in full, also from buckets and sources, and lists those that are missing or damaged. " +
-      "The node repairs them from its peers. Also checks the keys in the data folder. Needs a running node. Exits with 1 if some are not repaired yet. " +
+      "The node repairs them from its peers. Also checks the keys in the data folder. Also checks the journal. Needs a running node. Exits with 1 if something is not repaired yet. " +
       "In an archive with read replicas, it checks only the pod in which it runs.",
     run: async (_input, { call, show }) => {
       const result = await call("verify", {});

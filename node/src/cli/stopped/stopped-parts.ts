@@ -8,7 +8,7 @@ import { OperationError } from "../../operations/errors.ts";
 import { invoke, LOCAL_USER } from "../../operations/invoke.ts";
 import type { AnyOperation, StoppedPart } from "../../operations/operation.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
-import { lastRun } from "../../start/archive/last-run.ts";
+import { lastRun, stoppedConfig } from "../../start/archive/last-run.ts";
 
 export interface StoppedFolder {
   readonly dataDir: string;
@@ -43,6 +43,15 @@ const PARTS: Readonly<Record<StoppedPart, (folder: StoppedFolder) => Promise<obj
     const { folderLists } = await import("../../buckets/backup/lists/folder-lists.ts");
     const { services } = folder.opened.use(await openStoppedArchive(folder.dataDir));
     return { ...(await PARTS.nothing(folder)), writeFolderLists: folderLists(services, folder.dataDir, true) };
+  },
+
+  journal: async ({ dataDir }) => {
+    const { stoppedJournalFixity } = await import("../../start/archive/journal-fixity.ts");
+    const { createLogger } = await import("../../platform/observability/logging.ts");
+    if (!existsSync(dataFiles(dataDir).journal))
+      throw new OperationError("REFUSED", { message: `${dataDir} has no journal` });
+    const logger = createLogger("warn", (await stoppedConfig(dataDir)).name);
+    return { journalFixity: stoppedJournalFixity(dataDir, (await lastRun(dataDir)).backups, logger) };
   },
 
   sessions: async ({ dataDir, isManaged }) =>

@@ -4,6 +4,7 @@ import { CopyMapSchema, FileCopiesSchema, nodeIds } from "../../contract/copy-ma
 import { count, list, text } from "../../contract/schema-fields.ts";
 import { TransferProgressSchema } from "../../contract/transfer-progress.ts";
 import { CollectionName, Hash } from "../../web/responses/schemas.ts";
+import { JournalCheckSchema } from "../journal/schemas.ts";
 
 export const CopiesSchema = Type.Object({
   ...CopyMapSchema.properties,
@@ -30,6 +31,7 @@ export const StoredFilesCheck = Type.Object({
     "Files that are not repaired yet; at most a thousand",
   ),
   damagedKeys: Type.Optional(list(text("What is wrong"), "Key files that are missing or damaged, if there are any")),
+  journal: Type.Optional(JournalCheckSchema),
   member: Type.Optional(Type.Literal("replica", { description: "A read replica has checked only its own files" })),
 });
 

@@ -3,6 +3,7 @@ import type { FastifyRequest } from "fastify";
 import { campaignDecisions } from "../campaigns/decisions.ts";
 import { inheritedRuleDecisions } from "../collection-settings/decisions.ts";
 import { groupDecisions } from "../groups/decision-items.ts";
+import { journalDecisions } from "../journal/decisions.ts";
 import { mirrorDecisions } from "../mirrors/decisions.ts";
 import type { FeatureOptions } from "../options.ts";
 import { peerDecisions } from "../peers/decisions.ts";
@@ -14,6 +15,7 @@ import type { DecisionSource } from "./decision.ts";
 import { type DecisionList, gatherDecisions, queryOf } from "./decision-list.ts";
 
 const SOURCES: Readonly<Record<string, DecisionSource<FeatureOptions>>> = {
+  journal: journalDecisions,
   "withdrawal-requests": withdrawalDecisions,
   groups: ({ groups }, query) => groups.views().flatMap((view) => groupDecisions(view, query)),
   mirrors: mirrorDecisions,

@@ -4,7 +4,9 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyRequest } from "fastify";
 import Type from "typebox";
 import type { HoldingQueries, JournalService, StoredFiles } from "../../archive/archive.ts";
+import { isJournalDamage } from "../../archive/storage/errors.ts";
 import {
+  JOURNAL_DAMAGED_HEADER,
   JOURNAL_END_HEADER,
   JOURNAL_WAIT_SECONDS,
   MEMBER_NAME_HEADER,
@@ -61,13 +63,18 @@ export const memberRoutes: FastifyPluginAsyncTypebox<MemberRoutesOptions> = asyn
       noteJournalReader(request);
       // Subscribes before the journal is read, so that a line appended meanwhile is not missed.
       const appended = holdings.nextChange();
-      let page = await journal.page({ bytes, mark }, signal);
+      const read = () =>
+        journal.page({ bytes, mark }, signal).catch((error: unknown) => {
+          if (isJournalDamage(error)) reply.header(JOURNAL_DAMAGED_HEADER, "true");
+          throw error;
+        });
+      let page = await read();
       if (page?.lines.length === 0 && wait > 0) {
         // With an empty response, the replica would poll in a tight loop.
         if (draining.aborted)
           throw new HttpProblem("draining", "there are no new journal lines, and the primary is shutting down");
         await untilAborted(appended, anySignal([signal, draining, AbortSignal.timeout(wait * 1_000)]));
-        page = await journal.page({ bytes, mark }, signal);
+        page = await read();
       }
       if (page === undefined) {
         reportUnknownPosition(request.query);

@@ -63,9 +63,11 @@ export class ProblemList {
     // A feature that knows a code describes its problems better than the component's single line.
     const codes = new Set<ProblemCode>(described.map(({ code }) => code).filter((code) => code !== "check-failed"));
     const reported = this.#parts.state.problems.filter(({ code }) => !codes.has(code));
-    return [...reported.map((one) => reportedProblem(one, language)), ...described].sort(
-      (one, other) => rankOf(one) - rankOf(other),
-    );
+    // A damaged journal seems not to continue its backups, and the remedy for that would let the intact ones expire.
+    const isJournalDamaged = reported.some(({ code }) => code === "journal-damaged");
+    return [...reported.map((one) => reportedProblem(one, language)), ...described]
+      .filter(({ code }) => !(isJournalDamaged && code === "backup-uncontinued"))
+      .sort((one, other) => rankOf(one) - rankOf(other));
   }
 
   /**

@@ -270,10 +270,15 @@ export const FILE_STATES = {
     keep: "member",
     contents: "the last promotion that the journal was checked against",
   }),
+  journalDigests: defineState({
+    file: "journal.ndjson.digests",
+    keep: "member",
+    contents: "a digest of each line, which reveals [damage in the journal](../operate/repair-journal.md)",
+  }),
   diverged: defineState({
     file: "diverged/",
     keep: "member",
-    contents: "journal lines that were handed over after a promotion",
+    contents: "journal lines that were handed over after a promotion, and copies of damaged ones",
   }),
   lacking: defineState({
     file: "lacking-files.txt",

@@ -1,5 +1,6 @@
 /** Records in the data folder how its node last ran, for commands that do not read the node's configuration. */
 import { resolve } from "node:path";
+import type { BackupLocation } from "../../contract/bucket-fields.ts";
 import type { NodeConfig, ObjectStoreConfig } from "../../contract/config-schema.ts";
 import type { OutgoingConfig } from "../../contract/outgoing-proxy.ts";
 import { embeddedConfig, type ResolvedConfig } from "../../platform/config/config.ts";
@@ -12,6 +13,8 @@ interface LastRun {
   readonly objectStore?: ObjectStoreConfig;
   /** Has no credentials either. The variables, which may have some, are not recorded. */
   readonly outgoing?: OutgoingConfig;
+  /** A folder with backups, or with the settings of their bucket. */
+  readonly backups?: BackupLocation;
   readonly isReplica?: boolean;
   /** Its keys and peers are outside its folder, as under the operator. */
   readonly isManaged?: boolean;
@@ -20,17 +23,28 @@ interface LastRun {
 const NO_RECORD = "{}";
 
 export async function recordRun(
-  { dataDir, objectStore, outgoing, files }: Pick<NodeConfig, "dataDir" | "objectStore" | "outgoing" | "files">,
+  {
+    dataDir,
+    objectStore,
+    outgoing,
+    files,
+    backup,
+  }: Pick<NodeConfig, "dataDir" | "objectStore" | "outgoing" | "files" | "backup">,
   isReplica: boolean,
 ): Promise<void> {
   const run: LastRun = {
     ...(objectStore && { objectStore: storeWithAbsolutePaths(objectStore) }),
     ...(outgoing && { outgoing: withAbsolutePaths(outgoing) }),
+    ...(backup && { backups: absoluteLocation(backup.destination) }),
     ...(isReplica && { isReplica }),
     ...(files !== undefined && resolve(files.keys) !== resolve(dataFiles(dataDir).keys) && { isManaged: true }),
   };
   const [file, text] = [dataFiles(dataDir).lastRun, JSON.stringify(run)];
   if (((await readIfExists(file)) ?? NO_RECORD) !== text) await writeDurably(file, text);
+}
+
+function absoluteLocation(location: BackupLocation): BackupLocation {
+  return typeof location === "string" ? resolve(location) : { ...location, folder: resolve(location.folder) };
 }
 
 function storeWithAbsolutePaths(store: ObjectStoreConfig): ObjectStoreConfig {

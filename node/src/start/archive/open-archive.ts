@@ -30,6 +30,7 @@ import { Room } from "../../archive/ingest/room.ts";
 import { UnfinishedFiles } from "../../archive/ingest/unfinished-files.ts";
 import { guardWrite } from "../../archive/ingest/uploads.ts";
 import { VolumeWatch } from "../../archive/ingest/volume-watch.ts";
+import { damageError, WHOLE_JOURNAL } from "../../archive/journal-fixity/damaged-lines.ts";
 import { FileLocations } from "../../archive/locations/file-locations.ts";
 import { InvitationStore } from "../../archive/settings/invitation-store.ts";
 import { PeerMarks } from "../../archive/settings/peer-marks.ts";
@@ -64,6 +65,7 @@ import { ENDED_LOGIN_KIND } from "../../web/login/ended-logins.ts";
 import { TOKEN_KIND } from "../../web/login/personal-tokens.ts";
 import { createFullText, type FullText } from "./full-text.ts";
 import { createIntegrity } from "./integrity.ts";
+import { createJournalFixity } from "./journal-fixity.ts";
 import { recordRun } from "./last-run.ts";
 import { createServices, type Engines } from "./services.ts";
 
@@ -249,6 +251,10 @@ export function openArchive(parts: ArchiveParts): Archive {
     failed: (err) => logger.warn({ err }, "could not update the list of sites"),
   });
   const edited = (taken: Parameters<Edits["updateCaches"]>[0]): void => edits.updateCaches(taken);
+  const journalFixity = createJournalFixity(parts, async (restatement) => {
+    edited(await index.restate(restatement));
+    fileEvents.notify();
+  });
   const missing = new Set<string>();
   const report = (event: RecoveryEvent) => reportRecovery(parts, missing, event);
   const knownCollections = (): readonly { readonly name: string }[] => {
@@ -264,6 +270,7 @@ export function openArchive(parts: ArchiveParts): Archive {
     volume.stop();
     await unfinished.stop();
     await watch.stop();
+    await journalFixity.stop();
     await siteList.stop();
     await fullText.stop();
     await parser.close();
@@ -291,6 +298,9 @@ export function openArchive(parts: ArchiveParts): Archive {
     await syncFolder(dataDir);
     await beginEpoch(epochs, index, logger, signal);
     await watch.load();
+    const applied = await index.read("journalPlace", undefined as never, signal);
+    const damaged = await journalFixity.repairRange({ ...WHOLE_JOURNAL, start: applied.bytes }, signal);
+    if (damaged.length > 0) throw damageError(damaged);
     await withReserve(dataDir, () => recover(deps, signal));
     await edits.start(signal);
   };
@@ -307,6 +317,7 @@ export function openArchive(parts: ArchiveParts): Archive {
     volume.start();
     watch.start();
     if (parts.isCommand === true) return;
+    journalFixity.start();
     siteList.start();
     unfinished.start();
   };
@@ -334,6 +345,7 @@ export function openArchive(parts: ArchiveParts): Archive {
       fileEvents,
       lost,
       integrity,
+      journalFixity,
       epochs,
       checksums,
       edits,

@@ -20,6 +20,7 @@ import type { Tags } from "../../archive/edits/tags.ts";
 import { FileHistory } from "../../archive/history/file-history.ts";
 import type { Room } from "../../archive/ingest/room.ts";
 import { createUploads, guardWrite } from "../../archive/ingest/uploads.ts";
+import type { JournalFixity } from "../../archive/journal-fixity/journal-fixity.ts";
 import { forgetReleased, releasedHashes } from "../../archive/locations/in-place/shared-places.ts";
 import { trackMemberState } from "../../archive/replica/member-state.ts";
 import type { OffloadService } from "../../archive/services/offload-service.ts";
@@ -80,6 +81,7 @@ export interface Engines extends FileEngines {
   readonly room: Room;
   readonly fileEvents: FileEvents;
   readonly lost: LostObjects;
+  readonly journalFixity: JournalFixity;
   readonly checksums: ChecksumThread;
   readonly edits: Edits;
   readonly tags: Tags;
@@ -164,6 +166,7 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
     stored,
     inPlace: engines.blobs.locations.inPlace,
     offloads: offloadService(engines),
+    journalFixity: engines.journalFixity,
     journal: sharedJournal({ ...engines, edited: (edits) => engines.edits.updateCaches(edits) }),
     memberState: trackMemberState({
       catalog: index,

@@ -5,11 +5,15 @@
 
 import { Readable } from "node:stream";
 import { json } from "node:stream/consumers";
+import { type AuditLogService, recordOfflineChange } from "../../archive/edits/audit-log.ts";
 import type { Verification } from "../../archive/integrity/verify-all.ts";
+import type { JournalFixity } from "../../archive/journal-fixity/journal-fixity.ts";
 import { messageOf } from "../../contract/coded-error.ts";
 import { type CommandResponse, MEMBER_PATHS } from "../../contract/member-api.ts";
+import { STRICT_SUFFIX } from "../../contract/operation-calls.ts";
 import type { NodeIdentity } from "../../federation/identity/node-identity.ts";
 import { OperationError } from "../../operations/errors.ts";
+import { dataFiles } from "../../platform/config/data-files.ts";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import type { MemberConnection } from "../../platform/outgoing/member-connection.ts";
 import type { CommandHandler } from "./command-handler.ts";
@@ -20,6 +24,9 @@ export interface ReplicaCommandParts {
   readonly identity: Pick<NodeIdentity, "keys" | "tokenFile">;
   readonly state: Pick<NodeState, "phase">;
   readonly verify: (signal: AbortSignal) => Promise<Verification>;
+  readonly dataDir: string;
+  readonly journalFixity: JournalFixity;
+  readonly isRejoining: () => Promise<boolean>;
 }
 
 /** Extra time for the primary to report its own timeout. */
@@ -28,10 +35,25 @@ const REFUSAL_MS = 5_000;
 /** The handler throws {@link OperationError}. */
 export function createReplicaHandler(parts: ReplicaCommandParts): CommandHandler {
   return async (name, params, left) => {
+    if (name.startsWith("journal-") && (await parts.isRejoining())) return onOwnJournal(parts, name, params);
     if (name !== "verify") return forward(parts, name, params);
     if (parts.state.phase === "Starting") throw new OperationError("REPLICA_STARTING", {});
     return { status: 200, body: { result: { ...(await parts.verify(left)), member: "replica" } } };
   };
+}
+
+/** A former primary may have the only copy of its last lines, and hands them over only when they are intact or reviewed. */
+async function onOwnJournal(parts: ReplicaCommandParts, name: string, params: unknown): Promise<CommandResponse> {
+  const { operationNamed } = await import("../../features/operations.ts");
+  const { invoke, LOCAL_USER } = await import("../../operations/invoke.ts");
+  const operation = operationNamed(name.replace(STRICT_SUFFIX, ""));
+  if (operation?.whenStopped !== "journal") return forward(parts, name, params);
+  const changes: Pick<AuditLogService, "record"> = {
+    record: (author, change) =>
+      recordOfflineChange(dataFiles(parts.dataDir).changes, { ...change, author, at: new Date().toISOString() }),
+  };
+  const needs = { changes, journalFixity: parts.journalFixity };
+  return { status: 200, body: { result: await invoke(operation, needs as never, params, LOCAL_USER) } };
 }
 
 async function forward(parts: ReplicaCommandParts, name: string, params: unknown): Promise<CommandResponse> {

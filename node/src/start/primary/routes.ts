@@ -88,6 +88,7 @@ export async function createListeners(node: WithFeatures, recovery: ReturnType<t
       identityExports: createExports({ ...node, collectionList: services.collectionList }),
       invitations: node.invitations,
       isTrusted: publishing.ownCollections.isTrusted,
+      journalFixity: services.journalFixity,
       mirrorFiles: node.mirrorFiles,
       mirrors: node.mirrors.service,
       nameConflictOf: publishing.ownCollections.nameConflictOf,
@@ -103,7 +104,7 @@ export async function createListeners(node: WithFeatures, recovery: ReturnType<t
       snapshots: buckets.snapshots,
       verify: async (signal) => {
         const damagedKeys = (await node.keyUpkeep?.verify()) ?? [];
-        return { ...(await verifyAll(services.stored, signal)), ...(damagedKeys.length > 0 && { damagedKeys }) };
+        return { ...(await verifyAll(services, signal)), ...(damagedKeys.length > 0 && { damagedKeys }) };
       },
       withdrawalRequests: node.withdrawalRequests,
     },

@@ -212,6 +212,7 @@ const PROBLEM_CODES: { readonly [Kind in keyof Codes]: Readonly<Record<Codes[Kin
     BLOB_DAMAGED: "storage-unavailable",
     BLOB_CORRUPT: "storage-unavailable",
     INDEX_DAMAGED: "storage-unavailable",
+    JOURNAL_DAMAGED: "storage-unavailable",
     INDEX_NEWER: "storage-unavailable",
     INDEX_LOCKED: "storage-unavailable",
     INDEX_SLOW: "storage-unavailable",

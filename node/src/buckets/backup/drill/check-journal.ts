@@ -4,7 +4,7 @@ import { Readable } from "node:stream";
 import { wholeLines } from "../../../archive/catalog/journal-state.ts";
 import type { BackupReader } from "../backup-reader.ts";
 import type { StoredBackup } from "../bucket-layout.ts";
-import { isReadable } from "../check-intact.ts";
+import { isIntactLine } from "../check-intact.ts";
 import { OwnJournal } from "../own-journal.ts";
 import { DrillError } from "./errors.ts";
 
@@ -28,7 +28,7 @@ async function checkLines(content: Readable, key: string): Promise<void> {
   for await (const lines of wholeLines(content)) {
     for (const text of lines.toString().match(/[^\n]*\n|[^\n]+/g) ?? []) {
       line += 1;
-      if (!isReadable(text)) throw new DrillError("UNREADABLE_LINE", { key, line });
+      if (!isIntactLine(text)) throw new DrillError("UNREADABLE_LINE", { key, line });
     }
   }
 }

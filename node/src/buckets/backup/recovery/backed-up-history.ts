@@ -10,6 +10,7 @@ import { journalPart, parsedLines } from "../../../archive/catalog/journal-state
 import { ONLY_FILES } from "../../../archive/catalog/selected-lines.ts";
 import { type History, historyOf, mergeHistory } from "../../../archive/history/merge.ts";
 import { type JournalHistory, readJournal } from "../../../archive/history/merge-journal.ts";
+import { requireIntactLines } from "../../../archive/journal-fixity/damaged-lines.ts";
 import type { NodeConfig } from "../../../contract/config-schema.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";
 import { type BackupReader, readBackups, withRestrictions } from "../backup-reader.ts";
@@ -48,6 +49,7 @@ export async function readBackedUpHistory(
   signal: AbortSignal,
 ): Promise<BackedUpHistory> {
   const { journal } = dataFiles(parts.config.dataDir);
+  await requireIntactLines(journal, signal);
   const restored = await readRestoredBackup(parts.config.dataDir);
   const reader = await readBackups(bucket, signal);
   const backups = await ownBackups(parts, reader, restored?.archive);

@@ -82,9 +82,9 @@ async function isEmpty(dataDir: string): Promise<boolean> {
 const marksFile = (dataDir: string): string => `${dataFiles(dataDir).restoringSnapshot}.marks`;
 
 async function removeIndexes(dataDir: string): Promise<void> {
-  const { journal, catalog, fullText, blobs, replica, inPlace } = dataFiles(dataDir);
+  const { journal, journalDigests, catalog, fullText, blobs, replica, inPlace } = dataFiles(dataDir);
   const databases = [catalog, fullText, inPlace].flatMap((file) => [file, `${file}-wal`, `${file}-shm`]);
-  for (const path of [...databases, journal, blobs, replica, marksFile(dataDir)]) {
+  for (const path of [...databases, journalDigests, journal, blobs, replica, marksFile(dataDir)]) {
     await rm(path, { force: true, recursive: true });
   }
 }

@@ -15,6 +15,7 @@ import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { Bucket } from "../../../archive/bucket/bucket.ts";
 import { BucketError } from "../../../archive/bucket/errors.ts";
 import { inParts, partBytesOf } from "../../../archive/bucket/send-file.ts";
+import { requireIntactLines } from "../../../archive/journal-fixity/damaged-lines.ts";
 import { sizeOf } from "../../../archive/storage/blob-listing.ts";
 import { DatabaseCopier } from "../../../archive/storage/database-copy.ts";
 import type { IndexSnapshot, SnapshotPart } from "../../../contract/member-api.ts";
@@ -57,6 +58,7 @@ export async function writeSnapshot(deps: WriteSnapshotDeps, signal: AbortSignal
 
   // Otherwise each retry would upload the full-text index before it fails.
   await deps.services.intake.checkRoom(await databaseBytes(files.catalog));
+  await requireIntactLines(files.journal, signal);
   const hasFullText = (await sizeOf(files.fullText)) !== undefined;
   const fullText = hasFullText ? await uploadDatabase("fulltext.db", files.fullText) : undefined;
   const catalog = await uploadDatabase("catalog.db", files.catalog);

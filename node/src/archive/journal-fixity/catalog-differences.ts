@@ -1,0 +1,136 @@
+/**
+ * Compares the restrictions in the catalog with those in the journal. The catalog got each of them when it was made, so it
+ * is a second witness, also for lines without a digest. Needs a transaction, or the writer's thread.
+ */
+import type { DatabaseSync } from "node:sqlite";
+import { BLOB_COLUMNS, toBlob } from "../catalog/blob-row.ts";
+import { editOf } from "../catalog/edits.ts";
+import { type Edit, type JournalEntry, type JournalLine, journalChunks, type Withdrawal } from "../catalog/journal.ts";
+import { journalBytes } from "../catalog/journal-bytes.ts";
+import { editKey } from "../catalog/journal-state.ts";
+import { type Kinds, lineSelector, ONLY_FILES } from "../catalog/selected-lines.ts";
+import { keyOf } from "../catalog/superseded-lines.ts";
+import type { FileMemory } from "../history/decode.ts";
+import { withdrawalLine } from "../history/encode.ts";
+import { prepared } from "../storage/database.ts";
+
+export type Line = JournalEntry | Withdrawal | Edit;
+
+export interface Difference {
+  /** The line that would make the journal say what the catalog does. */
+  readonly inCatalog: Line;
+  /** The journal's last line on the same subject. */
+  readonly inJournal: JournalLine | undefined;
+}
+
+const FILES = `SELECT ${BLOB_COLUMNS} FROM blobs b JOIN collections c ON c.id = b.collection`;
+/** With `max`, SQLite takes the other columns from the row that has the maximum. */
+const WITHDRAWN = `SELECT c.name, w.hash, w.withdrawn_at, max(w.sequence) FROM withdrawn w
+  JOIN collections c ON c.id = w.collection
+  WHERE NOT EXISTS (SELECT 1 FROM blobs b WHERE b.hash = w.hash AND b.collection = w.collection)
+  GROUP BY w.collection, w.hash`;
+
+/**
+ * Leaves out the subjects of lines that are not applied yet.
+ *
+ * @param journal - a file descriptor
+ * @param kinds - of the values that restrict
+ */
+export function catalogDifferences(database: DatabaseSync, journal: number, kinds: ReadonlySet<string>): Difference[] {
+  const applied = journalBytes(database);
+  // The catalog's withdrawals for which no line has been found yet.
+  const unmatched = standingWithdrawals(database);
+  const values = new Map<string, JournalLine>();
+  const files = new Map<string, JournalLine>();
+  for (const line of linesOf(journal, kinds)) {
+    const { edit, entry, withdrawal } = line;
+    // SQLite stores no lone surrogates.
+    if (edit !== undefined) values.set(editKey(edit).toWellFormed(), line);
+    const file = entry ?? withdrawal;
+    if (file === undefined) continue;
+    const key = keyOf(file);
+    if (unmatched.get(key)?.withdrawnAt === withdrawal?.withdrawnAt) unmatched.delete(key);
+    if (withdrawal !== undefined || unmatched.has(key)) files.set(key, line);
+    else files.delete(key);
+  }
+  return [...valueDifferences(database, values, kinds), ...fileDifferences(database, files, unmatched)].filter(
+    ({ inJournal }) => (inJournal?.end ?? 0) <= applied,
+  );
+}
+
+function standingWithdrawals(database: DatabaseSync): Map<string, Withdrawal> {
+  const withdrawals = new Map<string, Withdrawal>();
+  for (const row of prepared(database, WITHDRAWN).iterate()) {
+    const file = { collection: String(row["name"]), hash: String(row["hash"]) };
+    withdrawals.set(keyOf(file), { ...file, withdrawnAt: String(row["withdrawn_at"]) });
+  }
+  return withdrawals;
+}
+
+function* valueDifferences(
+  database: DatabaseSync,
+  values: ReadonlyMap<string, JournalLine>,
+  kinds: ReadonlySet<string>,
+): Generator<Difference, void> {
+  for (const inJournal of values.values()) {
+    const edit = inJournal.edit as Edit;
+    const inCatalog = editOf(database, edit) ?? { ...edit, value: null };
+    if (JSON.stringify(inCatalog.value) !== JSON.stringify(edit.value)) yield { inCatalog, inJournal };
+  }
+  const names = prepared(database, "SELECT kind, key FROM edits WHERE kind IN (SELECT value FROM json_each(?))");
+  for (const row of names.iterate(JSON.stringify([...kinds]))) {
+    const name = { kind: String(row["kind"]), key: String(row["key"]) };
+    const inCatalog = values.has(editKey(name)) ? undefined : editOf(database, name);
+    if (inCatalog !== undefined) yield { inCatalog, inJournal: undefined };
+  }
+}
+
+function* fileDifferences(
+  database: DatabaseSync,
+  files: ReadonlyMap<string, JournalLine>,
+  unmatched: ReadonlyMap<string, Withdrawal>,
+): Generator<Difference, void> {
+  for (const [key, withdrawal] of unmatched) {
+    const inJournal = files.get(key);
+    if (inJournal?.withdrawal === undefined) yield { inCatalog: withCause(database, withdrawal), inJournal };
+  }
+  for (const inJournal of files.values()) {
+    if (inJournal.withdrawal === undefined) continue;
+    const { collection, hash } = inJournal.withdrawal;
+    const row = prepared(database, `${FILES} WHERE c.name = :collection AND b.hash = :hash`).get({ collection, hash });
+    if (row !== undefined) yield { inCatalog: entryOf(toBlob(row)), inJournal };
+  }
+}
+
+/** A line without a cause would turn a freed or trashed file into a takedown. */
+function withCause(database: DatabaseSync, line: Withdrawal): Withdrawal {
+  const { collection, hash } = line;
+  if (prepared(database, "SELECT 1 FROM meta WHERE name = 'history_bytes'").get() === undefined) return line;
+  const row = prepared(database, "SELECT memory FROM file_history WHERE hash = :hash AND collection = :collection").get(
+    { collection, hash },
+  );
+  const withdrawal = row && (JSON.parse(String(row["memory"])) as FileMemory).withdrawal;
+  return withdrawal === undefined ? line : withdrawalLine({ ...withdrawal, collection, hash });
+}
+
+/** The files of the catalog that no line names. Backups would leave them out. */
+export function unlistedFiles(database: DatabaseSync, journal: number): JournalEntry[] {
+  const listed = new Set<string>();
+  for (const { entry, withdrawal } of linesOf(journal, ONLY_FILES))
+    listed.add(keyOf(entry ?? (withdrawal as Withdrawal)));
+  const unlisted: JournalEntry[] = [];
+  for (const row of prepared(database, FILES).iterate()) {
+    const file = toBlob(row);
+    if (!listed.has(keyOf(file))) unlisted.push(entryOf(file));
+  }
+  return unlisted;
+}
+
+function entryOf({ collection, hash, filename, size, origin, receivedAt }: JournalEntry): JournalEntry {
+  return { collection, hash, filename, size, ...(origin && { origin }), receivedAt };
+}
+
+function* linesOf(journal: number, kinds: Kinds): Generator<JournalLine, void> {
+  const select = lineSelector(kinds);
+  for (const { lines, offset } of journalChunks(journal, 0, Number.POSITIVE_INFINITY)) yield* select(lines, offset);
+}

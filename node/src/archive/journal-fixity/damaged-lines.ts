@@ -1,0 +1,69 @@
+/** Compares the lines of a journal with their digests. Another thread may write the journal meanwhile. */
+import { closeSync, existsSync, openSync } from "node:fs";
+import { setImmediate } from "node:timers/promises";
+import {
+  type ByteRange,
+  type DigestRecord,
+  JournalDigests,
+  lineDigest,
+  readRange,
+} from "../catalog/journal-digests.ts";
+import { StorageError } from "../storage/errors.ts";
+
+export const WHOLE_JOURNAL: ByteRange = { start: 0, end: Number.POSITIVE_INFINITY };
+
+const READ_BYTES = 256 * 1024;
+
+export function journalRange(journal: string, range: ByteRange): Buffer {
+  using opened = new DisposableStack();
+  return readRange(opened.adopt(openSync(journal, "r"), closeSync), range);
+}
+
+/** The records that overlap a range and do not match their lines. Yields `undefined` where a caller may pause. */
+export function* mismatches(journal: string, range: ByteRange): Generator<DigestRecord | undefined, void> {
+  if (!existsSync(journal)) return;
+  using digests = new JournalDigests(journal);
+  let chunk = { start: 0, end: 0, bytes: Buffer.alloc(0) as Buffer };
+  for (const record of digests.overlapping(range)) {
+    const { start, end, digest, index } = record;
+    if (end > chunk.end) {
+      if (chunk.end > 0) yield undefined;
+      const next = { start, end: Math.max(end, Math.min(range.end, start + READ_BYTES)) };
+      chunk = { ...next, bytes: journalRange(journal, next) };
+    }
+    if (lineDigest(chunk.bytes.subarray(start - chunk.start, end - chunk.start)) === digest) continue;
+    // Both are read again, because the writer may just have rolled the line back.
+    if (lineDigest(journalRange(journal, record)) !== digest && digests.read(index, 1)[0]?.digest === digest)
+      yield record;
+  }
+}
+
+export async function damagedLines(
+  journal: string,
+  range = WHOLE_JOURNAL,
+  signal?: AbortSignal,
+): Promise<readonly DigestRecord[]> {
+  const damaged: DigestRecord[] = [];
+  for (const record of mismatches(journal, range)) {
+    if (record === undefined) await setImmediate();
+    else damaged.push(record);
+    signal?.throwIfAborted();
+  }
+  return damaged;
+}
+
+export const damageError = (damaged: readonly DigestRecord[]): StorageError =>
+  new StorageError("JOURNAL_DAMAGED", { reason: `changed lines: ${damaged.length}, from byte ${damaged[0]?.start}` });
+
+/** @throws {StorageError} `JOURNAL_DAMAGED` */
+export async function requireIntactLines(journal: string, signal: AbortSignal): Promise<void> {
+  const damaged = await damagedLines(journal, WHOLE_JOURNAL, signal);
+  if (damaged.length > 0) throw damageError(damaged);
+}
+
+/** Overwrites the damaged lines among bytes that were read at `start` with line feeds, so that a parser skips them. */
+export function maskDamage(journal: string, bytes: Buffer, start: number): void {
+  for (const line of mismatches(journal, { start, end: start + bytes.length })) {
+    if (line !== undefined) bytes.fill("\n", Math.max(0, line.start - start), Math.min(bytes.length, line.end - start));
+  }
+}

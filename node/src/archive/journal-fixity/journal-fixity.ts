@@ -1,0 +1,207 @@
+/** Checks the journal of one data folder, remembers what it has found, and repairs it. */
+import { mkdir } from "node:fs/promises";
+import { join } from "node:path";
+import { DAY_MS } from "../../contract/time-units.ts";
+import { writeDurably } from "../../platform/files/durable-file.ts";
+import { LONGEST_TIMER_MS } from "../../platform/lifecycle/longest-timer.ts";
+import { Semaphore } from "../../platform/limits/semaphore.ts";
+import type { Logger } from "../../platform/observability/logging.ts";
+import { Scheduler } from "../../platform/scheduling/scheduler.ts";
+import { ThreadPool } from "../../platform/threads/thread-pool.ts";
+import type { CatalogFiles, Restatement } from "../catalog/calls.ts";
+import { type ByteRange, type DigestRecord, lineDigest } from "../catalog/journal-digests.ts";
+import { RESTRICTING_KINDS } from "../edits/merge-edits.ts";
+import { StorageError } from "../storage/errors.ts";
+import { damagedLines, journalRange, WHOLE_JOURNAL } from "./damaged-lines.ts";
+import type { Inspection, inspectJournal } from "./inspect-journal.ts";
+import { acceptLines, type JournalCopies, type Repair, repairLines } from "./repair-lines.ts";
+import { describeDamage, type JournalDamage, restatedLines } from "./review.ts";
+
+interface Parts {
+  readonly files: CatalogFiles;
+  /** The folder that keeps the damaged bytes when they are overwritten. */
+  readonly diverged: string;
+  readonly copies: readonly JournalCopies[];
+  readonly restate: (restatement: Restatement) => Promise<void>;
+  /** For a read replica, whose journal is only a copy. */
+  readonly repairsItself?: boolean;
+  readonly logger: Pick<Logger, "warn" | "error">;
+}
+
+export interface JournalCheck extends Pick<Inspection, "bytes" | "unverifiedBytes" | "catalogFaults"> {
+  readonly damage?: JournalDamage;
+}
+
+/** A start checks only the digests, which needs no thread. */
+const FIRST_COMPARISON_MS = 10 * 60_000;
+const RETRY_MS = 10 * 60_000;
+/** Replicas repeat their requests every few seconds, and each repair reads the whole journal. */
+const REPAIR_PAUSE_MS = 30_000;
+
+export class JournalFixity {
+  readonly #parts: Parts;
+  readonly #copies: JournalCopies[];
+  readonly #lock = new Semaphore();
+  readonly #onIntact: (() => void)[] = [];
+  readonly #passes: Scheduler;
+  #last: JournalCheck | undefined;
+  #failedRepair: { readonly id: string; readonly atMs: number; readonly failures: readonly string[] } | undefined;
+  #isFirstPass = true;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+    this.#copies = [...parts.copies];
+    this.#passes = new Scheduler({
+      schedule: { intervalMs: DAY_MS },
+      run: (signal) => this.#pass(signal),
+      onError: (err) => {
+        parts.logger.error({ err }, "could not check the journal; will retry");
+        return RETRY_MS;
+      },
+    });
+  }
+
+  get last(): JournalCheck | undefined {
+    return this.#last;
+  }
+
+  /** Set if a repair has found no intact copy for the present damage: why some copies could not be read. */
+  get repairFailures(): readonly string[] | undefined {
+    return this.#failedRepair?.id === this.#last?.damage?.id ? this.#failedRepair?.failures : undefined;
+  }
+
+  /** They are tried before those that were added earlier. */
+  addCopies(copies: JournalCopies): void {
+    this.#copies.unshift(copies);
+  }
+
+  /** @param listener - is called when damage has ended */
+  onIntact(listener: () => void): void {
+    this.#onIntact.push(listener);
+  }
+
+  start(): void {
+    this.#passes.runNow();
+    this.#passes.start();
+  }
+
+  async stop(): Promise<void> {
+    await this.#passes.stop(new DOMException("the node is stopping", "AbortError"));
+  }
+
+  async check(signal: AbortSignal): Promise<JournalCheck> {
+    using _turn = await this.#lock.acquire();
+    return (await this.#inspect(signal)).check;
+  }
+
+  /** @throws {StorageError} `JOURNAL_DAMAGED` */
+  async requireIntact(signal: AbortSignal): Promise<void> {
+    refuseDamage(await this.check(signal));
+  }
+
+  /** @returns also the state of the journal afterwards */
+  async repair(signal: AbortSignal): Promise<JournalCheck & Repair> {
+    using _turn = await this.#lock.acquire();
+    return await this.#repair(signal);
+  }
+
+  /** For work that cannot go on without these bytes: tries to repair them. @returns the lines that are still damaged */
+  async repairRange(range: ByteRange, signal: AbortSignal): Promise<readonly DigestRecord[]> {
+    const { journal } = this.#parts.files;
+    const damaged = await damagedLines(journal, range, signal);
+    const isTooSoon = this.#failedRepair !== undefined && performance.now() - this.#failedRepair.atMs < REPAIR_PAUSE_MS;
+    if (damaged.length === 0 || isTooSoon) return damaged;
+    // Does not wait, because two damaged members may be asking each other.
+    using turn = this.#lock.tryAcquire();
+    if (turn !== undefined) await this.#repair(signal);
+    return await damagedLines(journal, range, signal);
+  }
+
+  /**
+   * Ends damage of which no intact copy exists. What the catalog knows is written to the journal again.
+   *
+   * @param id - of the damage that was reviewed
+   * @returns `undefined` if the journal has other damage by now, or none
+   */
+  async accept(id: string, signal: AbortSignal): Promise<(JournalCheck & { readonly restated: number }) | undefined> {
+    using _turn = await this.#lock.acquire();
+    if ((await this.#inspect(signal)).check.damage?.id !== id) return undefined;
+    await this.#repair(signal);
+    const { inspection } = await this.#inspect(signal);
+    const lines = restatedLines(inspection, new Date().toISOString());
+    // First, so that the damage is still reported after a crash in between.
+    if (lines.length > 0) await this.#parts.restate({ lines, since: inspection.appliedBytes });
+    acceptLines(this.#parts.files.journal, inspection.damaged);
+    return { ...(await this.#inspect(signal)).check, restated: lines.length };
+  }
+
+  /** @returns the delay of the next pass, if it is shorter than usual */
+  async #pass(signal: AbortSignal): Promise<number | undefined> {
+    const { files, repairsItself } = this.#parts;
+    if (this.#isFirstPass) {
+      this.#isFirstPass = false;
+      if ((await damagedLines(files.journal, WHOLE_JOURNAL, signal)).length === 0) return FIRST_COMPARISON_MS;
+    }
+    const { damage } = await (repairsItself ? this.repair(signal) : this.check(signal));
+    return damage === undefined ? undefined : RETRY_MS;
+  }
+
+  async #repair(signal: AbortSignal): Promise<JournalCheck & Repair> {
+    const { files, logger } = this.#parts;
+    const before = await this.#inspect(signal);
+    const { damaged } = before.inspection;
+    await this.#keepBytes(damaged).catch((err: unknown) =>
+      logger.warn({ err }, "could not keep a copy of the damaged lines"),
+    );
+    const { repaired, failures } = await repairLines(files.journal, damaged, this.#copies, signal);
+    if (repaired.length > 0)
+      logger.warn({ lines: repaired.length, first: repaired[0] }, "repaired damaged lines of the journal");
+    const { check } = repaired.length === 0 ? before : await this.#inspect(signal);
+    this.#failedRepair = check.damage && { id: check.damage.id, atMs: performance.now(), failures };
+    return { ...check, repaired, failures };
+  }
+
+  async #keepBytes(damaged: readonly DigestRecord[]): Promise<void> {
+    const { files, diverged } = this.#parts;
+    if (damaged.length === 0) return;
+    const bytes = Buffer.concat(damaged.map((line) => journalRange(files.journal, line)));
+    await mkdir(diverged, { recursive: true });
+    await writeDurably(join(diverged, `damaged-${damaged[0]?.start}-${lineDigest(bytes).slice(0, 8)}.txt`), bytes);
+  }
+
+  async #inspect(signal: AbortSignal): Promise<{ readonly inspection: Inspection; readonly check: JournalCheck }> {
+    const { files, logger } = this.#parts;
+    const thread = new ThreadPool<{ readonly inspectJournal: typeof inspectJournal }>({
+      url: new URL("./inspect-journal.worker.ts", import.meta.url),
+      name: "journal check",
+      workerData: undefined,
+      threads: 1,
+      queue: 1,
+    });
+    const inspection = await thread
+      .run("inspectJournal", { ...files, kinds: RESTRICTING_KINDS }, { signal, limitMs: LONGEST_TIMER_MS })
+      .finally(() => thread.close());
+    const { bytes, unverifiedBytes, catalogFaults } = inspection;
+    const [before, damage] = [this.#last?.damage, describeDamage(files.journal, inspection)];
+    this.#last = { bytes, unverifiedBytes, catalogFaults, ...(damage && { damage }) };
+    if (damage !== undefined && damage.id !== before?.id)
+      logger.error(`the journal is damaged (${damageText(damage)})`);
+    if (damage === undefined && before !== undefined) {
+      this.#failedRepair = undefined;
+      for (const listener of this.#onIntact) listener();
+    }
+    return { inspection, check: this.#last };
+  }
+}
+
+/** Names no content, because it appears in logs and conditions. */
+export function damageText({ lineCount, differenceCount, lines }: JournalDamage): string {
+  return lineCount > 0
+    ? `changed lines: ${lineCount}, from byte ${lines[0]?.start}`
+    : `restrictions that differ from the catalog: ${differenceCount}`;
+}
+
+/** @throws {StorageError} `JOURNAL_DAMAGED` */
+export function refuseDamage({ damage }: JournalCheck): void {
+  if (damage !== undefined) throw new StorageError("JOURNAL_DAMAGED", { reason: damageText(damage) });
+}

@@ -1,0 +1,20 @@
+/** The journals of the backups in a bucket, newest first, for repairing the archive's own. */
+import { READ_ONLY } from "../../archive/bucket/access.ts";
+import { openBucketOfSecret } from "../../archive/bucket/open-bucket.ts";
+import type { JournalCopy } from "../../archive/journal-fixity/repair-lines.ts";
+import type { BackupLocation } from "../../contract/bucket-fields.ts";
+import { storedBackups } from "./bucket-layout.ts";
+
+/** Includes the backups of other node ids, because a restored archive may have a new one. */
+export async function* backupCopies(location: BackupLocation, signal: AbortSignal): AsyncGenerator<JournalCopy, void> {
+  await using bucket = await openBucketOfSecret(location, READ_ONLY);
+  for (const { at, journal } of (await storedBackups(bucket, signal)).toReversed()) {
+    yield {
+      name: `the backup ${at}`,
+      read: async ({ start, end }) =>
+        start < journal.sizeBytes
+          ? bucket.readPart(journal, { start, end: Math.min(end, journal.sizeBytes) - 1 }, false, signal)
+          : undefined,
+    };
+  }
+}

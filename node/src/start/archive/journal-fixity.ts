@@ -1,0 +1,78 @@
+/** Creates the part that checks and repairs the journal, for an open archive or for the folder of a stopped one. */
+import { catalogFiles, type Restatement } from "../../archive/catalog/calls.ts";
+import { Journal } from "../../archive/catalog/journal.ts";
+import { prepareStoppedJournal } from "../../archive/journal-fixity/inspect-journal.ts";
+import { damageText, JournalFixity } from "../../archive/journal-fixity/journal-fixity.ts";
+import type { JournalCopies } from "../../archive/journal-fixity/repair-lines.ts";
+import type { BackupLocation } from "../../contract/bucket-fields.ts";
+import type { NodeConfig } from "../../contract/config-schema.ts";
+import { dataFiles } from "../../platform/config/data-files.ts";
+import type { NodeState } from "../../platform/lifecycle/node-state.ts";
+import type { Logger } from "../../platform/observability/logging.ts";
+
+interface OpenParts {
+  readonly config: NodeConfig;
+  readonly state: NodeState;
+  readonly logger: Logger;
+  readonly isReplica?: boolean;
+}
+
+export function createJournalFixity(
+  { config, state, logger, isReplica = false }: OpenParts,
+  restate: (restatement: Restatement) => Promise<void>,
+): JournalFixity {
+  const fixity = new JournalFixity({
+    files: catalogFiles(config.dataDir),
+    diverged: dataFiles(config.dataDir).diverged,
+    copies: copiesIn(config.backup?.destination),
+    repairsItself: isReplica,
+    restate,
+    logger,
+  });
+  state.check("journal-damaged", () => {
+    const damage = fixity.last?.damage;
+    const effect = isReplica
+      ? "this read replica repairs it from the primary; if that keeps failing, delete the replica's volume"
+      : "backups, restores and rebuilds wait until it is repaired";
+    return damage && `the journal is damaged (${damageText(damage)}): ${effect}`;
+  });
+  state.check("index-damaged", () => {
+    const faults = fixity.last?.catalogFaults ?? 0;
+    return faults === 0
+      ? undefined
+      : `the catalog differs from the intact journal in ${faults} restrictions: stop the node and run archive-node rebuild --data DIR`;
+  });
+  return fixity;
+}
+
+/** The caller must hold the folder's lock. Works without a catalog. */
+export function stoppedJournalFixity(
+  dataDir: string,
+  backups: BackupLocation | undefined,
+  logger: Pick<Logger, "warn" | "error">,
+): JournalFixity {
+  const files = catalogFiles(dataDir);
+  prepareStoppedJournal(files);
+  // The next start applies the lines.
+  const restate = async ({ lines }: Restatement): Promise<void> => {
+    using opened = new DisposableStack();
+    const journal = opened.adopt(new Journal(files.journal, { keepsDigests: true }), (one) => one.close());
+    journal.append(...lines);
+  };
+  return new JournalFixity({
+    files,
+    diverged: dataFiles(dataDir).diverged,
+    copies: copiesIn(backups),
+    restate,
+    logger,
+  });
+}
+
+function copiesIn(backups: BackupLocation | undefined): readonly JournalCopies[] {
+  if (backups === undefined) return [];
+  return [
+    async function* (signal) {
+      yield* (await import("../../buckets/backup/journal-copies.ts")).backupCopies(backups, signal);
+    },
+  ];
+}

@@ -1,0 +1,147 @@
+/** Damage in the journal of an archive with backups. The tests build on each other. */
+import { rm } from "node:fs/promises";
+import { Readable } from "node:stream";
+import { text } from "node:stream/consumers";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { FULL_ACCESS } from "../../../node/src/archive/bucket/access.ts";
+import type { Bucket } from "../../../node/src/archive/bucket/bucket.ts";
+import { openBucketOfSecret } from "../../../node/src/archive/bucket/open-bucket.ts";
+import { MIGRATIONS } from "../../../node/src/archive/catalog/schema.ts";
+import { openForWriting } from "../../../node/src/archive/storage/database.ts";
+import { storedBackups } from "../../../node/src/buckets/backup/bucket-layout.ts";
+import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { randomFrom, testSeed } from "../../testkit/seeded-random.ts";
+import { simulatedBucket } from "../../testkit/simulation/bucket.ts";
+import { world } from "../../testkit/simulation/world.ts";
+import { damageJournal, journalIn, overwriteJournal } from "../../testkit/volumes/damaged-journal.ts";
+
+const cleanUp = new AsyncDisposableStack();
+const { signal } = new AbortController();
+const [fern, moss] = [sampleFile({ name: "fern", pages: 5 }), sampleFile({ name: "moss", pages: 1 })];
+const TAKEDOWN = 'withdrawn-page","key"';
+let archive: MirrorArchive;
+let bucket: Bucket;
+
+const command = (...args: readonly string[]) => runCommandInProcess(...args, "--data", archive.place.dataDir);
+const hide = (page: number) =>
+  archive.place.ask("withdraw-page", { collection: "default", address: fern.urls[page]!, reason: `order ${page}` });
+const shown = () => Promise.all(fern.urls.map((url) => archive.shows("default", url)));
+const backups = async () => (await storedBackups(bucket, signal)).map(({ at }) => at);
+const rebuild = async () => expect(await command("rebuild")).toMatchObject({ exitCode: 0 });
+
+async function review(): Promise<void> {
+  const { stdout, exitCode } = await command("journal", "repair");
+  expect(exitCode).toBe(1);
+  expect((await command("journal", "accept", "another")).stderr).toContain("no damage with this id");
+  expect(await command("journal", "accept", /journal accept (\w+)/.exec(stdout)![1]!)).toMatchObject({ exitCode: 0 });
+}
+
+beforeAll(async () => {
+  const destination = cleanUp.use(await simulatedBucket()).secrets.all;
+  bucket = cleanUp.use(await openBucketOfSecret(destination, FULL_ACCESS));
+  ({ archive } = await MirrorArchive.startAll(cleanUp, "archive"));
+  await archive.upload("default", fern, moss);
+  await hide(0);
+  await archive.restart(() => archive.configure({ backup: { destination, schedule: "0 0 1 7 *", copies: 1 } }));
+  expect(await command("backup")).toMatchObject({ exitCode: 0 });
+});
+afterAll(() => cleanUp.disposeAsync());
+
+test("verify reports each changed bit, and the repair undoes it", async () => {
+  const seed = testSeed();
+  const random = randomFrom(seed);
+  await world.pass("5s");
+  const intact = await journalIn(archive.place);
+  for (let round = 0; round < 15; round += 1) {
+    // The next write puts the last line feed back.
+    const at = Math.floor(random() * (intact.length - 1));
+    await overwriteJournal(archive.place, at, Uint8Array.of(intact[at]! ^ (1 << Math.floor(random() * 8))));
+    expect((await command("verify")).exitCode, `seed ${seed}`).toBe(1);
+    expect((await command("journal", "repair")).exitCode, `seed ${seed}`).toBe(0);
+    expect((await journalIn(archive.place)).toString("hex", 0, intact.length)).toBe(intact.toString("hex"));
+  }
+});
+
+test("damage stops backups but not new restrictions, and one step repairs it from the backup", async () => {
+  const before = await backups();
+  await archive.restart(() => damageJournal(archive.place, "order 0"));
+  await archive.until("the problem", async () =>
+    (await command("status", "--json")).stdout.includes("journal-damaged"),
+  );
+  expect(await command("backup")).toMatchObject({ exitCode: 1, stderr: expect.stringContaining("journal repair") });
+  await hide(1);
+  await world.pass("20s");
+  expect(await backups()).toEqual(before);
+  const added = await text(bucket.read((await storedBackups(bucket, signal))[0]!.restrictions!, signal));
+  expect(added).toContain("order 1");
+  expect(added).not.toContain("###");
+
+  const expected = (await journalIn(archive.place)).toString().replace("###", "ord");
+  const { id } = (await archive.place.ask("decision-list", {})).decisions[0]!;
+  expect(await (await archive.user()).send("/_decisions", "/_decisions", { id, choice: "repair" })).toBe(303);
+  expect((await journalIn(archive.place)).toString()).toContain(expected);
+  await archive.until("the next backup", async () => (await backups())[0] !== before[0]);
+  expect((await command("status", "--json")).stdout).not.toContain("journal-damaged");
+});
+
+test("a rebuild repairs the journal from the backup first", async () => {
+  await archive.restart(async () => {
+    await damageJournal(archive.place, TAKEDOWN);
+    await rebuild();
+  });
+  expect(await shown()).toEqual([false, false, true, true, true]);
+});
+
+test("a restore refuses a changed restriction that was added to a backup", async () => {
+  await hide(2);
+  await world.pass("20s");
+  const object = (await storedBackups(bucket, signal))[0]!.restrictions!;
+  const intact = await text(bucket.read(object, signal));
+  const put = (content: string) => bucket.write(object.key, Readable.from([Buffer.from(content)]), signal);
+  await put(intact.replace("fern", "fero"));
+  expect((await command("restore")).stderr).toContain("restrictions.ndjson");
+  await put(intact);
+});
+
+test("without an intact copy, a restore waits for a review, after which the catalog's restrictions are in the journal", async () => {
+  await command("withdraw", moss.sha256, "--trash");
+  await world.pass("20s");
+  await damageJournal(archive.place, TAKEDOWN);
+  await damageJournal(archive.place, '"withdrawnAt"');
+  expect((await command("restore")).stderr).toContain("journal repair");
+  await review();
+  expect((await command("restore")).exitCode).toBe(0);
+  await archive.restart(rebuild);
+  expect(await shown()).toEqual([false, false, false, true, true]);
+  expect(await archive.shows("default", moss.urls[0])).toBe(false);
+  await archive.place.ask("trash-restore-file", { collection: "default", hash: moss.sha256 });
+  expect(await archive.shows("default", moss.urls[0])).toBe(true);
+});
+
+test("the catalog reveals a changed restriction that has no digest", async () => {
+  await hide(3);
+  await archive.restart(async () => {
+    await rm(dataFiles(archive.place.dataDir).journalDigests);
+    await damageJournal(archive.place, TAKEDOWN);
+    expect((await command("rebuild")).stderr).toContain("restrictions that differ from the catalog: 1");
+    await review();
+    await rebuild();
+  });
+  expect(await shown()).toEqual([false, false, false, false, true]);
+});
+
+test("the daily check finds a catalog that has lost a restriction, and a rebuild corrects it", async () => {
+  await hide(4);
+  await archive.restart(async () => {
+    using catalog = openForWriting(dataFiles(archive.place.dataDir).catalog, MIGRATIONS);
+    catalog.exec("DELETE FROM edits WHERE kind = 'withdrawn-page' AND value LIKE '%order 4%'");
+  });
+  await world.pass("5s");
+  await world.skip("1d");
+  await archive.until("the problem", async () => (await command("status", "--json")).stdout.includes("index-damaged"));
+  await archive.restart(rebuild);
+  expect(await shown()).not.toContain(true);
+});

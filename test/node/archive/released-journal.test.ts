@@ -1,0 +1,46 @@
+/**
+ * A released program changes the journal, and leaves the digests as they are.
+ *
+ * @module-tag system
+ */
+import { rm, truncate } from "node:fs/promises";
+import { expect, test } from "vitest";
+import { dataFiles, filesKeptAs } from "../../../node/src/platform/config/data-files.ts";
+import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
+import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
+import { archiveMembers } from "../../testkit/nodes/archive-members.ts";
+import { damageJournal, journalIn } from "../../testkit/volumes/damaged-journal.ts";
+
+test("what a released program appends, also after cutting the journal, is unverified and not damaged", {
+  timeout: 600_000,
+}, async () => {
+  await using members = await archiveMembers(1);
+  const place = members.places[0]!;
+  const [current, released] = [place.program, await releasedProgram("39c6209b")];
+  const work = async (program: typeof current, name: string) => {
+    place.program = program;
+    await place.start();
+    await using archive = new NodeArchive(place.node);
+    const { bytes, urls, sha256 } = sampleFile({ name, pages: 1 });
+    expect((await archive.upload(bytes)).status).toBe(201);
+    await place.ask("withdraw-page", { collection: "default", address: urls[0]!, reason: name });
+    await archive.withdraw(sha256);
+    const check = program === current ? await place.ask("journal-check", {}) : undefined;
+    await place.stop();
+    return { check, end: (await journalIn(place)).length };
+  };
+  const intact = (unverifiedBytes: number) => ({ bytes: expect.any(Number), unverifiedBytes, catalogFaults: 0 });
+  const first = await work(current, "first");
+  const appended = await work(released, "appended");
+  expect((await work(current, "second")).check).toEqual(intact(appended.end - first.end));
+
+  // As a released program does when it rejoins after a promotion.
+  for (const file of filesKeptAs(place.dataDir, "index"))
+    for (const suffix of ["", "-wal", "-shm"]) await rm(`${file}${suffix}`, { force: true });
+  await truncate(dataFiles(place.dataDir).journal, first.end);
+  const other = await work(released, "other");
+  expect((await work(current, "third")).check).toEqual(intact(other.end - first.end));
+
+  await damageJournal(place, "other.");
+  expect((await work(current, "fourth")).check?.damage).toMatchObject({ lineCount: 1 });
+});
