@@ -240,6 +240,12 @@ export type Operations = {
   "identity-import": { input: { key: string; passphrase: string }; result: boolean };
   /** Invite another archive. */
   "invitation-create": { input: { name?: string; expires?: string; offers?: ReadonlyArray<string> }; result: { id: string; state: "open" | "used" | "expired" | "revoked" | "cancelled"; name: string; author: string; created_at: string; expires_at: string; offers?: ReadonlyArray<{ name: string; dark: boolean }>; group?: string; used_by?: { node_id: string; name: string; at: string }; text: string; addresses: ReadonlyArray<string> } };
+  /** Accept reviewed lines of the journal of which no intact copy exists. */
+  "journal-accept": { input: { id: string }; result: { bytes: number; unverifiedBytes: number; catalogFaults: number; damage?: { id: string; lineCount: number; differenceCount: number; lines: ReadonlyArray<{ start: number; end: number; text: string }>; differences: ReadonlyArray<{ journal: string; catalog: string }>; hasCatalog: boolean }; restated: number } };
+  /** Compare the journal with its digests and with the catalog's restrictions. */
+  "journal-check": { input: Record<string, never>; result: { bytes: number; unverifiedBytes: number; catalogFaults: number; damage?: { id: string; lineCount: number; differenceCount: number; lines: ReadonlyArray<{ start: number; end: number; text: string }>; differences: ReadonlyArray<{ journal: string; catalog: string }>; hasCatalog: boolean } } };
+  /** Repair the damaged lines of the journal from read replicas and backups. */
+  "journal-repair": { input: { requireIntact?: boolean }; result: { bytes: number; unverifiedBytes: number; catalogFaults: number; damage?: { id: string; lineCount: number; differenceCount: number; lines: ReadonlyArray<{ start: number; end: number; text: string }>; differences: ReadonlyArray<{ journal: string; catalog: string }>; hasCatalog: boolean }; repaired: ReadonlyArray<{ start: number; end: number; source: string }>; failures: ReadonlyArray<string> } };
   /** End the logins of a user in all browsers. */
   "login-end": { input: { name: string }; result: null };
   /** Give a role to a group of the OpenID provider. */

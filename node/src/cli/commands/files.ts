@@ -126,13 +126,14 @@ export const COMMANDS: Commands = {
       "In an archive with read replicas, it checks only the pod in which it runs.",
     run: async (_input, { call, show }) => {
       const result = await call("verify", {});
-      const { checked, found, damaged, damagedKeys = [] } = result;
+      const { checked, found, damaged, damagedKeys = [], journal } = result;
+      const ofJournal = journal && journalExitCode(journal) !== EXIT_CODES.ok ? journalText(journal) : "";
       const summary = `${checked} files checked, ${found} found missing or damaged\n`;
       const table = damaged.length === 0 ? "" : `not repaired yet:\n${tableOf(damaged, columnsOf("hash", "fault"))}`;
       const note = "archive-node: only the files of this read replica were checked, not those of other pods";
       const keys = damagedKeys.map((cause) => `${cause}\n`).join("");
-      await show(result, `${summary}${keys}${table}`, result.member === "replica" && note);
-      return damaged.length + damagedKeys.length === 0 ? EXIT_CODES.ok : EXIT_CODES.damaged;
+      await show(result, `${summary}${keys}${table}${ofJournal}`, result.member === "replica" && note);
+      return damaged.length + damagedKeys.length === 0 && ofJournal === "" ? EXIT_CODES.ok : EXIT_CODES.damaged;
     },
   }),
 };

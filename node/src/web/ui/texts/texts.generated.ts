@@ -270,6 +270,8 @@ export interface Texts {
       readonly "cancel-restore": string;
       readonly "initialize-folder": string;
       readonly "import-unknown-files": string;
+      readonly "repair-journal": string;
+      readonly "accept-journal": string;
       readonly "dismiss-unknown-files": string;
       readonly "restore-backup": string;
       readonly "save-session": string;
@@ -4092,6 +4094,21 @@ export interface Texts {
         readonly text: string;
       };
     };
+  };
+  readonly journal: {
+    readonly title: string;
+    readonly changed: (count: number) => string;
+    readonly differs: (count: number) => string;
+    readonly repairFollows: string;
+    readonly repair: string;
+    readonly reviewFollows: string;
+    readonly withCatalog: string;
+    readonly withoutCatalog: string;
+    readonly unreadCopy: string;
+    readonly damagedLine: string;
+    readonly inJournal: string;
+    readonly inCatalog: string;
+    readonly accept: string;
   };
   readonly unknownFiles: {
     readonly title: string;
