@@ -209,6 +209,12 @@ describe.each(releasesSince("9619e632"))("the data of %s", (commit) => {
     expect((await archive.upload(gone.bytes)).status).toBe(409);
   });
 
+  test("the journal is unverified, and agrees with the catalog", async () => {
+    const { json } = await archive.send("POST", "/api/v1/journal/check", {});
+    expect(json).toEqual({ bytes: expect.any(Number), unverifiedBytes: expect.any(Number), catalogFaults: 0 });
+    expect(json).not.toMatchObject({ unverifiedBytes: 0 });
+  });
+
   test("a file in place is served without a copy", async () => {
     expect((await archive.content(placed.sha256)).status).toBe(200);
     const copiesOf = (hash: string) => globSync(`blobs/**/${hash}`, { cwd: dataDir }).length;

@@ -388,7 +388,8 @@ test(
     await world.pass("1s");
     expect(await output(library, "status")).not.toContain("nothing is erased");
     await library.restart(async () => {
-      const { journal } = dataFiles(dataDir);
+      const { journal, journalDigests } = dataFiles(dataDir);
+      await writeFile(journalDigests, "");
       const lines = (await readFile(journal, "utf8")).split("\n");
       await writeFile(journal, lines.filter((line) => !line.includes(first.sha256)).join("\n"));
       const rebuild = (name: string) => runCommandInProcess("rebuild", "--data", dataDir, "--adopt", name);
