@@ -11,6 +11,7 @@ import { cutOffBy, isCutShort } from "../../contract/crawl-requests.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { archivedPath } from "../../contract/replay-path.ts";
 import { badUsage, StartError } from "../../platform/config/errors.ts";
+import { shellWord } from "../../platform/shell-word.ts";
 import {
   AS_SEEDS,
   asWritten,
@@ -107,7 +108,7 @@ export const COMMANDS: Commands = {
       const webUrl = "url" in named ? named.url.replace(/\/+$/, "") : started.webUrl();
       const url = timestamp && `${webUrl ?? ""}${archivedPath(collection, timestamp, seed)}`;
       await io.show({ ...status, cutOffBy: cutOffBy(status), url }, url);
-      if (url && webUrl === undefined) warn(`to read it: archive-node serve --data ${folder}`);
+      if (url && webUrl === undefined) warn(`to read it: archive-node serve --data ${shellWord(folder)}`);
       return exitCodeOf(status, moreSeeds.length > 0, io.signal.aborted);
     },
   }),

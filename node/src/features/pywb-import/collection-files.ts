@@ -8,6 +8,7 @@ import { dirname, join } from "node:path";
 import { pipeline, type Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
 import { readSavedFile } from "../../platform/files/saved-file.ts";
+import { shellWord } from "../../platform/shell-word.ts";
 import { isInside } from "../sources/folder-source.ts";
 import { listFolder } from "../sources/in-place/list-folder.ts";
 import type { ListedFile } from "../sources/in-place/listing.ts";
@@ -263,7 +264,7 @@ function remoteIndexNote(index: string): Note {
   if (!index.includes("://"))
     return { where: index, text: "the live web is not served; archive pages with archive-node crawl" };
   const [, protocol = "cdx", url] = /^(?:(memento|cdx)\+)?(https?:\/\/[^\s?{]+)/.exec(shown(index)) ?? [];
-  const advice = `to show the captures of that archive, run archive-node peer add ${url} --protocol ${protocol}`;
+  const advice = `to show the captures of that archive, run archive-node peer add ${shellWord(url ?? "")} --protocol ${protocol}`;
   return { where: shown(index), text: `a remote index is not read${url === undefined ? "" : `; ${advice}`}` };
 }
 

@@ -2,8 +2,10 @@
  * Who may use what the node writes into a folder that serves as a bucket. A file share compares user numbers, which differ
  * between servers, so access goes through the group of the top folder.
  */
+
 import { accessSync, constants, fchmodSync, fchownSync, fstatSync, type Stats, statSync } from "node:fs";
 import { dirname } from "node:path";
+import { shellWord } from "../../../platform/shell-word.ts";
 
 const { R_OK, W_OK, X_OK } = constants;
 const SET_GROUP_ID = 0o2000;
@@ -51,8 +53,6 @@ export function denialOf(
   const id = statSync(folder).gid;
   return { ...denial, group: { id, isMember: process.getgroups?.().includes(id) === true } };
 }
-
-const shellWord = (text: string): string => (/^[\w/.-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);
 
 export function denialText({ folder, path, owner, user, group }: Denial): string {
   const cause = `${path} denies access to the node's user ${user} (owner ${owner.user}, group ${owner.group}, mode ${owner.mode})`;
