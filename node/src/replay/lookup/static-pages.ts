@@ -11,6 +11,14 @@ const HTML_FILE = /\.html?$/i;
 const FOLDER = /[^/]\/$/;
 /** What a reader has searched for. Results link to pages with such a term to highlight. */
 const SEARCH_TERM = /[?&](?:q|query|search|h|highlight)=/i;
+/** Without `h`, which is a branch in repository viewers. */
+const TYPED_TERM = /[?&](?:q|query|search|highlight)=/i;
+const SEARCH_FOLDER = /\/search\/$/i;
+/** A revision, or a value that is a hash or a UUID. */
+const IDENTIFIED =
+  /[?&;](?:(?:branch|commit|rev|revision)=|(?!(?:q|query|search|highlight)=)\w{1,40}=(?=[a-f-]{0,63}\d)[\da-f-]{7,64}(?:[&;]|$))/i;
+/** The time that a program may take between setting `Last-Modified` and its server's setting `Date`. */
+const RESPONSE_SECONDS = 5;
 /** Programs read their query. */
 const PROGRAM = /\.(?:php\d?|aspx?|ashx|jspx?|cgi|pl|cfm|do|action)(?:\/|$)/i;
 /** A number selects content, as in `page=2` or `id=7`, unless a reader has typed it. */
@@ -22,22 +30,40 @@ export function mayBeStaticPage(url: string): boolean {
   return !NUMBERED.test(query) && !PROGRAM.test(URL.parse(path)?.pathname ?? "");
 }
 
+type RecordedPage = Pick<RawCapture, "url" | "timestamp" | "status" | "headers">;
+
 /**
- * Whether the response looks like that of a file server. Many applications have paths that end in a slash too, so a
- * folder needs a second sign.
+ * Whether the response looks like that of a file server. The weaker the signs of one, the more the request must look
+ * like a search. `Last-Modified` alone proves little, because wikis and repository viewers send it too.
  *
  * @param requested - the URL with the query
  */
-export function isStaticPage(
-  { url, status, headers }: Pick<RawCapture, "url" | "status" | "headers">,
-  requested: string,
-): boolean {
+export function isStaticPage(page: RecordedPage, requested: string): boolean {
+  const { url, headers } = page;
   const has = (name: string): boolean => fieldOf(headers, name) !== undefined;
-  const isPage = status === 200 && /^text\/html/i.test(fieldOf(headers, "content-type") ?? "");
-  if (!isPage || has("set-cookie") || /php|asp/i.test(fieldOf(headers, "x-powered-by") ?? "")) return false;
+  if (!mayBeHtmlFile(page)) return false;
   const path = URL.parse(url)?.pathname ?? "";
-  if (FOLDER.test(path)) return has("last-modified") || SEARCH_TERM.test(requested);
-  return HTML_FILE.test(path) || (has("last-modified") && (has("etag") || has("accept-ranges")));
+  const hasFileHeaders = has("last-modified") && ["etag", "accept-ranges"].some(has);
+  const isGenerated = looksGenerated(page);
+  if (hasFileHeaders && !isGenerated) return true;
+  if (IDENTIFIED.test(requested)) return false;
+  // Some hosts of static sites report the time at which a file entered their cache.
+  if (isGenerated) return TYPED_TERM.test(requested) && (hasFileHeaders || HTML_FILE.test(path));
+  if (!FOLDER.test(path)) return HTML_FILE.test(path);
+  return SEARCH_TERM.test(requested) || (has("last-modified") && SEARCH_FOLDER.test(path));
+}
+
+function mayBeHtmlFile({ status, headers }: RecordedPage): boolean {
+  const field = (name: string): string => fieldOf(headers, name) ?? "";
+  const isPage = status === 200 && /^text\/html/i.test(field("content-type"));
+  return isPage && field("set-cookie") === "" && !/php|asp/i.test(field("x-powered-by"));
+}
+
+function looksGenerated({ headers, timestamp }: RecordedPage): boolean {
+  // File servers send `Expires` together with `Cache-Control`. cgit sends it alone, also for pages from its cache.
+  if (fieldOf(headers, "expires") !== undefined && fieldOf(headers, "cache-control") === undefined) return true;
+  const secondsOf = (name: string): number => Date.parse(fieldOf(headers, name) ?? "") / 1000;
+  return (secondsOf("date") || epochSecondsOf(timestamp)) - secondsOf("last-modified") <= RESPONSE_SECONDS;
 }
 
 export interface ListedResponse {
