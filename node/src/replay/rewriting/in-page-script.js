@@ -18,6 +18,7 @@
  * @property {ModuleRules} [modules] - absent: the browser has real addresses, and only members and `top` are rewritten
  * @property {(member: string, from: number, to: number) => string | undefined} [callFor] - what precedes an owner that
  *   spans these offsets, or `top` itself for an empty member; `undefined` leaves it unchanged
+ * @property {(name: string, from: number) => string | undefined} [callForName] - the same for a variable
  */
 /**
  * @typedef {object} ModuleRules
@@ -29,6 +30,7 @@
  * What is known inside one bracket.
  * @typedef {object} ScriptLevel
  * @property {number} chain - where the current chain of members and calls begins; -1 if it cannot be wrapped
+ * @property {number} construction - where `new URL` begins, until its arguments make it a chain; otherwise -1
  * @property {boolean} isOptional - the chain contains `?.`
  * @property {string | undefined} member - the first key of this object that is one of the members
  * @property {{ opening: string, from: number, to: number } | undefined} argument - the first one, if it is to be wrapped
@@ -43,6 +45,7 @@ const BEFORE_DECLARED = setOf("const let var function class ,");
 /** The source of a destructuring, if it is a plain chain of names. */
 const DESTRUCTURED = /=\s{0,9}([\w$]{1,99}(?:\.[\w$]{1,99}){0,9})(?=[ \t]{0,9}(?:[;,)}]|\s{0,9}\n\s{0,99}[\w$}/]|$))/y;
 const QUOTED_MEMBER = /(["'])(\w{1,20})\1\]/y;
+const URL_CONSTRUCTOR = /(?:\w{1,10}\.)?URL\(/y;
 const IS_CALLED = /\(/y;
 const IS_MEMBER_OWNER = /\??\.(?!\.)|[=!]=/y;
 const ENDS_OPERAND = /[);,&|?]|$/y;
@@ -57,7 +60,7 @@ const MAX_SCRIPT_GROWTH = 4 * 1024 ** 2;
 const literalOf = (text) =>
   JSON.stringify(text).replace(NOT_ASCII, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`);
 /** @returns {ScriptLevel} */
-const newLevel = () => ({ chain: -1, isOptional: false, member: undefined, argument: undefined });
+const newLevel = () => ({ chain: -1, construction: -1, isOptional: false, member: undefined, argument: undefined });
 
 class ScriptRewriter {
   #text;
@@ -148,9 +151,10 @@ class ScriptRewriter {
   }
 
   #readOther() {
-    const { type, from, outer } = this.#tokens;
+    const { type, from, outer, previousType } = this.#tokens;
     const level = this.#level;
     level.chain = -1;
+    if (type === "new" && previousType !== "new" && this.#tokens.isBefore(URL_CONSTRUCTOR)) level.construction = from;
     if (type === "," && level.argument?.to === -1) level.argument.to = from;
     else if (type === "string") this.#readString();
     else if (type === "import") this.#readImport();
@@ -196,8 +200,10 @@ class ScriptRewriter {
   }
 
   #readName() {
-    const { word, to } = this.#tokens;
+    const { word, from, to } = this.#tokens;
     this.#startChain(true);
+    const opening = this.#rules.callForName?.(word, from);
+    if (opening !== undefined && this.#level.chain >= 0) this.#wrap(opening, from, to);
     if (word.length < 3) return;
     if (word === "top") this.#readTop();
     else if (word === "eval") this.#evalEnd = to;
@@ -269,6 +275,8 @@ class ScriptRewriter {
     if (type === "{") this.#level.chain = -1;
     else if (!followsValue && previousType !== "?.") this.#startChain(this.#beginsOperand());
     else if (type === "[") this.#readQuotedMember();
+    else if (this.#level.construction >= 0) this.#level.chain = this.#level.construction;
+    this.#level.construction = -1;
     const opening = type === "(" ? this.#argumentOpening() : undefined;
     this.#enter();
     if (opening !== undefined && !tokens.isBefore(/\)|\.\.\./y)) this.#level.argument = { opening, from: to, to: -1 };

@@ -7,6 +7,7 @@ interface ScriptRules {
   readonly members: readonly string[];
   readonly modules?: { readonly base: string; readonly addressOf: (specifier: string) => string | undefined };
   readonly callFor?: (member: string, from: number, to: number) => string | undefined;
+  readonly callForName?: (name: string, from: number) => string | undefined;
 }
 
 const source = ["tokens", "script"]

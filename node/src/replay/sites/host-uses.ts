@@ -1,0 +1,96 @@
+/** Tells from the text around it what a script does with a part of an address. A guess, since nothing is parsed. Pure. */
+
+/** An expression, and the text on both sides. */
+export interface Surroundings {
+  readonly before: string;
+  readonly after: string;
+}
+
+const CONTEXT_CHARS = 60;
+const BLOCK_CHARS = 400;
+
+export function surroundingsOf(script: string, from: number, to: number): Surroundings {
+  return { before: script.slice(Math.max(0, from - CONTEXT_CHARS), from), after: script.slice(to, to + CONTEXT_CHARS) };
+}
+
+/** The nearby part of the block around an offset. Minified functions reuse the names of their neighbours. */
+export function blockAround(script: string, at: number): { readonly from: number; readonly text: string } {
+  const inTemplate = /\$\{[^{}]*$/.test(surroundingsOf(script, at, at).before);
+  const from = blockEdge(script, at, -1, Number(inTemplate));
+  return { from, text: script.slice(from, blockEdge(script, at, 1, Number(inTemplate))) };
+}
+
+function blockEdge(script: string, start: number, step: 1 | -1, openBraces: number): number {
+  const limit = Math.max(0, start + step * BLOCK_CHARS);
+  for (let at = start, depth = openBraces; at !== limit; at += step) {
+    if (script[at] === "{") depth += step;
+    else if (script[at] === "}") depth -= step;
+    if (depth < 0) return at;
+  }
+  return limit;
+}
+
+const AFTER_LITERAL = /(?:["'`]\s*[=!]==?\s*|switch\s*\(\s*|\/[a-z]*\.test\(\s*|\]\.(?:includes|indexOf)\(\s*)$/;
+/** A literal that begins a longer string, as in ``origin === `${protocol}//${host}` ``, does not count. */
+const BEFORE_LITERAL = /^\s*(?:\.toLowerCase\(\)\s*)?(?:[=!]==?\s*|\.\w+\(\s*)(?!`[^`]*\$\{|""\.concat)["'`/]/;
+
+export function meetsLiteral({ before, after }: Surroundings): boolean {
+  const followsTemplate = /\}`\s*[=!]==?\s*$/.test(before);
+  return (AFTER_LITERAL.test(before) && !followsTemplate) || BEFORE_LITERAL.test(after);
+}
+
+const AFTER_MEMBER = /\.(\w+)\s*[=!]==?\s*$/;
+const BEFORE_MEMBER = /^\s*[=!]==?\s*(?:new )?[\w$.?()[\]]+\.(\w+)/;
+
+/** The member on the other side of a comparison. */
+export function comparedMember({ before, after }: Surroundings): string | undefined {
+  return (AFTER_MEMBER.exec(before) ?? BEFORE_MEMBER.exec(after))?.[1];
+}
+
+/** `protocol + "//" +`, also as a template, as a list, and as compilers translate templates. */
+const AFTER_PROTOCOL = /(?:[+,]\s*["'`]:?\/\/["'`]\s*(?:[+,]|\)\.concat\()|\}:?\/\/\$\{)\s*$/;
+const AFTER_TEXT = /(?:["'`]\s*(?:\+|\)?\.concat\()|[^`]\$\{)\s*$/;
+const BEFORE_COLON = /^\s*(?:[+,]\s*["'`]|\}):/;
+const BEFORE_OPTIONAL_PORT = /^\s*(?:\+\s*\(|\}\$\{)[^;,]*?(?:\?|&&)\s*["'`]:/;
+const BEFORE_PATH = /^\s*(?:[+,]\s*|\}(?:\$\{)?)(?:["'`]?\/|[\w$.]*pathname)/;
+const SEARCHED_IN =
+  /([\w$.]+)["')]{0,3}\.(?:indexOf|includes|search|match|split|replace|startsWith|endsWith)\(\s*(?:["'](?:https?:)?\/\/["']\s*\+\s*)?$/;
+const REAL_ADDRESS = /(?:href|url|src|host|location\.origin|^origin)$/i;
+/** A regular expression, or a selector for links. */
+const IN_PATTERN = /RegExp\([^()]*$|\[href[*^]=[^\]]*$/;
+const ADDRESS_VARIABLE = /\b(\w+)\s*=\s*[\w$.]+\.href\b|\bhref\s*:\s*(\w+)/g;
+
+/**
+ * How a host name is combined with the other parts of an address.
+ *
+ * @param block - the code around the use
+ * @param readsPort - the block reads the port of the same address
+ * @returns `with-port`: the script adds the port. `as-host`: it expects none. `undefined`: the name stands alone
+ */
+export function addressUse(use: Surroundings, block: string, readsPort: boolean): "with-port" | "as-host" | undefined {
+  const { before, after } = use;
+  if (meetsLiteral(use)) return undefined;
+  const isJoined = AFTER_PROTOCOL.test(before);
+  if (BEFORE_COLON.test(after) || BEFORE_OPTIONAL_PORT.test(after))
+    return readsPort && (isJoined || !AFTER_TEXT.test(before)) ? "with-port" : undefined;
+  if (isJoined) return readsPort && !BEFORE_PATH.test(after) ? "with-port" : "as-host";
+  return isSearchedInAddress(use, block) ? "as-host" : undefined;
+}
+
+function isSearchedInAddress(use: Surroundings, block: string): boolean {
+  const { before, after } = use;
+  const isSkipped = after.startsWith(".length") && /\+\s*$/.test(before) && block.includes("href");
+  if (isSkipped || comparedMember(use) === "host") return true;
+  const searched = SEARCHED_IN.exec(before)?.[1];
+  if (searched === undefined) return IN_PATTERN.test(before);
+  return REAL_ADDRESS.test(searched) || block.matchAll(ADDRESS_VARIABLE).some((names) => names.includes(searched));
+}
+
+const AFTER_OPERATOR = /(?:[=!]=|[^+]\+|\$\{|switch\s*\(|\.\w+\(|\breturn)\s*$/;
+const ENDS_OPERAND = /^\s*(?:[)\]},;:]|(?:&&|\|\|)(?!=)|\+(?![+=])|\?(?!\?=)|$)/;
+
+/** Whether a call may replace a variable. It may not where the variable is declared or assigned. */
+export function isOnlyRead({ before, after }: Surroundings): boolean {
+  if (/(?:\+\+|--)\s*$/.test(before)) return false;
+  return /^\s*(?:[=!]=|\.\w)/.test(after) || (AFTER_OPERATOR.test(before) && ENDS_OPERAND.test(after));
+}
