@@ -16,6 +16,7 @@ export const REPLAY_TEXTS = catalog("replay");
 const BAR_SCRIPT = pageScript(new URL("./replay-bar.js", import.meta.url));
 /** Runs before the toolbar's script, and redirects to the page's own host if that is on this machine. */
 const SITE_SCRIPT = pageScript(new URL("./replay-site.js", import.meta.url));
+const PRINT_SCRIPT = pageScript(new URL("./replay-print.js", import.meta.url));
 const HOST_SCRIPT = pageScript(new URL("./replay-host.js", import.meta.url));
 
 /** The host on which browsers see the page. */
@@ -87,7 +88,7 @@ export function replayPage(page: ReplayPage, language: Language): string {
   const body = html`${site && siteScript(address, site)}
 ${bar(page, language)}
 ${hostFrame(page, rewritten, language) ?? rewritten}
-<script data-root="/">${BAR_SCRIPT}</script>`;
+<script data-root="/">${BAR_SCRIPT}</script><script>${PRINT_SCRIPT}</script>`;
   return documentOf(title, body, "framing", language);
 }
 
@@ -125,10 +126,12 @@ ${steps(page, language)}
 <a href="${citePath(collection, timestamp, url)}" rel="nofollow">${t.cite}</a>
 <a href="${watchPath({ url, collection: [collection] })}" rel="nofollow">${t.watch}</a>
 <a class="raw" href="${replayPath(collection, timestamp, url)}" download title="${t.downloadHint}">${t.download}</a>
+<button class="print" name="print">${t.print}</button>
 <details class="limits"><summary>${t.limited}</summary><p>${t.limits}</p></details>
 <details class="host-tools"><summary>${t.options}</summary><p><button name="tool" value="missing">${t.missing}</button>
 <button name="tool" value="clock" class="to-present">${t.presentClock}</button>
 <button name="tool" value="clock" class="to-capture">${t.captureClock}</button></p></details></div>
+<span class="on-paper">${url}</span><small class="on-paper">${t.printHint}</small>
 ${holder === undefined ? undefined : html`<span class="facts">${t.heldBy} <bdi>${holder}</bdi></span>`}
 ${page.isOtherUrl ? html`<span role="status">${url.includes("?") ? t.otherQuery : t.withoutQuery}</span>` : undefined}
 ${page.isTruncated ? html`<span role="status">${t.truncated}</span>` : undefined}

@@ -12,6 +12,8 @@ const sourceOf = (files: readonly URL[]): string =>
   files.map((file) => withoutComments(readFileSync(file, "utf8")).replace(/^\s+/gm, "")).join("");
 const PATCHES = ["patches", "browser"].map((part) => new URL(`../in-page-${part}.js`, import.meta.url));
 const VARIANTS = new URL("../variants/in-page-variants.js", import.meta.url);
+/** For pages in a frame of the archive. */
+export const PRINTING = new URL("../printing/in-page-print.js", import.meta.url);
 /** Pages have these in every replay mode. */
 const LAST_PARTS = sourceOf([
   new URL("../notice/in-page-notice.js", import.meta.url),
@@ -30,7 +32,7 @@ const pageScript = scriptElement(`const settings = document.currentScript;
 settings.remove();
 (function runInPage(page) {
 ${BUILT_IN}${sourceOf([...PATCHES, VARIANTS])}${partsOf("tokens script addresses requests database code")}if (isWorker) return;
-${partsOf("styles markup elements sprites late place editors frames windows memory")}${LAST_PARTS}})(JSON.parse(settings.dataset.page));
+${sourceOf([PRINTING])}${partsOf("styles markup elements sprites late place editors frames windows memory")}${LAST_PARTS}})(JSON.parse(settings.dataset.page));
 `);
 
 /** A script element. Its code is long and the same in every page, so responses share one copy of its bytes. */

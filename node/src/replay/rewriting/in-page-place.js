@@ -91,6 +91,7 @@ shown.url = realState(history)?.archivedUrl ?? loadedUrl;
 if (parse(shown.url)?.pathname !== parse(loadedUrl)?.pathname) place.reload();
 
 for (const type of ["hashchange", "DOMContentLoaded", "load"]) addEventListener(type, tell);
+if (isOutermost && outside !== window) offerPrinting(outside);
 
 /** @type {SetterChange} */
 const shownIfReal = (href) => {

@@ -81,6 +81,7 @@ const reportToArchive = () => {
     );
   };
   report();
+  offerPrinting(archivePage);
   navigation.addEventListener("currententrychange", report);
   Object.defineProperty(window, "parent", { value: window, configurable: true, writable: true });
 };

@@ -4,7 +4,7 @@ import type { BrowserSettings } from "../../contract/browser-settings.ts";
 import { policySource, type SiteSpace, type SiteView, siteLabel } from "../../contract/site-host.ts";
 import type { FlashSettings } from "../flash/flash-settings.ts";
 import type { PageLocation } from "../rewriting/archived-addresses.ts";
-import { type PageScript, patchingScript } from "../rewriting/first-markup.ts";
+import { type PageScript, PRINTING, patchingScript } from "../rewriting/first-markup.ts";
 
 /** In the order in which they run. */
 const PARTS = [
@@ -25,10 +25,9 @@ const PARTS = [
 /** Browsers do their work for sites on separate hosts. */
 const FOR_REPLAY_HOST: ReadonlySet<string> = new Set(["entry", "navigation", "databases", "storage"]);
 
-const scriptOf = (parts: readonly string[]) =>
-  patchingScript(parts.map((part) => new URL(`./in-site-${part}.js`, import.meta.url)));
-const ownHostScript = scriptOf(PARTS.filter((part) => !FOR_REPLAY_HOST.has(part)));
-const replayHostScript = scriptOf(PARTS);
+const fileOf = (part: string): URL => new URL(`./in-site-${part}.js`, import.meta.url);
+const ownHostScript = patchingScript(PARTS.filter((part) => !FOR_REPLAY_HOST.has(part)).map(fileOf));
+const replayHostScript = patchingScript([PRINTING, ...PARTS.map(fileOf)]);
 
 export function siteMarkup(
   { collection, timestamp: capturedAt, url }: PageLocation,

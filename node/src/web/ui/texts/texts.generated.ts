@@ -3296,6 +3296,8 @@ export interface Texts {
     readonly cite: string;
     readonly download: string;
     readonly downloadHint: string;
+    readonly print: string;
+    readonly printHint: string;
     readonly withoutScripts: string;
   };
   readonly restore: {
