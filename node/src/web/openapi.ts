@@ -17,7 +17,26 @@ export async function describeRoutes(
   await app.ready();
   const description = app.swagger();
   await app.close();
+  markOptionalBodies(description);
   return pathPrefix === "" ? description : { ...description, servers: [{ url: pathPrefix }] };
+}
+
+/** A member of the schema of a route that also accepts requests without a body. */
+export const OPTIONAL_BODY = "x-optional-body";
+
+interface DescribedRoute {
+  [OPTIONAL_BODY]?: boolean | undefined;
+  readonly requestBody?: { required: boolean };
+}
+
+/** The library describes every body as required. */
+function markOptionalBodies(description: object): void {
+  const { paths } = description as { readonly paths: Record<string, Record<string, DescribedRoute>> };
+  for (const route of Object.values(paths).flatMap((methods) => Object.values(methods))) {
+    if (route[OPTIONAL_BODY] !== true || route.requestBody === undefined) continue;
+    route.requestBody.required = false;
+    route[OPTIONAL_BODY] = undefined;
+  }
 }
 
 const OPENAPI: FastifyDynamicSwaggerOptions = {

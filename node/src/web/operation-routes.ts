@@ -22,6 +22,7 @@ import { inputOfSentBack, type Resource, resourceOf, sentBackText, withQueryInBo
 import { NoInput } from "../operations/setting-operations.ts";
 import { refuseUnknown } from "../operations/unknown-fields.ts";
 import { HTTP_LIMITS } from "./app.ts";
+import { OPTIONAL_BODY } from "./openapi.ts";
 import type { RouteDeclaration } from "./requests/declarations.ts";
 import { refuseIgnoredOptions, refuseQueryInBody } from "./requests/ignored-options.ts";
 import { copiesRemovedBy, type PerformServices, perform, removalHeaders } from "./requests/perform.ts";
@@ -201,7 +202,7 @@ function requestSchema(operation: AnyOperation, binding: Binding): FastifySchema
   return {
     ...(isFilled(params) && { params: Type.Required(Type.Object(params)) }),
     ...(isFilled(query) && { querystring: Type.Object(query) }),
-    ...(hasBody && isFilled(rest) && { body: Type.Object(rest) }),
+    ...(hasBody && isFilled(rest) && bodySchema(binding, Type.Object(rest))),
   };
 }
 
@@ -228,4 +229,10 @@ function inputOf(operation: AnyOperation, binding: Binding, request: FastifyRequ
 
 function pathInput(binding: Binding, { params }: FastifyRequest): Fields {
   return Object.fromEntries(pathFields(binding).map(([param, field]) => [field, (params as Fields)[param]]));
+}
+
+/** An action whose fields are all optional needs no body. */
+function bodySchema({ route }: Binding, body: object): object {
+  const { required = [] } = body as { readonly required?: readonly string[] };
+  return { body, ...(route.startsWith("POST ") && required.length === 0 && { [OPTIONAL_BODY]: true }) };
 }
