@@ -25,9 +25,9 @@ type Sent = readonly [operation: string, input: { readonly command?: { readonly 
 
 async function lastCall(args: readonly string[]): Promise<Sent | undefined> {
   const sent: Sent[] = [];
-  const call = async (...one: Sent) => {
-    sent.push(one);
-    return RESULTS[one[0]] ?? Promise.reject(new Error("the command ends here"));
+  const call = async (...[name, input]: Sent) => {
+    sent.push([name, input]);
+    return RESULTS[name] ?? Promise.reject(new Error("the command ends here"));
   };
   const server = { url: "", tokenFile: undefined, caFile: undefined, client: { call } as never };
   const io = processIo(true, new AbortController().signal, {
