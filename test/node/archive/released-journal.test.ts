@@ -16,7 +16,7 @@ test("what a released program appends, also after cutting the journal, is unveri
 }, async () => {
   await using members = await archiveMembers(1);
   const place = members.places[0]!;
-  const [current, released] = [place.program, await releasedProgram("39c6209b")];
+  const [current, released] = [place.program, await releasedProgram("f827afeb")];
   const work = async (program: typeof current, name: string) => {
     place.program = program;
     await place.start();
@@ -26,7 +26,7 @@ test("what a released program appends, also after cutting the journal, is unveri
     await place.ask("withdraw-page", { collection: "default", address: urls[0]!, reason: name });
     await archive.withdraw(sha256);
     const check = program === current ? await place.ask("journal-check", {}) : undefined;
-    await place.stop();
+    await place.node.stop();
     return { check, end: (await journalIn(place)).length };
   };
   const intact = (unverifiedBytes: number) => ({ bytes: expect.any(Number), unverifiedBytes, catalogFaults: 0 });
