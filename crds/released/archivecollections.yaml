@@ -110,12 +110,12 @@ spec:
                     - Federation
                     - Private
                   maxLength: 10
-                  description: "Who may read: `Public` anyone, `Federation` trusted peers and users with a role in it, `Private` only those users. Reading rooms apply to both, and the access token has all roles."
+                  description: "Who may read: `Public` anyone, `Federation` trusted peers and users with a role in it, `Private` only those users. Readers in `networks` need no role, and the access token has all roles."
                 collectionName:
                   type: string
                   minLength: 1
                   maxLength: 63
-                  description: "Name of the collection in the archive, also the first part of its URLs. Immutable. Absent: `metadata.name`."
+                  description: "Name of the collection in the archive, also the first part of its URLs unless it has a public name. Immutable. Absent: `metadata.name`."
                   x-kubernetes-validations:
                     - rule: self.matches('^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$')
                       message: collectionName must consist of lower-case letters, digits, - and _, and begin and end with a letter or digit
@@ -128,7 +128,7 @@ spec:
                   minLength: 2
                   maxLength: 32
                   pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
-                  description: "Captures younger than this are not shown. Whole files then need the access token. Absent: None."
+                  description: "Captures younger than this are not shown. Whole files then need the role `contributor`; at a mirror, no role suffices. `6m` is six minutes; for six months, write `186d`. Absent: None."
                   x-kubernetes-validations:
                     - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
                       message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
@@ -151,7 +151,7 @@ spec:
                   type: array
                   maxItems: 1000
                   x-kubernetes-list-type: atomic
-                  description: "Captures to hide from all read paths: URLs or URL prefixes (`https://example.org/private`), hosts (`example.org`, `*.example.org` for all subdomains), SURT prefixes (`org,example)/private`). Query parameters are compared in alphabetical order. The Accepted condition reports invalid entries. Whole files then need the access token."
+                  description: "Captures to hide from all read paths: URLs or URL prefixes (`https://example.org/private`), hosts (`example.org`, `*.example.org` for all subdomains), SURT prefixes (`org,example)/private`). Query parameters are compared in alphabetical order. The Accepted condition reports invalid entries. Whole files then need the role `contributor`; at a mirror, no role suffices."
                   items:
                     type: string
                     minLength: 1
@@ -211,7 +211,7 @@ spec:
                   type: array
                   maxItems: 64
                   x-kubernetes-list-type: atomic
-                  description: "The only peers that may mirror the collection, besides its custodians. Absent: Every trusted peer that may download its files."
+                  description: "The only peers that may mirror the collection, besides its custodians and campaign participants. Absent: Every peer that may download its files."
                   items:
                     type: object
                     description: One archive.
@@ -249,26 +249,26 @@ spec:
                         reason: FieldValueInvalid
                 copies:
                   type: object
-                  description: "How many archives, including this one, should hold each file. Mirrors with `divided` follow these numbers. The CopiesSufficient condition reports fewer than `minCopies` verified copies. Absent: The `replication` of a SyncPolicy that covers the collection, if any."
+                  description: "How many archives, including this one, should hold each file. Defaults adapt so that `minCopies` ≤ `targetCopies` ≤ `maxCopies`. Mirrors with `divided` follow these numbers. The CopiesSufficient condition reports fewer than `minCopies` verified copies. Absent: 3 in a group; otherwise the `replication` of a SyncPolicy that covers the collection, if any."
                   properties:
                     minCopies:
                       type: integer
                       format: int32
                       minimum: 1
                       maximum: 100
-                      description: "With fewer reachable copies, new ones are made immediately. With at least this many, a node may be unavailable for 6 hours before its copies are replaced. Absent: 2."
+                      description: "A file with fewer verified copies is at risk. Holders that divide a collection replace an unreachable copy at once if fewer than this remain, otherwise after 6 hours. A group replaces an unreachable holder after its grace period. Absent: 2; in a group, `targetCopies`."
                     targetCopies:
                       type: integer
                       format: int32
                       minimum: 1
                       maximum: 100
-                      description: "Desired number of copies. Absent: 3."
+                      description: "Desired number of copies. Absent: 3; in a group, `minCopies` if that is set."
                     maxCopies:
                       type: integer
                       format: int32
                       minimum: 1
                       maximum: 100
-                      description: "Maximum number of copies. Surplus copies that policies made, while nodes were unavailable or before this was lowered, are deleted once this many other nodes have promised to keep the file. Absent: 5."
+                      description: "A divided mirror or a policy with `replication` deletes a surplus copy that it made once this many other archives have promised to keep the file. Absent: 5."
                   x-kubernetes-validations:
                     - rule: (!has(self.minCopies) || !has(self.targetCopies) || self.minCopies <= self.targetCopies) && (!has(self.targetCopies) || !has(self.maxCopies) || self.targetCopies <= self.maxCopies) && (!has(self.minCopies) || !has(self.maxCopies) || self.minCopies <= self.maxCopies)
                       message: "copies.minCopies, targetCopies and maxCopies must not decrease in this order: change one of them"
@@ -290,7 +290,7 @@ spec:
                     - type: string
                   maxLength: 32
                   pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
-                  description: "Space that its files may take. At this size the collection accepts no more; others continue. Absent: `allowInCollections.maxQuota` of the ArchiveNode."
+                  description: "Space that its files may take. At this size the collection accepts no more, except repairs, restores and what crawls have already captured. Absent: `allowInCollections.maxQuota` of the ArchiveNode."
                   x-kubernetes-validations:
                     - rule: type(self) in [int] || !(self.endsWith('B') || self.endsWith('b') || self.endsWith('K') || self.endsWith('g') || self.endsWith('gi') || self.endsWith('mi'))
                       message: "must be a number with an optional unit, such as 20Gi or 500M: k, M, G, T or Ki, Mi, Gi, Ti, without B"
@@ -311,7 +311,7 @@ spec:
                   type: array
                   maxItems: 32
                   x-kubernetes-list-type: atomic
-                  description: "Paths that the collection had in other software. Links below them are redirected. A path that several collections have leads to all archives. Absent: None."
+                  description: "Paths that the collection had in other software. Links below them are redirected. A path that several items of `spec.collections` in an ArchiveNode share leads to `/memento/`. An ArchiveCollection cannot take the path of another collection. Absent: None."
                   items:
                     type: string
                     maxLength: 255
@@ -326,7 +326,7 @@ spec:
                   description: "Whether a link with `2014` in place of a timestamp shows the capture nearest to the start of that year, or to its end, as in pywb. Absent: `Start`."
                 description:
                   type: object
-                  description: "A field that is changed in the browser is reported, and applies again when it changes here. Absent: None."
+                  description: "How the collection is presented. If a field is also set in the browser, the later change applies, and a difference is reported. Absent: None."
                   properties:
                     title:
                       type: string
@@ -384,7 +384,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
-                  description: "Sources that the archive polls for WARC and ARC files. Their names must be unique in the archive. They reach only public addresses, and what `allowInCollections` lists; they never use the cloud identity of the pods. Absent: None."
+                  description: "Sources that the archive polls for WARC and ARC files. Their names must be unique in the archive. They reach only public addresses, and what `allowInCollections` lists; they never use the cloud identity of the pods. Each Secret needs the key `host`. Absent: None."
                   items:
                     type: object
                     required:
@@ -406,7 +406,7 @@ spec:
                         minLength: 6
                         maxLength: 128
                         pattern: ^(@[a-z]+|[-0-9A-Za-z*/,?#]+( +[-0-9A-Za-z*/,?#]+){4})$
-                        description: "When to poll for new files, in `timeZone`. Absent: Every five minutes."
+                        description: "When to poll for new files, in `timeZone`. Absent: Every five minutes, or less often for a large source with `inPlace`."
                         x-kubernetes-validations:
                           - rule: self.matches('^(@(hourly|daily|midnight|weekly|monthly|yearly|annually)|(?i:([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L))(,([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L)))*))$')
                             message: sources[].schedule must have minute (0-59), hour (0-23), day of month (1-31), month (1-12) and day of week (0-7), as in 30 2 * * *, or one of @hourly @daily @weekly @monthly @yearly
@@ -426,7 +426,7 @@ spec:
                         description: "Index the files and serve them from the source, without copying them. The archive never writes or deletes there. URLs must support ranges. Pods of releases without this feature do not get the source. Absent: The files are copied into the archive's storage."
                       copy:
                         type: boolean
-                        description: "With `inPlace`: also copy the files into the archive's storage, in the background. Each is served from the source until its copy is verified. The condition SourcesLoaded reports the progress. Absent: The files of a source with `inPlace` are not copied."
+                        description: "With `inPlace`: also copy the files into the archive's storage, in the background. Each is served from the source until its copy is verified. The ArchiveNode's condition SourcesLoaded reports the progress. Absent: The files of a source with `inPlace` are not copied."
                       s3:
                         type: object
                         required:
@@ -474,7 +474,7 @@ spec:
                             required:
                               - name
                             x-kubernetes-map-type: atomic
-                            description: "Secret with `access-key-id` and `secret-access-key`, optionally `session-token`, and `ca.crt` if the service's certificate is from a private CA. A change needs no restart. Without the two keys, the role of `podTemplate.webIdentity` is used. Absent: The role of `podTemplate.webIdentity`; without a role, requests are not signed."
+                            description: "Secret with `access-key-id` and `secret-access-key`, optionally `session-token`, and `ca.crt` if the service's certificate is from a private CA. New contents need no restart. Without the two keys, access is as without a Secret. Absent: In an ArchiveNode, the role of `podTemplate.webIdentity`, if any. Otherwise requests are not signed."
                             properties:
                               name:
                                 type: string
@@ -518,7 +518,7 @@ spec:
                             required:
                               - name
                             x-kubernetes-map-type: atomic
-                            description: "Secret with `account-key` or `sas-token`, optionally `ca.crt`, and `host` if the host of `endpoint` is not one of Azure's. A change needs no restart. Absent: The identity of `podTemplate.azureIdentity`; without one, requests are anonymous."
+                            description: "Secret with `account-key` or `sas-token`, and optionally `ca.crt`. It also needs `host` in an ArchiveCollection, or if the host of `endpoint` is not one of Azure's. A change needs no restart. Absent: In an ArchiveNode, `podTemplate.azureIdentity`, if set. Otherwise requests are anonymous."
                             properties:
                               name:
                                 type: string
@@ -628,7 +628,7 @@ spec:
                   reason: FieldValueForbidden
             status:
               type: object
-              description: What the operator observed. The size is up to a minute old.
+              description: What the operator observed. The size can lag by a minute or more.
               properties:
                 observedGeneration:
                   type: integer
@@ -678,7 +678,19 @@ spec:
                         - Enough
                         - NoMinimum
                       maxLength: 12
-                      description: "`TooFew`: some files have fewer verified copies than `minCopies`. `Unattainable`: there are fewer known holders than that. `Unverified`: enough only with the copies of older releases. `Unknown`: not counted yet."
+                      description: "`TooFew`: some files have fewer verified copies than `minCopies`. `Unattainable`: there are fewer known holders than that. `Unverified`: enough only with the copies of older releases. `Unknown`: there is no reliable count."
+                    safety:
+                      type: string
+                      enum:
+                        - damaged
+                        - orphaned
+                        - at-risk
+                        - unknown
+                        - copying
+                        - single-copy
+                        - safe
+                      maxLength: 11
+                      description: The state of the collection. The first three are problems. Absent for earlier releases.
                     minCopies:
                       type: integer
                       format: int32
@@ -696,7 +708,7 @@ spec:
                       format: int32
                       minimum: 0
                       maximum: 2147483647
-                      description: Trusted archives that keep it, including this one and unreachable ones.
+                      description: Trusted peers and group members that keep it, even if unreachable, and this archive unless it has only the index.
                     fewestCopies:
                       type: integer
                       format: int32
@@ -721,7 +733,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
-                  description: The sources with `inPlace`; at most 64. During a load, the numbers are updated twice a minute.
+                  description: The sources with `inPlace`; at most 64. Progress is updated at most twice a minute.
                   items:
                     type: object
                     required:

@@ -100,7 +100,7 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: "One web archive: one federation identity, run as one StatefulSet."
+          description: One web archive, with one federation identity.
           required:
             - spec
           properties:
@@ -133,21 +133,21 @@ spec:
                   type: string
                   maxLength: 32
                   pattern: ^(0|[1-9][0-9]*)\.(0|[1-9][0-9]*)\.(0|[1-9][0-9]*)(-[0-9A-Za-z.-]+)?$
-                  description: "Release of the node program; `image` overrides. Absent: The operator's own release."
+                  description: "Release of the node program; `image` overrides. Absent: That of the chart's `nodeImage`."
                   x-kubernetes-validations:
                     - rule: self.matches(r'^(0|[1-9][0-9]*)\.(0|[1-9][0-9]*)\.(0|[1-9][0-9]*)(-[0-9A-Za-z.-]+)?$')
                       message: must be a version such as 1.2.3, without v
                       reason: FieldValueInvalid
                 image:
                   type: object
-                  description: "Image of the node program. Absent: The image this operator was released with."
+                  description: "Image of the node program. Absent: The chart's `nodeImage`."
                   properties:
                     repository:
                       type: string
                       minLength: 1
                       maxLength: 255
                       pattern: ^[a-zA-Z0-9][-a-zA-Z0-9._:/]*[a-zA-Z0-9]$
-                      description: "Registry and path, without tag. Absent: The operator's default."
+                      description: "Registry and path, without tag. Absent: That of the chart's `nodeImage`."
                     digest:
                       type: string
                       maxLength: 71
@@ -169,7 +169,7 @@ spec:
                         - IfNotPresent
                         - Never
                       maxLength: 12
-                      description: "Image pull policy. Absent: `IfNotPresent`."
+                      description: "Image pull policy. Absent: That of the chart's `nodeImage`."
                     pullSecrets:
                       type: array
                       maxItems: 8
@@ -203,10 +203,10 @@ spec:
                   minimum: 0
                   maximum: 32
                   default: 1
-                  description: "Number of pods, each with its own volume. One is the primary and accepts writes: the first, unless another was promoted. The others are read replicas, which copy its files and keep serving while it is unavailable. With `storage.objectStore` they read the files from the bucket instead: see `readers`. 0 hibernates the node and keeps the volumes. This is the only field with a stored default, because `kubectl scale` cannot read an absent field. Absent: 1, set by the API server."
+                  description: "Number of pods, each with its own volume. One is the primary and accepts writes: the first, unless another was promoted. The others are read replicas, which copy its files and keep serving while it is unavailable. With `storage.objectStore` they read the files from the bucket instead: see `readers`. 0 hibernates the node and keeps the volumes, except those of cache replicas. This is the only field with a stored default, because `kubectl scale` cannot read an absent field. Absent: 1, set by the API server."
                 readers:
                   type: object
-                  description: "With `storage.objectStore`, all pods but the primary run in the StatefulSet `NAME-reader`, and their volumes are caches. Without it, this has no effect. Absent: Cache volumes of `storage.size`."
+                  description: "With `storage.objectStore` or `storage.filesVolume`, all pods but the primary run in the StatefulSet `NAME-reader`, and their volumes are caches. Otherwise this has no effect. Absent: Cache volumes of `storage.size`."
                   properties:
                     cacheSize:
                       x-kubernetes-int-or-string: true
@@ -242,7 +242,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
-                  description: "Named sets of WARC files: the unit of sync and of access. The first one receives uploads that specify no collection. Absent: One collection `default` with `Public` access. With `allowInCollections`: none."
+                  description: "Named sets of WARC files: the unit of sync and of access. The first one is the default for new items of `ingest` and `crawl`, and for `kubectl archive upload`. Absent: One collection `default` with `Public` access. With `allowInCollections`: none."
                   items:
                     type: object
                     required:
@@ -254,7 +254,7 @@ spec:
                         type: string
                         minLength: 1
                         maxLength: 63
-                        description: Name, also the first part of the collection's URLs.
+                        description: Name, also the first part of the collection's URLs unless it has a public name.
                         x-kubernetes-validations:
                           - rule: self.matches('^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$')
                             message: collections[].name must consist of lower-case letters, digits, - and _, and begin and end with a letter or digit
@@ -269,13 +269,13 @@ spec:
                           - Federation
                           - Private
                         maxLength: 10
-                        description: "Who may read: `Public` anyone, `Federation` trusted peers and users with a role in it, `Private` only those users. Reading rooms apply to both, and the access token has all roles."
+                        description: "Who may read: `Public` anyone, `Federation` trusted peers and users with a role in it, `Private` only those users. Readers in `networks` need no role, and the access token has all roles."
                       embargo:
                         type: string
                         minLength: 2
                         maxLength: 32
                         pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
-                        description: "Captures younger than this are not shown. Whole files then need the access token. Absent: None."
+                        description: "Captures younger than this are not shown. Whole files then need the role `contributor`; at a mirror, no role suffices. `6m` is six minutes; for six months, write `186d`. Absent: None."
                         x-kubernetes-validations:
                           - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
                             message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
@@ -298,7 +298,7 @@ spec:
                         type: array
                         maxItems: 1000
                         x-kubernetes-list-type: atomic
-                        description: "Captures to hide from all read paths: URLs or URL prefixes (`https://example.org/private`), hosts (`example.org`, `*.example.org` for all subdomains), SURT prefixes (`org,example)/private`). Query parameters are compared in alphabetical order. The Accepted condition reports invalid entries. Whole files then need the access token."
+                        description: "Captures to hide from all read paths: URLs or URL prefixes (`https://example.org/private`), hosts (`example.org`, `*.example.org` for all subdomains), SURT prefixes (`org,example)/private`). Query parameters are compared in alphabetical order. The Accepted condition reports invalid entries. Whole files then need the role `contributor`; at a mirror, no role suffices."
                         items:
                           type: string
                           minLength: 1
@@ -350,7 +350,7 @@ spec:
                         type: array
                         maxItems: 64
                         x-kubernetes-list-type: atomic
-                        description: "The only peers that may mirror the collection, besides its custodians. Absent: Every trusted peer that may download its files."
+                        description: "The only peers that may mirror the collection, besides its custodians and campaign participants. Absent: Every peer that may download its files."
                         items:
                           type: object
                           description: One archive.
@@ -380,26 +380,26 @@ spec:
                               reason: FieldValueInvalid
                       copies:
                         type: object
-                        description: "How many archives, including this one, should hold each file. Mirrors with `divided` follow these numbers. The CopiesSufficient condition reports fewer than `minCopies` verified copies. Absent: The `replication` of a SyncPolicy that covers the collection, if any."
+                        description: "How many archives, including this one, should hold each file. Defaults adapt so that `minCopies` ≤ `targetCopies` ≤ `maxCopies`. Mirrors with `divided` follow these numbers. The CopiesSufficient condition reports fewer than `minCopies` verified copies. Absent: 3 in a group; otherwise the `replication` of a SyncPolicy that covers the collection, if any."
                         properties:
                           minCopies:
                             type: integer
                             format: int32
                             minimum: 1
                             maximum: 100
-                            description: "With fewer reachable copies, new ones are made immediately. With at least this many, a node may be unavailable for 6 hours before its copies are replaced. Absent: 2."
+                            description: "A file with fewer verified copies is at risk. Holders that divide a collection replace an unreachable copy at once if fewer than this remain, otherwise after 6 hours. A group replaces an unreachable holder after its grace period. Absent: 2; in a group, `targetCopies`."
                           targetCopies:
                             type: integer
                             format: int32
                             minimum: 1
                             maximum: 100
-                            description: "Desired number of copies. Absent: 3."
+                            description: "Desired number of copies. Absent: 3; in a group, `minCopies` if that is set."
                           maxCopies:
                             type: integer
                             format: int32
                             minimum: 1
                             maximum: 100
-                            description: "Maximum number of copies. Surplus copies that policies made, while nodes were unavailable or before this was lowered, are deleted once this many other nodes have promised to keep the file. Absent: 5."
+                            description: "A divided mirror or a policy with `replication` deletes a surplus copy that it made once this many other archives have promised to keep the file. Absent: 5."
                         x-kubernetes-validations:
                           - rule: (!has(self.minCopies) || !has(self.targetCopies) || self.minCopies <= self.targetCopies) && (!has(self.targetCopies) || !has(self.maxCopies) || self.targetCopies <= self.maxCopies) && (!has(self.minCopies) || !has(self.maxCopies) || self.minCopies <= self.maxCopies)
                             message: "collections[].copies.minCopies, targetCopies and maxCopies must not decrease in this order: change one of them"
@@ -421,7 +421,7 @@ spec:
                           - type: string
                         maxLength: 32
                         pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
-                        description: "Space that its files may take. At this size the collection accepts no more; others continue. Absent: No limit."
+                        description: "Space that its files may take. At this size the collection accepts no more, except repairs, restores and what crawls have already captured. Absent: No limit."
                         x-kubernetes-validations:
                           - rule: type(self) in [int] || !(self.endsWith('B') || self.endsWith('b') || self.endsWith('K') || self.endsWith('g') || self.endsWith('gi') || self.endsWith('mi'))
                             message: "must be a number with an optional unit, such as 20Gi or 500M: k, M, G, T or Ki, Mi, Gi, Ti, without B"
@@ -442,7 +442,7 @@ spec:
                         type: array
                         maxItems: 32
                         x-kubernetes-list-type: atomic
-                        description: "Paths that the collection had in other software. Links below them are redirected. A path that several collections have leads to all archives. Absent: None."
+                        description: "Paths that the collection had in other software. Links below them are redirected. A path that several items of `spec.collections` in an ArchiveNode share leads to `/memento/`. An ArchiveCollection cannot take the path of another collection. Absent: None."
                         items:
                           type: string
                           maxLength: 255
@@ -457,7 +457,7 @@ spec:
                         description: "Whether a link with `2014` in place of a timestamp shows the capture nearest to the start of that year, or to its end, as in pywb. Absent: `Start`."
                       description:
                         type: object
-                        description: "A field that is changed in the browser is reported, and applies again when it changes here. Absent: None."
+                        description: "How the collection is presented. If a field is also set in the browser, the later change applies, and a difference is reported. Absent: None."
                         properties:
                           title:
                             type: string
@@ -511,7 +511,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
-                  description: "Sources that the node polls for WARC and ARC files. Absent: Uploads only."
+                  description: "Sources that the node polls for WARC and ARC files. Absent: None."
                   items:
                     type: object
                     required:
@@ -538,7 +538,7 @@ spec:
                         minLength: 6
                         maxLength: 128
                         pattern: ^(@[a-z]+|[-0-9A-Za-z*/,?#]+( +[-0-9A-Za-z*/,?#]+){4})$
-                        description: "When to poll for new files, in `timeZone`. Absent: Every five minutes."
+                        description: "When to poll for new files, in `timeZone`. Absent: Every five minutes, or less often for a large source with `inPlace`."
                         x-kubernetes-validations:
                           - rule: self.matches('^(@(hourly|daily|midnight|weekly|monthly|yearly|annually)|(?i:([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L))(,([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L)))*))$')
                             message: ingest[].schedule must have minute (0-59), hour (0-23), day of month (1-31), month (1-12) and day of week (0-7), as in 30 2 * * *, or one of @hourly @daily @weekly @monthly @yearly
@@ -558,7 +558,7 @@ spec:
                         description: "Index the files and serve them from the source, without copying them. The archive never writes or deletes there. URLs must support ranges. Pods of releases without this feature do not get the source. Absent: The files are copied into the archive's storage."
                       copy:
                         type: boolean
-                        description: "With `inPlace`: also copy the files into the archive's storage, in the background. Each is served from the source until its copy is verified. The condition SourcesLoaded reports the progress. Absent: The files of a source with `inPlace` are not copied."
+                        description: "With `inPlace`: also copy the files into the archive's storage, in the background. Each is served from the source until its copy is verified. The ArchiveNode's condition SourcesLoaded reports the progress. Absent: The files of a source with `inPlace` are not copied."
                       s3:
                         type: object
                         required:
@@ -606,7 +606,7 @@ spec:
                             required:
                               - name
                             x-kubernetes-map-type: atomic
-                            description: "Secret with `access-key-id` and `secret-access-key`, optionally `session-token`, and `ca.crt` if the service's certificate is from a private CA. A change needs no restart. Without the two keys, the role of `podTemplate.webIdentity` is used. Absent: The role of `podTemplate.webIdentity`; without a role, requests are not signed."
+                            description: "Secret with `access-key-id` and `secret-access-key`, optionally `session-token`, and `ca.crt` if the service's certificate is from a private CA. New contents need no restart. Without the two keys, access is as without a Secret. Absent: In an ArchiveNode, the role of `podTemplate.webIdentity`, if any. Otherwise requests are not signed."
                             properties:
                               name:
                                 type: string
@@ -650,7 +650,7 @@ spec:
                             required:
                               - name
                             x-kubernetes-map-type: atomic
-                            description: "Secret with `account-key` or `sas-token`, optionally `ca.crt`, and `host` if the host of `endpoint` is not one of Azure's. A change needs no restart. Absent: The identity of `podTemplate.azureIdentity`; without one, requests are anonymous."
+                            description: "Secret with `account-key` or `sas-token`, and optionally `ca.crt`. It also needs `host` in an ArchiveCollection, or if the host of `endpoint` is not one of Azure's. A change needs no restart. Absent: In an ArchiveNode, `podTemplate.azureIdentity`, if set. Otherwise requests are anonymous."
                             properties:
                               name:
                                 type: string
@@ -814,6 +814,9 @@ spec:
                         minimum: 0
                         maximum: 1000
                         description: "Maximum number of links followed from a seed. Absent: No limit."
+                      linkedPages:
+                        type: boolean
+                        description: "Also capture the pages and documents one link outside the scope, regardless of `depth`. Absent: false."
                       limits:
                         type: object
                         description: "A crawl ends when it reaches any of these limits. Absent: 10,000 pages, 10 GiB, 24 hours."
@@ -841,14 +844,14 @@ spec:
                             minLength: 2
                             maxLength: 32
                             pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
-                            description: Time since the start.
+                            description: Running time, without pauses and downtime.
                             x-kubernetes-validations:
                               - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
                                 message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
                                 reason: FieldValueInvalid
                       hostLimits:
                         type: object
-                        description: "Nothing more is fetched from a host that reached one of these. Absent: None."
+                        description: "Limits for each host. After `pages` is reached, only resources of pages are fetched from it. Absent: None."
                         properties:
                           pages:
                             type: integer
@@ -877,7 +880,7 @@ spec:
                             minLength: 2
                             maxLength: 32
                             pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
-                            description: Pause between two requests to a host.
+                            description: Pause between two requests to a host. In a browser, it applies only to pages and to the data that controls request.
                             x-kubernetes-validations:
                               - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
                                 message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
@@ -887,7 +890,7 @@ spec:
                             format: int32
                             minimum: 1
                             maximum: 16
-                            description: Concurrent requests to a host.
+                            description: Concurrent requests to a host. A page in a browser counts as one.
                       exclude:
                         type: array
                         maxItems: 100
@@ -902,7 +905,7 @@ spec:
                         type: array
                         maxItems: 1000
                         x-kubernetes-list-type: set
-                        description: "Hosts whose robots.txt is not obeyed, such as those under legal deposit. Absent: None: it is obeyed everywhere."
+                        description: "Hosts whose robots.txt is not obeyed, such as those under legal deposit. Absent: None."
                         items:
                           type: string
                           minLength: 1
@@ -938,7 +941,7 @@ spec:
                         type: string
                         pattern: ^[ -~]{1,500}$
                         maxLength: 500
-                        description: "User agent of the crawler. Its first word selects the rules in robots.txt. Absent: `archive-node/1.0 (web archive)`."
+                        description: "User agent of the crawler. The name after `(compatible;`, or else its first word, selects the rules in robots.txt; `Mozilla` counts as `archive-node`. Absent: `archive-node/1.0 (web archive)`; in a browser, appended to Chrome's."
                       contact:
                         type: string
                         pattern: ^[!-~]{1,200}$
@@ -953,7 +956,7 @@ spec:
                         minLength: 6
                         maxLength: 128
                         pattern: ^(@[a-z]+|[-0-9A-Za-z*/,?#]+( +[-0-9A-Za-z*/,?#]+){4})$
-                        description: "When to crawl, in `timeZone`. Absent: Once, and again when the seeds, the scope, the depth, the collection, `browser`, `session` or `share` change."
+                        description: "When to crawl, in `timeZone`. Absent: Once, and again when the seeds, the scope, the depth, the collection, `linkedPages`, `browser`, `session` or `share` change."
                         x-kubernetes-validations:
                           - rule: self.matches('^(@(hourly|daily|midnight|weekly|monthly|yearly|annually)|(?i:([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L))(,([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L)))*))$')
                             message: crawl[].schedule must have minute (0-59), hour (0-23), day of month (1-31), month (1-12) and day of week (0-7), as in 30 2 * * *, or one of @hourly @daily @weekly @monthly @yearly
@@ -1054,7 +1057,7 @@ spec:
                             required:
                               - name
                             x-kubernetes-map-type: atomic
-                            description: "Secret with `username` and `password` for the proxy. Changes apply without a restart. Absent: No credentials are sent."
+                            description: "Secret with `username` and `password` for the proxy. New contents apply without a restart. Absent: No credentials are sent."
                             properties:
                               name:
                                 type: string
@@ -1082,10 +1085,10 @@ spec:
                           - Local
                           - Federation
                         maxLength: 10
-                        description: "`Federation`: the sites are divided among the trusted peers that have the same crawl, that is, the same collection, seeds, scope, depth, schedule and time zone. Absent: `Local`: the node crawls all sites."
+                        description: "`Federation`: the sites are divided among the trusted peers that have the same crawl, that is, the same collection, seeds, scope, depth, `linkedPages`, schedule and time zone. Absent: `Local`: the node crawls all sites."
                 browser:
                   type: object
-                  description: The pods in which Chromium opens pages for the archive. They have no secrets, and no network access except the connection from the archive.
+                  description: The pods in which Chromium opens pages for the archive. They have no secrets. Unless `networkPolicy.mode` is `Disabled`, their only network access is the connection from the archive.
                   properties:
                     mode:
                       type: string
@@ -1094,7 +1097,7 @@ spec:
                         - Always
                         - Never
                       maxLength: 6
-                      description: "`Auto`: pods run only while a crawl needs a browser. `Always`: one pod keeps running, so that users do not wait for it. `Never`: the archive has no browser. Absent: `Auto`."
+                      description: "`Auto`: pods run only while a crawl, check or thumbnail needs a browser. `Always`: one pod keeps running, so that users do not wait for it. `Never`: the archive has no browser. Absent: `Auto`."
                     maxPods:
                       type: integer
                       format: int32
@@ -1164,7 +1167,7 @@ spec:
                         - type: string
                       maxLength: 32
                       pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
-                      description: "Size of each pod's volume. It may grow, never shrink. Absent: The size at creation: the chart's `archiveDefaults.storage.size`, else `10Gi`."
+                      description: "Size of each pod's volume, unless `readers.cacheSize` applies. It may grow, never shrink. Absent: The size at creation: the chart's `archiveDefaults.storage.size`, else `10Gi`."
                       x-kubernetes-validations:
                         - rule: type(self) in [int] || !(self.endsWith('B') || self.endsWith('b') || self.endsWith('K') || self.endsWith('g') || self.endsWith('gi') || self.endsWith('mi'))
                           message: "must be a number with an optional unit, such as 20Gi or 500M: k, M, G, T or Ki, Mi, Gi, Ti, without B"
@@ -1173,7 +1176,7 @@ spec:
                       type: object
                       required:
                         - limit
-                      description: "Grows all volumes by half when less than 15 % of one is left. The StorageClass must allow expansion. `size` is not changed; `status.storage.capacity` has the current size. Absent: Volumes grow only when `size` is raised."
+                      description: "Grows the volumes by half when less than 15 % of one is left. Those of cache replicas cause no growth, and grow only without `readers.cacheSize`. The StorageClass must allow expansion. `size` is not changed; `status.storage.capacity` has the current size. Absent: Volumes grow only when `size` is raised."
                       properties:
                         limit:
                           x-kubernetes-int-or-string: true
@@ -1232,7 +1235,23 @@ spec:
                         - Retain
                         - Delete
                       maxLength: 6
-                      description: "What happens to volumes and identity when the ArchiveNode is deleted; the last value applies. The operator performs the deletion, so they are kept if no operator is running at that time. Absent: `Retain`: an ArchiveNode of the same name reuses both."
+                      description: "What happens to the volumes and a generated identity when the ArchiveNode is deleted; the last value applies. `Delete` needs a running operator at that time. Cache replicas always lose their volumes. Absent: `Retain`: an ArchiveNode of the same name reuses both."
+                    filesVolume:
+                      type: object
+                      required:
+                        - claimName
+                      description: "A claim, such as a file share, that holds the WARC files in place of a bucket (see `objectStore`). It is used after `kubectl archive folder NAME init --for files`. It can be set later, but not changed or removed. Absent: WARC files on the pod's volume, or in `objectStore`."
+                      properties:
+                        claimName:
+                          type: string
+                          minLength: 1
+                          maxLength: 253
+                          pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                          description: PersistentVolumeClaim in this namespace. All pods mount it, so several pods need `ReadWriteMany`.
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                              message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                              reason: FieldValueInvalid
                     objectStore:
                       type: object
                       required:
@@ -1280,7 +1299,7 @@ spec:
                           required:
                             - name
                           x-kubernetes-map-type: atomic
-                          description: "Secret with `access-key-id` and `secret-access-key`, optionally `session-token`, and `ca.crt` if the service's certificate is from a private CA. A change needs no restart. Without the two keys, the role of `podTemplate.webIdentity` is used. Absent: The role of `podTemplate.webIdentity`; without a role, requests are not signed."
+                          description: "Secret with `access-key-id` and `secret-access-key`, optionally `session-token`, and `ca.crt` if the service's certificate is from a private CA. New contents need no restart. Without the two keys, access is as without a Secret. Absent: In an ArchiveNode, the role of `podTemplate.webIdentity`, if any. Otherwise requests are not signed."
                           properties:
                             name:
                               type: string
@@ -1347,7 +1366,7 @@ spec:
                           required:
                             - name
                           x-kubernetes-map-type: atomic
-                          description: "CA that signed the server's certificate. Absent: The public CAs of the image."
+                          description: "CA that signed the server's certificate. Absent: The public CAs of the image; for OpenSearch, also `additionalCAs`."
                           properties:
                             name:
                               type: string
@@ -1371,7 +1390,7 @@ spec:
                                   reason: FieldValueInvalid
                         enabled:
                           type: boolean
-                          description: "`true` copies the full text to OpenSearch while the archive keeps serving, and then switches searches to it. `false` returns to the embedded index. Absent: `false`: objects that named a cluster before this field existed do not migrate by themselves."
+                          description: "`true` copies the full text to OpenSearch while the archive keeps serving, and then switches searches to it. `false` returns to the embedded index. Absent: `false`."
                         embeddedIndex:
                           type: string
                           enum:
@@ -1405,7 +1424,7 @@ spec:
                           required:
                             - name
                           x-kubernetes-map-type: atomic
-                          description: Secret with the URL, `rediss://USER:PASSWORD@HOST:PORT`, or one that begins with `rediss+sentinel://` or `rediss+cluster://`. A change reaches the pods without a restart.
+                          description: Secret with the URL, `rediss://USER:PASSWORD@HOST:PORT`, or one that begins with `rediss+sentinel://` or `rediss+cluster://`. A changed URL reaches the pods without a restart.
                           properties:
                             name:
                               type: string
@@ -1432,7 +1451,7 @@ spec:
                           required:
                             - name
                           x-kubernetes-map-type: atomic
-                          description: "CA that signed the server's certificate. Absent: The public CAs of the image."
+                          description: "CA that signed the server's certificate. Absent: The public CAs of the image; for OpenSearch, also `additionalCAs`."
                           properties:
                             name:
                               type: string
@@ -1572,7 +1591,7 @@ spec:
                       description: "Any text. A change rotates the identity key. The old key signs the new one, so peers that trust the old node id also trust the new one. Has no effect on a key from `secretRef`. Absent: The key is not rotated."
                 tls:
                   type: object
-                  description: "Certificate of the federation port. It may change at any time, because the identity does not depend on it. Absent: Self-signed, ECDSA P-256, renewed by the operator."
+                  description: "Certificate of the federation port. The identity does not depend on it. Absent: Self-signed, ECDSA P-256, renewed by the operator."
                   properties:
                     secretRef:
                       type: object
@@ -1629,7 +1648,7 @@ spec:
                       reason: FieldValueInvalid
                 trust:
                   type: object
-                  description: "Which peers are trusted. Absent: `Private` with `KeyOrCA`: no peer is trusted until a FederationPeer is approved."
+                  description: "Which peers are trusted. Absent: `Private` with `KeyOrCA`."
                   properties:
                     mode:
                       type: string
@@ -1637,7 +1656,7 @@ spec:
                         - Public
                         - Private
                       maxLength: 7
-                      description: "`Public`: any node that proves its key, with the lowest quotas. `Private`: only configured peers. Absent: `Private`."
+                      description: "`Private`: only trusted peers, members of its groups, and archives in its campaigns. `Public`: also unknown nodes that prove their key, with the lowest quotas. Absent: `Private`."
                     require:
                       type: string
                       enum:
@@ -1646,14 +1665,14 @@ spec:
                         - KeyOrCA
                         - KeyAndCA
                       maxLength: 8
-                      description: "What a peer must present in Private mode. Absent: `KeyOrCA`."
+                      description: "What a peer must present to be trusted. Absent: `KeyOrCA`."
                     allowListRefs:
                       type: array
                       maxItems: 8
                       x-kubernetes-list-type: map
                       x-kubernetes-list-map-keys:
                         - name
-                      description: "Secrets of type `archivestream.io/allow-list`, key `node-ids`: one node id per line, `#` starts a comment."
+                      description: "Whitelists: Secrets whose key `node-ids` has one trusted node id per line; `#` starts a comment."
                       items:
                         type: object
                         required:
@@ -1750,12 +1769,12 @@ spec:
                         - Propose
                         - AutoAdmit
                       maxLength: 9
-                      description: "`Observe` counts them (metric `archivestream_discovered_peers` of the node), `Propose` creates Pending FederationPeers, `AutoAdmit` also approves those that `admitSelector` matches and that present a certificate from a CA in `trust.caBundleRefs`. Absent: `Disabled`."
+                      description: "`Observe` counts discovered peers (metric `archivestream_discovered_peers` of the node), `Propose` creates FederationPeers and approves those of `trust.allowListRefs`, `AutoAdmit` also approves those that `admitSelector` matches and that present a certificate from a CA in `trust.caBundleRefs`. Absent: `Disabled`."
                     seeds:
                       type: array
                       maxItems: 16
                       x-kubernetes-list-type: set
-                      description: "Addresses to contact first. Absent: The approved peers."
+                      description: "Addresses to contact first. They may be private. Absent: The approved peers."
                       items:
                         type: string
                         maxLength: 2048
@@ -1766,7 +1785,21 @@ spec:
                             message: "discovery.seeds[] must start with https://: nodes support TLS 1.3 only"
                             reason: FieldValueInvalid
                           - rule: "!self.startsWith('https://') || self.matches('^https://([^\\\\[\\\\]/?#@:\\\\s]+|\\\\[[0-9A-Fa-f:.]+\\\\])(:([0-9]{1,4}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5]))?(/[^?#\\\\s]*)?$')"
-                            message: "discovery.seeds[] must consist of https://, a host, and a port if it is not 443: no user, query, fragment or space"
+                            message: "discovery.seeds[] must consist of https://, a host, and a port if it is not 443, and may have a path: no user, query, fragment or space"
+                            reason: FieldValueInvalid
+                    allowNetworks:
+                      type: array
+                      maxItems: 64
+                      x-kubernetes-list-type: set
+                      description: "Private networks in which the addresses that peers advertise may lie, as with `--allow-net`. It does not apply to crawls or sources. Absent: Only public addresses, seeds and configured endpoints."
+                      items:
+                        type: string
+                        maxLength: 64
+                        pattern: ^([0-9.]+/([12]?[0-9]|3[0-2])|[0-9a-fA-F:]+/([0-9]{1,2}|1[01][0-9]|12[0-8]))$
+                        description: Network, such as `192.0.2.0/24`.
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^([0-9.]+/([12]?[0-9]|3[0-2])|[0-9a-fA-F:]+/([0-9]{1,2}|1[01][0-9]|12[0-8]))$')
+                            message: must be an address with a prefix length, such as 192.0.2.0/24 or 192.0.2.7/32
                             reason: FieldValueInvalid
                     maxPeers:
                       type: integer
@@ -1779,7 +1812,7 @@ spec:
                       minLength: 2
                       maxLength: 32
                       pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
-                      description: "A discovered peer that no node reports any more is removed after this time; at least `1h`. Absent: `72h`."
+                      description: "A discovered peer that no node reports any more is removed after this time, unless a user approved or blocked it; at least `1h`. Absent: `72h`."
                       x-kubernetes-validations:
                         - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
                           message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
@@ -1865,7 +1898,7 @@ spec:
                   type: object
                   required:
                     - mode
-                  description: "Relays encrypted connections between trusted peers that cannot reach each other. A change applies immediately. Absent: Administrators of the archive decide, in the browser or by command. It is off until then."
+                  description: "Relays encrypted connections between trusted peers or group members that cannot reach each other. A change applies immediately. Absent: Administrators of the archive decide, in the browser or by command. It is off until then."
                   properties:
                     mode:
                       type: string
@@ -1897,18 +1930,18 @@ spec:
                       type: string
                       maxLength: 2048
                       minLength: 1
-                      description: "The https URL at which peers connect directly to the `federation` port. It is not needed with `endpoint.publicURL`, except for peers of earlier releases. Absent: The address of its load balancer, if it has one, else the Service's name in the cluster."
+                      description: "The https URL at which peers connect directly to the `federation` port. With only `endpoint.publicURL`, they use a tunnel, which costs more processor time and which earlier releases lack. Absent: The address of its load balancer, if it has one, else the Service's name in the cluster."
                       x-kubernetes-validations:
                         - rule: self.startsWith('https://')
                           message: "endpoint.advertised must start with https://: nodes support TLS 1.3 only"
                           reason: FieldValueInvalid
                         - rule: "!self.startsWith('https://') || self.matches('^https://([^\\\\[\\\\]/?#@:\\\\s]+|\\\\[[0-9A-Fa-f:.]+\\\\])(:([0-9]{1,4}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5]))?(/[^?#\\\\s]*)?$')"
-                          message: "endpoint.advertised must consist of https://, a host, and a port if it is not 443: no user, query, fragment or space"
+                          message: "endpoint.advertised must consist of https://, a host, and a port if it is not 443, and may have a path: no user, query, fragment or space"
                           reason: FieldValueInvalid
                     publicURL:
                       type: string
                       maxLength: 260
-                      description: "Address at which readers open the archive, such as `https://archive.example.org` or `https://example.org/wayback/`. It is used for OpenID logins, links and notifications. Peers that cannot reach `endpoint.advertised` connect here through a WebSocket, so an ordinary Ingress or HTTPRoute is enough for them. Its host is added to the HTTPRoute, which matches only its path. A change restarts the pods. Absent: The address of each request."
+                      description: "Address at which readers open the archive, such as `https://archive.example.org` or `https://example.org/wayback/`. It is used for OpenID logins, links and notifications. With https, peers that cannot reach `endpoint.advertised` connect here through a WebSocket, so an ordinary Ingress or HTTPRoute is enough for them. Its host is added to the HTTPRoute, which matches only its path. A change restarts the pods. Absent: The address of each request."
                       x-kubernetes-validations:
                         - rule: self.matches('^https?://[^/?#@* ]+(/[-A-Za-z0-9_][-A-Za-z0-9_.~]*)*/?$')
                           message: endpoint.publicURL must consist of https:// or http://, a host, and optionally a port and a path of letters, digits and -._~
@@ -1934,7 +1967,7 @@ spec:
                               message: "endpoint.mtls.advertised must start with https://: nodes support TLS 1.3 only"
                               reason: FieldValueInvalid
                             - rule: "!self.startsWith('https://') || self.matches('^https://([^\\\\[\\\\]/?#@:\\\\s]+|\\\\[[0-9A-Fa-f:.]+\\\\])(:([0-9]{1,4}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5]))?(/[^?#\\\\s]*)?$')"
-                              message: "endpoint.mtls.advertised must consist of https://, a host, and a port if it is not 443: no user, query, fragment or space"
+                              message: "endpoint.mtls.advertised must consist of https://, a host, and a port if it is not 443, and may have a path: no user, query, fragment or space"
                               reason: FieldValueInvalid
                       x-kubernetes-validations:
                         - rule: "!has(self.advertised) || (has(self.mode) && self.mode == 'Enabled')"
@@ -1945,7 +1978,7 @@ spec:
                       type: array
                       maxItems: 64
                       x-kubernetes-list-type: set
-                      description: "Networks of all proxies between readers and the pods, including the pods of the Gateway or Ingress controller. Only these may forward a client's address in `X-Forwarded-For`. Pods of earlier releases ignore it. A change restarts the pods. Absent: Only the nearest proxy, and only with a Service of type ClusterIP."
+                      description: "Networks of all proxies between readers and the pods, including the pods of the Gateway or Ingress controller. Only these may forward a client's address in `X-Forwarded-For`. Pods of earlier releases ignore it. A change restarts the pods. Absent: The nearest proxy with a Service of type ClusterIP, otherwise only one in the same pod."
                       items:
                         type: string
                         maxLength: 64
@@ -1961,10 +1994,10 @@ spec:
                         - Node
                         - Proxy
                       maxLength: 5
-                      description: "Where direct TLS connections of peers, those to `endpoint.advertised`, are terminated. `Proxy`: at an Ingress or load balancer that presents the certificate of `spec.tls`, re-encrypts to port 8443, preserves `Host` and adds `X-Forwarded-For`. That header is trusted only with a Service of type ClusterIP, because other types let clients bypass the proxy. A change restarts the pods. Absent: `Node`: proxies in front of port 8443 use TLS passthrough."
+                      description: "Where direct TLS connections of peers, those to `endpoint.advertised`, are terminated. `Proxy`: at an Ingress or load balancer that presents the certificate of `spec.tls`, re-encrypts to port 8443, preserves `Host` and adds `X-Forwarded-For`. That header is trusted from `trustedProxies` or, without that list, with a Service of type ClusterIP. A change restarts the pods. Absent: `Node`: proxies in front of port 8443 use TLS passthrough."
                     service:
                       type: object
-                      description: The client Service.
+                      description: The Service `NAME`, which routes only to the primary.
                       properties:
                         type:
                           type: string
@@ -2134,7 +2167,7 @@ spec:
                       reason: FieldValueInvalid
                 outgoingProxy:
                   type: object
-                  description: "The HTTP proxy for connections to peers, websites, sources, buckets, the login provider and webhooks. Services of the cluster and the archive's own pods are reached directly. It replaces the operator's setting as a whole. A change restarts the pods. Absent: That of the operator's chart, if it has one."
+                  description: "The HTTP proxy for connections to peers, websites, sources, buckets, the login provider, webhooks and public mail servers. Services of the cluster and the archive's own pods are reached directly. It replaces the operator's setting as a whole. A change restarts the pods. Absent: That of the operator's chart, if it has one."
                   properties:
                     mode:
                       type: string
@@ -2171,7 +2204,7 @@ spec:
                       required:
                         - name
                       x-kubernetes-map-type: atomic
-                      description: "Secret with `username` and `password` for the proxy. Changes apply without a restart. Absent: No credentials are sent."
+                      description: "Secret with `username` and `password` for the proxy. New contents apply without a restart. Absent: No credentials are sent."
                       properties:
                         name:
                           type: string
@@ -2192,7 +2225,7 @@ spec:
                   type: object
                   required:
                     - name
-                  description: "CA certificates that outgoing connections trust besides the public ones, such as that of a proxy that inspects TLS. They make no peer trusted. Setting or removing the field restarts the pods. Absent: Those of the operator's chart, if it has any."
+                  description: "CA certificates that outgoing connections, except to Redis, trust besides the public ones, such as that of a proxy that inspects TLS. They make no peer trusted. Setting or removing the field restarts the pods. Absent: Those of the operator's chart, if it has any."
                   properties:
                     name:
                       type: string
@@ -2226,7 +2259,7 @@ spec:
                   required:
                     - issuer
                     - clientID
-                  description: "Logins with accounts of an OpenID Connect provider. Absent: The chart's `archiveDefaults.login`; without one, users log in with access tokens."
+                  description: "Logins with accounts of an OpenID Connect provider. Absent: The chart's `archiveDefaults.login`; without one, users log in with tokens."
                   properties:
                     issuer:
                       type: string
@@ -2311,7 +2344,7 @@ spec:
                       description: "Claim that lists a user's groups or roles. Dots select a nested claim. Absent: `groups`."
                 notifications:
                   type: object
-                  description: "Notifications when a crawl ends, fails or is blocked, a backup fails, or a peer is unreachable for five minutes. Absent: The chart's `archiveDefaults.notifications`, else none are sent."
+                  description: "Notifications about crawls, backups, peers, copies, consent, watches and problems. Absent: The chart's `archiveDefaults.notifications`, else only those that administrators add."
                   properties:
                     webhook:
                       type: object
@@ -2324,7 +2357,7 @@ spec:
                           required:
                             - name
                           x-kubernetes-map-type: atomic
-                          description: Secret whose key `url` holds the URL of the webhook. Read for each notification. A port other than 443 and 80 needs a rule in `networkPolicy.extraEgress`.
+                          description: Secret whose key `url` holds the URL of the webhook. Read for each notification. A port other than 80, 443, 8443 and 8445 needs a rule in `networkPolicy.extraEgress`.
                           properties:
                             name:
                               type: string
@@ -2427,6 +2460,21 @@ spec:
                       minLength: 1
                       maxLength: 2000
                       description: "The introduction on German pages. Absent: Administrators of the archive decide."
+                    languages:
+                      type: array
+                      minItems: 1
+                      maxItems: 16
+                      x-kubernetes-list-type: atomic
+                      description: "The languages of the pages. The first is the default. Absent: Administrators of the archive decide."
+                      items:
+                        type: string
+                        maxLength: 12
+                        pattern: ^[a-z]{2,3}(-[A-Z][a-z]{3})?(-[A-Z]{2}|-[0-9]{3})?$
+                        description: Such as `fr` or `pt-BR`.
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^[a-z]{2,3}(-[A-Z][a-z]{3})?(-[A-Z]{2}|-[0-9]{3})?$')
+                            message: must be a language such as fr or pt-BR
+                            reason: FieldValueInvalid
                     logo:
                       type: string
                       minLength: 1
@@ -2521,11 +2569,67 @@ spec:
                       type: string
                       maxLength: 4
                       pattern: ^([0-9]{1,3}[smh]|[1-3]?[0-9]d|[0-5]w)$
-                      description: "How long browsers and shared caches may reuse public archived pages, such as `30s`, `5m` or `1h`. Withdrawals reach them that much later. `0s` turns caching off. Absent: Administrators of the archive decide. It is `1m` until then."
+                      description: "How long browsers and shared caches may reuse public archived pages, such as `30s`, `5m` or `1h`. Withdrawals reach them that much later. `0s` turns the caching of pages off. Absent: Administrators of the archive decide. It is `1m` until then."
                       x-kubernetes-validations:
                         - rule: self.matches(r'^([0-9]{1,3}[smh]|[1-3]?[0-9]d|[0-5]w)$')
                           message: "must be a duration with one unit, such as 30s, 5m or 1d: at most 999 of s, m or h, 39d or 5w"
                           reason: FieldValueInvalid
+                    rateLimit:
+                      type: integer
+                      format: int32
+                      minimum: 1
+                      maximum: 1000000
+                      description: "Searches, comparisons and other expensive requests that anonymous readers may send a minute from one IP address. Absent: Administrators of the archive decide. It is 3000 until then."
+                translations:
+                  type: array
+                  maxItems: 16
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - language
+                  description: "Further languages of the pages. A change applies immediately. Absent: Those that administrators add."
+                  items:
+                    type: object
+                    required:
+                      - language
+                    description: One language.
+                    properties:
+                      language:
+                        type: string
+                        maxLength: 12
+                        pattern: ^[a-z]{2,3}(-[A-Z][a-z]{3})?(-[A-Z]{2}|-[0-9]{3})?$
+                        description: Such as `fr` or `pt-BR`.
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^[a-z]{2,3}(-[A-Z][a-z]{3})?(-[A-Z]{2}|-[0-9]{3})?$')
+                            message: must be a language such as fr or pt-BR
+                            reason: FieldValueInvalid
+                      catalogRef:
+                        type: object
+                        required:
+                          - name
+                        x-kubernetes-map-type: atomic
+                        description: "ConfigMap with the texts under the key `LANGUAGE.arb`, such as `fr.arb`. Absent: No texts."
+                        properties:
+                          name:
+                            type: string
+                            minLength: 1
+                            maxLength: 253
+                            pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                            description: Name of the object, in this namespace.
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                                message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                                reason: FieldValueInvalid
+                      name:
+                        type: string
+                        minLength: 1
+                        maxLength: 100
+                        pattern: ^[^\x00-\x1f\x7f-\x9f]*$
+                        description: "The name of the archive in this language. Absent: `appearance.name`."
+                      introduction:
+                        type: string
+                        minLength: 1
+                        maxLength: 2000
+                        description: "The introduction in this language. Absent: `appearance.introduction`."
                 watches:
                   type: array
                   maxItems: 64
@@ -2561,7 +2665,7 @@ spec:
                         type: string
                         minLength: 1
                         maxLength: 1024
-                        description: "A search. A notification is sent when a new page matches it. Absent: Set `url`."
+                        description: "A search of at most 1,000 characters. A notification is sent when a new page matches it. Absent: Set `url`."
                       collections:
                         type: array
                         minItems: 1
@@ -2604,7 +2708,7 @@ spec:
                         reason: FieldValueInvalid
                 allowInBrowser:
                   type: object
-                  description: "What sources and notifications that administrators create in the browser may use. A change of the claims or Secrets restarts the pods, which mount them. Absent: No volumes, no credentials, and only public addresses."
+                  description: "What sources and notifications that administrators create in the browser, by command or through the API may use. A change of the claims or Secrets restarts the pods, which mount them. Absent: No volumes, no credentials, and only public addresses."
                   properties:
                     claimNames:
                       type: array
@@ -2631,7 +2735,7 @@ spec:
                         required:
                           - name
                         x-kubernetes-map-type: atomic
-                        description: Secret with the credentials of a bucket or a WASAPI service, and `host`, the host that may receive them.
+                        description: Secret with the credentials of a bucket or a WASAPI service, and `host`, the host name of that service.
                         properties:
                           name:
                             type: string
@@ -2743,7 +2847,7 @@ spec:
                             required:
                               - name
                             x-kubernetes-map-type: atomic
-                            description: Secret with the credentials of a bucket or a WASAPI service, and `host`, the only host that receives them.
+                            description: Secret with the credentials of a bucket or a WASAPI service, and `host`, the host name of that service.
                             properties:
                               name:
                                 type: string
@@ -2813,7 +2917,7 @@ spec:
                             reason: FieldValueInvalid
                 allowInCrawls:
                   type: object
-                  description: "What the Crawls of this namespace may use at this archive. A Crawl that needs more does not run here. Changes apply without a restart, also to running Crawls. Absent: No Crawl runs here."
+                  description: "What the Crawls of this namespace may use at this archive. Changes apply without a restart, also to running Crawls. Absent: No Crawl runs here."
                   properties:
                     collections:
                       type: array
@@ -2873,7 +2977,7 @@ spec:
                       type: array
                       maxItems: 16
                       x-kubernetes-list-type: set
-                      description: "Groups that Crawls may invite. Each approved member then sees the seeds, and adds files to the collection. Absent: None."
+                      description: "Groups that Crawls may invite. Each invited member then sees the seeds, and adds files to the collection. Absent: None."
                       items:
                         type: string
                         minLength: 1
@@ -2912,7 +3016,7 @@ spec:
                       type: array
                       maxItems: 1000
                       x-kubernetes-list-type: set
-                      description: "Hosts whose robots.txt Crawls may ignore. Absent: None: it is obeyed everywhere."
+                      description: "Hosts whose robots.txt Crawls may ignore. Absent: None."
                       items:
                         type: string
                         minLength: 1
@@ -2955,7 +3059,7 @@ spec:
                             required:
                               - name
                             x-kubernetes-map-type: atomic
-                            description: "Secret with `username` and `password` for the proxy. Changes apply without a restart. Absent: No credentials are sent."
+                            description: "Secret with `username` and `password` for the proxy. New contents apply without a restart. Absent: No credentials are sent."
                             properties:
                               name:
                                 type: string
@@ -3007,7 +3111,7 @@ spec:
                       format: int32
                       minimum: 1
                       maximum: 256
-                      description: "Maximum number of peers per query, among those that may have results. Pods of earlier releases query at most 64. Absent: 16, plus further trusted peers that respond, up to 256."
+                      description: "Maximum number of peers per query, among those that may have results. The holders of mirrors that the query names do not count. Pods of earlier releases query at most 64. Absent: 16, plus further trusted peers that respond, up to 256."
                     maxConcurrent:
                       type: integer
                       format: int32
@@ -3029,7 +3133,7 @@ spec:
                       minLength: 2
                       maxLength: 32
                       pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
-                      description: "How long complete results are cached. Absent: Results are not cached."
+                      description: "How long complete results are cached; more than `24h` counts as `24h`. Absent: Results are not cached."
                       x-kubernetes-validations:
                         - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
                           message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
@@ -3050,7 +3154,7 @@ spec:
                           reason: FieldValueInvalid
                     replication:
                       type: object
-                      description: "Files that are copied here from peers, by all SyncPolicies and `restoreFrom.peerRef` together. Each policy can have a lower limit. Absent: No limit."
+                      description: "Files that are copied here from peers, by all policies, mirrors, campaigns and recoveries together. Each policy can have a lower limit. Absent: No limit."
                       properties:
                         bandwidth:
                           x-kubernetes-int-or-string: true
@@ -3296,7 +3400,7 @@ spec:
                                     reason: FieldValueInvalid
                 backup:
                   type: object
-                  description: "Backups into a bucket, and restores from it. Without `destinationRef`, absent fields come from the chart's `archiveDefaults.backup`. Absent: The chart's `archiveDefaults.backup`, else no backup."
+                  description: "Backups into a bucket or a claim, and restores from it. Without `destinationRef` or `volume`, absent fields come from the chart's `archiveDefaults.backup`. Absent: The chart's `archiveDefaults.backup`, else no backup."
                   properties:
                     schedule:
                       type: string
@@ -3335,6 +3439,22 @@ spec:
                             - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                               message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
                               reason: FieldValueInvalid
+                    volume:
+                      type: object
+                      required:
+                        - claimName
+                      description: A claim, such as a file share, in place of a bucket. It is used after `kubectl archive folder NAME init --for backups`.
+                      properties:
+                        claimName:
+                          type: string
+                          minLength: 1
+                          maxLength: 253
+                          pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                          description: PersistentVolumeClaim in this namespace. All pods mount it, so several pods need `ReadWriteMany`.
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                              message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                              reason: FieldValueInvalid
                     request:
                       type: string
                       minLength: 1
@@ -3345,7 +3465,7 @@ spec:
                       type: object
                       required:
                         - request
-                      description: "Adds to the running archive what a backup at `destinationRef` has and the archive lacks, except what was withdrawn. Its restrictions apply to the archive, too. Removes no file and restarts no pod. The condition `BackupRestored` and `status.backup.restore` report progress and result. Absent: No restore."
+                      description: "Adds to the running archive the files that it lacks from a backup at the destination, except withdrawn ones. Its restrictions apply to the archive, too. Removes no file and restarts no pod. The condition `BackupRestored` and `status.backup.restore` report progress and result. Absent: No restore."
                       properties:
                         request:
                           type: string
@@ -3357,7 +3477,7 @@ spec:
                           type: string
                           maxLength: 20
                           pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
-                          description: "One of `status.backup.available` or `status.backup.uncontinued`. Absent: The default backup, usually the newest."
+                          description: "Name of the backup, such as one in `status.backup.available` or `status.backup.uncontinued`. Absent: The default backup, usually the newest."
                           x-kubernetes-validations:
                             - rule: self.matches(r'^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$')
                               message: must be a time such as 2026-01-31T02:30:00Z
@@ -3376,7 +3496,7 @@ spec:
                       type: array
                       maxItems: 64
                       x-kubernetes-list-type: set
-                      description: "Backups in `status.backup.uncontinued` without which the archive continues on purpose. A new backup starts, and becomes the default for restores. The named ones stay in the bucket. Absent: No backup is superseded by one that lacks its files."
+                      description: "Backups in `status.backup.uncontinued` or `missingKey` without whose files or key the archive continues on purpose. A new backup starts, and becomes the default for restores. The named ones stay in the bucket. Absent: No backup is superseded by one that lacks its files."
                       items:
                         type: string
                         maxLength: 20
@@ -3386,12 +3506,18 @@ spec:
                           - rule: self.matches(r'^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$')
                             message: must be a time such as 2026-01-31T02:30:00Z
                             reason: FieldValueInvalid
+                    drillDays:
+                      type: integer
+                      format: int32
+                      minimum: 0
+                      maximum: 3650
+                      description: "Days between restore drills. 0: only on request. Absent: 30."
                     includeInPlace:
                       type: boolean
                       description: "Also back up the files that stay at sources with `inPlace`. Absent: Backups list these files and their withdrawals, but do not contain them."
                     retention:
                       type: object
-                      description: "Which backups are kept, besides the newest. Absent: All of them."
+                      description: "Which backups are kept, besides the newest one and those that are uncontinued, superseded or of a former node id. Absent: All of them."
                       properties:
                         copies:
                           type: integer
@@ -3409,6 +3535,10 @@ spec:
                             - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
                               message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
                               reason: FieldValueInvalid
+                  x-kubernetes-validations:
+                    - rule: "!has(self.volume) || !has(self.destinationRef)"
+                      message: "backup can have only one destination: remove backup.volume or backup.destinationRef"
+                      reason: FieldValueInvalid
                 restoreFrom:
                   type: object
                   description: "Restores a new node from a backup or a peer. Without `ifPresent`, it can be set only at creation. Absent: The node starts empty."
@@ -3430,24 +3560,50 @@ spec:
                             - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                               message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
                               reason: FieldValueInvalid
+                    volume:
+                      type: object
+                      required:
+                        - claimName
+                      description: A claim as in `backup.volume`. One that was never initialized stops the pod, also with `ifPresent`.
+                      properties:
+                        claimName:
+                          type: string
+                          minLength: 1
+                          maxLength: 253
+                          pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                          description: PersistentVolumeClaim in this namespace. All pods mount it, so several pods need `ReadWriteMany`.
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                              message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                              reason: FieldValueInvalid
+                        archive:
+                          type: string
+                          minLength: 64
+                          maxLength: 128
+                          pattern: ^[0-9a-fA-F]{64}$
+                          description: "The archive to restore, if it had another name or namespace. Absent: This archive."
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^[0-9a-fA-F]{64}$')
+                              message: "must be a node id: 64 hexadecimal digits"
+                              reason: FieldValueInvalid
                     backup:
                       type: string
                       maxLength: 20
                       pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
-                      description: "Name of the backup at `backupRef`. What later backups record as withdrawn stays withdrawn. Absent: The default backup, usually the newest."
+                      description: "Name of the backup at `backupRef` or `volume`. What later backups record as withdrawn stays withdrawn. Absent: The default backup, usually the newest."
                       x-kubernetes-validations:
                         - rule: self.matches(r'^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$')
                           message: must be a time such as 2026-01-31T02:30:00Z
                           reason: FieldValueInvalid
                     ifPresent:
                       type: boolean
-                      description: "`true` restores whenever the volume never had files, and starts empty if the bucket has no backup with this node id, or with this name and namespace. A bucket that cannot be read stops the pod. With it, `restoreFrom` can be added later and stay in the manifest. Absent: `false`: a missing backup stops the pod."
+                      description: "`true` restores whenever the volume never had files, and starts empty if the bucket has no backup that belongs to this archive, as by its node id, or its name and namespace. A bucket that cannot be read stops the pod. With it, `restoreFrom` can be added later and stay in the manifest. Absent: `false`: a missing backup stops the pod."
                     peerRef:
                       type: object
                       required:
                         - name
                       x-kubernetes-map-type: atomic
-                      description: FederationPeer from which all files in this archive's collections are copied. The `Restored` condition reports progress.
+                      description: FederationPeer from which the files that it offers in this archive's collections are copied. The `Restored` condition reports progress.
                       properties:
                         name:
                           type: string
@@ -3460,15 +3616,18 @@ spec:
                               message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
                               reason: FieldValueInvalid
                   x-kubernetes-validations:
-                    - rule: has(self.backupRef) != has(self.peerRef)
-                      message: "restoreFrom must have exactly one source: set restoreFrom.backupRef or restoreFrom.peerRef, not both"
+                    - rule: has(self.backupRef) != has(self.peerRef) || has(self.volume)
+                      message: "restoreFrom must have exactly one source: set restoreFrom.backupRef, restoreFrom.volume or restoreFrom.peerRef"
                       reason: FieldValueInvalid
-                    - rule: "!has(self.backup) || has(self.backupRef)"
-                      message: "restoreFrom.backup selects a backup in a bucket: set restoreFrom.backupRef, or remove it"
+                    - rule: "!has(self.volume) || !(has(self.backupRef) || has(self.peerRef))"
+                      message: "restoreFrom with volume can have no other source: remove restoreFrom.backupRef and restoreFrom.peerRef"
+                      reason: FieldValueInvalid
+                    - rule: "!has(self.backup) || has(self.backupRef) || has(self.volume)"
+                      message: "restoreFrom.backup selects a backup: set restoreFrom.backupRef or restoreFrom.volume, or remove it"
                       fieldPath: .backup
                       reason: FieldValueInvalid
-                    - rule: "!has(self.ifPresent) || has(self.backupRef)"
-                      message: "restoreFrom.ifPresent looks for a backup in a bucket: set restoreFrom.backupRef, or remove it"
+                    - rule: "!has(self.ifPresent) || has(self.backupRef) || has(self.volume)"
+                      message: "restoreFrom.ifPresent looks for a backup: set restoreFrom.backupRef or restoreFrom.volume, or remove it"
                       fieldPath: .ifPresent
                       reason: FieldValueInvalid
                 ignoreDefaults:
@@ -3488,7 +3647,7 @@ spec:
                     description: A value of the chart's `archiveDefaults`.
                 failover:
                   type: object
-                  description: "When a read replica becomes the primary without `kubectl archive promote`. Has no effect with `storage.objectStore`: readers cannot be promoted. Absent: Automatically, after two minutes."
+                  description: "When a read replica replaces a failed primary without `kubectl archive promote`. Has no effect with `storage.objectStore` or `storage.filesVolume`: cache replicas cannot be promoted. Absent: Automatically, after two minutes."
                   properties:
                     mode:
                       type: string
@@ -3509,7 +3668,7 @@ spec:
                           reason: FieldValueInvalid
                 updateStrategy:
                   type: object
-                  description: "How pods are replaced: one at a time, the primary last. A rollout stops when a new pod does not become ready."
+                  description: "How pods are replaced: one at a time, `NAME-0` last. A rollout stops when a new pod does not become ready."
                   properties:
                     type:
                       type: string
@@ -3517,7 +3676,7 @@ spec:
                         - RollingUpdate
                         - OnDelete
                       maxLength: 13
-                      description: "`OnDelete` replaces a pod only when you delete it. Absent: `RollingUpdate`."
+                      description: "`OnDelete` updates a pod only when you delete it. Absent: `RollingUpdate`."
                     maxUnavailable:
                       type: integer
                       format: int32
@@ -3536,7 +3695,7 @@ spec:
                   properties:
                     metadata:
                       type: object
-                      description: The only labels and annotations that reach the pods; none are copied from the ArchiveNode.
+                      description: Additional labels and annotations of the pods; none are copied from the ArchiveNode.
                       properties:
                         labels:
                           type: object
@@ -3633,7 +3792,7 @@ spec:
                       type: object
                       required:
                         - roleARN
-                      description: "Role of the pods at S3 services, for buckets without access keys. The pods get a token of their ServiceAccount and exchange it for keys that are valid for an hour. Absent: The role that the cluster gives the pods, as EKS does for a ServiceAccount with the annotation `eks.amazonaws.com/role-arn`; otherwise none."
+                      description: "Role of the pods at S3 services, for this ArchiveNode's buckets without access keys. The pods get a token of their ServiceAccount and exchange it for keys that are valid for an hour. Absent: The role that the cluster gives the pods, as EKS does for a ServiceAccount with the annotation `eks.amazonaws.com/role-arn`; otherwise none."
                       properties:
                         roleARN:
                           type: string
@@ -3660,7 +3819,7 @@ spec:
                       type: object
                       required:
                         - clientID
-                      description: "Workload identity of the pods at Azure Blob Storage, for containers without a key or SAS token. The pods get the label `azure.workload.identity/use`, and the ServiceAccount that the operator creates gets the matching annotations. The cluster needs the webhook of Microsoft Entra Workload ID, which mounts the token. Absent: None."
+                      description: "Workload identity of the pods at Azure Blob Storage, for this ArchiveNode's containers without a key or SAS token. The pods get the label `azure.workload.identity/use`, and the ServiceAccount that the operator creates gets the matching annotations. The cluster needs the webhook of Microsoft Entra Workload ID, which mounts the token. Absent: None."
                       properties:
                         clientID:
                           type: string
@@ -4033,7 +4192,7 @@ spec:
                                     type: array
                                     maxItems: 16
                                     x-kubernetes-list-type: atomic
-                                    description: "Their namespaces. Absent: This one."
+                                    description: "Their namespaces. Absent: This one, unless `namespaceSelector` is set."
                                     items:
                                       type: string
                                       minLength: 1
@@ -4177,7 +4336,7 @@ spec:
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
-                                        description: "Their namespaces. Absent: This one."
+                                        description: "Their namespaces. Absent: This one, unless `namespaceSelector` is set."
                                         items:
                                           type: string
                                           minLength: 1
@@ -4312,7 +4471,7 @@ spec:
                                     type: array
                                     maxItems: 16
                                     x-kubernetes-list-type: atomic
-                                    description: "Their namespaces. Absent: This one."
+                                    description: "Their namespaces. Absent: This one, unless `namespaceSelector` is set."
                                     items:
                                       type: string
                                       minLength: 1
@@ -4456,7 +4615,7 @@ spec:
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
-                                        description: "Their namespaces. Absent: This one."
+                                        description: "Their namespaces. Absent: This one, unless `namespaceSelector` is set."
                                         items:
                                           type: string
                                           minLength: 1
@@ -5095,7 +5254,7 @@ spec:
                   description: "Minimum log level. Absent: `info`."
                 networkPolicy:
                   type: object
-                  description: The pods' NetworkPolicy. `Managed` allows ingress to ports 8443, 8080, 8081 and 9090 from anywhere, also to 8445 if `endpoint.mtls` opens it, and to 8444 from the operator. It allows egress to DNS, the configured services and proxies, ports 80, 443, 8443 and 8445, and the ports of configured peers. If the spec names a server as `SERVICE.NAMESPACE.svc`, egress to all pods of that namespace is allowed. Some ports of Istio are open within the cluster.
+                  description: The pods' NetworkPolicy. `Managed` allows ingress to ports 8443, 8080, 8081 and 9090 from anywhere, also to 8445 if `endpoint.mtls` opens it, and to 8444 from the operator. It allows egress to DNS, the configured services and proxies, ports 80, 443, 8443 and 8445, and the ports of configured peers. If the spec names a server as `SERVICE.NAMESPACE.svc`, egress to all pods of that namespace is allowed, unless its port is 8443 or 8445. Some ports of Istio are open within the cluster.
                   properties:
                     mode:
                       type: string
@@ -5484,7 +5643,7 @@ spec:
                       minLength: 2
                       maxLength: 32
                       pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
-                      description: "How long deletion may wait for all peers to be notified of the departure; at most `10m`. The node gets a finalizer, which the operator removes. Absent: Peers are not notified."
+                      description: "How long deletion may wait for all peers to be notified of the departure; at most `10m`. The node gets a finalizer, which the operator removes. Absent: Only some peers are notified, as at any shutdown."
                       x-kubernetes-validations:
                         - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
                           message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
@@ -5496,6 +5655,12 @@ spec:
                 - rule: "!(has(oldSelf.storage) && has(oldSelf.storage.objectStore)) || ((has(self.storage) && has(self.storage.objectStore)) && self.storage.objectStore.bucket == oldSelf.storage.objectStore.bucket && (has(self.storage.objectStore.prefix) ? self.storage.objectStore.prefix : '') == (has(oldSelf.storage.objectStore.prefix) ? oldSelf.storage.objectStore.prefix : ''))"
                   message: "the bucket may hold the only copy of some files: restore storage.objectStore with its bucket and prefix, or create a new ArchiveNode and sync the files to it"
                   reason: FieldValueForbidden
+                - rule: "!(has(oldSelf.storage) && has(oldSelf.storage.filesVolume)) || ((has(self.storage) && has(self.storage.filesVolume)) && self.storage.filesVolume.claimName == oldSelf.storage.filesVolume.claimName)"
+                  message: "the claim may hold the only copy of some files: restore storage.filesVolume, or create a new ArchiveNode and sync the files to it"
+                  reason: FieldValueForbidden
+                - rule: "!(has(self.storage) && has(self.storage.filesVolume)) || !has(self.storage.objectStore)"
+                  message: "files are kept in a bucket or on a claim: remove storage.filesVolume or storage.objectStore"
+                  reason: FieldValueInvalid
                 - rule: "!(has(self.endpoint) && has(self.endpoint.termination)) || self.endpoint.termination != 'Proxy' || (has(self.tls) && has(self.tls.secretRef)) || (has(self.tls) && has(self.tls.certManager))"
                   message: "endpoint.termination Proxy needs a certificate that the proxy also presents: set tls.secretRef or tls.certManager"
                   fieldPath: .endpoint.termination
@@ -5591,7 +5756,7 @@ spec:
                             - type: string
                           maxLength: 32
                           pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
-                          description: Size of each pod's volume. It may grow, never shrink.
+                          description: Size of each pod's volume, unless `readers.cacheSize` applies. It may grow, never shrink.
                         className:
                           type: string
                           minLength: 1
@@ -5627,12 +5792,30 @@ spec:
                               maxLength: 253
                               pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                               description: Name of the object, in this namespace.
+                        volume:
+                          type: object
+                          required:
+                            - claimName
+                          description: A claim, such as a file share, in place of a bucket. It is used after `kubectl archive folder NAME init --for backups`.
+                          properties:
+                            claimName:
+                              type: string
+                              minLength: 1
+                              maxLength: 253
+                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                              description: PersistentVolumeClaim in this namespace. All pods mount it, so several pods need `ReadWriteMany`.
+                        drillDays:
+                          type: integer
+                          format: int32
+                          minimum: 0
+                          maximum: 3650
+                          description: "Days between restore drills. 0: only on request."
                         includeInPlace:
                           type: boolean
                           description: Also back up the files that stay at sources with `inPlace`.
                         retention:
                           type: object
-                          description: Which backups are kept, besides the newest.
+                          description: Which backups are kept, besides the newest one and those that are uncontinued, superseded or of a former node id.
                           properties:
                             copies:
                               type: integer
@@ -5724,7 +5907,7 @@ spec:
                           description: Claim that lists a user's groups or roles. Dots select a nested claim.
                     notifications:
                       type: object
-                      description: Notifications when a crawl ends, fails or is blocked, a backup fails, or a peer is unreachable for five minutes.
+                      description: Notifications about crawls, backups, peers, copies, consent, watches and problems.
                       properties:
                         webhook:
                           type: object
@@ -5737,7 +5920,7 @@ spec:
                               required:
                                 - name
                               x-kubernetes-map-type: atomic
-                              description: Secret whose key `url` holds the URL of the webhook. Read for each notification. A port other than 443 and 80 needs a rule in `networkPolicy.extraEgress`.
+                              description: Secret whose key `url` holds the URL of the webhook. Read for each notification. A port other than 80, 443, 8443 and 8445 needs a rule in `networkPolicy.extraEgress`.
                               properties:
                                 name:
                                   type: string
@@ -5846,7 +6029,7 @@ spec:
                       format: int32
                       minimum: 0
                       maximum: 2147483647
-                      description: Pods that run the target.
+                      description: Pods that have the latest revision of their StatefulSet.
                 rollout:
                   type: object
                   required:
@@ -5923,6 +6106,17 @@ spec:
                   maxLength: 128
                   pattern: ^[0-9a-fA-F]{64}$
                   description: "The identity that peers know: SHA-256 of the identity key."
+                formerNodeIDs:
+                  type: array
+                  maxItems: 16
+                  x-kubernetes-list-type: set
+                  description: "Its ids before the last changes of its key. Allow lists that have one of them still apply. Absent: None."
+                  items:
+                    type: string
+                    minLength: 64
+                    maxLength: 128
+                    pattern: ^[0-9a-fA-F]{64}$
+                    description: Node id.
                 endpoints:
                   type: array
                   maxItems: 6
@@ -5982,7 +6176,7 @@ spec:
                       maxLength: 20
                       pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
                       format: date-time
-                      description: When the operator renews it.
+                      description: When its renewal is due.
                     serial:
                       type: string
                       maxLength: 64
@@ -6040,7 +6234,7 @@ spec:
                           format: int32
                           minimum: 0
                           maximum: 2147483647
-                          description: All of them.
+                          description: Approved FederationPeers, and known archives of its allow lists.
                         ready:
                           type: integer
                           format: int32
@@ -6094,7 +6288,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
-                  description: The copy map of each collection, those with a problem first; at most 32. Absent if the archive has no peers and wants no copies. `kubectl archive copies` shows the holders and the files at risk.
+                  description: The copy map of each collection, the worst `state` first; at most 32. Absent if the archive has no peers and wants no copies. `kubectl archive copies` shows the holders and the files at risk.
                   items:
                     type: object
                     required:
@@ -6117,10 +6311,22 @@ spec:
                           - Enough
                           - NoMinimum
                         maxLength: 12
-                        description: "`TooFew`: some files have fewer verified copies than `minCopies`. `Unattainable`: there are fewer known holders than that. `Unverified`: enough only with the copies of older releases. `Unknown`: not counted yet."
+                        description: "`TooFew`: some files have fewer verified copies than `minCopies`. `Unattainable`: there are fewer known holders than that. `Unverified`: enough only with the copies of older releases. `Unknown`: there is no reliable count."
                       mirror:
                         type: boolean
                         description: It is a mirror of another archive's collection.
+                      safety:
+                        type: string
+                        enum:
+                          - damaged
+                          - orphaned
+                          - at-risk
+                          - unknown
+                          - copying
+                          - single-copy
+                          - safe
+                        maxLength: 11
+                        description: The state of the collection. The first three are problems. Absent for earlier releases.
                       minCopies:
                         type: integer
                         format: int32
@@ -6138,7 +6344,7 @@ spec:
                         format: int32
                         minimum: 0
                         maximum: 2147483647
-                        description: Trusted archives that keep it, including this one and unreachable ones.
+                        description: Trusted peers and group members that keep it, even if unreachable, and this archive unless it has only the index.
                       fewestCopies:
                         type: integer
                         format: int32
@@ -6310,7 +6516,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
-                  description: The sources with `inPlace`; at most 64. During a load, the numbers are updated twice a minute.
+                  description: The sources with `inPlace`; at most 64. Progress is updated at most twice a minute.
                   items:
                     type: object
                     required:
@@ -6389,7 +6595,7 @@ spec:
                         - type: string
                       maxLength: 32
                       pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
-                      description: Smallest capacity of any volume.
+                      description: Smallest capacity of the volumes in use, except those of cache replicas.
                     resizing:
                       type: boolean
                       description: Whether a volume is growing.
@@ -6422,7 +6628,7 @@ spec:
                       type: array
                       maxItems: 64
                       x-kubernetes-list-type: atomic
-                      description: "The archive's backups when the bucket was last read: the newest 64, newest first."
+                      description: "Backups of the present node id when the bucket was last read: the newest 64, newest first."
                       items:
                         type: string
                         maxLength: 20
@@ -6468,7 +6674,7 @@ spec:
                       type: array
                       maxItems: 64
                       x-kubernetes-list-type: atomic
-                      description: Backups of this archive with files or withdrawals that its volume never had. They are not superseded and do not expire.
+                      description: Backups of this archive with files, withdrawals or blocks that its volume never had. They are not superseded and do not expire.
                       items:
                         type: object
                         required:
@@ -6500,6 +6706,61 @@ spec:
                             minimum: 0
                             maximum: 2147483647
                             description: Further files that it does not contain, because they stay in place at a source.
+                    missingKey:
+                      type: object
+                      required:
+                        - archive
+                        - backup
+                      description: The identity that made the backups with this name, while the archive lacks its key.
+                      properties:
+                        archive:
+                          type: string
+                          maxLength: 64
+                          description: Its node id.
+                        backup:
+                          type: string
+                          maxLength: 20
+                          pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
+                          description: Its last backup.
+                    lastDrill:
+                      type: object
+                      required:
+                        - time
+                        - backup
+                        - files
+                        - sampledFiles
+                        - replayedCaptures
+                      description: The last restore drill that succeeded. The condition `BackupHealthy` reports one that failed.
+                      properties:
+                        time:
+                          type: string
+                          maxLength: 20
+                          pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
+                          format: date-time
+                          description: When it began.
+                        backup:
+                          type: string
+                          maxLength: 20
+                          pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
+                          description: The backup that it tested.
+                        files:
+                          type: integer
+                          format: int32
+                          minimum: 0
+                          maximum: 2147483647
+                          description: Files that were present with their size.
+                        sampledFiles:
+                          type: integer
+                          format: int32
+                          minimum: 0
+                          maximum: 2147483647
+                          description: Files that were read and matched their hash.
+                        replayedCaptures:
+                          type: integer
+                          format: int32
+                          minimum: 0
+                          maximum: 2147483647
+                          description: Captures of these files that were replayed.
                     requested:
                       type: object
                       required:
@@ -6521,7 +6782,7 @@ spec:
                             - Succeeded
                             - Failed
                           maxLength: 9
-                          description: A backup that failed is retried; `BackupHealthy` has the cause.
+                          description: A backup that failed is retried, unless it was cancelled; `BackupHealthy` has the cause.
                         backup:
                           type: string
                           maxLength: 20
@@ -6579,6 +6840,32 @@ spec:
                           minimum: 0
                           maximum: 2147483647
                           description: Files that were left out because they were withdrawn.
+                        leftOut:
+                          type: array
+                          maxItems: 64
+                          x-kubernetes-list-type: atomic
+                          description: Files of the backup that were withdrawn or deleted after it. `collection recover` gets them back.
+                          items:
+                            type: object
+                            required:
+                              - collection
+                              - files
+                              - isDeleted
+                            description: Those of one collection.
+                            properties:
+                              collection:
+                                type: string
+                                maxLength: 253
+                                description: Its name.
+                              files:
+                                type: integer
+                                format: int32
+                                minimum: 0
+                                maximum: 2147483647
+                                description: Number of files.
+                              isDeleted:
+                                type: boolean
+                                description: The whole collection is deleted.
                         failed:
                           type: integer
                           format: int32
@@ -6592,7 +6879,7 @@ spec:
                     - archive
                     - files
                     - time
-                  description: The backup that `spec.restoreFrom.backupRef` restored last.
+                  description: The backup that `spec.restoreFrom` restored last.
                   properties:
                     backup:
                       type: string
@@ -6617,6 +6904,35 @@ spec:
                       pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
                       format: date-time
                       description: When it was restored.
+                    leftOut:
+                      type: array
+                      maxItems: 64
+                      x-kubernetes-list-type: atomic
+                      description: Files of the backup that were withdrawn or deleted after it. `collection recover` gets them back.
+                      items:
+                        type: object
+                        required:
+                          - collection
+                          - files
+                          - isDeleted
+                        description: Those of one collection.
+                        properties:
+                          collection:
+                            type: string
+                            maxLength: 253
+                            description: Its name.
+                          files:
+                            type: integer
+                            format: int32
+                            minimum: 0
+                            maximum: 2147483647
+                            description: Number of files.
+                          isDeleted:
+                            type: boolean
+                            description: The whole collection is deleted.
+                    isKeyMissing:
+                      type: boolean
+                      description: Another identity with this archive's name made the backup, and the archive lacks that key. Absent if the archive makes backups.
                     name:
                       type: string
                       maxLength: 320

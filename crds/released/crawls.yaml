@@ -137,7 +137,7 @@ spec:
                 nodeSelector:
                   type: object
                   x-kubernetes-map-type: atomic
-                  description: "The ArchiveNodes that run it; `{}` matches all. Several make it a campaign, which the first by name owns. At most 32 take part. Absent: `nodes` must be set."
+                  description: "The ArchiveNodes that run it; `{}` matches all. Several make it a campaign. A new Crawl is owned by the first by name that allows it. At most 32 take part. Absent: `nodes` must be set."
                   properties:
                     matchLabels:
                       type: object
@@ -242,6 +242,9 @@ spec:
                   minimum: 0
                   maximum: 1000
                   description: "Maximum number of links followed from a seed. Absent: No limit."
+                linkedPages:
+                  type: boolean
+                  description: "Also capture the pages and documents one link outside the scope, regardless of `depth`. Absent: false."
                 exclude:
                   type: array
                   maxItems: 100
@@ -254,7 +257,7 @@ spec:
                     description: Regular expression, such as `[.]zip$`.
                 limits:
                   type: object
-                  description: "A crawl ends when it reaches any of these limits. Absent: 10,000 pages, 10 GiB, 24 hours."
+                  description: "A run ends at any of these limits. In a campaign, they apply to each participant, and the run stays open while sites remain. Absent: 10,000 pages, 10 GiB, 24 hours. A campaign has none. With `join`, those of the campaign."
                   properties:
                     pages:
                       type: integer
@@ -279,14 +282,14 @@ spec:
                       minLength: 2
                       maxLength: 32
                       pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
-                      description: Time since the start.
+                      description: Running time, without pauses and downtime.
                       x-kubernetes-validations:
                         - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
                           message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
                           reason: FieldValueInvalid
                 hostLimits:
                   type: object
-                  description: "Nothing more is fetched from a host that reached one of these. Absent: None."
+                  description: "Limits for each host. After `pages` is reached, only resources of pages are fetched from it. Absent: None. A campaign has 10,000 pages and 10 GiB."
                   properties:
                     pages:
                       type: integer
@@ -308,14 +311,14 @@ spec:
                           reason: FieldValueInvalid
                 politeness:
                   type: object
-                  description: "Rate limits per host. Absent: A delay of 1s, one request at a time."
+                  description: "Rate limits per host. With `join`, those of the campaign apply, unless `delay` is longer. Absent: A delay of 1s, one request at a time."
                   properties:
                     delay:
                       type: string
                       minLength: 2
                       maxLength: 32
                       pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
-                      description: Pause between two requests to a host.
+                      description: Pause between two requests to a host. In a browser, it applies only to pages and to the data that controls request.
                       x-kubernetes-validations:
                         - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
                           message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
@@ -325,13 +328,13 @@ spec:
                       format: int32
                       minimum: 1
                       maximum: 16
-                      description: Concurrent requests to a host.
+                      description: Concurrent requests to a host. A page in a browser counts as one.
                 schedule:
                   type: string
                   minLength: 6
                   maxLength: 128
                   pattern: ^(@[a-z]+|[-0-9A-Za-z*/,?#]+( +[-0-9A-Za-z*/,?#]+){4})$
-                  description: "When to crawl, in `timeZone`. Absent: Once. A crawl at one archive starts again when its seeds, scope, depth, collection, `browser` or `session` change; a campaign fetches only new sites."
+                  description: "When to crawl, in `timeZone`. Absent: Once. A crawl at one archive starts again when its seeds, scope, depth, collection, `linkedPages`, `browser` or `session` change."
                   x-kubernetes-validations:
                     - rule: self.matches('^(@(hourly|daily|midnight|weekly|monthly|yearly|annually)|(?i:([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L))(,([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L)))*))$')
                       message: schedule must have minute (0-59), hour (0-23), day of month (1-31), month (1-12) and day of week (0-7), as in 30 2 * * *, or one of @hourly @daily @weekly @monthly @yearly
@@ -351,7 +354,7 @@ spec:
                   description: "Pauses the crawl and its schedule. Absent: false."
                 browser:
                   type: boolean
-                  description: "Open pages in Chromium, in the browser pods of the ArchiveNodes. Absent: Scripts are not run."
+                  description: "Open pages in Chromium, in the browser pods of the ArchiveNodes. Absent: Scripts are not run. With `join`, the campaign decides."
                 interact:
                   type: boolean
                   description: "With `browser`: try the search, menus, tabs and other controls of pages, to record what they load on first use. Absent: true."
@@ -439,12 +442,12 @@ spec:
                   type: string
                   pattern: ^[ -~]{1,500}$
                   maxLength: 500
-                  description: "User agent of the crawler. Its first word selects the rules in robots.txt. Each ArchiveNode must list the value in `spec.allowInCrawls.userAgents`. Absent: `archive-node/1.0 (web archive)`."
+                  description: "User agent of the crawler. The name after `(compatible;`, or else its first word, selects the rules in robots.txt; `Mozilla` counts as `archive-node`. Each ArchiveNode must list the value in `spec.allowInCrawls.userAgents`. Absent: `archive-node/1.0 (web archive)`; in a browser, appended to Chrome's."
                 ignoreRobots:
                   type: array
                   maxItems: 1000
                   x-kubernetes-list-type: set
-                  description: "Hosts whose robots.txt is not obeyed, such as those under legal deposit. Each ArchiveNode must list the hosts in `spec.allowInCrawls.ignoreRobots`. Absent: None: it is obeyed everywhere."
+                  description: "Hosts whose robots.txt is not obeyed, such as those under legal deposit. Each ArchiveNode must list the hosts in `spec.allowInCrawls.ignoreRobots`. Absent: None."
                   items:
                     type: string
                     minLength: 1
@@ -493,7 +496,7 @@ spec:
                   minLength: 1
                   maxLength: 63
                   pattern: ^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$
-                  description: "A group of the owner. Each member is invited to the campaign while the owner has approved it, also one that joins later. `spec.allowInCrawls.groups` of the owner must list the group. Absent: None."
+                  description: "A group of the owner. Up to 64 members are invited while the owner has approved them, also those that join later. `spec.allowInCrawls.groups` of the owner must list the group. Absent: None."
                   x-kubernetes-validations:
                     - rule: self.matches(r'^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$')
                       message: must be a name of lower-case letters, digits, - and _, with a letter or digit at both ends
@@ -562,7 +565,7 @@ spec:
                   required:
                     - peerRef
                     - campaign
-                  description: "Accepts the campaign of another archive, which must have invited the ArchiveNodes. `spec.allowInCrawls.peers` of each must list the peer. Absent: The Crawl has its own seeds."
+                  description: "Accepts the campaign of another archive, which must have invited the ArchiveNodes. `spec.allowInCrawls.peers` of each must list the peer. The campaign's `interact` applies. Absent: The Crawl has its own seeds."
                   properties:
                     peerRef:
                       type: object
@@ -593,7 +596,7 @@ spec:
                           reason: FieldValueInvalid
                     acceptChanges:
                       type: boolean
-                      description: "Accepts new sites, further runs and a wider scope in advance. Absent: They need the approval of an administrator of the archive."
+                      description: "Approves new seeds, runs started by hand and wider terms, such as higher limits, in advance, but no `steps`. Absent: They need the approval of an administrator of the archive."
                     privateNetworks:
                       type: boolean
                       description: "Also fetches sites in `spec.allowInCrawls.networks` of the ArchiveNodes. The owner chooses the seeds and gets the files, so it can then read those networks. Absent: Only public addresses."
@@ -616,6 +619,10 @@ spec:
                 - rule: "!has(self.timeZone) || !has(self.join)"
                   message: with join, the owner of the campaign decides the schedule; remove timeZone
                   fieldPath: .timeZone
+                  reason: FieldValueForbidden
+                - rule: "!has(self.linkedPages) || !has(self.join)"
+                  message: with join, the owner of the campaign decides the scope; remove linkedPages
+                  fieldPath: .linkedPages
                   reason: FieldValueForbidden
                 - rule: "!has(self.readOnlyPosts) || !has(self.join)"
                   message: with join, no POST addresses can be allowed; remove readOnlyPosts
@@ -674,7 +681,7 @@ spec:
                   required:
                     - generation
                     - version
-                  description: What the owner has applied. The conditions hold only for that.
+                  description: What the owner has applied. Complete and Failed hold only for that.
                   properties:
                     generation:
                       type: integer
@@ -756,7 +763,7 @@ spec:
                       format: int32
                       minimum: 0
                       maximum: 2147483647
-                      description: Sites whose files are stored.
+                      description: Sites whose files the owner or a second participant has.
                     refused:
                       type: integer
                       format: int32

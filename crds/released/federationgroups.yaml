@@ -129,7 +129,7 @@ spec:
                   minLength: 1
                   maxLength: 63
                   pattern: ^[^\x00-\x1f\x7f-\x9f]*$
-                  description: "Its institution or site. Copies go to different ones where possible. Absent: A site of its own."
+                  description: "Its institution or site. Copies go to different ones where possible. Absent: It counts as a separate site."
                 invitationRef:
                   type: object
                   required:
@@ -156,7 +156,7 @@ spec:
                       required:
                         - name
                       x-kubernetes-map-type: atomic
-                      description: The founder's FederationGroup in this cluster. The archive approves the members that this lists when both first name each other, and later ones of the founder's namespace.
+                      description: The founder's FederationGroup in this cluster. An archive in another namespace approves all members, including invited ones, when it joins, and later only ArchiveNodes of the founder's namespace.
                       properties:
                         name:
                           type: string
@@ -230,7 +230,7 @@ spec:
                         required:
                           - name
                         x-kubernetes-map-type: atomic
-                        description: An ArchiveNode of this cluster. One in another namespace agrees with a FederationGroup of its own, which has `join.groupRef`.
+                        description: An ArchiveNode of this cluster. One in another namespace needs its own FederationGroup with `join.groupRef`.
                         properties:
                           name:
                             type: string
@@ -292,7 +292,7 @@ spec:
                         minLength: 1
                         maxLength: 63
                         pattern: ^[^\x00-\x1f\x7f-\x9f]*$
-                        description: "Its institution or site. Copies go to different ones where possible. Absent: A site of its own."
+                        description: "Its institution or site. Copies go to different ones where possible. Absent: It counts as a separate site."
                       leave:
                         type: object
                         required:
@@ -374,7 +374,7 @@ spec:
                   minLength: 2
                   maxLength: 32
                   pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
-                  description: "For the founder: how long a member may be away until its copies are replaced; at most `1y`. Absent: `7d`."
+                  description: "For the founder: how long a member may be away until its copies are replaced; at most `1y`. Members that joined with a longer period keep that, except those that `members[].space` configures. Absent: `7d`."
                   x-kubernetes-validations:
                     - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
                       message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
@@ -399,12 +399,12 @@ spec:
                         reason: FieldValueInvalid
                 approveAll:
                   type: boolean
-                  description: "Approves every member that the coordinator adds or invites later. Absent: false."
+                  description: "Approves every present or future member on which nobody has decided. Absent: false."
                 confirmRemovals:
                   type: array
                   maxItems: 200
                   x-kubernetes-list-type: set
-                  description: "Members that lose their access to the archive as soon as the coordinator has removed them. Absent: A removed member keeps its access until an administrator of the archive confirms the removal."
+                  description: "Members that lose their access to the archive as soon as the coordinator has removed them. Absent: A member that another archive removes keeps its access until an administrator of this archive confirms the removal."
                   items:
                     type: string
                     minLength: 64
@@ -425,7 +425,7 @@ spec:
                   description: "How the public collections that it keeps for others appear on its own site. Absent: `Unlisted`: they can be searched and read."
                 consent:
                   type: object
-                  description: "Changes of owners that are accepted in advance. Absent: Each of these changes needs consent."
+                  description: "Which changes made by the owners of collections are accepted in advance. Absent: Each of these changes needs consent."
                   properties:
                     deletions:
                       type: boolean
@@ -435,10 +435,10 @@ spec:
                       description: "Deletes copies that are no longer needed, after 30 days. Absent: false."
                     opening:
                       type: boolean
-                      description: "Accepts rules that show more, and the end of withdrawals. Absent: false."
+                      description: "Accepts rules that show more, and the end of withdrawals, except for adoptions and moved files. Absent: false."
                     handovers:
                       type: boolean
-                      description: "Follows a collection to a new owner that this archive has approved. Absent: false."
+                      description: "Follows a handover to a member that this archive has approved. Adoptions still need confirmation. Absent: false."
                 leave:
                   type: object
                   required:

@@ -101,7 +101,7 @@ spec:
                   minLength: 64
                   maxLength: 128
                   pattern: ^[0-9a-fA-F]{64}$
-                  description: "Identity: SHA-256 of its public key, in hexadecimal. Immutable once set. Absent: `nodeRef` or `invitationRef` must be set, or `admission` to `Pending`: then the id that the address claims is reported."
+                  description: "Identity: SHA-256 of its public key, in hexadecimal. Immutable once set. Absent: With `asfp`, `nodeRef` or `invitationRef` must be set, or `admission` to `Pending`: then the id that the address claims is reported."
                   x-kubernetes-validations:
                     - rule: self.matches(r'^[0-9a-fA-F]{64}$')
                       message: "must be a node id: 64 hexadecimal digits"
@@ -128,7 +128,7 @@ spec:
                       minLength: 1
                       maxLength: 63
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
-                      description: "Its namespace. The reference applies only to ArchiveNodes that an approved FederationPeer there names in turn. Absent: This namespace."
+                      description: "Its namespace. For another namespace, an approved FederationPeer there must name this side's ArchiveNode in turn, except for a block. Absent: This namespace."
                       x-kubernetes-validations:
                         - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
                           message: must be a name of lower-case letters, digits and -, with a letter or digit at both ends
@@ -155,7 +155,7 @@ spec:
                   minLength: 1
                   maxLength: 100
                   pattern: ^[^\x00-\x1f\x7f-\x9f]*$
-                  description: "Its name in status, Events and on the archive's pages. Absent: The name that the peer announces."
+                  description: "Its name in status, Events and, unless administrators give another, on the archive's pages. Absent: See `status.displayName`."
                 origin:
                   type: string
                   enum:
@@ -300,7 +300,7 @@ spec:
                             message: "endpoints[].url must start with https://: nodes support TLS 1.3 only"
                             reason: FieldValueInvalid
                           - rule: "!self.startsWith('https://') || self.matches('^https://([^\\\\[\\\\]/?#@:\\\\s]+|\\\\[[0-9A-Fa-f:.]+\\\\])(:([0-9]{1,4}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5]))?(/[^?#\\\\s]*)?$')"
-                            message: "endpoints[].url must consist of https://, a host, and a port if it is not 443: no user, query, fragment or space"
+                            message: "endpoints[].url must consist of https://, a host, and a port if it is not 443, and may have a path: no user, query, fragment or space"
                             reason: FieldValueInvalid
                       priority:
                         type: integer
@@ -365,7 +365,7 @@ spec:
                     - Pending
                     - Blocked
                   maxLength: 8
-                  description: "Whether the peer is admitted. Absent: `Approved` when authored, otherwise `Pending`."
+                  description: "Whether the peer is admitted. Absent: `Approved` for an authored peer or an approved member of a group, otherwise `Pending`."
                 nodeSelector:
                   type: object
                   x-kubernetes-map-type: atomic
@@ -435,12 +435,12 @@ spec:
                   format: int32
                   minimum: 0
                   maximum: 1000
-                  description: "Its share of the work, relative to other peers. Absent: 100."
+                  description: "Searches prefer peers with a higher weight. With 0, searches and look-ups across archives skip it. It does not affect copies or crawls. Absent: 100."
                 roles:
                   type: array
                   maxItems: 8
                   x-kubernetes-list-type: set
-                  description: "What the peer is used for: `search` sends it queries, `store` lets policies copy files from it, `crawl` shares crawls with it. With `search` and `index`, it is preferred for searches, and answers for all peers whose pages it has. A list replaces the default, so name every role that it keeps. Absent: All capabilities that it advertises, except `index`."
+                  description: "What the peer is used for: `search` sends it queries, `store` lets policies copy files from it, `crawl` includes it in shared crawls. Campaigns need no role. With `search` and `index`, it is preferred for searches, and can answer for peers whose pages it has. A list replaces the default, so name every role that it keeps. Absent: All capabilities that it advertises, except `index`."
                   items:
                     type: string
                     enum:
@@ -470,7 +470,7 @@ spec:
                   fieldPath: .origin
                   reason: FieldValueForbidden
                 - rule: "!(has(self.origin) && self.origin == 'Discovered') || !has(self.suspend)"
-                  message: "suspend is for authored peers: remove it, or set admission to Blocked"
+                  message: "suspend is not for discovered peers: remove it, or set admission to Blocked"
                   fieldPath: .suspend
                   reason: FieldValueForbidden
                 - rule: "!(has(self.origin) && self.origin == 'Discovered') || !has(self.nodeSelector)"
@@ -639,7 +639,7 @@ spec:
                     digest:
                       type: string
                       maxLength: 71
-                      description: Digest of the record it signed.
+                      description: Not set.
                 nodes:
                   type: object
                   description: ArchiveNodes of this namespace.

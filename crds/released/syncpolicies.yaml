@@ -81,12 +81,22 @@ spec:
               type: object
             spec:
               type: object
-              description: What to exchange. Where two policies cover the same node, peer and collection, the higher `priority` wins, then the older, then the lexically smaller name.
+              description: What to exchange. Where two policies cover the same node, peer, collection and direction, the higher `priority` wins, then the older, then the lexically smaller name.
               properties:
+                nodeName:
+                  type: string
+                  minLength: 1
+                  maxLength: 253
+                  pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                  description: "The one ArchiveNode of this namespace that runs the policy. Absent: `nodeSelector` must be set."
+                  x-kubernetes-validations:
+                    - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                      message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
+                      reason: FieldValueInvalid
                 nodeSelector:
                   type: object
                   x-kubernetes-map-type: atomic
-                  description: "ArchiveNodes of this namespace; `{}` matches all. Absent: The object is rejected."
+                  description: "Instead of `nodeName`: the ArchiveNodes of this namespace that run it; `{}` matches all. Absent: `nodeName` must be set."
                   properties:
                     matchLabels:
                       type: object
@@ -197,7 +207,7 @@ spec:
                     - name
                     - peerRef
                     - collection
-                  description: "Makes the policy a mirror: a read-only collection that follows one collection of a peer, with its description, rules and withdrawals. Of the other fields, it can have `nodeSelector`, `limits.bandwidth`, `priority` and `suspend`. A suspended mirror copies no files, but still follows rules and withdrawals. Absent: Files are merged into the collections of the same names."
+                  description: "Makes the policy a mirror: a read-only collection that follows one collection of a peer, with its description, rules and withdrawals. Of the other fields, it can have `nodeName`, `nodeSelector`, `limits.bandwidth`, `priority` and `suspend`. A suspended mirror copies no files, but still follows rules and withdrawals. Absent: Files are merged into the collections of the same names."
                   properties:
                     name:
                       type: string
@@ -243,7 +253,7 @@ spec:
                       minItems: 1
                       maxItems: 100
                       x-kubernetes-list-type: set
-                      description: "Copies only files with captures of these hosts or their subdomains. Absent: All sites."
+                      description: "Copies only files with captures of these hosts or their subdomains, and the files to which their revisits refer. Absent: All sites."
                       items:
                         type: string
                         maxLength: 253
@@ -257,7 +267,7 @@ spec:
                       type: string
                       maxLength: 10
                       pattern: ^[0-9]{4}(-[0-9]{2}){0,2}$
-                      description: 'Copies only files with captures from this year, month or day on, such as `"2014"` or `"2014-05"`. Absent: No limit.'
+                      description: 'Like `sites`, for captures from this year, month or day on, such as `"2014"` or `"2014-05"`. Absent: No limit.'
                       x-kubernetes-validations:
                         - rule: self.matches(r'^[0-9]{4}(-[0-9]{2}){0,2}$')
                           message: must be a year, month or day, such as 2014, 2014-06 or 2014-06-30
@@ -266,7 +276,7 @@ spec:
                       type: string
                       maxLength: 10
                       pattern: ^[0-9]{4}(-[0-9]{2}){0,2}$
-                      description: "Copies only files with captures up to this year, month or day, inclusive. Absent: No limit."
+                      description: "Like `sites`, for captures up to this year, month or day, inclusive. Absent: No limit."
                       x-kubernetes-validations:
                         - rule: self.matches(r'^[0-9]{4}(-[0-9]{2}){0,2}$')
                           message: must be a year, month or day, such as 2014, 2014-06 or 2014-06-30
@@ -276,7 +286,7 @@ spec:
                       description: "Divides the files among the holders by the owner's numbers of copies, instead of copying all. Absent: false."
                     indexOnly:
                       type: boolean
-                      description: "Keeps only the captures and texts, answers searches, and replays from the holders. It does not count as a copy. Absent: false."
+                      description: "Keeps only the index of captures and their texts, answers searches, and replays from the holders. It does not count as a copy. Absent: false."
                     quota:
                       x-kubernetes-int-or-string: true
                       anyOf:
@@ -303,13 +313,13 @@ spec:
                             - Federation
                             - Private
                           maxLength: 10
-                          description: "Who may read it at most. Absent: As at the owner."
+                          description: "Anything but `Public` hides the mirror from all readers. Absent: As at the owner."
                         embargo:
                           type: string
                           minLength: 2
                           maxLength: 32
                           pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
-                          description: "Captures younger than this are not shown. Whole files then need the access token. Absent: None."
+                          description: "Captures younger than this are not shown. Whole files then need the role `contributor`; at a mirror, no role suffices. `6m` is six minutes; for six months, write `186d`. Absent: None."
                           x-kubernetes-validations:
                             - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
                               message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
@@ -318,7 +328,7 @@ spec:
                           type: array
                           maxItems: 1000
                           x-kubernetes-list-type: atomic
-                          description: "Captures to hide from all read paths: URLs or URL prefixes (`https://example.org/private`), hosts (`example.org`, `*.example.org` for all subdomains), SURT prefixes (`org,example)/private`). Query parameters are compared in alphabetical order. The Accepted condition reports invalid entries. Whole files then need the access token."
+                          description: "Captures to hide from all read paths: URLs or URL prefixes (`https://example.org/private`), hosts (`example.org`, `*.example.org` for all subdomains), SURT prefixes (`org,example)/private`). Query parameters are compared in alphabetical order. The Accepted condition reports invalid entries. Whole files then need the role `contributor`; at a mirror, no role suffices."
                           items:
                             type: string
                             minLength: 1
@@ -336,7 +346,7 @@ spec:
                             description: One rule, such as `allow example.org/press to=2015`.
                     consent:
                       type: object
-                      description: "Changes of the owner that are accepted in advance. Others wait, and the ConsentPending condition names them. Stricter rules always apply at once. Absent: Each of these changes needs consent."
+                      description: "Which changes made by the owner are accepted in advance. Others wait, and the ConsentPending condition names them. Stricter rules always apply at once. Absent: Each of these changes needs consent."
                       properties:
                         deletions:
                           type: boolean
@@ -346,7 +356,7 @@ spec:
                           description: "Accepts lower numbers of copies. Absent: false."
                         opening:
                           type: boolean
-                          description: "Accepts rules that show more, and the end of withdrawals. Absent: false."
+                          description: "Accepts rules that show more, and the end of withdrawals, except for adoptions and moved files. Absent: false."
                         custodians:
                           type: boolean
                           description: "Accepts new custodians, who may then copy restricted files from this archive. Absent: false."
@@ -542,7 +552,7 @@ spec:
                         - type: string
                       maxLength: 32
                       pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
-                      description: "Larger files are skipped. Absent: No limit."
+                      description: "Larger files are skipped. Absent: `64Gi`, which is also the maximum."
                       x-kubernetes-validations:
                         - rule: type(self) in [int] || !(self.endsWith('B') || self.endsWith('b') || self.endsWith('K') || self.endsWith('g') || self.endsWith('gi') || self.endsWith('mi'))
                           message: "must be a number with an optional unit, such as 20Gi or 500M: k, M, G, T or Ki, Mi, Gi, Ti, without B"
@@ -615,14 +625,14 @@ spec:
                           reason: FieldValueInvalid
                 replication:
                   type: object
-                  description: "How many nodes should hold each file. Each node decides independently, and those with more free space copy more files. Copies are spread over regions, domains and networks. Absent: Every matched node copies every file."
+                  description: "How many nodes should hold each file. Defaults adapt so that `minCopies` ≤ `targetCopies` ≤ `maxCopies`. Each node decides independently, and those with more free space copy more files. Copies are spread over regions, domains and networks. Absent: Every matched node copies every file."
                   properties:
                     minCopies:
                       type: integer
                       format: int32
                       minimum: 1
                       maximum: 100
-                      description: "With fewer reachable copies, new ones are made immediately. With at least this many, a node may be unavailable for 6 hours before its copies are replaced. Absent: 2."
+                      description: "A file with fewer verified copies is at risk. Holders that divide a collection replace an unreachable copy at once if fewer than this remain, otherwise after 6 hours. A group replaces an unreachable holder after its grace period. Absent: 2."
                     targetCopies:
                       type: integer
                       format: int32
@@ -634,7 +644,7 @@ spec:
                       format: int32
                       minimum: 1
                       maximum: 100
-                      description: "Maximum number of copies. Surplus copies that policies made, while nodes were unavailable or before this was lowered, are deleted once this many other nodes have promised to keep the file. Absent: 5."
+                      description: "A divided mirror or a policy with `replication` deletes a surplus copy that it made once this many other archives have promised to keep the file. Absent: 5."
                   x-kubernetes-validations:
                     - rule: (!has(self.minCopies) || !has(self.targetCopies) || self.minCopies <= self.targetCopies) && (!has(self.targetCopies) || !has(self.maxCopies) || self.targetCopies <= self.maxCopies) && (!has(self.minCopies) || !has(self.maxCopies) || self.minCopies <= self.maxCopies)
                       message: "replication.minCopies, targetCopies and maxCopies must not decrease in this order: change one of them"
@@ -656,10 +666,14 @@ spec:
                   type: boolean
                   description: "Starts no runs, and stops running transfers. Absent: false."
               x-kubernetes-validations:
-                - rule: has(self.nodeSelector)
-                  message: "nodeSelector is required, since an absent one matches nothing: set it; {} matches every ArchiveNode"
+                - rule: has(self.nodeSelector) || has(self.nodeName)
+                  message: "nodeName or nodeSelector is required: name one ArchiveNode, or select several; {} matches all"
                   fieldPath: .nodeSelector
                   reason: FieldValueRequired
+                - rule: "!has(self.nodeName) || !has(self.nodeSelector)"
+                  message: "nodeName and nodeSelector exclude each other: remove one of them"
+                  fieldPath: .nodeName
+                  reason: FieldValueForbidden
                 - rule: has(self.peerSelector) || has(self.mirror)
                   message: "peerSelector is required, since an absent one matches nothing: set it; {} matches every FederationPeer"
                   fieldPath: .peerSelector
@@ -757,7 +771,7 @@ spec:
                         format: int64
                         minimum: 0
                         maximum: 9007199254740991
-                        description: Lowest sequence that any of its pods uses.
+                        description: Lowest sequence that any of its pods uses, at most `sequence`.
                       state:
                         type: string
                         enum:
@@ -814,7 +828,7 @@ spec:
                   description: Matched nodes that are not in `targets`.
                 lastRun:
                   type: object
-                  description: Written when the result changes; the times of runs are metrics.
+                  description: Written when the result changes.
                   properties:
                     result:
                       type: string

@@ -42,6 +42,7 @@ const UNCHANGED = { catalog: 11, fullText: 8, sync: 6, frontier: 12, inPlace: 2,
 const FORMATS: Readonly<Record<string, Partial<Record<keyof typeof STORES, number>>>> = {
   "9619e632": { ...UNCHANGED, copyMap: 2, textExtraction: 3 },
   "39c6209b": { ...UNCHANGED, copyMap: 3, textExtraction: 7, sourceContents: 1 },
+  f827afeb: { ...UNCHANGED, copyMap: 3, textExtraction: 7, sourceContents: 1 },
 };
 const PATIENTLY = { timeout: 120_000, interval: 200 };
 const fileOf = (name: string) => sampleFile({ name, pages: 2 });
