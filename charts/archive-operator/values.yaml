@@ -54,6 +54,8 @@ archiveDefaults:
   backup: {}
   login: {}
   notifications: {}
+  # `mode: Never` for a cluster without the browser image.
+  browser: {}
 
 upgrade:
   # Archives that get new images or defaults at the same time. The others wait, also while one does not become ready.

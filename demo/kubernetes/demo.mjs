@@ -40,8 +40,8 @@ import { helmArguments, provideNamespace, untilReady } from "./release.mjs";
 import { applyWhitelist, COPIED, LISTED, PARTNER, searchAtPartner } from "./whitelist.mjs";
 
 const MANIFEST = fileURLToPath(new URL("./federation.yaml", import.meta.url));
-/** Also for archives that the user adds, and for their browser pods. */
-const NEVER_PULL = ["--set", "image.pullPolicy=Never", "--set", "nodeImage.pullPolicy=Never"];
+/** The cluster has only the two images that the demo builds, so archives that the user adds get no browser either. */
+const CHART_VALUES = ["image.pullPolicy=Never", "nodeImage.pullPolicy=Never", "archiveDefaults.browser.mode=Never"];
 const FEW_COLUMNS = 'custom-columns=KIND:.kind,NAME:.metadata.name,READY:.status.conditions[?(@.type=="Ready")].status';
 const USAGE = `npm run demo                 starts three archives in a Kubernetes cluster on this machine
 npm run demo -- --verbose    also prints the steps as commands
@@ -103,7 +103,7 @@ async function runDemo(isVerbose) {
   const { cluster, images } = await prepare();
 
   print("\n2. The operator creates the archives of a library, a museum and a university, which share a whitelist.");
-  const helm = [...helmArguments(images), ...NEVER_PULL];
+  const helm = [...helmArguments(images), ...CHART_VALUES.flatMap((value) => ["--set", value])];
   await step("helm install", () => logged("demo-helm", "helm", helm, { env: cluster.env }), { expectedMs: 15_000 });
   await step("kubectl apply -f demo/kubernetes/federation.yaml", async () => {
     await provideNamespace(cluster, NAMESPACE);

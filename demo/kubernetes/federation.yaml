@@ -35,8 +35,6 @@ spec:
   # The demo writes the node ids into this Secret. Listed archives appear as FederationPeers.
   trust: { allowListRefs: [{ name: whitelist }] }
   discovery: { mode: Propose }
-  # The demo does not build the image with Chromium. The thumbnails come from screenshots in the WARC files.
-  browser: { mode: Never }
   # Readers connect directly, not through an Ingress.
   endpoint: { service: { type: NodePort } }
   resources:
@@ -63,7 +61,6 @@ spec:
         text: The manual of the npm command, by npm, Inc. and contributors, under the Artistic License 2.0.
   trust: { allowListRefs: [{ name: whitelist }] }
   discovery: { mode: Propose }
-  browser: { mode: Never }
   endpoint: { service: { type: NodePort } }
   resources:
     requests: { cpu: 100m, memory: 256Mi }
@@ -91,7 +88,6 @@ spec:
   collections: [{ name: nature, access: Public }]
   trust: { allowListRefs: [{ name: whitelist }] }
   discovery: { mode: Propose }
-  browser: { mode: Never }
   resources:
     requests: { cpu: 100m, memory: 256Mi }
     limits: { memory: 1Gi }

@@ -5,9 +5,9 @@ import { enumOf, object, set } from "../schema/structure.ts";
 import { login } from "./login.ts";
 import { notifications } from "./notifications.ts";
 import { backup, storage } from "./storage.ts";
-import { resources } from "./workload.ts";
+import { browser, resources } from "./workload.ts";
 
-const DEFAULT_NAMES = ["resources", "storage", "backup", "login", "notifications"] as const;
+const DEFAULT_NAMES = ["resources", "storage", "backup", "login", "notifications", "browser"] as const;
 
 export const defaultName = enumOf({ description: "A value of the chart's `archiveDefaults`." }, DEFAULT_NAMES);
 
@@ -37,6 +37,7 @@ export const DEFAULT_FIELDS = {
   backup: asValue(Type.Object(backupPolicy, { description: "Destination, schedule and retention of backups." })),
   login: asValue(login),
   notifications: asValue(notifications),
+  browser: asValue(Type.Object({ mode: browser.properties.mode }, { description: "When browser pods run." })),
 };
 
 export const ArchiveDefaultsSchema = object({ description: "Defaults of all archives." }, { optional: DEFAULT_FIELDS });

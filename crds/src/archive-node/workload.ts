@@ -69,6 +69,7 @@ export const browser = object(
   {
     description:
       "The pods in which Chromium opens pages for the archive. They have no secrets. Unless `networkPolicy.mode` is `Disabled`, their only network access is the connection from the archive.",
+    absent: "The chart's `archiveDefaults.browser`, else the default of each field.",
   },
   {
     optional: {

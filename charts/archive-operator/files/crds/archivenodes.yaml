@@ -1088,7 +1088,7 @@ spec:
                         description: "`Federation`: the sites are divided among the trusted peers that have the same crawl, that is, the same collection, seeds, scope, depth, `linkedPages`, schedule and time zone. Absent: `Local`: the node crawls all sites."
                 browser:
                   type: object
-                  description: The pods in which Chromium opens pages for the archive. They have no secrets. Unless `networkPolicy.mode` is `Disabled`, their only network access is the connection from the archive.
+                  description: "The pods in which Chromium opens pages for the archive. They have no secrets. Unless `networkPolicy.mode` is `Disabled`, their only network access is the connection from the archive. Absent: The chart's `archiveDefaults.browser`, else the default of each field."
                   properties:
                     mode:
                       type: string
@@ -3632,7 +3632,7 @@ spec:
                       reason: FieldValueInvalid
                 ignoreDefaults:
                   type: array
-                  maxItems: 5
+                  maxItems: 6
                   x-kubernetes-list-type: set
                   description: "Values of the chart's `archiveDefaults` that do not apply to this archive. Absent: Each applies, unless the spec has a value of its own."
                   items:
@@ -3643,6 +3643,7 @@ spec:
                       - backup
                       - login
                       - notifications
+                      - browser
                     maxLength: 13
                     description: A value of the chart's `archiveDefaults`.
                 failover:
@@ -5981,6 +5982,18 @@ spec:
                               maxLength: 253
                               pattern: ^[A-Za-z0-9][-.A-Za-z0-9]*$
                               description: Host name with which the pods greet the mail server (`EHLO`).
+                    browser:
+                      type: object
+                      description: When browser pods run.
+                      properties:
+                        mode:
+                          type: string
+                          enum:
+                            - Auto
+                            - Always
+                            - Never
+                          maxLength: 6
+                          description: "`Auto`: pods run only while a crawl, check or thumbnail needs a browser. `Always`: one pod keeps running, so that users do not wait for it. `Never`: the archive has no browser."
                     fromDefaults:
                       type: array
                       maxItems: 8
@@ -5994,6 +6007,7 @@ spec:
                           - backup
                           - login
                           - notifications
+                          - browser
                         maxLength: 13
                         description: A value of the chart's `archiveDefaults`.
                 replicas:

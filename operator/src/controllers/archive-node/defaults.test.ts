@@ -19,6 +19,7 @@ const DEFAULTS = {
   backup: { destinationRef: { name: "backups" }, retention: { copies: 3 } },
   login: LOGIN,
   notifications: { webhook: { secretRef: { name: "chat" } } },
+  browser: { mode: "Never" },
 } as const satisfies ArchiveDefaults;
 
 const ofNew = (spec: ArchiveNodeSpec) => withDefaults(archiveNode({ spec }), DEFAULTS, NEW_NODE_FACTS);
@@ -26,7 +27,7 @@ const ofNew = (spec: ArchiveNodeSpec) => withDefaults(archiveNode({ spec }), DEF
 test("an empty spec gets every default, and can decline each", () => {
   expect(ofNew({}).spec).toEqual({ replicas: 1, ...DEFAULTS });
   const ignoreDefaults = ofNew({}).fromDefaults;
-  expect(ignoreDefaults).toHaveLength(5);
+  expect(ignoreDefaults).toHaveLength(6);
   const spec = { replicas: 1, ignoreDefaults, storage: { size: "10Gi" } };
   expect(ofNew({ ignoreDefaults })).toEqual({ spec, fromDefaults: [] });
 });

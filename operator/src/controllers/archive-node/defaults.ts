@@ -11,7 +11,7 @@ type Storage = NonNullable<ArchiveDefaults["storage"]>;
 /** The defaults that can change while an archive exists. */
 export type LiveDefaults = Omit<ArchiveDefaults, "storage">;
 
-const LIVE_DEFAULTS = ["resources", "backup", "login", "notifications"] as const;
+const LIVE_DEFAULTS = ["resources", "backup", "login", "notifications", "browser"] as const;
 
 export interface Defaulted {
   readonly spec: Spec;
@@ -81,6 +81,7 @@ export function inheritedSecrets(spec: Spec, defaults: LiveDefaults): readonly s
     backup: [backup?.destinationRef],
     login: [login?.secretRef],
     notifications: [webhook?.secretRef, email?.secretRef],
+    browser: [],
   };
   return inheritedNames(spec).flatMap((name) => references[name].flatMap((reference) => reference?.name ?? []));
 }
@@ -97,7 +98,7 @@ export function withoutRemovedRoles(held: LiveDefaults, { login: next }: LiveDef
 
 /** For `status.effective`. */
 export function effectiveValues({ spec, resources, storage }: EffectiveNode): ArchiveDefaults {
-  const { login, notifications } = spec;
+  const { login, notifications, browser } = spec;
   const { request: _request, restore: _restore, supersede: _supersede, ...backup } = spec.backup ?? {};
   const { className } = storage;
   return {
@@ -107,6 +108,7 @@ export function effectiveValues({ spec, resources, storage }: EffectiveNode): Ar
     ...(hasBackups(spec) && { backup }),
     ...(login && { login }),
     ...(notifications && { notifications }),
+    ...(browser?.mode && { browser: { mode: browser.mode } }),
   };
 }
 

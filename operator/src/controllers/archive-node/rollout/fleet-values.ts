@@ -130,7 +130,7 @@ export function usedParts(spec: Spec, values: FleetValues, hasBrowser: boolean):
   return [
     `pods ${template} ${nodePullPolicy} ${nodePullSecrets.join()} ${podUser}`,
     `image ${effectiveImage(spec, values).image}`,
-    ...(hasBrowser ? [`browser ${browserImage}`] : []),
+    ...(hasBrowser ? [`browserImage ${browserImage}`] : []),
     ...inheritedNames(spec).map(
       (name) => `${name} ${defaults[name] === undefined ? "none" : documentDigest(defaults[name])}`,
     ),
