@@ -263,7 +263,7 @@ export const main = await threadMain((files: CatalogFiles) => {
     restate: ({ lines, since }) => {
       const subjectOf = (line: JournalEntry | Withdrawal | Edit | undefined) =>
         line && ("kind" in line ? editKey(line) : keyOf(line));
-      const later = open().journal.linesFrom(since);
+      const later = [...open().journal.linesFrom(since)];
       const changed = new Set(later.map(({ entry, withdrawal, edit }) => subjectOf(entry ?? withdrawal ?? edit)));
       const current = lines.filter((line) => !changed.has(subjectOf(line)));
       const edits = current.filter((line) => "kind" in line);

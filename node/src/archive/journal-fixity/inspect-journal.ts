@@ -33,7 +33,7 @@ export function inspectJournal({ journal, database, kinds }: InspectionInput): I
   using opened = new DisposableStack();
   const file = opened.adopt(openSync(journal, "r"), closeSync);
   const bytes = fstatSync(file).size;
-  const damaged = [...mismatches(journal, WHOLE_JOURNAL).filter((record) => record !== undefined)];
+  const damaged = [...mismatches(journal, WHOLE_JOURNAL)].filter((record) => record !== undefined);
   const unverified = surveyDigests(journal, file, bytes);
   const { appliedBytes = 0, all = [] } =
     withCatalog(database, (catalog) => {

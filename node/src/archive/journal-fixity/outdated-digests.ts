@@ -21,7 +21,7 @@ export function noteDigested(database: DatabaseSync, journalEnd: number): void {
 export function dropOutdatedDigests(database: DatabaseSync, journal: string): boolean {
   const start = Number(prepared(database, `SELECT value FROM meta WHERE name = ${NAME}`).get()?.["value"] ?? 0);
   if (start >= journalBytes(database)) return false;
-  const first = mismatches(journal, { ...WHOLE_JOURNAL, start }).find((record) => record !== undefined);
+  const first = [...mismatches(journal, { ...WHOLE_JOURNAL, start })].find((record) => record !== undefined);
   if (first !== undefined) truncateDigests(journal, first.start);
   return true;
 }
