@@ -26,8 +26,11 @@ const PATTERN_ENTRY = /(?:^|,)\s*(\w+)(?:\s*:\s*([\w$]+))?/g;
 const VARIABLE = /(?<![\w$.])[\w$]+/g;
 const MINIFIED_CHARS = 2;
 const PORT = /(?<![\w$])([\w$]+)\??\.port\b/g;
-/** Bounds the time for a script that consists of such expressions. Later host names are the original ones. */
-const MAX_EXAMINED = 5000;
+/**
+ * Bounds the time for a script that consists of such expressions, more tightly for short ones, which the main thread
+ * rewrites. Later host names are the original ones.
+ */
+const maxExamined = (script: string): number => 300 + script.length / 1000;
 
 /** Workers and worklets run the same scripts without these functions. An opening bracket could continue the line before. */
 const callOf = (name: string | undefined): string | undefined => name && `Object(globalThis.${name}??(v=>v))(`;
@@ -77,7 +80,7 @@ class HostReads {
   }
 
   functionForOwner(member: string, from: number, to: number): string | undefined {
-    if (++this.#examined > MAX_EXAMINED)
+    if (++this.#examined > maxExamined(this.#script))
       return member === "hostname" || member === "port" ? "archivedOwner" : undefined;
     const access = ACCESS.exec(surroundingsOf(this.#script, from, to).after)?.[0] ?? "";
     const use = surroundingsOf(this.#script, from, to + access.length);
@@ -100,7 +103,7 @@ class HostReads {
 
   functionForVariable(name: string, from: number): string | undefined {
     const variable = this.#variables.get(name);
-    if (variable === undefined || from > variable.end || ++this.#examined > MAX_EXAMINED) return undefined;
+    if (variable === undefined || from > variable.end || ++this.#examined > maxExamined(this.#script)) return undefined;
     const use = surroundingsOf(this.#script, from, from + name.length);
     if (!isOnlyRead(use)) return undefined;
     if (variable.member === "hostname")
