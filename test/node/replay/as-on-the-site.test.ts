@@ -40,7 +40,8 @@ const SCRIPTS = [
 const ITEMS = Array.from({ length: 120 }, (_, at) => `Item${at}`);
 const PARAGRAPHS = ITEMS.map((item) => `<p>${item} ${"of the meeting ".repeat(9)}`).join("");
 const BODIES: Readonly<Record<string, string>> = {
-  [NEWS]: '<!doctype html><a href="/">home</a><script src="/app.js"></script>',
+  // Vite writes `crossorigin` without a value.
+  [NEWS]: '<!doctype html><a href="/">home</a><script crossorigin src="/app.js"></script>',
   "https://town.example/app.js": `Promise.all([${SCRIPTS.map((code) => `async function(){${code}}`).join()}].map((run) => run().catch(String)))
     .then((all) => { document.body.appendChild(document.createElement("pre")).textContent = JSON.stringify(all) })`,
   "https://town.example/data.txt": "data",

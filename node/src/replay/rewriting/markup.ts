@@ -176,6 +176,8 @@ class MarkupWriter {
     const isScript = name.startsWith("on") || (holdsAddress(name) && SCRIPT_URL.test(original));
     const value = isScript ? this.#changeScript?.(original) : this.#changed(element, name, original);
     if (value === undefined || value === original) return;
+    // An attribute without a value has no `=` for a new one to follow. A bare `crossorigin` already means `anonymous`.
+    if (place.value === place.end) return;
     const kept = isKept ? ` ${ORIGINAL_PREFIX}${name.replace(":", "-")}=${quoted(original)}` : "";
     this.#edited.replace(place.value, place.end, quoted(value) + kept);
   }
