@@ -12,8 +12,9 @@ export const YES = { "--yes": "Do not ask in a terminal before promised or last 
 
 /** A `call` that previews each change, and makes it only with the user's consent if it removes such copies. */
 export function askingFirst(call: Call, send: CallIfRunning, askUser: typeof ask = ask): Call {
-  return async (name, input) => {
-    if (LOOKUPS.has(name)) return call(name, input);
+  return async (name, input): Promise<never> => {
+    const change = () => call(name, input) as Promise<never>;
+    if (LOOKUPS.has(name)) return change();
     // Earlier releases and some operations have no preview. The change itself reports any other refusal.
     const preview = await send(`${name}${PREVIEW_SUFFIX}` as never, input as never).catch(() => undefined);
     const copies = (preview?.result as Effects | undefined)?.removedCopies;
@@ -22,7 +23,7 @@ export function askingFirst(call: Call, send: CallIfRunning, askUser: typeof ask
       if (!/^y/i.test(await askUser(question)))
         throw new OperationError("REFUSED", { message: "not confirmed; nothing was changed" });
     }
-    return call(name, input);
+    return change();
   };
 }
 

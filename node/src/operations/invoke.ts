@@ -9,7 +9,15 @@ import type { RemovedCopies } from "../contract/effects.ts";
 import { anySignal } from "../platform/lifecycle/any-signal.ts";
 import { type Permit, Semaphore } from "../platform/limits/semaphore.ts";
 import { OperationError } from "./errors.ts";
-import { type AnyOperation, type Call, isUnchanged, type Operation, type Removal, timeoutOf } from "./operation.ts";
+import {
+  type AnyOperation,
+  type Call,
+  isUnchanged,
+  type Operation,
+  type Removal,
+  type Removes,
+  timeoutOf,
+} from "./operation.ts";
 import { refuseDryRun } from "./unknown-fields.ts";
 
 export interface InvokeServices {
@@ -75,7 +83,7 @@ export async function invoke<Needs, Input extends TObject, Result>(
 
 /** The promised and the last copies that an operation would remove now. */
 export async function removedCopiesOf(
-  { removes }: Pick<AnyOperation, "removes">,
+  { removes }: { readonly removes?: Removes<never, never> },
   services: Pick<InvokeServices, "access" | "copyRemovals">,
   input: never,
   call: Call,

@@ -106,12 +106,14 @@ interface Declaration<Needs, Input extends TObject, Result, PreviewNeeds> {
    * For an operation that deletes stored files: which ones. Its preview and its response then name the promised and the last
    * copies among them. It is called before `run` has checked anything, and only in a running node.
    */
-  readonly removes?: (
-    needs: PreviewNeeds,
-    input: Static<Input>,
-    call: Call,
-  ) => readonly Removal[] | Promise<readonly Removal[]>;
+  readonly removes?: Removes<PreviewNeeds, Static<Input>>;
 }
+
+export type Removes<Needs, Input> = (
+  needs: Needs,
+  input: Input,
+  call: Call,
+) => readonly Removal[] | Promise<readonly Removal[]>;
 
 export interface Operation<Needs = never, Input extends TObject = TObject, Result = unknown, PreviewNeeds = Needs>
   extends Declaration<Needs, Input, Result, PreviewNeeds> {

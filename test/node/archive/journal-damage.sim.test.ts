@@ -71,7 +71,10 @@ test("damage stops backups but not new restrictions, and one step repairs it fro
   await archive.until("the problem", async () =>
     (await command("status", "--json")).stdout.includes("journal-damaged"),
   );
-  expect(await command("backup")).toMatchObject({ exitCode: 1, stderr: expect.stringContaining("journal repair") });
+  expect(await command("backup")).toMatchObject({
+    exitCode: 1,
+    stderr: expect.stringContaining("journal repair") as string,
+  });
   await hide(1);
   await world.pass("20s");
   expect(await backups()).toEqual(before);

@@ -212,7 +212,11 @@ describe.each(releasesSince("9619e632"))("the data of %s", (commit) => {
 
   test("the journal is unverified, and agrees with the catalog", async () => {
     const { json } = await archive.send("POST", "/api/v1/journal/check", {});
-    expect(json).toEqual({ bytes: expect.any(Number), unverifiedBytes: expect.any(Number), catalogFaults: 0 });
+    expect(json).toEqual({
+      bytes: expect.any(Number) as number,
+      unverifiedBytes: expect.any(Number) as number,
+      catalogFaults: 0,
+    });
     expect(json).not.toMatchObject({ unverifiedBytes: 0 });
   });
 

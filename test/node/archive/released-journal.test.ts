@@ -29,7 +29,11 @@ test("what a released program appends, also after cutting the journal, is unveri
     await place.node.stop();
     return { check, end: (await journalIn(place)).length };
   };
-  const intact = (unverifiedBytes: number) => ({ bytes: expect.any(Number), unverifiedBytes, catalogFaults: 0 });
+  const intact = (unverifiedBytes: number) => ({
+    bytes: expect.any(Number) as number,
+    unverifiedBytes,
+    catalogFaults: 0,
+  });
   const first = await work(current, "first");
   const appended = await work(released, "appended");
   expect((await work(current, "second")).check).toEqual(intact(appended.end - first.end));

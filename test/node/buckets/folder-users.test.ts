@@ -16,7 +16,7 @@ const CALLS = new URL("../../../node/src/archive/locations/folders/object-calls.
 /** Reads, deletes and writes one object, with the umask of the systemd unit. @returns its former content, or the error */
 function replaceAs(user: number, root: string, groups: readonly number[] = [GROUP]): string {
   const script = `const { OBJECT_CALLS: calls } = await import(${JSON.stringify(CALLS)});
-    process.umask(0o077), process.setgroups([${groups}]), process.setgid(${user}), process.setuid(${user});
+    process.umask(0o077), process.setgroups([${groups.join()}]), process.setgid(${user}), process.setuid(${user});
     const object = { root: process.argv[1], key: "backups/id/time/journal", draft: "${user}", position: 0 };
     try {
       const former = calls.readObject({ ...object, length: 5 });

@@ -8,7 +8,7 @@ import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import { type SiteHandler, startWebsite } from "../../testkit/servers/website.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 
-const PAGES = ["", ..."abcdefg"];
+const PAGES = ["", ..."abcdefg".split("")];
 const cleanUp = new AsyncDisposableStack();
 let archive: MirrorArchive;
 let list: string;
@@ -127,7 +127,11 @@ test("a seed that fails is named with its cause, and one that redirects to a pag
 test("a seed with few pages does not push those of another beyond the maximum depth", async () => {
   const links = { "/a": "bcde", "/e": "x", "/m": "n", "/n": "o", "/o": "x", "/x": "y" } as Record<string, string>;
   const url = await startHost(
-    (path) => `<p>${path}</p>${[...(links[path] ?? "")].map((to) => `<a href="/${to}">go</a>`).join("")}`,
+    (path) =>
+      `<p>${path}</p>${(links[path] ?? "")
+        .split("")
+        .map((to) => `<a href="/${to}">go</a>`)
+        .join("")}`,
   );
   await crawl([`${url}/a`, `${url}/m`], "--depth 3");
   expect(await archived([url], ["/y"])).toEqual([1]);

@@ -9,7 +9,7 @@ import { world } from "../../testkit/simulation/world.ts";
 const SLOW = { timeout: 180_000 };
 const [freed, kept] = [sampleFile({ name: "freed", pages: 1 }), sampleFile({ name: "kept", pages: 1 })];
 const REMOVE = ["mirror", "remove", "news", "--delete-files"];
-const PROMISED = { hash: freed.sha256, promisedUntil: expect.any(String) };
+const PROMISED = { hash: freed.sha256, promisedUntil: expect.any(String) as string };
 
 const run = (at: MirrorArchive, ...args: readonly string[]) => runCommandInProcess(...args, "--data", at.node.dataDir);
 

@@ -52,7 +52,7 @@ const BODIES: Readonly<Record<string, string>> = {
 };
 
 const byScript = (json: string | null) =>
-  Object.fromEntries((JSON.parse(json ?? "") as unknown[]).map((result, at) => [SCRIPTS[at], result]));
+  Object.fromEntries((JSON.parse(json ?? "") as unknown[]).map((result, at) => [String(SCRIPTS[at]), result]));
 
 async function printedItems(tab: Page): Promise<readonly string[]> {
   const bytes = await tab.pdf();

@@ -178,9 +178,12 @@ export class JournalFixity {
       threads: 1,
       queue: 1,
     });
-    const inspection = await thread
-      .run("inspectJournal", { ...files, kinds: RESTRICTING_KINDS }, { signal, limitMs: LONGEST_TIMER_MS })
-      .finally(() => thread.close());
+    await using _closing = { [Symbol.asyncDispose]: () => thread.close() };
+    const inspection = await thread.run(
+      "inspectJournal",
+      { ...files, kinds: RESTRICTING_KINDS },
+      { signal, limitMs: LONGEST_TIMER_MS },
+    );
     const { bytes, unverifiedBytes, catalogFaults } = inspection;
     const [before, damage] = [this.#last?.damage, describeDamage(files.journal, inspection)];
     this.#last = { bytes, unverifiedBytes, catalogFaults, ...(damage && { damage }) };

@@ -63,7 +63,7 @@ export async function importIdentity(keysFolder: string, text: string, passphras
     // An unreadable key of an unknown identity is not overwritten.
     await refuseKeyDamage(keysFolder);
     await mkdir(keysFolder, { recursive: true, mode: 0o700 });
-    return await writeIdentity(keysFolder, identity, now);
+    return writeIdentity(keysFolder, identity, now);
   }
   if (held !== nodeIdOf(createPublicKey(identity.key))) throw new IdentityError("OTHER_IDENTITY", { nodeId: held });
   for (const [name, content] of filesOf(identity))

@@ -252,7 +252,10 @@ export function handleCalls<S extends Signatures, Served extends Signatures = Si
   let closed: ThreadError | undefined;
   port.on("message", (message: CallMessage | Reply | typeof CLOSE) => {
     // Replies are not queued, because the running call may be waiting for one.
-    if (message !== CLOSE && !("call" in message)) return void waiting.get(message.id)?.(message);
+    if (message !== CLOSE && !("call" in message)) {
+      waiting.get(message.id)?.(message);
+      return;
+    }
     last = last.then(async () => {
       if (message !== CLOSE) return answer(message, port, handlers, options);
       closed = new ThreadError("CLOSED", { worker: name });

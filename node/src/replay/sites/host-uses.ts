@@ -83,7 +83,7 @@ function isSearchedInAddress(use: Surroundings, block: string): boolean {
   if (isSkipped || comparedMember(use) === "host") return true;
   const searched = SEARCHED_IN.exec(before)?.[1];
   if (searched === undefined) return IN_PATTERN.test(before);
-  return REAL_ADDRESS.test(searched) || block.matchAll(ADDRESS_VARIABLE).some((names) => names.includes(searched));
+  return REAL_ADDRESS.test(searched) || [...block.matchAll(ADDRESS_VARIABLE)].some((names) => names.includes(searched));
 }
 
 const AFTER_OPERATOR = /(?:[=!]=|[^+]\+|\$\{|switch\s*\(|\.\w+\(|\breturn)\s*$/;

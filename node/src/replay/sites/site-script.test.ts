@@ -12,7 +12,8 @@ test.each([
   "name = { List: Array }; return new name.List(2)",
   "return[new URL(root).hostname, new globalThis.URL(root)?.port, typeof new URL(root).hostname]",
 ])("a rewritten script keeps its meaning in a worker: %s", (code) => {
-  const run = (script: string): unknown => compileFunction(script, ["location"])(new URL("https://town.example/"));
+  const run = (script: string): unknown =>
+    (compileFunction(script, ["location"]) as (location: URL) => unknown)(new URL("https://town.example/"));
   const rewritten = rewriteSiteScript(JOINED + code, true);
   expect(rewritten).toContain("archivedHost");
   expect(run(rewritten)).toEqual(run(JOINED + code));

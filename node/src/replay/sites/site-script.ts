@@ -142,7 +142,7 @@ class HostReads {
 
   #patternBefore(source: number): Variables {
     const pattern = PATTERN.exec(this.#script.slice(Math.max(0, source - PATTERN_CHARS), source))?.[1] ?? "";
-    return new Map(pattern.matchAll(PATTERN_ENTRY).map(([, member = "", name = member]) => [member, name]));
+    return new Map([...pattern.matchAll(PATTERN_ENTRY)].map(([, member = "", name = member]) => [member, name]));
   }
 }
 

@@ -128,6 +128,7 @@ const PROBLEM_CODES: { readonly [Kind in keyof Codes]: Readonly<Record<Codes[Kin
   },
   IdentityError: {
     BAD_KEY_FILE: "internal",
+    KEY_DAMAGED: "storage-unavailable",
     NO_IDENTITY_KEY: "internal",
     OTHER_IDENTITY: "bad-request",
     IDENTITY_IN_USE: "bad-request",
