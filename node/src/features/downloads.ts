@@ -17,7 +17,7 @@ export interface Download {
 
 export type DownloadOperation<Input extends TObject, Style> = Omit<
   Operation<FeatureOptions, Input, string>,
-  "http" | "version" | "preview" | "audit" | "run"
+  "http" | "version" | "preview" | "removes" | "audit" | "run"
 > & {
   readonly audit: "read-only";
   readonly run: (needs: FeatureOptions, input: unknown, call: Call) => Promise<string>;
