@@ -35,6 +35,7 @@ test.each<[keyof typeof SERVERS, string, boolean]>([
   ["a program", "/diff/?h=draft", false],
   ["a program", "/log/?qt=grep&q=ferns", false],
   ["a program without Date", "/tree/index.html?h=draft", false],
+  ["cgit's cache", "/log/index.html?h=draft&qt=grep&q=ferns", false],
   ["cgit's cache", "/log/?h=draft", false],
   ["cgit's plain view", "/plain/index.html?h=draft", false],
 ])("the page of %s answers %s: %s", (server, path, expected) => {

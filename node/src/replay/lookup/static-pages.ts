@@ -14,9 +14,9 @@ const SEARCH_TERM = /[?&](?:q|query|search|h|highlight)=/i;
 /** Without `h`, which is a branch in repository viewers. */
 const TYPED_TERM = /[?&](?:q|query|search|highlight)=/i;
 const SEARCH_FOLDER = /\/search\/$/i;
-/** A revision, or a value that is a hash or a UUID. */
+/** A revision, cgit's search for commits, or a value that is a hash or a UUID. */
 const IDENTIFIED =
-  /[?&;](?:(?:branch|commit|rev|revision)=|(?!(?:q|query|search|highlight)=)\w{1,40}=(?=[a-f-]{0,63}\d)[\da-f-]{7,64}(?:[&;]|$))/i;
+  /[?&;](?:(?:branch|commit|rev|revision|qt)=|(?!(?:q|query|search|highlight)=)\w{1,40}=(?=[a-f-]{0,63}\d)[\da-f-]{7,64}(?:[&;]|$))/i;
 /** The time that a program may take between setting `Last-Modified` and its server's setting `Date`. */
 const RESPONSE_SECONDS = 5;
 /** Programs read their query. */
