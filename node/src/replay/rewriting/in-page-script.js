@@ -203,7 +203,7 @@ class ScriptRewriter {
     const { word, from, to } = this.#tokens;
     this.#startChain(true);
     const opening = this.#rules.callForName?.(word, from);
-    if (opening !== undefined && this.#level.chain >= 0) this.#wrap(opening, from, to);
+    if (opening !== undefined && this.#level.chain >= 0 && !this.#isKey()) this.#wrap(opening, from, to);
     if (word.length < 3) return;
     if (word === "top") this.#readTop();
     else if (word === "eval") this.#evalEnd = to;

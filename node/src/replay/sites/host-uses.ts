@@ -40,7 +40,7 @@ export function meetsLiteral({ before, after }: Surroundings): boolean {
 }
 
 const AFTER_MEMBER = /\.(\w+)\s*[=!]==?\s*$/;
-const BEFORE_MEMBER = /^\s*[=!]==?\s*(?:new )?[\w$.?()[\]]+\.(\w+)/;
+const BEFORE_MEMBER = /^\s*[=!]==?\s*(?:new )?[\w$.?()[\]]+\.(\w+)\b(?!\s*\+)/;
 
 /** The member on the other side of a comparison. */
 export function comparedMember({ before, after }: Surroundings): string | undefined {
@@ -55,7 +55,7 @@ const BEFORE_OPTIONAL_PORT = /^\s*(?:\+\s*\(|\}\$\{)[^;,]*?(?:\?|&&)\s*["'`]:/;
 const BEFORE_PATH = /^\s*(?:[+,]\s*|\}(?:\$\{)?)(?:["'`]?\/|[\w$.]*pathname)/;
 const SEARCHED_IN =
   /([\w$.]+)["')]{0,3}\.(?:indexOf|includes|search|match|split|replace|startsWith|endsWith)\(\s*(?:["'](?:https?:)?\/\/["']\s*\+\s*)?$/;
-const REAL_ADDRESS = /(?:href|url|src|host|location\.origin|^origin)$/i;
+const REAL_ADDRESS = /(?:href|url|src|location\.(?:host|origin)|^origin)$/i;
 /** A regular expression, or a selector for links. */
 const IN_PATTERN = /RegExp\([^()]*$|\[href[*^]=[^\]]*$/;
 const ADDRESS_VARIABLE = /\b(\w+)\s*=\s*[\w$.]+\.href\b|\bhref\s*:\s*(\w+)/g;
@@ -80,17 +80,21 @@ export function addressUse(use: Surroundings, block: string, readsPort: boolean)
 function isSearchedInAddress(use: Surroundings, block: string): boolean {
   const { before, after } = use;
   const isSkipped = after.startsWith(".length") && /\+\s*$/.test(before) && block.includes("href");
-  if (isSkipped || comparedMember(use) === "host") return true;
+  if (isSkipped) return true;
   const searched = SEARCHED_IN.exec(before)?.[1];
   if (searched === undefined) return IN_PATTERN.test(before);
   return REAL_ADDRESS.test(searched) || [...block.matchAll(ADDRESS_VARIABLE)].some((names) => names.includes(searched));
 }
 
-const AFTER_OPERATOR = /(?:[=!]=|[^+]\+|\$\{|switch\s*\(|\.\w+\(|\breturn)\s*$/;
+/** On the same line, because the line before may end in a comment. */
+const AFTER_OPERATOR = /(?:[=!]=|[^+]\+|\$\{|switch\s*\(|\.\w+\(|\breturn|[\w$](?<!\b(?:var|let|const))\[)[ \t]*$/;
+/** A list of parameters would be followed by a body. */
+const ENDS_CALL = /^\s*\)\s*[;,)&|?]/;
 const ENDS_OPERAND = /^\s*(?:[)\]},;:]|(?:&&|\|\|)(?!=)|\+(?![+=])|\?(?!\?=)|$)/;
 
-/** Whether a call may replace a variable. It may not where the variable is declared or assigned. */
+/** Whether a call may replace a variable. It may not where the variable is declared or assigned, or may not exist. */
 export function isOnlyRead({ before, after }: Surroundings): boolean {
-  if (/(?:\+\+|--)\s*$/.test(before)) return false;
+  if (/(?:\+\+|--|\btypeof\s*\(?)\s*$/.test(before)) return false;
+  if (/[\w$]\([ \t]*$/.test(before) && ENDS_CALL.test(after)) return true;
   return /^\s*(?:[=!]=|\.\w)/.test(after) || (AFTER_OPERATOR.test(before) && ENDS_OPERAND.test(after));
 }

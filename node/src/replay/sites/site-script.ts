@@ -28,7 +28,7 @@ const MINIFIED_CHARS = 2;
 const PORT = /(?<![\w$])([\w$]+)\??\.port\b/g;
 /**
  * Bounds the time for a script that consists of such expressions, more tightly for short ones, which the main thread
- * rewrites. Later host names are the original ones.
+ * rewrites. Later host names are the original ones, and later variables are not followed.
  */
 const maxExamined = (script: string): number => 300 + script.length / 1000;
 
@@ -71,7 +71,8 @@ class HostReads {
   /** Where the owners of these ports end. */
   readonly #realPorts: Set<number>;
   readonly #variables = new Map<string, RealVariable>();
-  #examined = 0;
+  /** Counts the examined uses of each member separately, because libraries have many unrelated variables named `origin` or `host`. */
+  readonly #examined = new Map<string, number>();
 
   constructor(script: string, realPorts: Set<number>) {
     this.#script = script;
@@ -80,8 +81,6 @@ class HostReads {
   }
 
   functionForOwner(member: string, from: number, to: number): string | undefined {
-    if (++this.#examined > maxExamined(this.#script))
-      return member === "hostname" || member === "port" ? "archivedOwner" : undefined;
     const access = ACCESS.exec(surroundingsOf(this.#script, from, to).after)?.[0] ?? "";
     const use = surroundingsOf(this.#script, from, to + access.length);
     const variables = access === "" ? this.#patternBefore(from) : assignedBy(use, member);
@@ -97,13 +96,14 @@ class HostReads {
       return this.#readsHostname && !isReal ? "archivedOwner" : undefined;
     }
     if (member === "origin" && comparedMember(use) === "origin") return "archivedReceiver";
-    // Routers compare these with real URLs. Only a comparison with a literal means the original.
+    if (member === "host" && comparedMember(use) === "hostname") return "archivedSite";
+    // Routers compare these with real URLs. Otherwise, only a comparison with a literal means the original.
     return meetsLiteral(use) ? "archivedSite" : undefined;
   }
 
   functionForVariable(name: string, from: number): string | undefined {
     const variable = this.#variables.get(name);
-    if (variable === undefined || from > variable.end || ++this.#examined > maxExamined(this.#script)) return undefined;
+    if (variable === undefined || from > variable.end || !this.#mayExamine(variable.member)) return undefined;
     const use = surroundingsOf(this.#script, from, from + name.length);
     if (!isOnlyRead(use)) return undefined;
     if (variable.member === "hostname")
@@ -113,6 +113,7 @@ class HostReads {
   }
 
   #functionForHostname(read: Surroundings, variables: Variables, from: number, to: number): string | undefined {
+    if (!this.#mayExamine("hostname")) return "archivedOwner";
     const block = blockAround(this.#script, from);
     const owner = /[\w$]*$/.exec(surroundingsOf(this.#script, to, to).before)?.[0] ?? "";
     const ports = [...block.text.matchAll(PORT)]
@@ -123,7 +124,7 @@ class HostReads {
     const later = [...block.text.matchAll(VARIABLE)]
       .filter(({ 0: name, index }) => name === variable && block.from + index > to)
       .map(({ 0: name, index }) => surroundingsOf(this.#script, block.from + index, block.from + index + name.length));
-    this.#examined += later.length;
+    if (!this.#mayExamine("hostname", later.length)) return "archivedOwner";
     const uses = new Set([read, ...later].map((use) => addressUse(use, block.text, readsPort)));
     if (!uses.has("with-port") && !uses.has("as-host")) return "archivedOwner";
     this.#follow(variable, "hostname", from, readsPort);
@@ -134,10 +135,16 @@ class HostReads {
   }
 
   #follow(name: string | undefined, member: string, at: number, readsPort = false): void {
-    if (name === undefined) return;
+    if (name === undefined || !this.#mayExamine(member)) return;
     const { from, text } = blockAround(this.#script, at);
     const end = name.length > MINIFIED_CHARS ? this.#script.length : from + text.length;
     this.#variables.set(name, { member, block: text, readsPort, end });
+  }
+
+  #mayExamine(member: string, uses = 1): boolean {
+    const examined = (this.#examined.get(member) ?? 0) + uses;
+    this.#examined.set(member, examined);
+    return examined <= maxExamined(this.#script);
   }
 
   #patternBefore(source: number): Variables {
