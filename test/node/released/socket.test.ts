@@ -51,7 +51,7 @@ test.each(readRecords("socket"))("knows the commands of $commit, and their param
     const { code = "accepted", message = "" } = (await body.json()) as { code?: string; message?: string };
     return `${code} ${message}`;
   };
-  const texts = ["sample", "a".repeat(64), "a".repeat(16), node.url, "20200531120000"];
+  const texts = ["sample", "a".repeat(64), "a".repeat(16), node.url, "20200531120000", "fr"];
   const changes: string[] = [];
   for (const { name, parameters } of entries) {
     const whole = await refusalOf(name, INVALID);

@@ -149,6 +149,7 @@ function sharedOptions(
     nodeId: () => SELF,
     primaryOnly: {
       ...ON_REPLICA,
+      copyRemovals: { assess: async () => undefined },
       changes: {
         record: async () => {},
         latest: async () => [],

@@ -45,6 +45,7 @@ function needsOf(archive: DescribedArchive): FeatureOptions {
   const failed = { owner: "file", state: "unreachable", settings: {} };
   const services = {
     collectionList: { all: () => archive.collections.map((name) => ({ name })) },
+    hollowRevisits: { summaryOf: () => undefined },
     holdings: { filesOf: async () => damagedFile?.collections.map((collection) => ({ collection })) },
     blobs: { blob: async () => ({ ...damagedFile, fault: damagedFile?.isMissing ? "missing" : "damaged" }) },
     settings: { problems: () => [], list: () => [], get: () => undefined },
