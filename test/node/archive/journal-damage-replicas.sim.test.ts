@@ -1,10 +1,11 @@
 /** Damage in the journals of a primary and its read replica. The tests build on each other. */
+import { rm } from "node:fs/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { type NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
 import { type OperatedArchive, type OperatedMember, operatedArchive } from "../../testkit/nodes/operated-archive.ts";
 import { world } from "../../testkit/simulation/world.ts";
-import { damageJournal, journalIn } from "../../testkit/volumes/damaged-journal.ts";
+import { damageJournal, journalIn, overwriteJournal } from "../../testkit/volumes/damaged-journal.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const SOON = { deadlineMs: 120_000 };
@@ -62,6 +63,26 @@ test("a replica does not copy a damaged line, and serves no readers until it is 
   expect(String(await journalIn(one.place))).not.toContain("###");
   await review(zero);
   atOne = await starting;
+  await expectIntactCopies(3);
+});
+
+test("journal repair in a replica's pod also repairs the replica's journal", async () => {
+  await damageJournal(one.place, TAKEDOWN);
+  await one.place.ask("journal-repair", {});
+  expect(await journalIn(one.place)).toEqual(await journalIn(zero.place));
+});
+
+test("a primary that has lost its volume waits until the replica's damaged lines are reviewed", async () => {
+  await zero.place.kill();
+  await rm(zero.place.dataDir, { recursive: true });
+  await overwriteJournal(one.place, 0, Buffer.from("###"));
+  await damageJournal(one.place, TAKEDOWN);
+  const starting = zero.start();
+  await world.pass("30s");
+  await zero.until("to name the step", (status) => JSON.stringify(status).includes("journal repair in its pod"));
+  const { damage } = await one.place.ask("journal-repair", {});
+  await one.place.ask("journal-accept", { id: damage!.id });
+  expect(await (await starting).cdx(urls[3]!)).toEqual([]);
   await expectIntactCopies(3);
 });
 

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { DAY_MS } from "../../contract/time-units.ts";
 import { writeDurably } from "../../platform/files/durable-file.ts";
 import { LONGEST_TIMER_MS } from "../../platform/lifecycle/longest-timer.ts";
+import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { Scheduler } from "../../platform/scheduling/scheduler.ts";
@@ -44,6 +45,8 @@ export class JournalFixity {
   readonly #lock = new Semaphore();
   readonly #onIntact: (() => void)[] = [];
   readonly #passes: Scheduler;
+  readonly #lifetime = new AbortController();
+  #rangeRepair: Promise<unknown> | undefined;
   #last: JournalCheck | undefined;
   #failedRepair: { readonly id: string; readonly atMs: number; readonly failures: readonly string[] } | undefined;
   #isFirstPass = true;
@@ -86,7 +89,9 @@ export class JournalFixity {
   }
 
   async stop(): Promise<void> {
-    await this.#passes.stop(new DOMException("the node is stopping", "AbortError"));
+    const reason = new DOMException("the node is stopping", "AbortError");
+    this.#lifetime.abort(reason);
+    await Promise.all([this.#passes.stop(reason), this.#rangeRepair]);
   }
 
   async check(signal: AbortSignal): Promise<JournalCheck> {
@@ -112,8 +117,13 @@ export class JournalFixity {
     const isTooSoon = this.#failedRepair !== undefined && performance.now() - this.#failedRepair.atMs < REPAIR_PAUSE_MS;
     if (damaged.length === 0 || isTooSoon) return damaged;
     // Does not wait, because two damaged members may be asking each other.
-    using turn = this.#lock.tryAcquire();
-    if (turn !== undefined) await this.#repair(signal);
+    const turn = this.#lock.tryAcquire();
+    if (turn !== undefined) {
+      // Outlives the caller, because a member's request may end sooner than a large journal is read.
+      const repair = this.#repair(this.#lifetime.signal).finally(() => turn[Symbol.dispose]());
+      this.#rangeRepair = repair.catch(() => undefined);
+      await unlessAborted(repair, signal);
+    }
     return await damagedLines(journal, range, signal);
   }
 

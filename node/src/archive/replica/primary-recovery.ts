@@ -12,7 +12,7 @@ import type { Logger } from "../../platform/observability/logging.ts";
 import { background } from "../../platform/scheduling/background.ts";
 import type { JournalPage, JournalPosition, JournalService } from "../archive.ts";
 import { JOURNAL_START } from "../catalog/journal-page.ts";
-import { StorageError } from "../storage/errors.ts";
+import { isJournalDamage, StorageError } from "../storage/errors.ts";
 import { estimateLines, lastLines, lineGroups } from "./line-groups.ts";
 import type { MissingFiles } from "./missing-files.ts";
 import type { Primary } from "./primary.ts";
@@ -52,7 +52,7 @@ const OTHER_JOURNAL =
 type ReplicaState = { readonly replica: ReplicaSource } & (
   | { readonly kind: "ahead"; readonly page: JournalPage }
   /** `even`: it has nothing that this primary lacks. `absent`: there is no replica of this name. */
-  | { readonly kind: "even" | "other" | "absent" | "silent" }
+  | { readonly kind: "even" | "other" | "absent" | "silent" | "damaged" }
 );
 
 /** The position up to which this archive recovers its journal. */
@@ -123,14 +123,18 @@ export class PrimaryRecovery implements Component {
       await this.#takeFrom(best, place, signal);
       return false;
     }
+    // A primary that lacks nothing must start, because the replica repairs its journal from it.
+    const isIncomplete = place.bytes === 0 || place.bytes < (this.#goal?.bytes ?? 0);
+    const damaged = isIncomplete ? found.find(({ kind }) => kind === "damaged") : undefined;
     const isOther = found.some(({ kind }) => kind === "other");
     const source = this.#missedSource(place);
     if (isOther) this.#reportProblem(OTHER_JOURNAL);
+    else if (damaged !== undefined) this.#reportProblem(damagedMessage(damaged.replica.url));
     else if (source !== undefined) this.#reportProblem(incompleteMessage(source, this.#parts.unfinishedFile));
     // New replicas respond only once this primary serves, so the wait for them must be bounded.
     const mayLack = !isLate && (this.#goal !== undefined || place.bytes === 0);
     const isWaiting = mayLack && found.some(({ kind }) => kind === "silent");
-    if (!isOther && source === undefined && !isWaiting) return true;
+    if (!isOther && damaged === undefined && source === undefined && !isWaiting) return true;
     await background.pause(PAUSE_MS, { signal });
     return false;
   }
@@ -219,6 +223,7 @@ export class PrimaryRecovery implements Component {
       return { kind: (whole?.end ?? 0) > place.bytes ? "other" : "even", replica };
     } catch (error) {
       signal.throwIfAborted();
+      if (isJournalDamage(error)) return { kind: "damaged", replica };
       return { kind: isNameUnknown(error) ? "absent" : "silent", replica };
     }
   }
@@ -303,6 +308,10 @@ function goalOf(text: string | undefined): Goal | undefined {
 
 function incompleteMessage(url: string, unfinishedFile: string): string {
   return `this primary recovered only some of its lost files, and is waiting for ${url}, which has the others. It serves no requests until that read replica responds; to discard the others, delete ${unfinishedFile} and restart`;
+}
+
+function damagedMessage(url: string): string {
+  return `this primary is recovering its files from ${url}, whose journal is damaged. It serves no requests until that is resolved: keep that read replica's volume, and run archive-node journal repair in its pod`;
 }
 
 function furthest(found: readonly ReplicaState[]): Extract<ReplicaState, { kind: "ahead" }> | undefined {

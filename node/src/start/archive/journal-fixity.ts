@@ -32,7 +32,7 @@ export function createJournalFixity(
   state.check("journal-damaged", () => {
     const damage = fixity.last?.damage;
     const effect = isReplica
-      ? "this read replica repairs it from the primary; if that keeps failing, delete the replica's volume"
+      ? "this read replica repairs it from the primary; if that keeps failing while the primary is healthy, delete the replica's volume"
       : "backups, restores and rebuilds wait until it is repaired";
     return damage && `the journal is damaged (${damageText(damage)}): ${effect}`;
   });

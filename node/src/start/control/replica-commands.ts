@@ -7,6 +7,7 @@ import { Readable } from "node:stream";
 import { json } from "node:stream/consumers";
 import { type AuditLogService, recordOfflineChange } from "../../archive/edits/audit-log.ts";
 import type { Verification } from "../../archive/integrity/verify-all.ts";
+import { WHOLE_JOURNAL } from "../../archive/journal-fixity/damaged-lines.ts";
 import type { JournalFixity } from "../../archive/journal-fixity/journal-fixity.ts";
 import { messageOf } from "../../contract/coded-error.ts";
 import { type CommandResponse, MEMBER_PATHS } from "../../contract/member-api.ts";
@@ -35,14 +36,34 @@ const REFUSAL_MS = 5_000;
 /** The handler throws {@link OperationError}. */
 export function createReplicaHandler(parts: ReplicaCommandParts): CommandHandler {
   return async (name, params, left) => {
-    if (name.startsWith("journal-") && (await parts.isRejoining())) return onOwnJournal(parts, name, params);
+    if (name.startsWith("journal-")) return onJournal(parts, name, params, left);
     if (name !== "verify") return forward(parts, name, params);
     if (parts.state.phase === "Starting") throw new OperationError("REPLICA_STARTING", {});
     return { status: 200, body: { result: { ...(await parts.verify(left)), member: "replica" } } };
   };
 }
 
-/** A former primary may have the only copy of its last lines, and hands them over only when they are intact or reviewed. */
+/**
+ * Accepting damage appends lines, which would fork the journal of a working primary. So a replica reviews its own lines
+ * only if it may have their last copy: as a former primary, or while the primary is gone or recovers from it.
+ */
+async function onJournal(
+  parts: ReplicaCommandParts,
+  name: string,
+  params: unknown,
+  signal: AbortSignal,
+): Promise<CommandResponse> {
+  if (await parts.isRejoining()) return onOwnJournal(parts, name, params);
+  const damaged = await parts.journalFixity.repairRange(WHOLE_JOURNAL, signal);
+  try {
+    return await forward(parts, name, params);
+  } catch (error) {
+    const isAlone = error instanceof OperationError && error.code === "PRIMARY_UNREACHABLE";
+    if (isAlone && damaged.length > 0) return onOwnJournal(parts, name, params);
+    throw error;
+  }
+}
+
 async function onOwnJournal(parts: ReplicaCommandParts, name: string, params: unknown): Promise<CommandResponse> {
   const { operationNamed } = await import("../../features/operations.ts");
   const { invoke, LOCAL_USER } = await import("../../operations/invoke.ts");
