@@ -8,8 +8,10 @@ import { createReadStream, existsSync } from "node:fs";
 import { access, rename, rm } from "node:fs/promises";
 import { finalState } from "../archive/catalog/journal-state.ts";
 import { deletedEdits, PreviousCatalog } from "../archive/catalog/previous-catalog.ts";
+import { RESTRICTING_KINDS } from "../archive/edits/merge-edits.ts";
 import { collectionOf } from "../archive/history/listed-names.ts";
 import { refuseDamage } from "../archive/journal-fixity/journal-fixity.ts";
+import { restateLostEnd } from "../archive/journal-fixity/lost-end.ts";
 import { lockDataFolder } from "../archive/storage/data-lock.ts";
 import { isDeletedCollection } from "../contract/collection-rules.ts";
 import { EXIT_CODES } from "../contract/exit-codes.ts";
@@ -50,6 +52,7 @@ export async function rebuild(options: RebuildOptions, { show }: Io): Promise<nu
   const backups = config.backup?.destination ?? (await lastRun(config.dataDir)).backups;
   const fixity = stoppedJournalFixity(config.dataDir, backups, createLogger("warn", config.name));
   refuseDamage(await fixity.repair(new AbortController().signal));
+  restateLostEnd({ journal, database: catalog, kinds: RESTRICTING_KINDS }, new Date().toISOString());
   const indexes = filesKeptAs(config.dataDir, "index");
   for (const file of indexes) await setAside(file);
   const { left, missing, adopted, files, captures } = await fill(

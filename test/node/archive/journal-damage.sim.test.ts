@@ -1,5 +1,5 @@
 /** Damage in the journal of an archive with backups. The tests build on each other. */
-import { rm } from "node:fs/promises";
+import { rm, truncate } from "node:fs/promises";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -24,12 +24,14 @@ const [fern, moss] = [sampleFile({ name: "fern", pages: 5 }), sampleFile({ name:
 const TAKEDOWN = 'withdrawn-page","key"';
 let archive: MirrorArchive;
 let bucket: Bucket;
+let destination: string;
 
 const command = (...args: readonly string[]) => runCommandInProcess(...args, "--data", archive.place.dataDir);
 const hide = (page: number) =>
   archive.place.ask("withdraw-page", { collection: "default", address: fern.urls[page]!, reason: `order ${page}` });
 const shown = () => Promise.all(fern.urls.map((url) => archive.shows("default", url)));
 const backups = async () => (await storedBackups(bucket, signal)).map(({ at }) => at);
+const configureBackups = () => archive.configure({ backup: { destination, schedule: "0 0 1 7 *", copies: 1 } });
 const rebuild = async () => expect(await command("rebuild")).toMatchObject({ exitCode: 0 });
 
 async function review(): Promise<void> {
@@ -40,12 +42,12 @@ async function review(): Promise<void> {
 }
 
 beforeAll(async () => {
-  const destination = cleanUp.use(await simulatedBucket()).secrets.all;
+  destination = cleanUp.use(await simulatedBucket()).secrets.all;
   bucket = cleanUp.use(await openBucketOfSecret(destination, FULL_ACCESS));
   ({ archive } = await MirrorArchive.startAll(cleanUp, "archive"));
   await archive.upload("default", fern, moss);
   await hide(0);
-  await archive.restart(() => archive.configure({ backup: { destination, schedule: "0 0 1 7 *", copies: 1 } }));
+  await archive.restart(configureBackups);
   expect(await command("backup")).toMatchObject({ exitCode: 0 });
 });
 afterAll(() => cleanUp.disposeAsync());
@@ -105,7 +107,7 @@ test("a restore refuses a changed restriction that was added to a backup", async
   const intact = await text(bucket.read(object, signal));
   const put = (content: string) => bucket.write(object.key, Readable.from([Buffer.from(content)]), signal);
   await put(intact.replace("fern", "fero"));
-  expect((await command("restore")).stderr).toContain("restrictions.ndjson");
+  expect((await command("restore")).stderr).toMatch(/restrictions\.ndjson.* its line 1 /);
   await put(intact);
 });
 
@@ -147,4 +149,43 @@ test("the daily check finds a catalog that has lost a restriction, and a rebuild
   await archive.until("the problem", async () => (await command("status", "--json")).stdout.includes("index-damaged"));
   await archive.restart(rebuild);
   expect(await shown()).not.toContain(true);
+});
+
+test("a restriction that was damaged before it reached the backup is sent after the repair", async () => {
+  expect(await command("backup")).toMatchObject({ exitCode: 0 });
+  const added = async () => {
+    const { restrictions } = (await storedBackups(bucket, signal)).at(-1)!;
+    return restrictions === undefined ? "" : text(bucket.read(restrictions, signal));
+  };
+  await archive.restart(() => archive.configure({ backup: undefined }));
+  await archive.place.ask("withdraw-page", {
+    collection: "default",
+    address: "https://late.example/",
+    reason: "unsent",
+  });
+  await archive.restart(async () => {
+    await overwriteJournal(archive.place, (await journalIn(archive.place)).indexOf("unsent"), Buffer.from("t"));
+    await configureBackups();
+  });
+  await world.pass("20s");
+  expect(await added()).not.toContain("late.example");
+  expect(await command("journal", "repair")).toMatchObject({ exitCode: 0 });
+  await world.pass("20s");
+  expect(await added()).toContain("unsent");
+});
+
+test("a rebuild keeps the restrictions of a journal's lost end", async () => {
+  await archive.restart(() => archive.configure({ backup: undefined }));
+  await archive.place.ask("withdrawn-page-restore", { collection: "default", id: (await hide(0)).id });
+  expect(await shown()).toContain(true);
+  const { length } = await journalIn(archive.place);
+  await hide(0);
+  await command("withdraw", moss.sha256, "--trash");
+  await archive.restart(async () => {
+    await truncate(dataFiles(archive.place.dataDir).journal, length);
+    await rebuild();
+  });
+  expect([...(await shown()), await archive.shows("default", moss.urls[0])]).not.toContain(true);
+  await archive.place.ask("trash-restore-file", { collection: "default", hash: moss.sha256 });
+  expect(await archive.shows("default", moss.urls[0])).toBe(true);
 });

@@ -38,9 +38,8 @@ export function inspectJournal({ journal, database, kinds }: InspectionInput): I
   const { appliedBytes = 0, all = [] } =
     withCatalog(database, (catalog) => {
       const applied = journalBytes(catalog);
-      const lacksValues = catalog.prepare("SELECT 1 FROM meta WHERE name = 'skipped_edits'").get() !== undefined;
       // The start refuses a journal that has lost its end, and `rebuild` completes it from the catalog.
-      if (lacksValues || applied > fstatSync(file).size) return undefined;
+      if (lacksValues(catalog) || applied > fstatSync(file).size) return undefined;
       const unlisted = damaged.length > 0 ? unlistedFiles(catalog, file) : [];
       const entries = unlisted.map((inCatalog): Difference => ({ inCatalog, inJournal: undefined }));
       return { appliedBytes: applied, all: [...entries, ...catalogDifferences(catalog, file, kinds)] };
@@ -76,11 +75,14 @@ export function prepareStoppedJournal({ journal, database }: CatalogFiles): void
   new Journal(journal, { keepsDigests: true }).close();
 }
 
+export const lacksValues = (catalog: DatabaseSync): boolean =>
+  catalog.prepare("SELECT 1 FROM meta WHERE name = 'skipped_edits'").get() !== undefined;
+
 /** SQLite's code for a missing table or column, among others. */
 const SQLITE_ERROR = 1;
 
 /** @returns `undefined` if the catalog is missing, damaged or of another schema. That must not prevent a backup or a rebuild. */
-function withCatalog<T>(file: string, read: (catalog: DatabaseSync) => T): T | undefined {
+export function withCatalog<T>(file: string, read: (catalog: DatabaseSync) => T): T | undefined {
   if (!existsSync(file)) return undefined;
   try {
     using catalog = openForReading(file);

@@ -47,7 +47,10 @@ export function describeDamage(
 }
 
 /** Where digests prove damage, the catalog is right. Otherwise either may be wrong, and the stricter value applies. */
-export function restatedLines({ damaged, differences }: Inspection, editedAt: string): readonly Line[] {
+export function restatedLines(
+  { damaged, differences }: Pick<Inspection, "damaged" | "differences">,
+  editedAt: string,
+): readonly Line[] {
   return differences.map(({ inCatalog, inJournal }) => {
     if (!("kind" in inCatalog)) return inCatalog;
     // The catalog does not know when a value was removed.

@@ -240,6 +240,8 @@ class ScheduledBackups implements Backups {
       if (this.#isNew(requests.current()?.backup)) this.#backups?.runNow();
     };
     this.#parts.journalFixity.onIntact(() => {
+      // Restrictions in damaged lines were skipped.
+      this.#followNewestBackup();
       this.checkAgain();
       if (needsRetry(this.#last) && this.#running === undefined) this.#backups?.runNow();
     });

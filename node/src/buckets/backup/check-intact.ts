@@ -85,8 +85,9 @@ async function checkRestrictions(reader: BackupReader, backup: StoredBackup): Pr
     [backup.successor, "restrictions"] as const,
   ]) {
     const lines = await reader.restrictions({ ...backup, [other]: undefined });
-    if (object !== undefined && !lines.split("\n").every(isIntactLine))
-      throw new BackupError("DAMAGED_RECORD", { key: object.key, dispensable: "its unreadable lines" });
+    const damaged = lines.split("\n").findIndex((line) => !isIntactLine(line));
+    if (object !== undefined && damaged !== -1)
+      throw new BackupError("DAMAGED_RECORD", { key: object.key, dispensable: `its line ${damaged + 1}` });
   }
 }
 

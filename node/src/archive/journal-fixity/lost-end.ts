@@ -1,0 +1,27 @@
+/**
+ * For a rebuild: if the journal has lost its end, appends the restrictions that have replaced its lines in the catalog.
+ * Otherwise the line that created a token would outlast the token's revocation.
+ */
+import { closeSync, fstatSync, openSync } from "node:fs";
+import { Journal } from "../catalog/journal.ts";
+import { journalBytes } from "../catalog/journal-bytes.ts";
+import { catalogDifferences, unlistedFiles } from "./catalog-differences.ts";
+import { type InspectionInput, lacksValues, withCatalog } from "./inspect-journal.ts";
+import { restatedLines } from "./review.ts";
+
+export function restateLostEnd({ journal, database, kinds }: InspectionInput, editedAt: string): void {
+  using opened = new DisposableStack();
+  const file = opened.adopt(openSync(journal, "r"), closeSync);
+  const lines = withCatalog(database, (catalog) => {
+    if (lacksValues(catalog) || journalBytes(catalog) <= fstatSync(file).size) return undefined;
+    // The rebuild itself takes over what the journal does not mention.
+    const differences = catalogDifferences(catalog, file, kinds).filter(({ inJournal }) => inJournal !== undefined);
+    const withdrawn = new Set(differences.map(({ inJournal }) => inJournal?.entry?.hash));
+    // First, so that a withdrawal does not erase a file that is in the trash or in another collection.
+    const kept = unlistedFiles(catalog, file).filter(({ hash }) => withdrawn.has(hash));
+    return [...kept, ...restatedLines({ damaged: [], differences }, editedAt)];
+  });
+  if (lines === undefined) return;
+  const writer = opened.adopt(new Journal(journal, { keepsDigests: true }), (one) => one.close());
+  writer.appendLines(Buffer.from(lines.map((line) => `${JSON.stringify(line)}\n`).join("")));
+}
