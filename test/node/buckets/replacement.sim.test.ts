@@ -85,6 +85,8 @@ test.each([
       await archive.place.ask("withdraw-page", { collection: "default", address, reason: "court order" });
       await world.pass("20s");
     };
+    await command("token", "create", "robot", "--role", "reader");
+    await command("backup");
     await withdraw(fern.urls[1]);
     await command("backup");
     await withdraw(fern.urls[2]);
@@ -110,6 +112,7 @@ test.each([
       expect((await status()).includes("restore-in-doubt")).toBe(isInDoubt);
     }
     await archive.restart();
+    expect((await command("token", "list")).stdout.includes("robot")).toBe(!isInDoubt);
     await using reader = nodeClient(archive.node.url, { ca: archive.node.caPem });
     const isPublic = async (collection: string, url = "") =>
       (await reader.call(`/${collection}/2026id_/${url}`)).status === 200;

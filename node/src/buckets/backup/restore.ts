@@ -89,7 +89,8 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
   const draft = `${journal}.restored`;
   const mayBeContinued = (end: JournalPosition) => mayBeContinuedByReplica(parts, end, signal);
   const drafted = await draftRestore({ bucket, reader, selected, draft, mayBeContinued }, signal);
-  const doubt = await checkIntact(reader, selected, () => createReadStream(draft));
+  const damage = await checkIntact(reader, selected, () => createReadStream(draft));
+  const doubt = damage && `${damage}; the backup's personal tokens and roles of groups are revoked`;
   if (doubt !== undefined) logger.warn(doubt);
   parts.state.check("restore-in-doubt", () => doubt);
   const { deferred } = drafted;
@@ -110,6 +111,7 @@ export async function restore(parts: RestoreParts, signal: AbortSignal): Promise
   const files = await restoreFiles({ ...parts, backups: bucket, selected, draft, drafted }, signal);
   await recordMissingFiles(dataDir, files.missing);
   await appendFile(draft, defaultRulesLine(edits, required));
+  if (doubt !== undefined) await revokeAccess(draft);
   await keepOwnValues(dataDir, draft, [...later, ...required.map(rulesEdit)], restored);
   await restoreSecrets(parts, drafted.secrets);
   await writeDurably(dataFiles(dataDir).restoredRestrictions, deferred);
@@ -139,6 +141,17 @@ function reportEmptyStart(parts: RestoreParts, location: string, others: string 
   // In Kubernetes a replacement keeps its name, and the archives of other tenants often share the bucket.
   if (config.namespace === undefined)
     state.check("backup-not-restored", () => (hasBackedUpFiles() ? undefined : cause));
+}
+
+/** Tokens and roles also open private collections, and the revocation of any of them may be lost. */
+async function revokeAccess(draft: string): Promise<void> {
+  const edits = await editsIn(createReadStream(draft), new Set(["token", "login-role"]));
+  const last = new Map(edits.map((edit) => [editKey(edit), edit]));
+  const editedAt = new Date().toISOString();
+  const revocations = [...last.values()]
+    .filter(({ value }) => value !== null)
+    .map(({ kind, key }): Edit => ({ kind, key, value: null, author: "", editedAt }));
+  await appendFile(draft, revocations.map((edit) => `${JSON.stringify(edit)}\n`).join(""));
 }
 
 async function restoreSecrets(parts: RestoreParts, { secrets, damaged }: RestoredSecrets): Promise<void> {
