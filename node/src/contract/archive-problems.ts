@@ -121,6 +121,11 @@ export const PROBLEM_KINDS = {
   "peers-not-restored": warning("federation", "FederationPeers are not restored yet", "Check that the operator runs."),
   "address-unreachable": warning("federation", "peers cannot reach this archive", "Check its address and firewall."),
   "identity-duplicated": error("federation", "another node has the same identity", "Stop one of them."),
+  "identity-replaced": warning(
+    "federation",
+    "the archive has started without its keys, and has a new node id",
+    "Import the former key, unless this is intended. This warning ends at the next start.",
+  ),
   "identity-not-exported": warning("federation", "the identity key has no copy", "Export it."),
   "copying-failed": error("federation", "a policy or mirror cannot copy files", SEE_PAGE),
   "copying-stopped": error("federation", "restrictions keep a policy from copying", "Use a mirror and a custodian."),

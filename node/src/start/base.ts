@@ -1,6 +1,9 @@
 /** The first stage of a primary and of a read replica: its identity, its archive, its settings and its logins. */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { endsOf } from "../contract/moves.ts";
 import { createCoordination } from "../federation/coordination/create-coordination.ts";
+import { IDENTITY_KEY_FILE } from "../federation/identity/key-files.ts";
 import { createKeyUpkeep } from "../federation/identity/key-upkeep.ts";
 import { type NodeIdentity, openIdentity } from "../federation/identity/node-identity.ts";
 import { readOwnRecord } from "../federation/peers/own-record.ts";
@@ -30,9 +33,13 @@ export async function openBase(loaded: Role, logger: Logger, { rootLogger = logg
   const { config, entries } = loaded;
   const registry = createRegistry();
   const state = new NodeState();
+  const isKeyNew = loaded.embedded && !existsSync(join(config.files.keys, IDENTITY_KEY_FILE));
   const identity = await openIdentity(loaded, () => new Date());
   const nodeId = () => identity.keys().nodeId;
-  if (loaded.embedded) await logLostIdentity(config.dataDir, identity, logger);
+  const lost = loaded.embedded ? await lostIdentity(config.dataDir, identity) : undefined;
+  if (lost !== undefined) logger.warn(lost);
+  // A key that somebody has imported is intended.
+  if (isKeyNew) state.check("identity-replaced", () => lost);
   const tokenChanged = tokenReporter(state, logger);
   if (identity.token.problem !== undefined) tokenChanged(identity.token.problem);
 
@@ -68,12 +75,9 @@ export async function openBase(loaded: Role, logger: Logger, { rootLogger = logg
 }
 
 /** A data folder without any keys gets a new identity, which is intended for a copy, but not after a loss. */
-async function logLostIdentity(dataDir: string, identity: NodeIdentity, logger: Logger): Promise<void> {
+async function lostIdentity(dataDir: string, identity: NodeIdentity): Promise<string | undefined> {
   const { nodeId, moves } = identity.keys();
   const former = (await readOwnRecord(dataFiles(dataDir).ownRecord))?.record.node_id;
-  if (former === undefined || former === nodeId || moves.some((move) => endsOf(move).old === former)) return;
-  logger.warn(
-    { former, nodeId },
-    "this archive had another node id; to get it back, stop the archive, move its folder keys away, and run archive-node identity import",
-  );
+  if (former === undefined || former === nodeId || moves.some((move) => endsOf(move).old === former)) return undefined;
+  return `this archive had another node id, ${former}; to get it back, stop the archive, move its folder keys away, and run archive-node identity import`;
 }

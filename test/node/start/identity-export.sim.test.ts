@@ -106,4 +106,5 @@ test("a damaged identity key is reported, stops the next start, and is repaired 
   await repaired.stop();
   await using keyless = await startTestNode({ dataDir: at("data") });
   expect(keyless.log()).toContain("had another node id");
+  expect((await run("status", "--json")).stdout).toContain("identity-replaced");
 });
