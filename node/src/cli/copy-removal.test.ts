@@ -19,3 +19,22 @@ test.for([
   await asking("mirror-remove", { name: "news", files: "delete" }).catch(() => events.push("refused"));
   expect(events).toEqual(expected);
 });
+
+test.for([
+  ["mirror-remove", "timed out", true],
+  ["withdraw", "the node is stopped", true],
+  ["mirror-remove", "the node is stopped", false],
+  ["token-list", "no preview", false],
+] as const)("%s without a check (%s) asks: %s", { timeout: 60_000 }, async ([name, reason, asks]) => {
+  const events: string[] = [];
+  const call = (async (called: string) => void events.push(called)) as Call;
+  const send = async (): Promise<undefined> => {
+    if (reason !== "the node is stopped") throw new Error(reason);
+  };
+  const ask = async (question: string) => {
+    events.push(question);
+    return "";
+  };
+  await askingFirst(call, send, ask)(name, {} as never).catch(() => events.push("refused"));
+  expect(events).toEqual(asks ? [expect.stringContaining(reason), "refused"] : [name]);
+});

@@ -1,8 +1,9 @@
 /** Asks before a command removes promised or last copies, and names them in its result. */
 import type { Effects, RemovedCopies } from "../client/effects.ts";
 import { PREVIEW_SUFFIX } from "../contract/operation-calls.ts";
-import type { Call } from "../features/operations.ts";
+import type { Call, OperationName } from "../features/operations.ts";
 import { OperationError } from "../operations/errors.ts";
+import type { AnyOperation } from "../operations/operation.ts";
 import type { Io } from "./command-io.ts";
 import { type CallIfRunning, LOOKUPS } from "./dry-run.ts";
 import { harmless } from "./printable.ts";
@@ -10,21 +11,32 @@ import { ask } from "./question.ts";
 
 export const YES = { "--yes": "Do not ask in a terminal before promised or last copies are removed." } as const;
 
-/** A `call` that previews each change, and makes it only with the user's consent if it removes such copies. */
+/** A `call` that previews each change, and makes it only with the user's consent if it may remove such copies. */
 export function askingFirst(call: Call, send: CallIfRunning, askUser: typeof ask = ask): Call {
   return async (name, input): Promise<never> => {
     const change = () => call(name, input) as Promise<never>;
     if (LOOKUPS.has(name)) return change();
-    // Earlier releases and some operations have no preview. The change itself reports any other refusal.
-    const preview = await send(`${name}${PREVIEW_SUFFIX}` as never, input as never).catch(() => undefined);
-    const copies = (preview?.result as Effects | undefined)?.removedCopies;
-    if (copies !== undefined) {
-      const question = harmless(`${await textOf(copies)}\nRemove them anyway? [y/N] `);
-      if (!/^y/i.test(await askUser(question)))
-        throw new OperationError("REFUSED", { message: "not confirmed; nothing was changed" });
-    }
+    const question = await questionBefore(name, input, send);
+    if (question !== undefined && !/^y/i.test(await askUser(harmless(`${question} [y/N] `))))
+      throw new OperationError("REFUSED", { message: "not confirmed; nothing was changed" });
     return change();
   };
+}
+
+async function questionBefore(name: OperationName, input: unknown, send: CallIfRunning): Promise<string | undefined> {
+  const preview = await send(`${name}${PREVIEW_SUFFIX}` as never, input as never).catch((error: Error) => ({ error }));
+  if (preview !== undefined && "result" in preview) {
+    const copies = (preview.result as Effects | undefined)?.removedCopies;
+    return copies && `${await textOf(copies)}\nRemove them anyway?`;
+  }
+  const { OPERATIONS } = await import("../features/operations.ts");
+  // `archive-node call` accepts any name.
+  const operation = OPERATIONS[name] as AnyOperation | undefined;
+  if (operation?.removes === undefined) return undefined;
+  // The change itself reports that it needs a running node.
+  if (preview === undefined && operation.whenStopped === undefined) return undefined;
+  const reason = preview?.error.message ?? "the node is stopped";
+  return `Could not check for promised and last copies: ${reason}\nContinue anyway?`;
 }
 
 /** Adds the removed copies to what a command prints: as a warning, and to a JSON object as `removedCopies`. */
