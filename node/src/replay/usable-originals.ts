@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { recordTimestamp } from "../archive/captures/record-date.ts";
 import { surt } from "../archive/captures/surt.ts";
-import { isShownWhenever, type SeenCapture } from "../archive/catalog/access.ts";
+import { hiddenRangesOf, isShownWhenever, type SeenCapture, scopeOf } from "../archive/catalog/access.ts";
 import type { CaptureIndex } from "../archive/catalog/capture-index.ts";
 import type { StoredCapture } from "../archive/catalog/stored-capture.ts";
 import type { CollectionList } from "../archive/collections/collection-list.ts";
@@ -32,7 +32,7 @@ const LOOKUP_MS = 30_000;
 const MIN_BYTES_PER_MS = 5_000;
 /** A file that could not be read is not tried again for this long, so that a silent bucket does not delay every page. */
 const AVOIDED_MS = 600_000;
-const AVOIDED_BYTES = 1024 ** 2;
+const CACHE_BYTES = 1024 ** 2;
 /** Limits for one URL: captures that are listed, and records that are read. */
 const MAX_LISTED = 10_000;
 const MAX_READ = 3;
@@ -45,7 +45,9 @@ const seenAs = ({ url, date }: OriginalRef): SeenCapture => ({
 export class UsableOriginals implements OriginalService {
   readonly #parts: RevisitParts;
   /** Until when each file is avoided, by hash. */
-  readonly #avoided = new RecentValues<number>(AVOIDED_BYTES);
+  readonly #avoided = new RecentValues<number>(CACHE_BYTES);
+  /** Results of `#isKeptFromHolders`, by file, restrictions and minute. */
+  readonly #keptFromHolders = new RecentValues<boolean>(CACHE_BYTES);
 
   constructor(parts: RevisitParts) {
     this.#parts = parts;
@@ -87,6 +89,27 @@ export class UsableOriginals implements OriginalService {
     return isShownWhenever(collection, captures, new Date(), withdrawnPages.hiddenIn(collection.name));
   }
 
+  /**
+   * Only custodians get a file with hidden captures, so other holders lack all its originals. Restrictions that also cover
+   * new captures do not count: they can affect the file of every run, and nothing would be deduplicated any more.
+   */
+  async #isKeptFromHolders(hash: string, revisit: PlannedRevisit): Promise<boolean> {
+    const { index, collectionList, withdrawnPages } = this.#parts;
+    const { collection } = revisit;
+    const { timestamp } = seenAs(revisit);
+    const key = [collection, hash, collectionList.digest, withdrawnPages.digest, timestamp.slice(0, -2)].join(" ");
+    const known = this.#keptFromHolders.get(key);
+    if (known !== undefined) return known;
+    const config = collectionList.all().find(({ name }) => name === collection);
+    if (config === undefined) return true;
+    const hidden = hiddenRangesOf(scopeOf(config, new Date(), withdrawnPages.hiddenIn(collection)));
+    const captures = hidden.filter(({ timeTo }) => timeTo < timestamp);
+    const query = { collection, hashes: [hash], captures };
+    const isKept = captures.length > 0 && (await index.read("filesWithCaptures", query)).length > 0;
+    this.#keptFromHolders.set(key, isKept);
+    return isKept;
+  }
+
   /** The captures of a key that have the content according to the catalog, newest first. @param time - absent: any */
   async #sameContent(
     { collection, digest }: PlannedRevisit,
@@ -109,6 +132,7 @@ export class UsableOriginals implements OriginalService {
     for (const capture of captures.slice(0, MAX_READ)) {
       const { hash, place } = capture;
       if (integrity.damaged.has(hash) || (this.#avoided.get(hash) ?? 0) > performance.now()) continue;
+      if (await this.#isKeptFromHolders(hash, revisit)) continue;
       const signal = AbortSignal.timeout(LOOKUP_MS + Math.ceil(place.length / MIN_BYTES_PER_MS));
       try {
         const original = await unlessAborted(this.#verified(capture, revisit, signal), signal);

@@ -4,6 +4,7 @@
  * @module-tag system
  */
 import { expect, test } from "vitest";
+import { runNodeCommand } from "../../testkit/clients/node-command.ts";
 import {
   type CampaignWebsite,
   DeclaredCampaign,
@@ -141,7 +142,13 @@ test("a run that a person starts can store only what has changed or was withdraw
   const typesOf = async (path: string) =>
     (await owner.api.get(`/default/cdx?url=${url}${path}`)).text.match(/text\/html|warc\/revisit/g);
   expect(await typesOf("/one")).toEqual(["text/html"]);
-  expect(await typesOf("/two")).toEqual(["text/html", "warc/revisit"]);
+  // Holders are refused the first file now.
+  expect(await typesOf("/two")).toEqual(["text/html", "text/html"]);
+  await world.pass("2s");
+  await runNodeCommand("campaign", "start", campaign.name, "--only-changes", "--data", owner.node.dataDir);
+  await campaign.until([owner], { done: 1 }, { state: "complete", earlierRuns: [{}, {}] });
+  expect(await typesOf("/one")).toEqual(["text/html", "warc/revisit"]);
+  expect(await typesOf("/two")).toEqual(["text/html", "text/html", "warc/revisit"]);
 });
 
 test("a site that refuses a participant stays refused until it is assigned to another", FULL, async () => {

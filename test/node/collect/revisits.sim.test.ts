@@ -99,6 +99,13 @@ const LOSSES: Readonly<Record<string, (crawl: Crawled) => Promise<unknown>>> = {
       to: (await latest("/last")).timestamp,
       reason: "order",
     }),
+  "in a file that holders are refused": async ({ ask, site, latest }) =>
+    ask("withdraw-page", {
+      collection,
+      address: `${site.url}/last`,
+      to: (await latest("/last")).timestamp,
+      reason: "order",
+    }),
   excluded: async ({ archive, latest }) =>
     archive.declare({ name: collection, visibilityRules: [`exclude * to=${(await latest("/last")).timestamp}`] }),
 };
