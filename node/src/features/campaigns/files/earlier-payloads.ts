@@ -101,7 +101,10 @@ async function readFile(
   const isFull = () => payloads.size + referred.size >= MAX_PAYLOADS;
   for await (const capture of fileCaptures.of(collection, hash, signal)) {
     if (isFull()) return;
-    if (hasPayload(capture)) payloads.set(digestKey(capture.digest), payloadOf(capture));
+    if (!hasPayload(capture)) continue;
+    const payload = payloadOf(capture);
+    // The newest wins, because content is stored again when its earlier original is unusable.
+    if (payload.date >= (payloads.get(payload.digest)?.date ?? "")) payloads.set(payload.digest, payload);
   }
   for await (const targets of fileSelection.revisitsIn(collection, hash, signal)) {
     if (isFull()) return;
