@@ -101,15 +101,17 @@ async function readFile(
   const isFull = () => payloads.size + referred.size >= MAX_PAYLOADS;
   for await (const capture of fileCaptures.of(collection, hash, signal)) {
     if (isFull()) return;
-    if (!hasPayload(capture)) continue;
-    const payload = payloadOf(capture);
-    // The newest wins, because content is stored again when its earlier original is unusable.
-    if (payload.date >= (payloads.get(payload.digest)?.date ?? "")) payloads.set(payload.digest, payload);
+    if (hasPayload(capture)) keepNewest(payloads, payloadOf(capture));
   }
   for await (const targets of fileSelection.revisitsIn(collection, hash, signal)) {
     if (isFull()) return;
     for (const target of targets.filter(({ digest }) => digest)) referred.set(payloadOf(target).digest, target);
   }
+}
+
+/** Content is stored again when its earlier original is unusable. */
+function keepNewest(payloads: Map<string, HeldPayload>, payload: HeldPayload): void {
+  if (payload.date >= (payloads.get(payload.digest)?.date ?? "")) payloads.set(payload.digest, payload);
 }
 
 function hasPayload({ mime, status }: ListedCapture): boolean {
