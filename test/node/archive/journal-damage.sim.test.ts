@@ -174,15 +174,23 @@ test("a restriction that was damaged before it reached the backup is sent after 
   expect(await added()).toContain("unsent");
 });
 
-test("a rebuild keeps the restrictions of a journal's lost end", async () => {
+test("a journal's lost end is reported and not overwritten, and a rebuild keeps its restrictions", async () => {
   await archive.restart(() => archive.configure({ backup: undefined }));
   await archive.place.ask("withdrawn-page-restore", { collection: "default", id: (await hide(0)).id });
   expect(await shown()).toContain(true);
   const { length } = await journalIn(archive.place);
   await hide(0);
   await command("withdraw", moss.sha256, "--trash");
+  await truncate(dataFiles(archive.place.dataDir).journal, length);
+  const expectReport = async () => {
+    const { exitCode, stdout } = await command("journal", "check");
+    expect([exitCode === 0, stdout]).toEqual([false, expect.stringContaining("has lost its last")]);
+  };
+  await expectReport();
+  expect((await command("status", "--json")).stdout).toContain("index-damaged");
+  expect((await command("collection", "add", "later")).stderr).toContain("archive-node rebuild");
   await archive.restart(async () => {
-    await truncate(dataFiles(archive.place.dataDir).journal, length);
+    await expectReport();
     await rebuild();
   });
   expect([...(await shown()), await archive.shows("default", moss.urls[0])]).not.toContain(true);

@@ -10,7 +10,7 @@ import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import { followJournal } from "../history/history-table.ts";
 import { dropOutdatedDigests, noteDigested } from "../journal-fixity/outdated-digests.ts";
 import { checkDatabase, inTransaction, openForWriting, prepared } from "../storage/database.ts";
-import { StorageError, storageErrorOf } from "../storage/errors.ts";
+import { lostEndError, storageErrorOf } from "../storage/errors.ts";
 import { limitPageCache } from "../storage/page-caches.ts";
 import type { CaptureRow } from "../warc/record.ts";
 import { addLookups } from "./additions.ts";
@@ -144,10 +144,7 @@ export const main = await threadMain((files: CatalogFiles) => {
     limitPageCache(database, "bulkWriter");
     const isFromEarlierRelease = dropOutdatedDigests(database, files.journal);
     const journal = opening.adopt(new Journal(files.journal, { keepsDigests: true }), (one) => one.close());
-    if (journal.bytes < journalBytes(database)) {
-      const reason = "it is shorter than the offset recorded in the catalog";
-      throw new StorageError("INDEX_DAMAGED", { file: files.journal, reason });
-    }
+    if (journal.bytes < journalBytes(database)) throw lostEndError(files.journal);
     inTransaction(database, () => {
       if (isFromEarlierRelease) noteDigested(database, journalBytes(database));
       indexNotes(database);
@@ -172,6 +169,8 @@ export const main = await threadMain((files: CatalogFiles) => {
   ): T {
     const { database, journal } = open();
     const start = journal.bytes;
+    // New lines would conceal the loss.
+    if (start < journalBytes(database)) throw lostEndError(files.journal);
     try {
       if (journalEnd === undefined) journal.append(...lines);
       const end = journalEnd ?? journal.bytes;

@@ -22,6 +22,8 @@ export interface Inspection {
   readonly catalogFaults: number;
   /** The catalog's offset in the journal; 0 if the catalog is of no use. */
   readonly appliedBytes: number;
+  /** The catalog has applied this many bytes beyond the journal's end. */
+  readonly lostBytes: number;
 }
 
 export interface InspectionInput extends CatalogFiles {
@@ -33,21 +35,27 @@ export function inspectJournal({ journal, database, kinds }: InspectionInput): I
   using opened = new DisposableStack();
   const file = opened.adopt(openSync(journal, "r"), closeSync);
   const bytes = fstatSync(file).size;
-  const damaged = [...mismatches(journal, WHOLE_JOURNAL)].filter((record) => record !== undefined);
+  const mismatched = [...mismatches(journal, WHOLE_JOURNAL)].filter((record) => record !== undefined);
   const unverified = surveyDigests(journal, file, bytes);
-  const { appliedBytes = 0, all = [] } =
-    withCatalog(database, (catalog) => {
-      const applied = journalBytes(catalog);
-      // The start refuses a journal that has lost its end, and `rebuild` completes it from the catalog.
-      if (lacksValues(catalog) || applied > fstatSync(file).size) return undefined;
-      const unlisted = damaged.length > 0 ? unlistedFiles(catalog, file) : [];
-      const entries = unlisted.map((inCatalog): Difference => ({ inCatalog, inJournal: undefined }));
-      return { appliedBytes: applied, all: [...entries, ...catalogDifferences(catalog, file, kinds)] };
-    }) ?? {};
+  const {
+    appliedBytes = 0,
+    lostBytes = 0,
+    all = [],
+  } = withCatalog(database, (catalog) => {
+    const applied = journalBytes(catalog);
+    const lost = applied - fstatSync(file).size;
+    if (lost > 0) return { appliedBytes: 0, lostBytes: lost, all: [] };
+    if (lacksValues(catalog)) return undefined;
+    const unlisted = mismatched.length > 0 ? unlistedFiles(catalog, file) : [];
+    const entries = unlisted.map((inCatalog): Difference => ({ inCatalog, inJournal: undefined }));
+    return { appliedBytes: applied, lostBytes: 0, all: [...entries, ...catalogDifferences(catalog, file, kinds)] };
+  }) ?? {};
+  // Accepting lost lines would blank them, whereas `rebuild` keeps their restrictions.
+  const damaged = mismatched.filter(({ end }) => lostBytes === 0 || end <= bytes);
   const doubtfulEnd = Math.max(unverified.end, damaged.at(-1)?.end ?? 0);
   const differences = all.filter(({ inJournal }) => doubtfulEnd > 0 && (inJournal?.end ?? 0) <= doubtfulEnd);
   const catalogFaults = all.length - differences.length;
-  return { bytes, unverifiedBytes: unverified.bytes, damaged, differences, catalogFaults, appliedBytes };
+  return { bytes, unverifiedBytes: unverified.bytes, damaged, differences, catalogFaults, appliedBytes, lostBytes };
 }
 
 /** Counts the unverified bytes, and replaces damaged records by late ones. @returns also where the last of the bytes end */

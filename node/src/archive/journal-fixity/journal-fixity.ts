@@ -12,7 +12,7 @@ import { ThreadPool } from "../../platform/threads/thread-pool.ts";
 import type { CatalogFiles, Restatement } from "../catalog/calls.ts";
 import { type ByteRange, type DigestRecord, lineDigest } from "../catalog/journal-digests.ts";
 import { RESTRICTING_KINDS } from "../edits/merge-edits.ts";
-import { StorageError } from "../storage/errors.ts";
+import { lostEndError, StorageError } from "../storage/errors.ts";
 import { damagedLines, journalRange, WHOLE_JOURNAL } from "./damaged-lines.ts";
 import type { Inspection, inspectJournal } from "./inspect-journal.ts";
 import { acceptLines, type JournalCopies, type Repair, repairLines } from "./repair-lines.ts";
@@ -31,6 +31,8 @@ interface Parts {
 
 export interface JournalCheck extends Pick<Inspection, "bytes" | "unverifiedBytes" | "catalogFaults"> {
   readonly damage?: JournalDamage;
+  /** Set if the journal has lost its end, which `rebuild` completes from the catalog. */
+  readonly lostBytes?: number;
 }
 
 /** A start checks only the digests, which needs no thread. */
@@ -99,9 +101,11 @@ export class JournalFixity {
     return (await this.#inspect(signal)).check;
   }
 
-  /** @throws {StorageError} `JOURNAL_DAMAGED` */
+  /** @throws {StorageError} `JOURNAL_DAMAGED`, or `INDEX_DAMAGED` for a lost end */
   async requireIntact(signal: AbortSignal): Promise<void> {
-    refuseDamage(await this.check(signal));
+    const check = await this.check(signal);
+    refuseDamage(check);
+    if (check.lostBytes !== undefined) throw lostEndError(this.#parts.files.journal);
   }
 
   /** @returns also the state of the journal afterwards */
@@ -194,9 +198,15 @@ export class JournalFixity {
       { ...files, kinds: RESTRICTING_KINDS },
       { signal, limitMs: LONGEST_TIMER_MS },
     );
-    const { bytes, unverifiedBytes, catalogFaults } = inspection;
+    const { bytes, unverifiedBytes, catalogFaults, lostBytes } = inspection;
     const [before, damage] = [this.#last?.damage, describeDamage(files.journal, inspection)];
-    this.#last = { bytes, unverifiedBytes, catalogFaults, ...(damage && { damage }) };
+    this.#last = {
+      bytes,
+      unverifiedBytes,
+      catalogFaults,
+      ...(damage && { damage }),
+      ...(lostBytes > 0 && { lostBytes }),
+    };
     if (damage !== undefined && damage.id !== before?.id)
       logger.error(`the journal is damaged (${damageText(damage)})`);
     if (damage === undefined && before !== undefined) {

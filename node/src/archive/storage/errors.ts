@@ -121,3 +121,11 @@ export function storageErrorOf(error: unknown, file: string): StorageError | und
   const found = typeof errcode === "number" ? BY_SQLITE_CODE.get(errcode & 0xff) : BY_SYSTEM_CODE.get(code);
   return found && new StorageError(found, { file, reason: error.message }, { cause: error });
 }
+
+/** The journal lacks lines that the catalog has applied. */
+export function lostEndError(journal: string): Error {
+  return new StorageError("INDEX_DAMAGED", {
+    file: journal,
+    reason: "it is shorter than the offset recorded in the catalog",
+  });
+}

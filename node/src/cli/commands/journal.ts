@@ -40,13 +40,15 @@ export const COMMANDS: Commands = {
   }),
 };
 
-export const journalExitCode = ({ damage, catalogFaults }: JournalCheck): number =>
-  damage === undefined && catalogFaults === 0 ? EXIT_CODES.ok : EXIT_CODES.damaged;
+export const journalExitCode = ({ damage, catalogFaults, lostBytes }: JournalCheck): number =>
+  damage === undefined && lostBytes === undefined && catalogFaults === 0 ? EXIT_CODES.ok : EXIT_CODES.damaged;
 
 export function journalText(
-  { bytes, unverifiedBytes, catalogFaults, damage }: JournalCheck,
+  { bytes, unverifiedBytes, catalogFaults, lostBytes, damage }: JournalCheck,
   step = "run: archive-node journal repair",
 ): string {
+  if (damage === undefined && lostBytes !== undefined)
+    return `the journal has lost its last ${lostBytes} bytes: stop the node and run archive-node rebuild\n`;
   const ofCatalog =
     catalogFaults === 0
       ? ""

@@ -19,6 +19,9 @@ export const JournalCheckSchema = Type.Object({
   bytes: count("Length of the journal"),
   unverifiedBytes: count("Bytes that got no digest when they were written, for example by an earlier release"),
   catalogFaults: count("Restrictions in which the catalog differs from intact lines. `rebuild` corrects them"),
+  lostBytes: Type.Optional(
+    count("Bytes that are missing at the end. `rebuild` restores their restrictions from the catalog"),
+  ),
   damage: Type.Optional(Damage),
 });
 

@@ -1,9 +1,11 @@
 /** Creates the part that checks and repairs the journal, for an open archive or for the folder of a stopped one. */
+
 import { catalogFiles, type Restatement } from "../../archive/catalog/calls.ts";
 import { Journal } from "../../archive/catalog/journal.ts";
 import { prepareStoppedJournal } from "../../archive/journal-fixity/inspect-journal.ts";
 import { damageText, JournalFixity } from "../../archive/journal-fixity/journal-fixity.ts";
 import type { JournalCopies } from "../../archive/journal-fixity/repair-lines.ts";
+import { lostEndError } from "../../archive/storage/errors.ts";
 import type { BackupLocation } from "../../contract/bucket-fields.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
@@ -37,6 +39,7 @@ export function createJournalFixity(
     return damage && `the journal is damaged (${damageText(damage)}): ${effect}`;
   });
   state.check("index-damaged", () => {
+    if (fixity.last?.lostBytes !== undefined) return lostEndError(dataFiles(config.dataDir).journal).message;
     const faults = fixity.last?.catalogFaults ?? 0;
     return faults === 0
       ? undefined
