@@ -86,6 +86,9 @@ test.each([
       await world.pass("20s");
     };
     await command("token", "create", "robot", "--role", "reader");
+    const custodian = "c".repeat(64);
+    await command("peer", "add", "https://127.0.0.1:1", "--node-id", custodian);
+    await archive.place.ask("collection-set", { name: "town", fields: { custodians: [custodian] } });
     await command("backup");
     await withdraw(fern.urls[1]);
     await command("backup");
@@ -113,6 +116,7 @@ test.each([
     }
     await archive.restart();
     expect((await command("token", "list")).stdout.includes("robot")).toBe(!isInDoubt);
+    expect((await command("collection", "list", "--json")).stdout.includes(custodian)).toBe(!isInDoubt);
     await using reader = nodeClient(archive.node.url, { ca: archive.node.caPem });
     const isPublic = async (collection: string, url = "") =>
       (await reader.call(`/${collection}/2026id_/${url}`)).status === 200;

@@ -46,7 +46,13 @@ export async function requiredRules(
     ((await reader.origin(one))?.collections ?? []).flatMap((stored) => storedCollection(stored.name, stored));
   const latest = (await Promise.all(history.heads.map(collectionsOf))).flat();
   const known = withOthers(withOthers(latest, await collectionsOf(backup)), made);
-  return isInDoubt ? withOthers(known, [DEFAULT_COLLECTION]).map((rules) => ({ ...rules, access: "Private" })) : known;
+  return isInDoubt ? withOthers(known, [DEFAULT_COLLECTION]).map(forStaffOnly) : known;
+}
+
+/** Custodians, groups and reading rooms get private collections too, and a block or their removal may be lost. */
+function forStaffOnly(collection: CollectionConfig): CollectionConfig {
+  const { custodians: _custodians, group: _group, networks: _networks, ...rules } = collection;
+  return { ...rules, access: "Private" };
 }
 
 function withOthers(first: readonly CollectionConfig[], others: readonly CollectionConfig[]) {

@@ -30,7 +30,13 @@ import { leftOutOf } from "./left-out.ts";
 import { mismatchedCollections, mismatchMessage } from "./mismatched-mirrors.ts";
 import { reportedMessage } from "./requests.ts";
 import { requiredRules } from "./required-rules.ts";
-import { prepareCollection, type RestoreTarget, restoreSettings, restoreWithdrawals } from "./restore-restrictions.ts";
+import {
+  prepareCollection,
+  type RestoreTarget,
+  removeCustodians,
+  restoreSettings,
+  restoreWithdrawals,
+} from "./restore-restrictions.ts";
 import { restoredSecrets } from "./restored-secrets.ts";
 import { reportTakedowns } from "./restored-takedowns.ts";
 import { type SelectedBackup, selectBackup } from "./select-backup.ts";
@@ -161,6 +167,7 @@ async function prepare(
   for (const name of new Set(missing.map((entry) => entry.collection))) {
     const mismatch = mismatched.has(name) ? mismatchMessage(name) : undefined;
     refusals.set(name, mismatch ?? (await prepareCollection(parts, name, required, [...edits, ...later.edits])));
+    if (doubt !== undefined && refusals.get(name) === undefined) await removeCustodians(parts, name);
   }
   return {
     missing,

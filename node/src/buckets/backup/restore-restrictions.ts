@@ -164,6 +164,14 @@ export async function prepareCollection(
   return reportedMessage(new BackupError("LESS_RESTRICTED", { collection: name, rules }));
 }
 
+/** Removes the group too. Custodians that a declaration names stay, because a restore cannot change it. */
+export async function removeCustodians({ services: { collectionList } }: RestoreTarget, name: string): Promise<void> {
+  const current = collectionList.allAsWritten().find((collection) => collection.name === name);
+  if (current === undefined || collectionList.isDeclared(name)) return;
+  const { custodians, group, ...custody } = collectionList.namedCustody(current);
+  if (custodians !== undefined || group !== undefined) await collectionList.save(name, current, "", custody);
+}
+
 function* batches<T>(items: readonly T[]): Generator<readonly T[], void> {
   for (let at = 0; at < items.length; at += PER_CALL) yield items.slice(at, at + PER_CALL);
 }
