@@ -1,5 +1,7 @@
 import { expect, test } from "vitest";
+import { ArchiveError } from "../client/errors.ts";
 import type { Call } from "../features/operations.ts";
+import { OperationError } from "../operations/errors.ts";
 import { askingFirst } from "./copy-removal.ts";
 
 const LAST = { promised: 0, last: 1, isCut: false, files: [{ collection: "news", hash: "abc", isLast: true }] };
@@ -37,4 +39,17 @@ test.for([
   };
   await askingFirst(call, send, ask)(name, {} as never).catch(() => events.push("refused"));
   expect(events).toEqual(asks ? [expect.stringContaining(reason), "refused"] : [name]);
+});
+
+const MISTYPED = "there is no mirror nwes";
+
+test.for([
+  [new OperationError("REFUSED", { message: MISTYPED }, { cause: { problem: { code: "not-found" } } }), MISTYPED],
+  [new ArchiveError(MISTYPED, { code: "not-found", status: 404 }), MISTYPED],
+  [new ArchiveError("this archive has no such operation", { code: "not-found", status: 404 }), "asked"],
+  [new OperationError("NO_PREVIEW", {}), "changed"],
+] as const)("a preview that is refused with %s ends in: %s", { timeout: 60_000 }, async ([error, outcome]) => {
+  const endWith = (message: string) => (): Promise<never> => Promise.reject(new Error(message));
+  const asking = askingFirst(endWith("changed"), () => Promise.reject(error), endWith("asked"));
+  await expect(asking("mirror-remove", { name: "nwes", files: "delete" })).rejects.toHaveProperty("message", outcome);
 });

@@ -6,10 +6,24 @@ import { OperationError } from "../operations/errors.ts";
 import type { AnyOperation } from "../operations/operation.ts";
 import type { Io } from "./command-io.ts";
 import { type CallIfRunning, LOOKUPS } from "./dry-run.ts";
+import { errorDocument } from "./exit-code.ts";
 import { harmless } from "./printable.ts";
 import { ask } from "./question.ts";
 
 export const YES = { "--yes": "Do not ask in a terminal before promised or last copies are removed." } as const;
+
+/** The codes of refusals that the change itself would get too. */
+const WRONG_REQUEST: ReadonlySet<string> = new Set([
+  "auth-required",
+  "bad-request",
+  "blob-unknown",
+  "collection-read-only",
+  "collection-unknown",
+  "local-only",
+  "not-found",
+  "operation-refused",
+  "role-too-low",
+]);
 
 /** A `call` that previews each change, and makes it only with the user's consent if it may remove such copies. */
 export function askingFirst(call: Call, send: CallIfRunning, askUser: typeof ask = ask): Call {
@@ -29,14 +43,24 @@ async function questionBefore(name: OperationName, input: unknown, send: CallIfR
     const copies = (preview.result as Effects | undefined)?.removedCopies;
     return copies && `${await textOf(copies)}\nRemove them anyway?`;
   }
+  if (preview !== undefined) {
+    const { code, message } = (await errorDocument(preview.error)).error;
+    // Neither case has a code of its own. Every removal has a preview, but not in earlier releases.
+    if (message.includes("has no preview")) return undefined;
+    if (WRONG_REQUEST.has(code) && !message.includes("no such operation")) throw preview.error;
+  }
+  // The kubectl plugin does not include the operations.
+  if (!(await mayRemove(name, preview === undefined).catch(() => true))) return undefined;
+  const reason = preview?.error.message ?? "the node is stopped";
+  return `Could not check for promised and last copies: ${reason}\nContinue anyway?`;
+}
+
+async function mayRemove(name: OperationName, isStopped: boolean): Promise<boolean> {
   const { OPERATIONS } = await import("../features/operations.ts");
   // `archive-node call` accepts any name.
   const operation = OPERATIONS[name] as AnyOperation | undefined;
-  if (operation?.removes === undefined) return undefined;
-  // The change itself reports that it needs a running node.
-  if (preview === undefined && operation.whenStopped === undefined) return undefined;
-  const reason = preview?.error.message ?? "the node is stopped";
-  return `Could not check for promised and last copies: ${reason}\nContinue anyway?`;
+  // Without `whenStopped`, the change itself reports that it needs a running node.
+  return operation?.removes !== undefined && !(isStopped && operation.whenStopped === undefined);
 }
 
 /** Adds the removed copies to what a command prints: as a warning, and to a JSON object as `removedCopies`. */

@@ -45,6 +45,7 @@ const NoteSchema = Type.Object({
     "intake-stops",
     "copies-kept",
     "copy-stays",
+    "copy-promised",
     "mirror-kept",
     "fewer-copies",
     "holders-released",
@@ -124,7 +125,9 @@ export const EffectsSchema = Type.Object({
   files: count("Files that will no longer be served"),
   bytes: count("Their size"),
   shown: Type.Array(ShownSchema, { description: "What becomes visible, and to whom" }),
-  partners: Type.Array(PartnerEffectSchema, { description: "What is expected at each partner. None is contacted" }),
+  partners: Type.Array(PartnerEffectSchema, {
+    description: "What is expected at each partner, from what it last reported",
+  }),
   notes: Type.Array(NoteSchema, { description: "Further effects" }),
   removedCopies: Type.Optional(RemovedCopiesSchema),
   canUndo: Type.Boolean({ description: "Whether this archive can reverse the change" }),

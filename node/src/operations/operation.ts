@@ -45,8 +45,6 @@ export interface Removal {
   readonly collection: string;
   /** `withdrawn`: the files of a mirror that wait for the consent to their deletion. A list has hashes. */
   readonly files: "all" | "withdrawn" | readonly string[];
-  /** The files are deleted only once other copies are verified, so none is a last copy. */
-  readonly awaitsOtherCopies?: true;
 }
 
 export type Fields = Readonly<Record<string, unknown>>;

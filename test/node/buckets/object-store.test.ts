@@ -60,7 +60,10 @@ test.skipIf(S3_PROGRAM === undefined)("files are evicted from the volume and rea
     await world.offloaded(unwanted);
   }
   const withdrawn = await runCommandInProcess("withdraw", unwanted.sha256, "--data", world.dataDir);
-  expect(withdrawn).toMatchObject({ exitCode: 0, stderr: "" });
+  expect(withdrawn).toMatchObject({
+    exitCode: 0,
+    stderr: "archive-node: warning: promised and last copies were not checked, because the node is stopped\n",
+  });
   const rebuilt = await runNodeCommand("rebuild", "--data", world.dataDir, "--config", world.configured.configFile);
   expect(rebuilt.exitCode).toBe(0);
   expect(rebuilt.stdout).toContain("rebuilt: 2 files, 5 captures");

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { sampleFile } from "../../testkit/clients/uploads.ts";
-import { formGroup, GROUP } from "../../testkit/federation/group-archives.ts";
+import { formGroup, GROUP, untilGroup } from "../../testkit/federation/group-archives.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import { world } from "../../testkit/simulation/world.ts";
 
@@ -100,9 +100,8 @@ test("a promise does not delay a withdrawal from an own collection", SLOW, async
   expect(await logOf(owner)).toContain("No known copy is left of 1 file");
 });
 
-test("a member of a group frees no copy until its promise has ended", SLOW, async () => {
-  await using cleanUp = new AsyncDisposableStack();
-  const { owner, holder } = await MirrorArchive.startApart(cleanUp, ["owner", "holder"]);
+/** @returns the name of the mirror */
+async function sparePromisedCopy(owner: MirrorArchive, holder: MirrorArchive): Promise<string> {
   await formGroup([owner, holder], { graceSeconds: 365 * 86_400 });
   await owner.place.ask("collection-add", { name: "news", access: "Public" });
   await owner.upload("news", freed);
@@ -112,8 +111,6 @@ test("a member of a group frees no copy until its promise has ended", SLOW, asyn
   await world.pass("10s");
   const { collections } = await owner.place.ask("group-what-if", { name: GROUP, member: holder.id });
   expect(collections).toMatchObject([{ outcome: "lost" }]);
-  const leaving = await removedBy(holder, "group", "leave", GROUP, "--delete-copies", "--dry-run");
-  expect(leaving).toMatchObject({ promised: 1, last: 0 });
 
   await owner.upload("news", freed);
   await owner.place.command("collection", "set", "news", "--target-copies", "1");
@@ -123,8 +120,52 @@ test("a member of a group frees no copy until its promise has ended", SLOW, asyn
     "a spare copy",
     async () => (await holder.place.ask("group-show", { name: GROUP })).released[0]?.isSpare,
   );
+  return mirror;
+}
+
+test("a member of a group frees no copy until its promise has ended", SLOW, async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { owner, holder } = await MirrorArchive.startApart(cleanUp, ["owner", "holder"]);
+  const mirror = await sparePromisedCopy(owner, holder);
   const freeAll = () => holder.place.ask("group-free", { name: GROUP, mirror });
   await expect(freeAll()).rejects.toThrow(`promised a peer to keep the file ${freed.sha256}`);
   await world.skip("32d");
   await holder.until("the copy to be freed", () => freeAll().then(() => true));
+});
+
+test.for([true, false])("a departure waits for a promise only if it deletes: %s", SLOW, async (deleteCopies) => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { owner, holder } = await MirrorArchive.startApart(cleanUp, ["owner", "holder"]);
+  const mirror = await sparePromisedCopy(owner, holder);
+  const preview = await run(holder, "group", "leave", GROUP, "--delete-copies", "--dry-run");
+  expect(preview.stdout).toContain(`promised to keep files of ${mirror}`);
+  await holder.place.ask("group-leave", { name: GROUP, collections: "Keep", deleteCopies });
+  if (deleteCopies) {
+    await world.pass("60s");
+    const { state, message } = await holder.place.ask("group-show", { name: GROUP });
+    expect([state, await holder.stores(freed)]).toEqual(["Leaving", true]);
+    expect(message).toMatch(/promised a peer to keep files until \d{4}-/);
+    await world.skip("32d");
+  }
+  await untilGroup(holder, { state: "Left" });
+  await holder.until("the outcome", async () => (await holder.stores(freed)) !== deleteCopies);
+});
+
+test("removals without a preview: a consent in advance, and a stopped node", SLOW, async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { owner, holder } = await MirrorArchive.startAll(cleanUp, "owner", "holder");
+  await owner.declare({ name: "news", copies: { minCopies: 1 } });
+  await owner.upload("news", freed, kept);
+  await holder.addMirror("news", owner);
+  await holder.place.command("mirror", "set", "news", "--consent", "deletions");
+  await untilCopies(owner, 2);
+  await free(owner);
+  await owner.place.ask("withdraw", { collection: "news", hash: freed.sha256 });
+  const entry = `no known copy at another archive: ${freed.sha256}. Promised to a peer: ${freed.sha256}`;
+  await holder.until("the audit entry", async () => (await logOf(holder)).includes(entry));
+
+  const { dataDir } = owner.node;
+  await owner.stop();
+  const { stderr } = await runCommandInProcess("withdraw", kept.sha256, "--collection", "news", "--data", dataDir);
+  expect(stderr).toContain("promised and last copies were not checked");
 });

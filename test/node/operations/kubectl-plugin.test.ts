@@ -206,3 +206,12 @@ test.each(["SIGINT", "SIGTERM", "SIGHUP"] as const)("%s closes the forward", asy
   await ended;
   await forwardsAreClosed(plugin);
 });
+
+test("in a terminal, a removal with a mistyped name is refused without a question", async () => {
+  const env = { NODE_OPTIONS: "--import=data:text/javascript,process.stdin.isTTY=true" };
+  await using plugin = await pluginAt(node, { env });
+  const { exitCode, stderr } = await plugin.run("mirror", "library", "remove", "nwes", "--delete-files");
+  expect(exitCode).toBe(1);
+  expect(stderr).toContain("there is no mirror nwes");
+  expect(stderr).not.toContain("[y/N]");
+});

@@ -83,6 +83,7 @@ export type ChangeAction =
   | "remove-mirror"
   | "delete-mirror"
   | "consent-mirror"
+  | "erase-withdrawn"
   | "adopt-collection"
   | "hand-over-collection"
   | "verify-copies"

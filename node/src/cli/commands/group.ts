@@ -202,7 +202,6 @@ export const COMMANDS: Commands = {
   }),
   "group leave": archiveCommand({
     hasPreview: true,
-    removesCopies: true,
     description:
       "Leaves a group, and waits until the copies that this archive keeps are verified elsewhere. Ctrl-C ends only the waiting. By default its own collections stay with their holders.",
     operands: ["NAME"],

@@ -9,6 +9,7 @@ import { invoke, LOCAL_USER } from "../../operations/invoke.ts";
 import type { AnyOperation, StoppedPart } from "../../operations/operation.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { lastRun, stoppedConfig } from "../../start/archive/last-run.ts";
+import { warn } from "../command-io.ts";
 
 export interface StoppedFolder {
   readonly dataDir: string;
@@ -77,5 +78,8 @@ export async function runOnStoppedNode(dataDir: string, name: OperationName, inp
       ),
   };
   const needs = await PARTS[operation.whenStopped]({ dataDir, isManaged, isReading, changes, opened });
-  return await invoke(operation, { changes, ...needs } as never, input, LOCAL_USER);
+  const result: unknown = await invoke(operation, { changes, ...needs } as never, input, LOCAL_USER);
+  if (operation.removes !== undefined)
+    warn("archive-node: warning: promised and last copies were not checked, because the node is stopped");
+  return result;
 }

@@ -71,7 +71,7 @@ export class CopyRemovals {
   ): AsyncGenerator<RemovedFile, void> {
     const { services, copyMap } = this.#parts;
     const isMirror = this.#mirrorOf(removal.collection) !== undefined;
-    let keptAmong: KeptElsewhere | undefined = removal.awaitsOtherCopies && (async (hashes) => new Set(hashes));
+    let keptAmong: KeptElsewhere | undefined;
     for await (const page of this.#pagesOf(removal, signal)) {
       signal.throwIfAborted();
       const copies = page.filter(({ hash, origin }) => isMirror || origin?.peer !== undefined || promises.has(hash));

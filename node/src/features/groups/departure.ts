@@ -43,16 +43,19 @@ export function departureMessageOf(facts: Departure, members: Members, statesOf:
 function undeletedOf(kept: readonly KeptCopy[]): string | undefined {
   const left = kept.filter(({ local, bytes }) => local !== undefined && bytes > 0);
   if (left.length === 0) return undefined;
-  const byReason = Map.groupBy(left, ({ lacksConsent }) =>
-    lacksConsent === true
-      ? "you have not consented to the owner's withdrawals or lower number of copies"
-      : "other copies can no longer be checked",
-  );
+  const byReason = Map.groupBy(left, ({ lacksConsent, promisedUntil }) => {
+    if (lacksConsent === true) return "you have not consented to the owner's withdrawals or lower number of copies";
+    return promisedUntil === undefined ? "other copies can no longer be checked" : promiseText(promisedUntil);
+  });
   const clauses = Array.from(
     byReason,
     ([reason, copies]) => `the files of ${listOf(copies.map(({ local = "" }) => local))} stay, because ${reason}`,
   );
   return `${clauses.join("; ")}; to delete them, use archive-node mirror remove NAME --delete-files`;
+}
+
+function promiseText(until: string): string {
+  return `this archive has promised a peer to keep files until ${until.slice(0, 10)}`;
 }
 
 function listOf(items: readonly string[]): string {
@@ -83,6 +86,7 @@ function reasonsOf(
   const staying = others.filter(({ nodeId }) => known.holders.includes(nodeId)).length + Number(health !== "lost");
   if ((known.missing_bytes ?? 0) > 0) reasons.push("no further member has room and may keep it");
   else if (staying < known.copies) reasons.push("no replacement is named");
+  if (copy.promisedUntil !== undefined) reasons.push(promiseText(copy.promisedUntil));
   return reasons.length > 0 ? reasons : ["some files lack verified copies at the other members"];
 }
 

@@ -10,7 +10,7 @@ import { INVITATION_LIMITS } from "../../contract/invitation.ts";
 import { list, text, type ValueOf } from "../../contract/schema-fields.ts";
 import { type GroupSetting, GroupSettingSchema } from "../../contract/settings/groups.ts";
 import { OperationError } from "../../operations/errors.ts";
-import { type Call, operationsWith, type Previewed, type Removal } from "../../operations/operation.ts";
+import { type Call, operationsWith, type Previewed } from "../../operations/operation.ts";
 import { entryOf, Named, NoInput, NoResult, OwnerSchema } from "../../operations/setting-operations.ts";
 import type { FeatureOptions } from "../options.ts";
 import { erasedNote } from "../previews/content-effects.ts";
@@ -111,8 +111,6 @@ export const GROUP_OPERATIONS = {
       const joins = setting.invitationFile === undefined ? version.read(needs, setting)?.joins : undefined;
       return save(needs, { ...(joins && { joins }), ...setting }, call);
     },
-    // Unlike `group-leave`, it accepts a departure while a consent is pending.
-    removes: (needs, { name, leave: how }, call) => removedByLeaving(needs, name, how, call).catch(() => []),
     version,
     http: `PUT ${PATH}`,
     sentBack: { at: ["settings"] },
@@ -279,11 +277,13 @@ export const GROUP_OPERATIONS = {
           ...own.map(({ local: subject }) => ({ code, subject }) as const),
           copies.some(({ stays }) => !stays) ? erasedNote(needs) : { code: "copies-kept" },
           ...copies.flatMap(({ local: subject, stays }) => (stays ? ({ code: "copy-stays", subject } as const) : [])),
+          ...copies
+            .filter(({ isPromised }) => isPromised)
+            .map(({ local: subject }) => ({ code: "copy-promised", subject }) as const),
         ],
         canUndo: false,
       };
     },
-    removes: (needs, { name, ...how }, call) => removedByLeaving(needs, name, how, call),
     version,
     http: { route: `PUT ${PATH}/departure`, status: 202 },
   }),
@@ -315,18 +315,6 @@ export const GROUP_OPERATIONS = {
     http: `DELETE ${PATH}`,
   }),
 };
-
-async function removedByLeaving(
-  { groups }: Needs,
-  name: string,
-  how: GroupSetting["leave"],
-  { signal }: Call,
-): Promise<readonly Removal[]> {
-  const copies = how?.deleteCopies === true ? await groups.checkDeletions(name, signal) : [];
-  return copies
-    .filter(({ stays }) => !stays)
-    .map(({ local }) => ({ collection: local, files: "all", awaitsOtherCopies: true }));
-}
 
 /** What the removal of a member does to its collections. */
 function closingNotes({ members, collections, lostMembers = [] }: GroupView, member: string): readonly EffectNote[] {

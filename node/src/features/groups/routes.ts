@@ -20,7 +20,7 @@ import { COLLECTION_OPERATIONS } from "../collection-settings/operations.ts";
 import type { FeatureOptions } from "../options.ts";
 import { hasEffects } from "../previews/effect-items.ts";
 import { REVIEW, type Review } from "../previews/pages.ts";
-import { sendOutcome, sendReview } from "../previews/send-review.ts";
+import { sendReview } from "../previews/send-review.ts";
 import { GROUP_ACTIONS, type GroupAction } from "./action-forms.ts";
 import { APPROVE_PREFIX, type Fields, type FormState, type Refusal, sentChoices } from "./forms.ts";
 import { adoptionOffer, type GroupPage, groupPage } from "./group-page.ts";
@@ -181,7 +181,7 @@ export const groupRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app
   app.post(`${GROUP_PATH}/leave`, route, ({ body }, reply) =>
     onGroup(reply, body, async (name) => {
       await perform(options, reply.request, GROUP_OPERATIONS["group-leave"], departureOf(body));
-      return sendOutcome(reply, groupPath(name));
+      return reply.redirect(groupPath(name), 303);
     }),
   );
 

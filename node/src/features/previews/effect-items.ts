@@ -111,6 +111,7 @@ const ABOUT_COLLECTION: ReadonlySet<Note["code"]> = new Set([
   "fewer-readers",
   "collection-deleted",
   "copy-stays",
+  "copy-promised",
   "taken-from-group",
   "becomes-mirror",
   "handed-over",

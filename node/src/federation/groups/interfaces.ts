@@ -188,6 +188,8 @@ export interface KeptCopy {
   readonly isSpare?: boolean;
   /** The owner has withdrawn files or wants fewer copies, and the holder has not consented. */
   readonly lacksConsent?: boolean;
+  /** In a departure that deletes copies: when the last promise to keep one of its files ends. */
+  readonly promisedUntil?: string | undefined;
 }
 
 /** The holder's side. */
@@ -210,7 +212,7 @@ export interface Keeping extends Changing {
   readonly checkDeletions: (
     group: string,
     signal: AbortSignal,
-  ) => Promise<readonly { readonly local: string; readonly stays: boolean }[]>;
+  ) => Promise<readonly { readonly local: string; readonly stays: boolean; readonly isPromised: boolean }[]>;
 }
 
 /** Changes of owner. The methods write the audit log, and can be repeated. @throws {GroupError} */

@@ -6,6 +6,7 @@ import { createWithheld } from "../../archive/withdrawals/withheld.ts";
 import { createBuckets } from "../../buckets/create-buckets.ts";
 import type { IndexProgress } from "../../contract/copy-map.ts";
 import { withdrawListed } from "../../features/copies/absent-files.ts";
+import { recordConsentedDeletion } from "../../features/copies/consented-deletions.ts";
 import { DroppedCopyLog } from "../../features/copies/dropped-copies.ts";
 import { copySites } from "../../federation/copy-sites.ts";
 import { createSearch } from "../../federation/create-search.ts";
@@ -94,6 +95,8 @@ export function addCopies(node: WithPeers) {
   const mirrors = createMirrors({
     ...{ services, records, loop, directory, withdraw, presentId, nodeId, changes, logger },
     client: recordClient,
+    onConsentedDeletion: (name, hashes): Promise<void> =>
+      recordConsentedDeletion({ sync, changes, logger }, name, hashes),
     watches: node.documents.watches,
     calls: peers.links,
     spoolFolder: dataFiles(config.dataDir).incoming,

@@ -11,7 +11,7 @@ import { onFileChange } from "../../mirrors/loop/collection-events.ts";
 import type { CopyKeeping } from "../../sync/replication/copy-keeping.ts";
 import { GroupError } from "../errors.ts";
 import type { HeldGroup, Keeping, KeptCopy, Memberships } from "../interfaces.ts";
-import { authorOf, giveConsents, giveUpCopy, possibleExit, type UpkeepParts } from "./copy-upkeep.ts";
+import { authorOf, type Exit, giveConsents, giveUpCopy, possibleExit, type UpkeepParts } from "./copy-upkeep.ts";
 import { type HoldingParts, holdingsOf, mirrorName } from "./holdings.ts";
 import { awaitsConsent, type EvidenceParts, OtherCopies } from "./other-copies.ts";
 import { OutdatedRequests } from "./outdated-requests.ts";
@@ -180,7 +180,8 @@ export class GroupKeeping implements Keeping, Component {
     const copies = [];
     for (const decision of decisions.filter(({ holding, copy }) => copy !== undefined && hasFiles(holding))) {
       const { local = "" } = decision.holding;
-      copies.push({ local, stays: await stays(decision, local) });
+      const isPromised = await this.#awaitsPromise("delete", decision, signal);
+      copies.push({ local, stays: await stays(decision, local), isPromised });
     }
     return copies;
   };
@@ -233,7 +234,7 @@ export class GroupKeeping implements Keeping, Component {
       if (await giveConsents(this.#parts, group, decision.holding)) continue;
       const exit = await possibleExit(group, decision, areVerified);
       if (exit === "leave-at-once") await giveUpCopy(this.#parts, group, decision.holding.local ?? "", exit);
-      else if (exit !== undefined && !(await this.#awaitsPromise(group, decision, signal))) due.push(decision);
+      else if (exit !== undefined && !(await this.#awaitsPromise(exit, decision, signal))) due.push(decision);
     }
     const input = due.map(({ holding }) => holding.key).join();
     const run = (until: AbortSignal) => this.#giveUp(group, due, until);
@@ -256,17 +257,20 @@ export class GroupKeeping implements Keeping, Component {
       const exit = await possibleExit(group, decision, others.areConfirmed);
       if (exit === undefined) continue;
       using _leaving = this.#parts.promises.stopPromising(local);
-      if (await this.#awaitsPromise(group, decision, signal)) continue;
+      if (await this.#awaitsPromise(exit, decision, signal)) continue;
       await giveUpCopy(this.#parts, group, local, exit);
       done += 1;
     }
     return done === due.length ? undefined : "retry";
   }
 
-  /** A consent in advance breaks no promise. A departure can, and its preview names the promised files. */
-  async #awaitsPromise({ setting }: HeldGroup, { holding }: Decision, signal: AbortSignal): Promise<boolean> {
-    if (setting.leave !== undefined) return false;
-    return (await this.#parts.promises.lastPromiseIn(holding.local ?? "", signal)) !== undefined;
+  async #awaitsPromise(exit: Exit, decision: Decision, signal: AbortSignal): Promise<boolean> {
+    return exit === "delete" && (await this.#promisedUntil(decision, signal)) !== undefined;
+  }
+
+  async #promisedUntil({ holding }: Decision, signal: AbortSignal): Promise<string | undefined> {
+    if (holding.local === undefined || !hasFiles(holding)) return undefined;
+    return (await this.#parts.promises.lastPromiseIn(holding.local, signal))?.until;
   }
 
   /** The volume may have less room than the groups were offered. What was promised and is not copied yet needs some. */
@@ -308,6 +312,9 @@ export class GroupKeeping implements Keeping, Component {
     const spare = new Set<Decision>();
     for (const one of decisions)
       if (one.state === "released" && (await others.areVerified(one.holding, "delete"))) spare.add(one);
+    const promised = new Map<Decision, string | undefined>();
+    if (group.setting.leave?.deleteCopies === true)
+      for (const one of decisions) promised.set(one, await this.#promisedUntil(one, signal));
     return {
       ...{ ...plan, decisions, isOpen, spare },
       space: group.setting.space,
@@ -316,6 +323,7 @@ export class GroupKeeping implements Keeping, Component {
           ...copy,
           isAwaited: !isOpen && isStillNeeded(one),
           isSpare: spare.has(one),
+          promisedUntil: promised.get(one),
         })),
       ),
     };

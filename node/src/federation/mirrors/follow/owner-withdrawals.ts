@@ -18,6 +18,8 @@ export interface OwnerWithdrawalsParts extends FileParts {
   readonly records: Pick<CollectionRecords, "isUnconfirmed">;
   readonly indexFiles: Pick<IndexFiles, "withdraw">;
   readonly reopenings: Reopenings;
+  /** Gets the files that a consent has deleted. Never rejects. */
+  readonly onConsentedDeletion: (mirror: string, hashes: readonly string[]) => Promise<void>;
 }
 
 type PageChange = Extract<CollectionChange, { type: "page-withdrawal" }>;
@@ -133,11 +135,17 @@ export class OwnerWithdrawals {
    * @param isReviewed - false for a consent in advance, which spares the files whose withdrawal may be outdated
    */
   async delete(name: string, isDeleted: boolean, isReviewed: boolean, signal: AbortSignal): Promise<void> {
-    const { services, withdraw } = this.#parts;
-    for await (const { hash } of this.filesToDelete(name, isDeleted, signal)) {
-      if (isDeleted) await withdraw(name, hash, WITHOUT_WAITING, { cause: "deleted", by: "owner" });
-      else if (!isReviewed && (await this.#mayHaveReturned(name, hash, signal))) continue;
-      await services.history.discard({ collection: name, hash }, "quarantine");
+    const { services, withdraw, onConsentedDeletion } = this.#parts;
+    const deleted = new Set<string>();
+    try {
+      for await (const { hash } of this.filesToDelete(name, isDeleted, signal)) {
+        if (isDeleted) await withdraw(name, hash, WITHOUT_WAITING, { cause: "deleted", by: "owner" });
+        else if (!isReviewed && (await this.#mayHaveReturned(name, hash, signal))) continue;
+        await services.history.discard({ collection: name, hash }, "quarantine");
+        deleted.add(hash);
+      }
+    } finally {
+      if (deleted.size > 0) await onConsentedDeletion(name, [...deleted]);
     }
   }
 

@@ -255,6 +255,7 @@ export interface Texts {
       readonly "change-mirror": string;
       readonly "remove-mirror": string;
       readonly "delete-mirror": string;
+      readonly "erase-withdrawn": string;
       readonly "consent-mirror": string;
       readonly "adopt-collection": string;
       readonly "hand-over-collection": string;
@@ -3168,6 +3169,7 @@ export interface Texts {
       readonly "tags-deleted": (tagged: string) => string;
       readonly "intake-stops": () => string;
       readonly "copies-kept": () => string;
+      readonly "copy-promised": (name: string) => string;
       readonly "copy-stays": (name: string) => string;
       readonly "mirror-kept": () => string;
       readonly "holders-released": (count: string) => string;

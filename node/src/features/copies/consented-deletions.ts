@@ -1,0 +1,41 @@
+/** Names the files that a consent has deleted in the audit log and the log, because a consent in advance has no preview. */
+import type { AuditLogService } from "../../archive/edits/audit-log.ts";
+import { filesText } from "../../contract/files-text.ts";
+import type { Sync } from "../../federation/sync/sync.ts";
+import type { Logger } from "../../platform/observability/logging.ts";
+
+const MAX_NAMED = 20;
+const READ_MS = 10_000;
+
+interface Parts {
+  readonly sync: Pick<Sync, "keeping">;
+  readonly changes: Pick<AuditLogService, "record">;
+  readonly logger: Logger;
+}
+
+/** Asks no holder, since none lists a withdrawn file. Gives only hashes, since the mirror may be a dark copy. Never rejects. */
+export async function recordConsentedDeletion(
+  { sync, changes, logger }: Parts,
+  collection: string,
+  hashes: readonly string[],
+): Promise<void> {
+  const files = listOf(hashes);
+  try {
+    const promises = await sync.keeping.openPromises(AbortSignal.timeout(READ_MS));
+    const promised = listOf(hashes.filter((hash) => promises.has(hash)));
+    logger[promised === "" ? "info" : "warn"](
+      { collection, files, promised },
+      "deleted files that their owner has withdrawn; they may have been the last copies",
+    );
+    const broken = promised === "" ? "" : `. Promised to a peer: ${promised}`;
+    const subject = `${filesText(hashes.length)} that the owner has withdrawn, with no known copy at another archive: ${files}${broken}`;
+    await changes.record("", { action: "erase-withdrawn", collection, subject });
+  } catch (err) {
+    logger.warn({ err, collection, files }, "could not record the deletion of withdrawn files in the audit log");
+  }
+}
+
+function listOf(hashes: readonly string[]): string {
+  const more = hashes.length > MAX_NAMED ? ` and ${hashes.length - MAX_NAMED} more` : "";
+  return `${hashes.slice(0, MAX_NAMED).join(", ")}${more}`;
+}
