@@ -10,7 +10,7 @@ import type { CollectionLoop } from "../federation/mirrors/loop/collection-loop.
 import { closureFor, noticeWithoutSession } from "../federation/mirrors/owner/closures.ts";
 import { Confirmations } from "../federation/mirrors/owner/confirmations.ts";
 import { signedExcerpt } from "../federation/mirrors/owner/excerpts.ts";
-import { Holders } from "../federation/mirrors/owner/holders.ts";
+import { Holders, type HoldersParts } from "../federation/mirrors/owner/holders.ts";
 import { unconfirmedPart } from "../federation/mirrors/owner/known-versions.ts";
 import { ownerPeers } from "../federation/mirrors/owner/owner-peers.ts";
 import { Publisher } from "../federation/mirrors/owner/publisher.ts";
@@ -30,7 +30,8 @@ import type { NoticeQuery } from "../protocol/collection-messages.ts";
 import { MIRROR_RULES_FEATURE, MIRRORS_FEATURE } from "../protocol/limits.ts";
 
 export interface PublishingParts
-  extends Pick<RecoveryParts, "peerEditor" | "identify" | "backups">,
+  extends Pick<RecoveryParts, "peerEditor" | "identify" | "backups" | "rejoinGroups" | "undecidedMembers">,
+    Pick<HoldersParts, "isCutOff">,
     Pick<RollbackCheckParts, "assignment"> {
   readonly config: Pick<LoadedConfig["config"], "capabilities" | "dataDir">;
   readonly services: ArchiveServices;

@@ -15,7 +15,7 @@ import { type Logger, withPeerNames } from "../platform/observability/logging.ts
 import type { PublicAppOptions } from "./apps/public-app.ts";
 import { openBase } from "./base.ts";
 import { ControlServer } from "./control/control-server.ts";
-import { addCopies } from "./primary/copies.ts";
+import { addCopies, type WithCopies } from "./primary/copies.ts";
 import { addFeatures } from "./primary/features.ts";
 import { addGroups } from "./primary/groups.ts";
 import { addPeers } from "./primary/peers.ts";
@@ -38,8 +38,8 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
   const secretUpkeep = createSecretUpkeep(base);
   const withPeers = addPeers(base, boundTo);
   nameOfPeer = withPeers.peers.names.ofKnown;
-  const withGroups = addGroups(addCopies(withPeers));
-  const node = addFeatures(withGroups, (): Omit<PublicAppOptions, "listener"> => listeners.routes);
+  const withCopies: WithCopies = addCopies(addGroups(withPeers, () => withCopies));
+  const node = addFeatures(withCopies, (): Omit<PublicAppOptions, "listener"> => listeners.routes);
 
   // Recovers lost files from the read replicas before any request is served.
   const outdated = new AbortController();

@@ -4,7 +4,6 @@ import { literalId } from "../../contract/present-id.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import type { MemberStatus } from "../../protocol/group-status.ts";
-import type { Holders } from "../mirrors/owner/holders.ts";
 import type { MirrorSource } from "../sync/mirrors/mirror-source.ts";
 import { type AdoptionParts, GroupAdoptions } from "./adoption/adoptions.ts";
 import { Inquiries } from "./adoption/inquiries.ts";
@@ -32,10 +31,7 @@ export interface GroupsParts
   readonly mirrorFiles: KeepingParts["filesOf"];
   readonly copyMap: { readonly service: KeepingParts["copyMap"] & PlacerParts["copyMap"] };
   readonly loop: HandoverParts["loop"];
-  readonly publishing: { readonly holders: PlacerParts["holders"] & Pick<Holders, "isCutOff"> } & Pick<
-    HandoverParts,
-    "lostHandovers"
-  >;
+  readonly publishing: { readonly holders: PlacerParts["holders"] } & Pick<HandoverParts, "lostHandovers">;
 }
 
 export type Groups = ReturnType<typeof createGroups>;
@@ -102,7 +98,7 @@ export function createGroups(parts: GroupsParts) {
   });
   parts.sync.mirrors.add(adoptions.gathering);
   const inquiries = new Inquiries({ ...ownership, presentId, isBlocked: membership.isBlocked });
-  holders.isCutOff = (name) =>
+  const isCutOff = (name: string): boolean =>
     adoptions.isContested(name) ||
     memberships.get(parts.services.settings.get("collections", name)?.value.group ?? "")?.state === "Removed";
 
@@ -155,6 +151,7 @@ export function createGroups(parts: GroupsParts) {
     handovers,
     adoptions,
     inquiries,
+    isCutOff,
     server,
     components: { stored, work },
   };

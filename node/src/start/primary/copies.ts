@@ -1,4 +1,4 @@
-/** The third stage of a primary: copies of files in buckets, at peers and in mirrors, and the search across them. */
+/** The fourth stage of a primary: copies of files in buckets, at peers and in mirrors, and the search across them. */
 
 import { exceptIntoMirrors } from "../../archive/ingest/except-into-mirrors.ts";
 import { IncidentLog } from "../../archive/integrity/incident-log.ts";
@@ -24,13 +24,14 @@ import { connectCopyMap } from "../copy-map.ts";
 import { createPublishing } from "../create-publishing.ts";
 import { dividedCollections } from "../divided-collections.ts";
 import { createWithdrawalRequests } from "../withdrawal-requests.ts";
-import type { WithPeers } from "./peers.ts";
+import type { WithGroups } from "./groups.ts";
 
 export type WithCopies = ReturnType<typeof addCopies>;
 
-export function addCopies(node: WithPeers) {
+export function addCopies(node: WithGroups) {
   const { loaded, config, logger, registry, state, identity, nodeId, ownIds, services, secrets, changes } = node;
   const { peers, gossip, peerSettings, presentId } = node;
+  const { adoptInGroup, rejoinGroups, undecidedMembers, isCutOff } = node.groupHooks;
   const { directory } = gossip;
   const collections = services.collectionList.all;
   const federation = () => peers.successions.federation(peerSettings.current().federation);
@@ -94,6 +95,7 @@ export function addCopies(node: WithPeers) {
   const recordClient = new RecordClient({ calls: peers.links, store: records, current: presentId, ownIds });
   const mirrors = createMirrors({
     ...{ services, records, loop, directory, withdraw, presentId, nodeId, changes, logger },
+    adoptInGroup,
     client: recordClient,
     onConsentedDeletion: (name, hashes): Promise<void> =>
       recordConsentedDeletion({ sync, changes, logger }, name, hashes),
@@ -112,6 +114,7 @@ export function addCopies(node: WithPeers) {
     backups: buckets.backupSource,
     loop,
     ...{ config, services, identity, peers, sync, changes, state, logger },
+    ...{ rejoinGroups, undecidedMembers, isCutOff },
     store: records,
     peerEditor: node.federation.peers,
     identify: node.federation.identify,

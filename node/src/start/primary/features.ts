@@ -24,12 +24,12 @@ import { openOwnReplaySource, openReplaySource } from "../apps/replay-source.ts"
 import { createBrowsers } from "../create-browsers.ts";
 import { admission } from "../listeners.ts";
 import { modeOfReaders } from "../replay-hosts.ts";
-import type { WithGroups } from "./groups.ts";
+import type { WithCopies } from "./copies.ts";
 
 export type WithFeatures = ReturnType<typeof addFeatures>;
 
 /** @param routes - for the browsers that open archived pages, and for the list of problems; not called before the start */
-export function addFeatures(node: WithGroups, routes: () => Omit<PublicAppOptions, "listener">) {
+export function addFeatures(node: WithCopies, routes: () => Omit<PublicAppOptions, "listener">) {
   const { loaded, config, logger, registry, state, nodeId, services, secrets, archiveUid, peers, gossip } = node;
   const { settings, edits } = services;
   const { delivered } = node.ofOperator;

@@ -34,7 +34,10 @@ export type MirrorsParts = Omit<
   | "replaced"
   | "followed"
   | "placed"
->;
+> & {
+  /** Adopts a mirror that a group has placed here. @returns `false` if the mirror has to be adopted without a group */
+  readonly adoptInGroup: (name: string, author: string, signal: AbortSignal) => Promise<boolean>;
+};
 
 export function createMirrors(given: MirrorsParts): {
   readonly service: Mirrors;
@@ -96,7 +99,9 @@ export function createMirrors(given: MirrorsParts): {
     checkRemoval,
     consent,
     decline,
-    adopt,
+    adopt: async (...request) => {
+      if (!(await given.adoptInGroup(...request))) await adopt(...request);
+    },
     checkAdoption: editor.checkAdoption,
     inherit,
     checkInheritance,

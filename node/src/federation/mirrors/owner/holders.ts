@@ -29,6 +29,8 @@ export interface HoldersParts {
   /** Whether the peer announces the feature `mirror-rules`. */
   readonly canEnforce: (nodeId: string) => boolean;
   readonly nameOf: (nodeId: string) => string;
+  /** Whether the collection's holders may no longer follow this archive, after a removal from its group or an adoption. */
+  readonly isCutOff: (collection: string) => boolean;
   readonly changes: Pick<AuditLogService, "record">;
 }
 
@@ -37,14 +39,16 @@ const MAX_CHECKED_FILES = 2_000;
 const MAX_EXAMPLES = 20;
 
 export class Holders {
-  /** Whether its holders may no longer follow this archive, after a removal from its group or an adoption. Groups set it. */
-  isCutOff: (collection: string) => boolean = () => false;
   readonly #parts: HoldersParts;
   /** The first version of the rules that a report was seen to lack, so that further takedowns do not restart its time. */
   readonly #behindSince = new WeakMap<Confirmation, number>();
 
   constructor(parts: HoldersParts) {
     this.#parts = parts;
+  }
+
+  isCutOff(collection: string): boolean {
+    return this.#parts.isCutOff(collection);
   }
 
   async report(collection: CollectionConfig, signal: AbortSignal): Promise<CollectionHolders> {

@@ -35,6 +35,8 @@ export interface RecoveryParts extends DeletedContentParts {
   readonly identify: (endpoint: string, signal: AbortSignal) => Promise<string>;
   /** Whether a peer announces the feature `mirror-rules`. */
   readonly canEnforce: (nodeId: string) => boolean;
+  readonly rejoinGroups: RejoinGroups;
+  readonly undecidedMembers: UndecidedMembers;
   readonly logger: Logger;
 }
 
@@ -74,13 +76,13 @@ export class Recovery implements Component {
   #absent = new Set<string>();
   readonly #suspicious = new Set<string>();
   readonly #started = Promise.withResolvers<void>();
-  #rejoin: RejoinGroups = async () => [];
-  #undecided: UndecidedMembers = () => [];
+  readonly #undecided: UndecidedMembers;
   #running: Promise<unknown> = Promise.resolve();
 
   constructor(parts: RecoveryParts) {
     this.#parts = parts;
-    this.#restorer = new CollectionRestorer(parts, (rebuilt, signal) => this.#rejoin(rebuilt, signal));
+    this.#undecided = parts.undecidedMembers;
+    this.#restorer = new CollectionRestorer(parts, parts.rejoinGroups);
     this.#deleted = new DeletedContent(parts, this.#restorer);
     this.#queue = new ReconcileQueue({
       keys: () => [...this.#pending.keys(), ...parts.rollback.waiting()],
@@ -88,11 +90,6 @@ export class Recovery implements Component {
       onError: (err, collection) => parts.logger.debug({ err, collection }, "a collection stays closed"),
       retry: RETRY,
     });
-  }
-
-  useGroups(rejoin: RejoinGroups, undecided: UndecidedMembers): void {
-    this.#undecided = undecided;
-    this.#rejoin = rejoin;
   }
 
   async start(): Promise<void> {
