@@ -1,5 +1,5 @@
 /**
- * Creates the primary in stages, each of which adds its parts to those before it, and lists the order in which the parts
+ * Creates the primary in stages, each of which adds its parts to those before it, and lists the phases in which the parts
  * start. A read replica is created in `replica.ts`.
  */
 import { CollectionUpkeep } from "../archive/collections/collection-upkeep.ts";
@@ -68,9 +68,9 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
   });
   const { holdings, offloads, stored } = services;
 
-  // They start in this order and stop in reverse.
-  const components = [
-    // Probes are served while the archive starts, which can take long after a crash, so that the pod is not killed.
+  // The probes come first, because opening can take long after a crash, and the pod must not be killed meanwhile.
+  // A restore fills the data folder before the archive opens it.
+  const openArchive = [
     ...listeners.probes,
     createRestore({
       config,
@@ -84,6 +84,10 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
     }),
     archive,
     createMissingFileCheck({ config, state, logger, holdings, offloads }),
+  ];
+
+  // Keys, settings, peers and groups are loaded before the admin port opens, so that its first response reflects them.
+  const loadState = [
     watcher,
     base.keyUpkeep,
     ...base.shared.components,
@@ -99,10 +103,14 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
     node.search.component,
     features.coverage.component,
     admin,
-    recovery,
-    buckets.restrictionRecovery,
-    publishing.rollback,
-    publishing.lostHandovers,
+  ];
+
+  // After a restore or a failover, the journal may lack takedowns. Read replicas and the backup supply them, and
+  // collections that remain in doubt are closed, before readers or peers can see a page.
+  const recoverLostChanges = [recovery, buckets.restrictionRecovery, publishing.rollback, publishing.lostHandovers];
+
+  // These parts bring stored state up to date. They follow the recovery, because they need the complete journal.
+  const updateStoredState = [
     archive.collectionHistory,
     node.peerObjects,
     checkpointAdoption(config.dataDir, logger),
@@ -110,6 +118,10 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
     peers.identityJournal,
     importFormerPromises(dataFiles(config.dataDir).wanted, services.edits, logger),
     node.changes,
+  ];
+
+  // The listeners open before this archive contacts its peers, because it tells them the addresses that it listens on.
+  const serveRequests = [
     listeners.partialUploads,
     base.openId,
     listeners.balancer,
@@ -117,10 +129,19 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
     federation,
     mtls,
     node.inner,
+  ];
+
+  // Peers are contacted before the work on copies starts, because that work needs to know who is reachable.
+  const contactPeers = [
     node.reverse.component,
     ...gossip.components,
     node.invitations,
     ...features.campaigns.components.exchange,
+  ];
+
+  // Mirrors and publishing start before groups, which place copies through them, and before the upkeep of collections
+  // and of the trash, which deletes through them.
+  const keepCopies = [
     node.loop,
     node.incidents,
     // Before sync, which discards the partial downloads that its first plan does not want.
@@ -143,6 +164,10 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
       report: state.reporter("trash-overdue"),
     }),
     node.withdrawalRequests.sent,
+  ];
+
+  // Crawls, imports, backups and other jobs start late and so stop early, while the parts that they use still run.
+  const runJobs = [
     features.checks.services.comparisons,
     ...features.thumbnails.components,
     ...features.campaigns.components.work,
@@ -154,7 +179,22 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
     ...buckets.components,
     features.notifications.component,
     features.watches.component,
-    new ControlServer(config.dataDir, listeners.handleCommand, logger),
+  ];
+
+  // A command can use any part, so the control socket opens last.
+  const acceptCommands = [new ControlServer(config.dataDir, listeners.handleCommand, logger)];
+
+  // The parts start in this order, and stop in reverse.
+  const components = [
+    ...openArchive,
+    ...loadState,
+    ...recoverLostChanges,
+    ...updateStoredState,
+    ...serveRequests,
+    ...contactPeers,
+    ...keepCopies,
+    ...runJobs,
+    ...acceptCommands,
   ];
   return {
     components: components.filter((component) => component !== undefined),
