@@ -15,12 +15,12 @@ import type { Logo } from "../../web/ui/appearance.ts";
 import { catalog, type Texts } from "../../web/ui/catalog.ts";
 import { errorNotice, formTokenField, successNotice } from "../../web/ui/elements.ts";
 import { ownerNote } from "../../web/ui/entries.ts";
+import { checkboxField, inputField } from "../../web/ui/form-controls.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";
 import { LANGUAGE_ATTRIBUTES, LANGUAGE_NAMES, type Language, tagOf } from "../../web/ui/language.ts";
 import { LAYOUT_TEXTS, pageOf } from "../../web/ui/layout.ts";
 import { ROBOTS_PATH } from "../../web/ui/paths.ts";
-import { checkboxField, inputField } from "../crawls/forms.ts";
 
 export const TEXTS = catalog("appearance");
 export const APPEARANCE_PATH = "/_appearance";

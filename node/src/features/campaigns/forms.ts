@@ -1,17 +1,10 @@
 /** The fields of the forms about campaigns. Pure. */
 import { SEED_LIST_BYTES } from "../../contract/campaign-requests.ts";
 import { CAMPAIGN_LIMITS } from "../../contract/settings/campaign.ts";
+import { checkboxField, type FormValues, inputField, linesField, selectField } from "../../web/ui/form-controls.ts";
 import { Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
-import {
-  checkboxField,
-  exclusionsField,
-  type FormValues,
-  inputField,
-  linesField,
-  scheduleFields,
-  selectField,
-} from "../crawls/forms.ts";
+import { exclusionsField, scheduleFields } from "../crawls/forms.ts";
 import { CRAWL_TEXTS } from "../crawls/pages.ts";
 import { CAMPAIGN_TEXTS } from "./campaign-items.ts";
 

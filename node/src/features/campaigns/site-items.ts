@@ -11,12 +11,12 @@ import {
 } from "../../contract/campaign-view.ts";
 import type { CampaignStatus } from "../../protocol/campaign-status.ts";
 import { joined } from "../../web/ui/elements.ts";
+import { checkboxField, inputField, selectField } from "../../web/ui/form-controls.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { campaignPath } from "../../web/ui/paths.ts";
 import { note, stackedTable } from "../copies/map-items.ts";
-import { checkboxField, inputField, selectField } from "../crawls/forms.ts";
 import { CRAWL_TEXTS } from "../crawls/pages.ts";
 import { problemsOf } from "../crawls/results-page.ts";
 import { CAMPAIGN_TEXTS, omissionsLink, partPath, timeOf } from "./campaign-items.ts";

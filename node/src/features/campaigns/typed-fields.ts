@@ -10,8 +10,9 @@ import {
 } from "../../contract/campaign-requests.ts";
 import { CAMPAIGN_DEFAULTS } from "../../contract/settings/campaign.ts";
 import type { CrawlConfig } from "../../contract/settings/crawls.ts";
+import type { FormValues } from "../../web/ui/form-controls.ts";
 import { filled, type TypedValues, withoutUndefined } from "../../web/ui/typed-values.ts";
-import { type FormValues, SCHEDULES, scheduleValues } from "../crawls/forms.ts";
+import { SCHEDULES, scheduleValues } from "../crawls/forms.ts";
 import { linesOf } from "../crawls/options.ts";
 import { invalid } from "./errors.ts";
 

@@ -7,13 +7,13 @@ import type { PageResources } from "../../archive/services/missing-resources.ts"
 import { stepsText } from "../../contract/step-texts.ts";
 import { catalog } from "../../web/ui/catalog.ts";
 import { formTokenField } from "../../web/ui/elements.ts";
+import { checkboxField, selectField } from "../../web/ui/form-controls.ts";
 import { clockOf, FORMATS } from "../../web/ui/formats.ts";
 import { Html, html } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { LIVE_SCRIPT, pageOf, unsavedInputGuard } from "../../web/ui/layout.ts";
 import { checkPath, checksPath, collectionPath, pagePath } from "../../web/ui/paths.ts";
 import { shownName } from "../../web/ui/slots.ts";
-import { checkboxField, selectField } from "../crawls/forms.ts";
 import { CRAWL_TEXTS } from "../crawls/pages.ts";
 import type { Comparison } from "./comparisons.ts";
 import type { FetchOutcome, MissingFetch } from "./missing-fetches.ts";

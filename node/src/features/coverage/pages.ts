@@ -3,10 +3,10 @@
 import { CHECK_SCOPES, type CheckScope, LIST_LIMITS } from "../../contract/coverage.ts";
 import { catalog } from "../../web/ui/catalog.ts";
 import { errorNotice, formTokenField } from "../../web/ui/elements.ts";
+import { checkbox } from "../../web/ui/form-controls.ts";
 import { Html, html, type Part } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
-import { checkbox } from "../peers/forms.ts";
 import type { CoverageError } from "./errors.ts";
 
 export const COVERAGE_TEXTS = catalog("coverage");

@@ -1,12 +1,10 @@
 /** The form fields of the pages about crawls. Pure. */
 
 import type { Scheduled } from "../../contract/time-zone.ts";
-import { Html, html, type Part } from "../../web/ui/html.ts";
+import { type FormValues, inputField, linesField, selectField } from "../../web/ui/form-controls.ts";
+import { Html, html } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { CRAWL_TEXTS } from "./pages.ts";
-
-/** What a form shows or has sent, by the name of the field. An unticked box is absent. */
-export type FormValues = Readonly<Record<string, string | number | undefined>>;
 
 /** Cron expressions of the choices in the schedule field. */
 export const SCHEDULES = { daily: "0 3 * * *", weekly: "0 3 * * 0", monthly: "0 3 1 * *" } as const;
@@ -15,52 +13,6 @@ export function scheduleValues({ schedule, timeZone }: Scheduled): FormValues {
   const preset = Object.entries(SCHEDULES).find(([, cron]) => cron === schedule)?.[0];
   if (schedule === undefined || preset !== undefined) return { schedule: preset ?? "none", timeZone };
   return { schedule: "custom", cron: schedule, timeZone };
-}
-
-interface Field {
-  readonly name: string;
-  readonly label: string;
-  readonly hint?: Part;
-  readonly attributes?: Html;
-}
-
-const VERBATIM = new Html('autocapitalize="none" spellcheck="false"');
-
-function labelled({ name, label, hint, attributes }: Field, control: (attributes: Html) => Html): Html {
-  const described = hint === undefined ? undefined : html` aria-describedby="${name}-hint"`;
-  return html`<label for="${name}">${label}</label>
-${control(html`id="${name}" name="${name}"${described} ${attributes}`)}
-${hint === undefined ? undefined : html`<p class="hint" id="${name}-hint">${hint}</p>`}`;
-}
-
-export function inputField(field: Field, values: FormValues): Html {
-  return labelled(field, (attributes) => html`<input ${attributes} value="${values[field.name]}" ${VERBATIM}>`);
-}
-
-export function linesField(field: Field, values: FormValues): Html {
-  return labelled(
-    field,
-    (attributes) => html`<textarea ${attributes} rows="4" ${VERBATIM}>${values[field.name]}</textarea>`,
-  );
-}
-
-/** @param options - values with their labels */
-export function selectField(
-  field: Field,
-  options: readonly (readonly [string, string | Html])[],
-  values: FormValues,
-): Html {
-  const option = ([value, text]: readonly [string, string | Html]) =>
-    html`<option value="${value}"${value === values[field.name] ? new Html(" selected") : undefined}>${text}</option>`;
-  return labelled(field, (attributes) => html`<select ${attributes}>${options.map(option)}</select>`);
-}
-
-export function checkboxField(
-  { name, label }: { readonly name: string; readonly label: string | Html },
-  values: FormValues,
-): Html {
-  const checked = values[name] === undefined ? undefined : new Html(" checked");
-  return html`<label class="tick"><input type="checkbox" name="${name}"${checked}> ${label}</label>`;
 }
 
 export function exclusionsField(values: FormValues, language: Language): Html {

@@ -5,22 +5,13 @@ import type { SeedPreview } from "../../collect/crawl/scope/scope-preview.ts";
 import { REQUEST_LIMITS } from "../../contract/crawl-requests.ts";
 import type { UrlList } from "../../platform/url-lists/url-list.ts";
 import { formTokenField } from "../../web/ui/elements.ts";
+import { checkboxField, type FormValues, inputField, linesField, selectField } from "../../web/ui/form-controls.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { Html, html } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { shownName } from "../../web/ui/slots.ts";
-import {
-  checkboxField,
-  exclusionsField,
-  type FormValues,
-  inputField,
-  linesField,
-  proxyFields,
-  refusalNotice,
-  scheduleFields,
-  selectField,
-} from "./forms.ts";
+import { exclusionsField, proxyFields, refusalNotice, scheduleFields } from "./forms.ts";
 import { CRAWL_TEXTS, crawlPath, dotted, editCrawlPath } from "./pages.ts";
 
 const SHOWN_SKIPPED = 100;

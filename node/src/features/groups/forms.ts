@@ -5,12 +5,11 @@ import { parseBytes } from "../../contract/size-input.ts";
 import { DAY_SECONDS } from "../../contract/time-units.ts";
 import { errorNotice, formTokenField } from "../../web/ui/elements.ts";
 import { advancedFields, notSavedNotice } from "../../web/ui/entries.ts";
+import { checkbox, selectField, textField } from "../../web/ui/form-controls.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
-import { selectField } from "../crawls/forms.ts";
 import { INVITATION_TEXTS } from "../invitations/pages.ts";
-import { checkbox, textField } from "../peers/forms.ts";
 import { GROUP_TEXTS } from "./task-items.ts";
 
 export type Fields = Readonly<Record<string, string | undefined>>;

@@ -3,12 +3,12 @@
 import { type IdentityExportState, PASSPHRASE_CHARS } from "../../contract/identity-export.ts";
 import { catalog } from "../../web/ui/catalog.ts";
 import { errorNotice, formTokenField, urlText } from "../../web/ui/elements.ts";
+import { inputField } from "../../web/ui/form-controls.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import type { CollectionOwner } from "../collection-settings/pages.ts";
-import { inputField } from "../crawls/forms.ts";
 
 export const TEXTS = catalog("identity");
 export const IDENTITY_PATH = "/identity";

@@ -1,12 +1,12 @@
 /** The page of first steps with a new peer. Pure. */
 import { successNotice } from "../../web/ui/elements.ts";
+import { textField } from "../../web/ui/form-controls.ts";
 import { html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { peerPath } from "../../web/ui/paths.ts";
 import { MIRROR_TEXTS } from "../mirrors/forms.ts";
 import { type OffersView, offerList, type PeerOffers } from "../mirrors/offers-page.ts";
-import { textField } from "../peers/forms.ts";
 import { live } from "../peers/pages.ts";
 import { INVITATION_TEXTS } from "./pages.ts";
 

@@ -9,13 +9,12 @@ import type { InvitationFields, InvitationRow } from "../../federation/invitatio
 import { catalog } from "../../web/ui/catalog.ts";
 import { COPY_SCRIPT, copyButton } from "../../web/ui/copy-button.ts";
 import { errorNotice, formTokenField, joined, successNotice } from "../../web/ui/elements.ts";
+import { checkbox, selectField, textField } from "../../web/ui/form-controls.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { naming, shownName } from "../../web/ui/slots.ts";
-import { selectField } from "../crawls/forms.ts";
-import { checkbox, textField } from "../peers/forms.ts";
 import { live } from "../peers/pages.ts";
 import { REVIEW } from "../previews/pages.ts";
 

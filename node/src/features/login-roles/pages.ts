@@ -13,12 +13,12 @@ import {
   notSavedNotice,
   ownerNote,
 } from "../../web/ui/entries.ts";
+import { checkboxField, inputField, selectField } from "../../web/ui/form-controls.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { naming, shownName } from "../../web/ui/slots.ts";
 import type { TypedValues } from "../../web/ui/typed-values.ts";
-import { checkboxField, inputField, selectField } from "../crawls/forms.ts";
 import { REVIEW } from "../previews/pages.ts";
 import { TEXTS as TOKEN_TEXTS } from "../tokens/pages.ts";
 

@@ -7,10 +7,10 @@ import type { MirrorError } from "../../federation/mirrors/follow/errors.ts";
 import { catalog } from "../../web/ui/catalog.ts";
 import { errorNotice } from "../../web/ui/elements.ts";
 import { advancedFields } from "../../web/ui/entries.ts";
+import { checkbox, selectField, textField } from "../../web/ui/form-controls.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
-import { selectField } from "../crawls/forms.ts";
-import { checkbox, type Refusal, refusalNotice, textField } from "../peers/forms.ts";
+import { type Refusal, refusalNotice } from "../peers/forms.ts";
 
 export const MIRROR_TEXTS = catalog("mirrors");
 

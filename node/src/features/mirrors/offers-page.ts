@@ -4,12 +4,12 @@ import { withoutOwner } from "../../contract/copy-name.ts";
 import type { MirrorOffer } from "../../contract/mirror-status.ts";
 import type { MirrorFields } from "../../contract/settings/mirror-fields.ts";
 import { formTokenField, joined } from "../../web/ui/elements.ts";
+import { checkbox, textField } from "../../web/ui/form-controls.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pageOf, unsavedInputGuard } from "../../web/ui/layout.ts";
 import { mirrorPath, peerPath } from "../../web/ui/paths.ts";
 import { shownName } from "../../web/ui/slots.ts";
-import { checkbox, textField } from "../peers/forms.ts";
 import { MIRROR_TEXTS, type MirrorRefusal, mirrorInputs, mirrorRefusalNotice } from "./forms.ts";
 
 export interface PeerOffers {

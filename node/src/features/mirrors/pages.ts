@@ -12,6 +12,7 @@ import { CONSENT_KINDS, type MirrorSetting } from "../../contract/settings/mirro
 import type { ListedMirror } from "../../federation/mirrors/follow/mirrors.ts";
 import type { MirrorFiles } from "../../federation/sync/mirrors/mirror-source.ts";
 import { formTokenField, joined, pageHeading, urlText } from "../../web/ui/elements.ts";
+import { checkbox } from "../../web/ui/form-controls.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
@@ -24,7 +25,7 @@ import { safetyAdvice, safetyMark } from "../copies/safety-items.ts";
 import type { DecisionList } from "../decisions/decision-list.ts";
 import { DECISION_TEXTS, decisionItems, decisionText, failureNotices } from "../decisions/pages.ts";
 import { groupPath } from "../groups/paths.ts";
-import { checkbox, ownerNote } from "../peers/forms.ts";
+import { ownerNote } from "../peers/forms.ts";
 import { live } from "../peers/pages.ts";
 import { REVIEW } from "../previews/pages.ts";
 import { consentDecision } from "./consent-items.ts";

@@ -14,12 +14,12 @@ import {
   notSavedNotice,
   ownerNote,
 } from "../../web/ui/entries.ts";
+import { inputField, linesField, selectField } from "../../web/ui/form-controls.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import type { TypedValues } from "../../web/ui/typed-values.ts";
-import { inputField, linesField, selectField } from "../crawls/forms.ts";
 import { REVIEW } from "../previews/pages.ts";
 import { DESTINATION_TYPES, type DestinationType } from "./forms.ts";
 import type { DestinationStatus } from "./service.ts";

@@ -5,10 +5,11 @@ import type { OtherArchiveFields, OtherArchiveRow } from "../../federation/setti
 import { catalog } from "../../web/ui/catalog.ts";
 import { errorNotice, formTokenField, successNotice, urlText } from "../../web/ui/elements.ts";
 import { entryActions, entryButton, entryList, type ListedEntry, ownerNote } from "../../web/ui/entries.ts";
+import { inputField, selectField } from "../../web/ui/form-controls.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
-import { inputField, selectField, withoutCredentials } from "../crawls/forms.ts";
+import { withoutCredentials } from "../crawls/forms.ts";
 import { type Refusal, refusalNotice } from "../peers/forms.ts";
 import { REVIEW } from "../previews/pages.ts";
 

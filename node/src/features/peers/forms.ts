@@ -29,31 +29,6 @@ export function refusalNotice(
   return errorNotice(html`${lead} ${inEnglish(refusal.problem)}`);
 }
 
-export interface TextField {
-  readonly name: string;
-  /** Needed if a page has several fields of this name. */
-  readonly id?: string;
-  readonly label: string;
-  readonly hint?: string | Html | undefined;
-  readonly value?: string | undefined;
-  readonly isRequired?: boolean;
-  readonly isMultiline?: boolean;
-}
-
-export function textField({ name, id = name, label, hint, value = "", isRequired, isMultiline }: TextField): Html {
-  const described = hint === undefined ? undefined : html` aria-describedby="${id}-hint"`;
-  const attributes = html`id="${id}" name="${name}" autocapitalize="none" spellcheck="false"${described}${isRequired === true ? html` required` : undefined}`;
-  return html`<label for="${id}">${label}</label>${isMultiline === true ? html`<textarea ${attributes} rows="3">${value}</textarea>` : html`<input ${attributes} value="${value}">`}
-${hint === undefined ? undefined : html`<p class="hint" id="${id}-hint">${hint}</p>`}`;
-}
-
-/** Sends `true` if it is ticked. */
-export function checkbox(name: string, label: string | Html, isTicked: boolean, hint?: string): Html {
-  const described = hint === undefined ? undefined : html` aria-describedby="${name}-hint"`;
-  const note = hint === undefined ? undefined : html`<p class="hint" id="${name}-hint">${hint}</p>`;
-  return html`<label class="tick"><input type="checkbox" name="${name}" value="true"${described}${isTicked ? html` checked` : undefined}> <span>${label}</span></label>${note}`;
-}
-
 /**
  * Says where an entry that users do not own can be changed.
  *

@@ -7,6 +7,7 @@ import type { PeerSetting } from "../../contract/settings/peers.ts";
 import type { PeerRow } from "../../federation/settings/peer-rows.ts";
 import { formTokenField, minorButtonClass, pageHeading, successNotice, urlText } from "../../web/ui/elements.ts";
 import { advancedFields } from "../../web/ui/entries.ts";
+import { checkbox, textField } from "../../web/ui/form-controls.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { LIVE_SCRIPT, pageOf } from "../../web/ui/layout.ts";
@@ -15,7 +16,7 @@ import { type FederationState, STATE_TEXTS } from "../status/archive-state.ts";
 import { peerRowItems } from "../status/federation-items.ts";
 import { itemDetails, itemSummary } from "../status/pages.ts";
 import { type CheckSection, checkSection } from "./check-items.ts";
-import { checkbox, ownerNote, PEER_TEXTS, type Refusal, refusalNotice, textField } from "./forms.ts";
+import { ownerNote, PEER_TEXTS, type Refusal, refusalNotice } from "./forms.ts";
 
 export interface ListedPeer extends PeerRow {
   readonly entry: Entry<PeerSetting> | undefined;

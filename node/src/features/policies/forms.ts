@@ -2,9 +2,9 @@
 
 import { POLICY_FIELDS, type PolicyField, type PolicyFields } from "../../contract/settings/policy-fields.ts";
 import { catalog, type Texts } from "../../web/ui/catalog.ts";
+import { checkbox, textField } from "../../web/ui/form-controls.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
-import { checkbox, textField } from "../peers/forms.ts";
 
 export const POLICY_TEXTS = catalog("policies");
 

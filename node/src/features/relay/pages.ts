@@ -6,11 +6,11 @@ import type { RelayFields, RelayState } from "../../federation/settings/relay-ed
 import { catalog } from "../../web/ui/catalog.ts";
 import { errorNotice, formTokenField, table } from "../../web/ui/elements.ts";
 import { ownerNote } from "../../web/ui/entries.ts";
+import { checkboxField, inputField } from "../../web/ui/form-controls.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
-import { checkboxField, inputField } from "../crawls/forms.ts";
 
 export const TEXTS = catalog("relay");
 

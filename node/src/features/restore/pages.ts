@@ -4,13 +4,13 @@ import type { RestoreReport } from "../../contract/backup-requests.ts";
 import type { Recoverable, Recovered, RestoreStatus } from "../../contract/restore-status.ts";
 import { catalog } from "../../web/ui/catalog.ts";
 import { errorNotice, formTokenField, successNotice, table, urlText } from "../../web/ui/elements.ts";
+import { inputField } from "../../web/ui/form-controls.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { naming, shownName } from "../../web/ui/slots.ts";
 import { collectionSettingsPath } from "../collection-settings/pages.ts";
-import { inputField } from "../crawls/forms.ts";
 import { REVIEW } from "../previews/pages.ts";
 import { groupsSection, type Rejoined } from "./group-items.ts";
 

@@ -15,13 +15,13 @@ import {
   notSavedNotice,
   ownerNote,
 } from "../../web/ui/entries.ts";
+import { inputField, linesField, selectField } from "../../web/ui/form-controls.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { LIVE_SCRIPT, pageOf } from "../../web/ui/layout.ts";
 import { naming, shownName } from "../../web/ui/slots.ts";
 import type { TypedValues } from "../../web/ui/typed-values.ts";
-import { inputField, linesField, selectField } from "../crawls/forms.ts";
 import { REVIEW } from "../previews/pages.ts";
 import { SOURCE_TYPES, type SourceType, typeOf } from "./forms.ts";
 import { inPlaceAdvice, inPlaceFacts, inPlaceState } from "./in-place-items.ts";

@@ -3,12 +3,12 @@
 import type { Grants, Role } from "../../archive/caller.ts";
 import { catalog } from "../../web/ui/catalog.ts";
 import { errorNotice, formTokenField, joined, successNotice } from "../../web/ui/elements.ts";
+import { type FormValues, inputField, selectField } from "../../web/ui/form-controls.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { shownName } from "../../web/ui/slots.ts";
-import { type FormValues, inputField, selectField } from "../crawls/forms.ts";
 import { REVIEW } from "../previews/pages.ts";
 
 export const TEXTS = catalog("tokens");

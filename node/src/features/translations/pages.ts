@@ -13,11 +13,11 @@ import {
   notSavedNotice,
   ownerNote,
 } from "../../web/ui/entries.ts";
+import { checkboxField, inputField } from "../../web/ui/form-controls.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { html } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
-import { checkboxField, inputField } from "../crawls/forms.ts";
 import { REVIEW } from "../previews/pages.ts";
 
 export const TEXTS = catalog("translations");

@@ -3,11 +3,11 @@
 import type { UnknownFile } from "../../buckets/offload/restore/unknown-list.ts";
 import { catalog } from "../../web/ui/catalog.ts";
 import { errorNotice, formTokenField, successNotice, table, urlText } from "../../web/ui/elements.ts";
+import { inputField } from "../../web/ui/form-controls.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
-import { inputField } from "../crawls/forms.ts";
 
 export const TEXTS = catalog("unknownFiles");
 export const UNKNOWN_FILES_PATH = "/unknown-files";

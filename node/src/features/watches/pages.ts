@@ -13,13 +13,13 @@ import {
   notSavedNotice,
   ownerNote,
 } from "../../web/ui/entries.ts";
+import { checkboxField, inputField, selectField } from "../../web/ui/form-controls.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { shownName } from "../../web/ui/slots.ts";
 import type { TypedValues } from "../../web/ui/typed-values.ts";
-import { checkboxField, inputField, selectField } from "../crawls/forms.ts";
 import { REVIEW } from "../previews/pages.ts";
 import { TICKED, type WatchKind } from "./forms.ts";
 import { WATCH_FORM_PATH, WATCHES_PATH, watchPath } from "./paths.ts";

@@ -1,0 +1,85 @@
+/** The labelled controls of forms. Pure. */
+import { type Html, html, type Part } from "./html.ts";
+
+/** What a form shows or has sent, by the name of the field. An unticked box is absent. */
+export type FormValues = Readonly<Record<string, string | number | undefined>>;
+
+interface Field {
+  readonly name: string;
+  /** Needed if a page has several fields of this name. */
+  readonly id?: string;
+  readonly label: string;
+  readonly hint?: Part;
+  readonly isRequired?: boolean;
+  readonly attributes?: Html;
+}
+
+interface TextField extends Field {
+  readonly value?: FormValues[string];
+  readonly isMultiline?: boolean;
+  /** The height of a multiline field. */
+  readonly rows?: number;
+}
+
+const VERBATIM = html`autocapitalize="none" spellcheck="false"`;
+
+export function textField({ value, isMultiline = false, rows = 3, ...field }: TextField): Html {
+  return labelled(field, (attributes) =>
+    isMultiline
+      ? html`<textarea ${attributes} rows="${rows}" ${VERBATIM}>${value}</textarea>`
+      : html`<input ${attributes} value="${value}" ${VERBATIM}>`,
+  );
+}
+
+/** A `textField` that finds its value among those of the form. */
+export function inputField(field: Field, values: FormValues): Html {
+  return textField({ ...field, value: values[field.name] });
+}
+
+export function linesField(field: Field, values: FormValues): Html {
+  return textField({ ...field, value: values[field.name], isMultiline: true, rows: 4 });
+}
+
+/** @param options - values with their labels */
+export function selectField(
+  field: Field,
+  options: readonly (readonly [string, string | Html])[],
+  values: FormValues,
+): Html {
+  const option = ([value, text]: readonly [string, string | Html]) =>
+    html`<option value="${value}"${value === values[field.name] ? html` selected` : undefined}>${text}</option>`;
+  return labelled(field, (attributes) => html`<select ${attributes}>${options.map(option)}</select>`);
+}
+
+/** A box that sends `true` when it is ticked, for routes that read a boolean. */
+export function checkbox(name: string, label: string | Html, isTicked: boolean, hint?: string): Html {
+  const attributes = html`name="${name}" value="true"${describedBy(name, hint)}`;
+  return html`${tickBox(attributes, html`<span>${label}</span>`, isTicked)}${hintText(name, hint)}`;
+}
+
+/** A box that sends `on` when it is ticked. Any value under its name ticks it. */
+export function checkboxField(
+  { name, label }: { readonly name: string; readonly label: string | Html },
+  values: FormValues,
+): Html {
+  return tickBox(html`name="${name}"`, label, values[name] !== undefined);
+}
+
+function tickBox(attributes: Html, label: Part, isTicked: boolean): Html {
+  return html`<label class="tick"><input type="checkbox" ${attributes}${isTicked ? html` checked` : undefined}> ${label}</label>`;
+}
+
+function labelled(field: Field, control: (attributes: Html) => Html): Html {
+  const { name, id = name, label, hint, isRequired = false, attributes } = field;
+  return html`<label for="${id}">${label}</label>
+${control(html`id="${id}" name="${name}"${describedBy(id, hint)}${isRequired ? html` required` : undefined} ${attributes}`)}
+${hintText(id, hint)}`;
+}
+
+function describedBy(id: string, hint: Part): Html | undefined {
+  return hint === undefined ? undefined : html` aria-describedby="${id}-hint"`;
+}
+
+function hintText(id: string, hint: Part): Html | undefined {
+  return hint === undefined ? undefined : html`<p class="hint" id="${id}-hint">${hint}</p>`;
+}
