@@ -108,6 +108,12 @@ export default {
       { path: "node_modules/(@?fastify)" },
     ),
     forbid(
+      "warc-by-its-index",
+      "the WARC reader is known by its index, apart from its digests and its errors",
+      { path: "^node/src/(?!archive/warc/)", pathNot: TESTS },
+      { path: "^node/src/archive/warc/(?!(index|digest|errors)\\.ts$)" },
+    ),
+    forbid(
       "history-encoding",
       "only the history, the catalog, the quota and the owner's access know the names of the trash and the quarantine",
       {

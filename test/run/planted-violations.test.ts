@@ -31,6 +31,7 @@ const PLANTED: Record<string, Record<string, string>> = {
   "features-by-their-index": { "node/src/start/planted.ts": 'import "../features/watches/atom.ts";\n' },
   "index-for-the-composition": { "node/src/cli/planted.ts": 'import "../features/citations/index.ts";\n' },
   "feature-services-without-http": { "node/src/features/watches/planted.ts": 'import "fastify";\n' },
+  "warc-by-its-index": { "node/src/replay/planted.ts": 'import "../archive/warc/members.ts";\n' },
   "peers-answer-locally": { "node/src/search/local-search.ts": 'import "../federation/search/peer-client.ts";\n' },
   "history-encoding": { "node/src/archive/trash/planted.ts": 'import "../history/stored-names.ts";\n' },
   "history-by-its-service": { "node/src/federation/planted.ts": 'import "../archive/history/encode.ts";\n' },

@@ -6,9 +6,7 @@
 
 import { type ArchiveReport, printable } from "../archive/captures/archive-report.ts";
 import { readCaptures } from "../archive/captures/read-captures.ts";
-import { openFileSource } from "../archive/warc/byte-source.ts";
-import { describeFileType } from "../archive/warc/foreign-file.ts";
-import type { DamagedRange } from "../archive/warc/record.ts";
+import { type DamagedRange, describeFileType, openFileSource } from "../archive/warc/index.ts";
 import { messageOf } from "../contract/coded-error.ts";
 import { type CommandIo, jsonLine, print } from "./command-io.ts";
 import { exitCodeOfReport } from "./exit-code.ts";

@@ -7,8 +7,7 @@
 import { basename } from "node:path";
 import type { ArchiveReport } from "../archive/captures/archive-report.ts";
 import { readCaptures } from "../archive/captures/read-captures.ts";
-import { openFileSource } from "../archive/warc/byte-source.ts";
-import type { CaptureRow } from "../archive/warc/record.ts";
+import { type CaptureRow, openFileSource } from "../archive/warc/index.ts";
 import { messageOf } from "../contract/coded-error.ts";
 import { cdxjLine } from "../replay/cdx/cdxj.ts";
 import { LineSorter } from "../replay/cdx/sorted-lines.ts";

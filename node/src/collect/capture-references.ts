@@ -1,7 +1,7 @@
 /** Reads the links of a capture, the resources that it needs, or the target of its redirect. */
 import type { RawCapture } from "../archive/services/raw-capture-service.ts";
 import { WarcError } from "../archive/warc/errors.ts";
-import { decodeContent } from "../archive/warc/payload.ts";
+import { decodeContent } from "../archive/warc/index.ts";
 import { fieldOf } from "../contract/header-field.ts";
 import { decodeText } from "../search/text/charset.ts";
 import { type PageLinks, readHtml, styleLinks } from "./crawl/links/links.ts";

@@ -2,7 +2,7 @@
 import type { IncomingHttpHeaders } from "node:http";
 import type { CodingChoice } from "../archive/services/page-service.ts";
 import type { RawCapture } from "../archive/services/raw-capture-service.ts";
-import { decodeContent } from "../archive/warc/payload.ts";
+import { decodeContent } from "../archive/warc/index.ts";
 import { fieldOf } from "../contract/header-field.ts";
 import type { Purpose } from "../contract/replay-path.ts";
 

@@ -2,7 +2,7 @@
  * Keeps a file open for a moment once two requests read it at the same time. Opening and closing it takes three calls
  * to the thread pool, and reading a record only one.
  */
-import type { FileSource } from "../archive/warc/byte-source.ts";
+import type { FileSource } from "../archive/warc/index.ts";
 
 /** A file that is deleted or replaced is noticed after this time. The catalog decides what may be read from it. */
 const REUSE_MS = 250;

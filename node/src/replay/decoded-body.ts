@@ -3,7 +3,7 @@ import { Readable } from "node:stream";
 import { gunzipSync } from "node:zlib";
 import type { RawCapture } from "../archive/services/raw-capture-service.ts";
 import { WarcError } from "../archive/warc/errors.ts";
-import { decodeContent } from "../archive/warc/payload.ts";
+import { decodeContent } from "../archive/warc/index.ts";
 import { fieldOf } from "../contract/header-field.ts";
 
 /** Decoding this much blocks the thread for about a millisecond, which costs less than a stream. */

@@ -3,8 +3,8 @@ import { type AccessScope, hiddenRangesOf, isVisible } from "../archive/catalog/
 import type { CaptureIndex } from "../archive/catalog/capture-index.ts";
 import type { RevisitCursor } from "../archive/catalog/revisits.ts";
 import type { StoredCapture } from "../archive/catalog/stored-capture.ts";
-import type { FileSource } from "../archive/warc/byte-source.ts";
 import { digestKey } from "../archive/warc/digest.ts";
+import type { FileSource } from "../archive/warc/index.ts";
 import { ALL_TIMES } from "../archive/withdrawals/hidden-captures.ts";
 import { type Gain, type Loss, summaryOf } from "../archive/withdrawals/hidden-preview.ts";
 import { anySignal } from "../platform/lifecycle/any-signal.ts";

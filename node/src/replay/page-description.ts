@@ -2,7 +2,7 @@
 import type { PageDescription } from "../archive/services/page-service.ts";
 import type { RawCapture } from "../archive/services/raw-capture-service.ts";
 import { WarcError } from "../archive/warc/errors.ts";
-import { decodeContent } from "../archive/warc/payload.ts";
+import { decodeContent } from "../archive/warc/index.ts";
 import { fieldOf } from "../contract/header-field.ts";
 import { threadCpuMs } from "../search/index/thread-time.ts";
 import { decodeText } from "../search/text/charset.ts";

@@ -10,12 +10,16 @@ import type { AccessScope } from "../archive/catalog/access.ts";
 import type { CaptureReader, StoredCapture } from "../archive/catalog/stored-capture.ts";
 import type { RawCapture } from "../archive/services/raw-capture-service.ts";
 import { isFileFault, StorageError } from "../archive/storage/errors.ts";
-import { endingWith, type FileSource } from "../archive/warc/byte-source.ts";
 import { digestKey, parseDigest } from "../archive/warc/digest.ts";
 import { WarcError } from "../archive/warc/errors.ts";
-import { openPayload } from "../archive/warc/payload.ts";
-import type { ArchiveRecord, HttpHead } from "../archive/warc/record.ts";
-import { readRecordAt } from "../archive/warc/record-reader.ts";
+import {
+  type ArchiveRecord,
+  endingWith,
+  type FileSource,
+  type HttpHead,
+  openPayload,
+  readRecordAt,
+} from "../archive/warc/index.ts";
 import { browserHeaders } from "../contract/browser-settings.ts";
 import { fieldOf } from "../contract/header-field.ts";
 import { isRedirect } from "../contract/is-redirect.ts";

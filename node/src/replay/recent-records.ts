@@ -6,7 +6,7 @@
 import type { StoredCapture } from "../archive/catalog/stored-capture.ts";
 import type { DamageList } from "../archive/integrity/damaged-files.ts";
 import type { RawCapture } from "../archive/services/raw-capture-service.ts";
-import type { FileSource } from "../archive/warc/byte-source.ts";
+import type { FileSource } from "../archive/warc/index.ts";
 import { BusyCache } from "../platform/limits/busy-cache.ts";
 
 const CACHE_BYTES = { heads: 4 * 1024 ** 2, requests: 1024 ** 2, bodies: 16 * 1024 ** 2 } as const;

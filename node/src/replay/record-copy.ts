@@ -4,10 +4,14 @@ import { pipeline, Readable } from "node:stream";
 import { createGzip, gzipSync } from "node:zlib";
 import type { StoredCapture } from "../archive/catalog/stored-capture.ts";
 import { isFileFault } from "../archive/storage/errors.ts";
-import { endingWith, type FileSource } from "../archive/warc/byte-source.ts";
 import { WarcError } from "../archive/warc/errors.ts";
-import type { ArchiveRecord, HeaderField } from "../archive/warc/record.ts";
-import { readRecordAt } from "../archive/warc/record-reader.ts";
+import {
+  type ArchiveRecord,
+  endingWith,
+  type FileSource,
+  type HeaderField,
+  readRecordAt,
+} from "../archive/warc/index.ts";
 
 type OpenFile = (hash: string) => Promise<FileSource>;
 

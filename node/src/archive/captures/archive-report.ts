@@ -1,8 +1,14 @@
 /** The report on an archive file: counts and remarks that are collected while it is read. */
 
 import { fieldOf } from "../../contract/header-field.ts";
-import { NO_VERSION } from "../warc/headers.ts";
-import type { ArchiveRecord, ByteSource, Compression, DamagedRange, InspectedRecord } from "../warc/record.ts";
+import {
+  type ArchiveRecord,
+  type ByteSource,
+  type Compression,
+  type DamagedRange,
+  type InspectedRecord,
+  NO_VERSION,
+} from "../warc/index.ts";
 import { recordTimestamp } from "./record-date.ts";
 
 export interface ArchiveReport {

@@ -5,8 +5,7 @@
  */
 import { fieldOf } from "../../contract/header-field.ts";
 import type { IndexedCapture, IndexedText } from "../../protocol/file-index.ts";
-import { openPayload } from "../warc/payload.ts";
-import type { ArchiveRecord, CaptureRow } from "../warc/record.ts";
+import { type ArchiveRecord, type CaptureRow, openPayload } from "../warc/index.ts";
 import { printable } from "./archive-report.ts";
 import { appendedUrl } from "./post-append.ts";
 import { surt } from "./surt.ts";

@@ -1,7 +1,7 @@
 /** Finds the sizes of a video that its playlist offers and the archive lacks. Most crawlers store only one. */
 
 import type { RawCapture } from "../services/raw-capture-service.ts";
-import { decodeContent } from "../warc/payload.ts";
+import { decodeContent } from "../warc/index.ts";
 import { isError } from "./capture-choice.ts";
 import { isPlaylist, streamsOf } from "./playlist.ts";
 

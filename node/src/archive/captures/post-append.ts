@@ -3,7 +3,7 @@
  * @see https://specs.webrecorder.net/request-body-canonicalization/latest/
  */
 import { fieldOf } from "../../contract/header-field.ts";
-import type { HttpHead } from "../warc/record.ts";
+import type { HttpHead } from "../warc/index.ts";
 
 /** Canonical bodies are truncated to this many characters, as in pywb's lookups. */
 const MAX_QUERY_CHARS = 4096;

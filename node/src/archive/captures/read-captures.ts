@@ -9,16 +9,17 @@
 import { fieldOf } from "../../contract/header-field.ts";
 import { isRedirect } from "../../contract/is-redirect.ts";
 import { WarcError } from "../warc/errors.ts";
-import { inspectRecord } from "../warc/inspect-record.ts";
-import type {
-  ArchiveEntry,
-  ArchiveRecord,
-  ByteSource,
-  CaptureRow,
-  DamagedRange,
-  InspectedRecord,
-} from "../warc/record.ts";
-import { detectCompression, readEntryGroups } from "../warc/record-reader.ts";
+import {
+  type ArchiveEntry,
+  type ArchiveRecord,
+  type ByteSource,
+  type CaptureRow,
+  type DamagedRange,
+  detectCompression,
+  type InspectedRecord,
+  inspectRecord,
+  readEntryGroups,
+} from "../warc/index.ts";
 import {
   type ArchiveReport,
   ArchiveReportBuilder,

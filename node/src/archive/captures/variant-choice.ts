@@ -4,7 +4,7 @@
  */
 
 import { fieldOf } from "../../contract/header-field.ts";
-import type { HeaderField } from "../warc/record.ts";
+import type { HeaderField } from "../warc/index.ts";
 
 /** Headers by which libraries ask for a part of a page or for its data. They count even if `Vary` does not name them. */
 export const PART_HEADERS: ReadonlySet<string> = new Set([

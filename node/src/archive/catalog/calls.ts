@@ -3,7 +3,7 @@
 import { dataFiles } from "../../platform/config/data-files.ts";
 import type { Shelf } from "../history/file-state.ts";
 import type { HistoryReads } from "../history/history-table.ts";
-import type { CaptureRow, Compression, DamagedRange } from "../warc/record.ts";
+import type { CaptureRow, Compression, DamagedRange } from "../warc/index.ts";
 import type { CatalogBlob, DigestCounts } from "./blob-row.ts";
 import type { CandidateReads } from "./candidate-collections.ts";
 import type { AllTimesInput, CaptureTimesInput } from "./capture-times.ts";

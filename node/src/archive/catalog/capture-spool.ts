@@ -3,7 +3,7 @@
  * file.
  */
 import { closeSync, createReadStream, openSync, readSync, writeSync } from "node:fs";
-import type { CaptureRow } from "../warc/record.ts";
+import type { CaptureRow } from "../warc/index.ts";
 
 const READ_BYTES = 1 << 18;
 

@@ -1,5 +1,5 @@
 /** The types of captures in the index, and of ranges of them. */
-import type { CaptureRow } from "../warc/record.ts";
+import type { CaptureRow } from "../warc/index.ts";
 
 export interface StoredCapture extends CaptureRow {
   /** The file that holds it. */

@@ -12,7 +12,7 @@ import { dropOutdatedDigests, noteDigested } from "../journal-fixity/outdated-di
 import { checkDatabase, inTransaction, openForWriting, prepared } from "../storage/database.ts";
 import { lostEndError, storageErrorOf } from "../storage/errors.ts";
 import { limitPageCache } from "../storage/page-caches.ts";
-import type { CaptureRow } from "../warc/record.ts";
+import type { CaptureRow } from "../warc/index.ts";
 import { addLookups } from "./additions.ts";
 import { BLOB_COLUMNS, damagedColumn, toBlob } from "./blob-row.ts";
 import type { CatalogFiles, CatalogWrites, Commit, Committed, NewReading, UnappliedLine, Withdraw } from "./calls.ts";

@@ -5,7 +5,7 @@ import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import { FileLocations } from "../locations/file-locations.ts";
 import { openForWriting, prepared } from "../storage/database.ts";
 import { storageErrorOf } from "../storage/errors.ts";
-import { chunksFrom } from "../warc/byte-source.ts";
+import { chunksFrom } from "../warc/index.ts";
 import type { ChecksumCalls, Checksums, ChecksumThreadData } from "./checksums.ts";
 
 const MIGRATIONS = [

@@ -13,7 +13,7 @@ import { countSpooled } from "../catalog/capture-spool.ts";
 import type { LocationSettings } from "../locations/file-locations.ts";
 import type { Place } from "../locations/in-place/place.ts";
 import { StorageError } from "../storage/errors.ts";
-import type { CaptureRow } from "../warc/record.ts";
+import type { CaptureRow } from "../warc/index.ts";
 import type { FileHashes } from "./start-hashes.ts";
 
 /** Heap limit of a thread, MiB. The parser needs far less; the limit guards against pathological files. */

@@ -1,6 +1,5 @@
 /** Computes the hash of a file from the reads of its parser, so that the file is read only once. */
-import { READ_BYTES } from "../warc/byte-source.ts";
-import type { ByteSource } from "../warc/record.ts";
+import { type ByteSource, READ_BYTES } from "../warc/index.ts";
 import { type FileHashes, StartHashes } from "./start-hashes.ts";
 
 /** Memory that a parser thread shares with its caller. */

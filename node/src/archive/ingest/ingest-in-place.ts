@@ -1,7 +1,7 @@
 /** Ingests a file of a source that stays where it is: an archive file, or a WACZ file with uncompressed entries. */
 import type { InPlaceFiles } from "../locations/in-place/in-place-files.ts";
 import { type Place, type SiteFile, wholeOf } from "../locations/in-place/place.ts";
-import { isZip } from "../warc/foreign-file.ts";
+import { isZip } from "../warc/index.ts";
 import { IngestError } from "./errors.ts";
 import type { ReadProgress } from "./hashing-source.ts";
 import type { IngestReceipt, IngestRequest, IngestService } from "./ingest-service.ts";

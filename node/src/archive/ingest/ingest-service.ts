@@ -17,7 +17,7 @@ import type { FileIntegrity } from "../integrity/file-integrity.ts";
 import type { Place } from "../locations/in-place/place.ts";
 import type { OffloadMark } from "../locations/offload-mark.ts";
 import type { BlobStore, ReceivedBlob } from "../storage/blob-store.ts";
-import type { CaptureRow, DamagedRange } from "../warc/record.ts";
+import type { CaptureRow, DamagedRange } from "../warc/index.ts";
 import type { ArchiveParser, ParseOutcome } from "./archive-parser.ts";
 import { checkAnnounced, checkSound, checkWithdrawn } from "./checks.ts";
 import { IngestError } from "./errors.ts";

@@ -9,9 +9,7 @@ import type { ParseResult } from "../catalog/calls.ts";
 import { SpoolWriter } from "../catalog/capture-spool.ts";
 import { FileLocations, type LocationSettings } from "../locations/file-locations.ts";
 import { StorageError, storageErrorOf } from "../storage/errors.ts";
-import { memorySource, openFileSource } from "../warc/byte-source.ts";
-import { describeFileType } from "../warc/foreign-file.ts";
-import type { ByteSource, CaptureRow } from "../warc/record.ts";
+import { type ByteSource, type CaptureRow, describeFileType, memorySource, openFileSource } from "../warc/index.ts";
 import type { ParseCalls, PlaceInput, SmallParseResult } from "./archive-parser.ts";
 import { HashingSource, ReadProgress } from "./hashing-source.ts";
 

@@ -13,7 +13,7 @@ import { messageOf } from "../../contract/coded-error.ts";
 import type { ZipSource } from "../../platform/files/zip-file.ts";
 import { checkPackage, type PackageSignature } from "../../protocol/package-signature.ts";
 import { type StorageError, storageErrorOf } from "../storage/errors.ts";
-import { CONVERT_HAR } from "../warc/foreign-file.ts";
+import { CONVERT_HAR } from "../warc/index.ts";
 import { IngestError } from "./errors.ts";
 import { differenceFromList, type ListedResource } from "./wacz-contents.ts";
 

@@ -8,7 +8,7 @@ import type { Logger } from "../../platform/observability/logging.ts";
 import type { StoredState } from "../locations/file-locations.ts";
 import type { BlobStore } from "../storage/blob-store.ts";
 import { isFileFault, StorageError } from "../storage/errors.ts";
-import { chunksBetween, type FileSource, isCompressed, reusedChunks } from "../warc/byte-source.ts";
+import { chunksBetween, type FileSource, isCompressed, reusedChunks } from "../warc/index.ts";
 import { type Damage, type DamagedFiles, type DamageList, pauseAfterListMs } from "./damaged-files.ts";
 import { uncachedChunks } from "./uncached-chunks.ts";
 import { UnverifiedBytes } from "./unverified-bytes.ts";

@@ -2,7 +2,7 @@
 import { constants, type FileHandle, open } from "node:fs/promises";
 import type { StoredState } from "../locations/file-locations.ts";
 import { storageErrorOf } from "../storage/errors.ts";
-import { type FileSource, READ_BYTES, reusedChunks } from "../warc/byte-source.ts";
+import { type FileSource, READ_BYTES, reusedChunks } from "../warc/index.ts";
 
 /** Direct I/O needs positions, lengths and memory that are aligned to the blocks of the device. */
 const BLOCK_BYTES = 4_096;

@@ -7,7 +7,7 @@ import { messageOf } from "../../contract/coded-error.ts";
 import type { Bucket } from "../bucket/bucket.ts";
 import { BucketError } from "../bucket/errors.ts";
 import { StorageError } from "../storage/errors.ts";
-import type { FileSource } from "../warc/byte-source.ts";
+import type { FileSource } from "../warc/index.ts";
 import type { OffloadMark } from "./offload-mark.ts";
 
 /** A capture is a few kilobytes, and its reader requests this much at first. */

@@ -12,7 +12,7 @@ import {
 } from "../../platform/outgoing/web-client.ts";
 import { publicSuffixes } from "../../protocol/public-suffixes.ts";
 import { beginningOf } from "../bucket/bucket.ts";
-import type { HeaderField } from "../warc/record.ts";
+import type { HeaderField } from "../warc/index.ts";
 import { SourceError } from "./errors.ts";
 import { SilentServers } from "./silent-servers.ts";
 

@@ -1,6 +1,6 @@
 /** A place that has the bytes of stored files. The catalog knows a file only by its hash. */
 import type { Access } from "../bucket/access.ts";
-import type { FileSource } from "../warc/byte-source.ts";
+import type { FileSource } from "../warc/index.ts";
 
 /** What is known about a file in a location, without reading it. */
 export interface FileState {

@@ -4,7 +4,7 @@ import { dirname } from "node:path";
 import type { ObjectStoreConfig } from "../../contract/config-schema.ts";
 import { blobPath, blobTree, dataFiles } from "../../platform/config/data-files.ts";
 import { StorageError, storageErrorOf } from "../storage/errors.ts";
-import type { FileSource } from "../warc/byte-source.ts";
+import type { FileSource } from "../warc/index.ts";
 import { type BucketLocationOptions, bucketLocation } from "./bucket-location.ts";
 import type { FileLocation, FileState } from "./file-location.ts";
 import { InPlaceFiles } from "./in-place/in-place-files.ts";

@@ -3,7 +3,7 @@
 import { rm, stat } from "node:fs/promises";
 import { EXACT, exactStats } from "../../platform/files/exact-stats.ts";
 import { FULL_ACCESS } from "../bucket/access.ts";
-import { fileVersion, openFileSource } from "../warc/byte-source.ts";
+import { fileVersion, openFileSource } from "../warc/index.ts";
 import type { FileLocation } from "./file-location.ts";
 
 export function volumeLocation(pathOf: (hash: string) => string): FileLocation {

@@ -4,7 +4,7 @@
  */
 import type { FileLocations } from "../locations/file-locations.ts";
 import type { OffloadMark } from "../locations/offload-mark.ts";
-import type { FileSource } from "../warc/byte-source.ts";
+import type { FileSource } from "../warc/index.ts";
 
 /** A file that is on disk but not visible yet. Finish it with `settle` or `discard`. */
 export interface ReceivedBlob {

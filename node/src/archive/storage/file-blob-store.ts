@@ -18,7 +18,7 @@ import { syncFolder } from "../../platform/files/folder-sync.ts";
 import { withReserve } from "../../platform/files/space-reserve.ts";
 import { FileLocations } from "../locations/file-locations.ts";
 import { type OffloadMark, readMark, replaceByMark } from "../locations/offload-mark.ts";
-import type { FileSource } from "../warc/byte-source.ts";
+import type { FileSource } from "../warc/index.ts";
 import { listBlobs, listLocalBlobs, sizeOf } from "./blob-listing.ts";
 import type { BlobStore, ReceivedBlob } from "./blob-store.ts";
 import { StorageError, storageErrorOf } from "./errors.ts";

@@ -3,7 +3,7 @@
  * would be in the last language. Only a session that the server renews meanwhile is kept, since the old one may be void.
  */
 import type { BrowserContext, Cookie } from "playwright-core";
-import type { HeaderField } from "../../archive/warc/record.ts";
+import type { HeaderField } from "../../archive/warc/index.ts";
 
 /** Shorter values are settings, and cannot identify a session. */
 const MIN_SESSION_CHARS = 16;

@@ -1,5 +1,5 @@
 /** Decides how long the requests of a browser wait for hosts that asked it to slow down or had a temporary error. Pure. */
-import type { HeaderField } from "../../archive/warc/record.ts";
+import type { HeaderField } from "../../archive/warc/index.ts";
 import { fieldOf } from "../../contract/header-field.ts";
 import { requestedWaitMs } from "../../contract/retry-after.ts";
 import { backoffMs } from "../../platform/scheduling/backoff.ts";

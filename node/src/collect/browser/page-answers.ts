@@ -2,7 +2,7 @@
  * The responses that one page has got. When it is loaded again, or a control repeats a request, it gets them from here:
  * the site sees each request once, and the page gets what it will get in replay.
  */
-import type { HeaderField } from "../../archive/warc/record.ts";
+import type { HeaderField } from "../../archive/warc/index.ts";
 import type { SiteRequest } from "../safety/read-requests.ts";
 import { requestName, withoutTime } from "./request-names.ts";
 

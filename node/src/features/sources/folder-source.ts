@@ -7,7 +7,7 @@ import { openFolderFile } from "../../archive/locations/folders/folder-file.ts";
 import type { FolderEntry } from "../../archive/locations/folders/system-calls.ts";
 import { UNFILLED } from "../../archive/locations/folders/unfilled-file.ts";
 import { isInRecycleBin, isInSnapshot } from "../../archive/locations/ignored-paths.ts";
-import { chunksFrom } from "../../archive/warc/byte-source.ts";
+import { chunksFrom } from "../../archive/warc/index.ts";
 import { type FileSource, isArchiveFile, SETTLED_MS, type SkippedEntry, type SourceFile } from "./source-file.ts";
 
 type Listing = AsyncGenerator<SourceFile | SkippedEntry, void, undefined>;

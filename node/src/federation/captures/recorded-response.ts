@@ -3,7 +3,7 @@
  * describe the body, and use the recorded status as the response status. Pure.
  */
 import type { ListedCapture, RawCapture } from "../../archive/archive.ts";
-import { headerText } from "../../archive/warc/headers.ts";
+import { headerText } from "../../archive/warc/index.ts";
 import { timestampOf } from "../../contract/timestamp.ts";
 import type { PeerResponse } from "../peers/peer-calls.ts";
 

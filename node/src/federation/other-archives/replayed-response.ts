@@ -1,6 +1,6 @@
 /** Recovers the recorded response from what another archive sends for an unchanged capture. Pure. */
 import type { RawCapture } from "../../archive/archive.ts";
-import { headerText } from "../../archive/warc/headers.ts";
+import { headerText } from "../../archive/warc/index.ts";
 import { fieldOf } from "../../contract/header-field.ts";
 import { DAY_SECONDS } from "../../contract/time-units.ts";
 import { epochSecondsOf } from "../../contract/timestamp.ts";

@@ -1,7 +1,7 @@
 /** Fetches a page from the peer that returned it as a hit, as that peer recorded it. */
 
 import { WarcError } from "../../archive/warc/errors.ts";
-import { decodeContent } from "../../archive/warc/payload.ts";
+import { decodeContent } from "../../archive/warc/index.ts";
 import { replayPath } from "../../contract/replay-path.ts";
 import { timestampOf } from "../../contract/timestamp.ts";
 import { CAPTURES_PATH } from "../../protocol/search-messages.ts";

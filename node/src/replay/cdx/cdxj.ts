@@ -1,5 +1,5 @@
 /** Lines of a CDXJ index in pywb's dialect: every value a string, fields in a fixed order, sorted by bytes. Pure. */
-import type { CaptureRow } from "../../archive/warc/record.ts";
+import type { CaptureRow } from "../../archive/warc/index.ts";
 
 /**
  * One line, without a line end. Fields that a record does not have are left out, as pywb's indexer does.

@@ -1,7 +1,7 @@
 /** Reads as much of an opened capture as its text needs. */
 import { isDocument } from "../../archive/captures/document-formats.ts";
 import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
-import { decodeContent } from "../../archive/warc/payload.ts";
+import { decodeContent } from "../../archive/warc/index.ts";
 import { fieldOf } from "../../contract/header-field.ts";
 import { isTruncated } from "../../contract/truncation.ts";
 import { isSearchable, readBody } from "../../search/index/capture-body.ts";

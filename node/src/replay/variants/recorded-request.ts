@@ -1,9 +1,15 @@
 /** Reads the request for which a capture was recorded. Tools write it right after the response, or right before. */
-import { endingWith } from "../../archive/warc/byte-source.ts";
+
 import { WarcError } from "../../archive/warc/errors.ts";
-import { openPayload } from "../../archive/warc/payload.ts";
-import type { ArchiveRecord, ByteSource, HeaderField, RecordPlace } from "../../archive/warc/record.ts";
-import { readRecordAt } from "../../archive/warc/record-reader.ts";
+import {
+  type ArchiveRecord,
+  type ByteSource,
+  endingWith,
+  type HeaderField,
+  openPayload,
+  type RecordPlace,
+  readRecordAt,
+} from "../../archive/warc/index.ts";
 import { fieldOf } from "../../contract/header-field.ts";
 
 /** Stored bytes of a request with many cookies. */

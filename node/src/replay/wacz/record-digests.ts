@@ -5,7 +5,7 @@
 import { createHash } from "node:crypto";
 import type { StoredCapture } from "../../archive/catalog/stored-capture.ts";
 import { isFileFault } from "../../archive/storage/errors.ts";
-import type { FileSource } from "../../archive/warc/byte-source.ts";
+import type { FileSource } from "../../archive/warc/index.ts";
 import type { KeptDigests } from "./kept-digests.ts";
 
 export type OpenFile = (hash: string) => Promise<FileSource>;

@@ -2,8 +2,7 @@
 import type { StoredCapture } from "../../archive/catalog/stored-capture.ts";
 import { FileLocations } from "../../archive/locations/file-locations.ts";
 import { storageErrorOf } from "../../archive/storage/errors.ts";
-import type { ArchiveRecord } from "../../archive/warc/record.ts";
-import { readRecordAt } from "../../archive/warc/record-reader.ts";
+import { type ArchiveRecord, readRecordAt } from "../../archive/warc/index.ts";
 import { fieldOf } from "../../contract/header-field.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
 import { isFaultOfInput } from "../../platform/threads/errors.ts";

@@ -20,12 +20,19 @@ import { verifiedChunks } from "../../archive/integrity/verified-chunks.ts";
 import { FileLocations, type LocationSettings } from "../../archive/locations/file-locations.ts";
 import { openForReading } from "../../archive/storage/database.ts";
 import { storageErrorOf } from "../../archive/storage/errors.ts";
-import { chunksFrom, endingWith, type FileSource } from "../../archive/warc/byte-source.ts";
 import { digestKey } from "../../archive/warc/digest.ts";
 import { WarcError } from "../../archive/warc/errors.ts";
-import { decodeContent, openPayload } from "../../archive/warc/payload.ts";
-import type { ArchiveRecord, RecordPlace } from "../../archive/warc/record.ts";
-import { readArchive, readRecordAt } from "../../archive/warc/record-reader.ts";
+import {
+  type ArchiveRecord,
+  chunksFrom,
+  decodeContent,
+  endingWith,
+  type FileSource,
+  openPayload,
+  type RecordPlace,
+  readArchive,
+  readRecordAt,
+} from "../../archive/warc/index.ts";
 import { fieldOf } from "../../contract/header-field.ts";
 import { holdsResults } from "../../contract/site-search.ts";
 import { epochSecondsOf, timestampOf } from "../../contract/timestamp.ts";

@@ -2,8 +2,7 @@
  * Keeps the file open from which the last original of a revisit was read, with the bytes around it. The next original is
  * usually nearby, and opening a file takes longer than indexing a page.
  */
-import { type FileSource, SourceWindow } from "../../archive/warc/byte-source.ts";
-import type { ByteSource } from "../../archive/warc/record.ts";
+import { type ByteSource, type FileSource, SourceWindow } from "../../archive/warc/index.ts";
 
 /** Twice what is read for one record. More would be wasted where the originals are scattered. */
 const WINDOW_BYTES = 512 * 1_024;

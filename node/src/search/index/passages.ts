@@ -4,7 +4,7 @@
  * longer than decompressing a passage.
  */
 import { constants, deflateRawSync, inflateRawSync } from "node:zlib";
-import { zlibResult } from "../../archive/warc/zlib-result.ts";
+import { zlibResult } from "../../archive/warc/index.ts";
 
 /** Passages end at the last space before this many characters. */
 const PASSAGE_CHARS = 8_000;

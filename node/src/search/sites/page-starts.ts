@@ -2,13 +2,18 @@
 
 import { indexTextOf, isIndexRecord } from "../../archive/captures/index-records.ts";
 import type { FileLocations } from "../../archive/locations/file-locations.ts";
-import { type FileSource, memorySource } from "../../archive/warc/byte-source.ts";
 import { WarcError } from "../../archive/warc/errors.ts";
-import { ONE_RECORD } from "../../archive/warc/members.ts";
-import { decodeContent, openPayload } from "../../archive/warc/payload.ts";
-import type { RecordPlace } from "../../archive/warc/record.ts";
-import { type OpenedRecord, readRecordAt } from "../../archive/warc/record-reader.ts";
-import { looksLikeZstd } from "../../archive/warc/zstd-frames.ts";
+import {
+  decodeContent,
+  type FileSource,
+  looksLikeZstd,
+  memorySource,
+  ONE_RECORD,
+  type OpenedRecord,
+  openPayload,
+  type RecordPlace,
+  readRecordAt,
+} from "../../archive/warc/index.ts";
 import { fieldOf } from "../../contract/header-field.ts";
 import type { IndexedText } from "../../protocol/file-index.ts";
 import { threadCpuMs } from "../index/thread-time.ts";

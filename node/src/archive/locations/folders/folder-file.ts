@@ -2,8 +2,7 @@
 import { trimWhenIdle } from "../../../platform/lifecycle/idle-memory.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import { perThread } from "../../../platform/threads/this-thread.ts";
-import { type FileSource, READ_BYTES } from "../../warc/byte-source.ts";
-import type { ByteSource } from "../../warc/record.ts";
+import { type ByteSource, type FileSource, READ_BYTES } from "../../warc/index.ts";
 import { callFolder } from "./folder-access.ts";
 import { CALLS_PER_FOLDER } from "./folder-gate.ts";
 import type { InputOf } from "./system-calls.ts";

@@ -2,8 +2,7 @@
 import { createHash } from "node:crypto";
 import { join } from "node:path";
 import { StorageError } from "../../storage/errors.ts";
-import { type FileSource, isCompressed } from "../../warc/byte-source.ts";
-import type { ByteSource } from "../../warc/record.ts";
+import { type ByteSource, type FileSource, isCompressed } from "../../warc/index.ts";
 import { isNotResponding, NOT_RESPONDING } from "../errors.ts";
 import { type FolderFile, openFolderFile } from "../folders/folder-file.ts";
 import type { SiteFile, SiteReader } from "./place.ts";

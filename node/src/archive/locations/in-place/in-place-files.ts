@@ -5,7 +5,7 @@ import { withReserve } from "../../../platform/files/space-reserve.ts";
 import { READ_ONLY } from "../../bucket/access.ts";
 import { inTransaction, prepared } from "../../storage/database.ts";
 import { StorageError } from "../../storage/errors.ts";
-import type { FileSource } from "../../warc/byte-source.ts";
+import type { FileSource } from "../../warc/index.ts";
 import type { FileLocation } from "../file-location.ts";
 import { relayFolderCalls } from "../folders/folder-access.ts";
 import { isIgnored, isUrlInRecycleBin } from "../ignored-paths.ts";

@@ -1,7 +1,7 @@
 /** Says where bytes are that stay at their source. All of it is plain data, which threads exchange. */
 import type { Allowance } from "../../../contract/settings/allowances.ts";
 import type { SourceConfig } from "../../../contract/settings/sources.ts";
-import type { FileSource } from "../../warc/byte-source.ts";
+import type { FileSource } from "../../warc/index.ts";
 
 /** The location of a source, with all that a thread needs to read it. */
 export interface Site {

@@ -4,7 +4,7 @@
  */
 
 import { type Callback, Cookie, CookieJar as RfcCookieJar, Store } from "tough-cookie";
-import type { HeaderField } from "../../../archive/warc/record.ts";
+import type { HeaderField } from "../../../archive/warc/index.ts";
 import { publicSuffixes } from "../../../protocol/public-suffixes.ts";
 import type { SavedCookie } from "../../sessions/session-state.ts";
 

@@ -1,7 +1,7 @@
 /** Fetches one URL, with the digests that its records state. */
 import { createHash, randomUUID } from "node:crypto";
 import { join } from "node:path";
-import type { HeaderField } from "../../../archive/warc/record.ts";
+import type { HeaderField } from "../../../archive/warc/index.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import type { EarlyEnd, ResponseHead } from "../../../platform/outgoing/sites/exchange.ts";
 import type { SiteClient, Transport } from "../../../platform/outgoing/sites/site-client.ts";

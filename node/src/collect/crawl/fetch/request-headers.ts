@@ -1,7 +1,7 @@
 /** How a crawl identifies itself to sites: its request headers and its name in robots.txt. Pure. */
 import { unescape as percentDecoded } from "node:querystring";
 import { isPageOrData, PART_HEADERS, variedHeaders } from "../../../archive/captures/variant-choice.ts";
-import type { HeaderField } from "../../../archive/warc/record.ts";
+import type { HeaderField } from "../../../archive/warc/index.ts";
 import type { SeedCredentials } from "../../../contract/seed-credentials.ts";
 import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
 import type { SecretMasker } from "../../sessions/secret-masker.ts";

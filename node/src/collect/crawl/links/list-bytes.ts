@@ -3,7 +3,7 @@ import { isUtf8 } from "node:buffer";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { createGunzip } from "node:zlib";
-import { peek } from "../../../archive/warc/peek.ts";
+import { peek } from "../../../archive/warc/index.ts";
 import { decodeSavedText, isUtf16 } from "../../../contract/saved-text.ts";
 import { declaredCharset, decodeAs } from "../../../search/text/charset.ts";
 

@@ -1,6 +1,6 @@
 /** Extracts the links and redirects of a fetched page. */
 
-import { decodeContent } from "../../../archive/warc/payload.ts";
+import { decodeContent } from "../../../archive/warc/index.ts";
 import { fieldOf } from "../../../contract/header-field.ts";
 import { routeOf } from "../../../contract/page-route.ts";
 import { asciiLocation } from "../../../platform/outgoing/web-client.ts";

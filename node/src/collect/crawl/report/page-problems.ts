@@ -2,7 +2,7 @@
  * Distinguishes real pages from login forms, cookie prompts, bot checks, errors, and shells that scripts fill. Pure.
  */
 
-import type { HeaderField } from "../../../archive/warc/record.ts";
+import type { HeaderField } from "../../../archive/warc/index.ts";
 import { fieldOf } from "../../../contract/header-field.ts";
 import { CONSENT_WORDS, folded } from "../../browser/consent-words.ts";
 import type { ProblemKind } from "./crawl-report.ts";

@@ -8,7 +8,7 @@ import type { IntakeService, StoredFiles } from "../../../archive/archive.ts";
 import type { InPlaceFiles } from "../../../archive/locations/in-place/in-place-files.ts";
 import { prepared } from "../../../archive/storage/database.ts";
 import { isFileFault, StorageError } from "../../../archive/storage/errors.ts";
-import { chunksFrom } from "../../../archive/warc/byte-source.ts";
+import { chunksFrom } from "../../../archive/warc/index.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
 import type { InPlaceStatus } from "../../../contract/in-place-status.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";

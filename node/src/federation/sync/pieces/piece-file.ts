@@ -6,7 +6,7 @@
 import { hash } from "node:crypto";
 import { constants, type FileHandle, open } from "node:fs/promises";
 import { hashFile } from "../../../archive/storage/part-file.ts";
-import { openFileSource, reusedChunks } from "../../../archive/warc/byte-source.ts";
+import { openFileSource, reusedChunks } from "../../../archive/warc/index.ts";
 import type { PieceDigests } from "../../../protocol/piece-list.ts";
 import { DIGEST_BYTES, pieceBytesOf } from "../../../protocol/pieces.ts";
 import type { PieceSet, Run } from "./piece-plan.ts";

@@ -2,7 +2,7 @@
 
 import type { StoredFiles } from "../../../archive/archive.ts";
 import { StorageError } from "../../../archive/storage/errors.ts";
-import { READ_BYTES } from "../../../archive/warc/byte-source.ts";
+import { READ_BYTES } from "../../../archive/warc/index.ts";
 import { DAY_MS } from "../../../contract/time-units.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import { background } from "../../../platform/scheduling/background.ts";
