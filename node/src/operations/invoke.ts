@@ -6,6 +6,7 @@ import { type AccessPolicy, requireRole, requireRoleInAnyCollection } from "../a
 import { authorOf, type Caller, hasRole } from "../archive/caller.ts";
 import type { AuditLogService } from "../archive/edits/audit-log.ts";
 import type { RemovedCopies } from "../contract/effects.ts";
+import { patternAdvice } from "../contract/pattern-advice.ts";
 import { anySignal } from "../platform/lifecycle/any-signal.ts";
 import { type Permit, Semaphore } from "../platform/limits/semaphore.ts";
 import { OperationError } from "./errors.ts";
@@ -180,8 +181,7 @@ export function invalidInput(schema: TObject, input: unknown): OperationError {
   const path = first?.instancePath ?? "";
   const invalid = (field: string, problem: string) => new OperationError("BAD_PARAMETERS", { field, problem });
   if (first?.keyword === "required") return invalid(`${path}/${first.params.requiredProperties[0]}`, "is missing");
-  // The validator would quote the regular expression, which does not tell people what to change.
-  if (first?.keyword === "pattern") return invalid(path, "is not in the format that the API reference describes");
+  if (first?.keyword === "pattern") return invalid(path, patternAdvice(first.params.pattern));
   const allowed = errors.flatMap((error): readonly unknown[] => {
     if (error.instancePath !== path) return [];
     if (error.keyword === "const") return [error.params.allowedValue];

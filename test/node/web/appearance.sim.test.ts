@@ -172,6 +172,22 @@ test("the archive chooses its languages, and the form asks only for those", asyn
   await save({ languages: "" });
 });
 
+test("a language code as Weblate writes it is refused with the right spelling, under which its file works", async () => {
+  const [file, catalog] = [join(folder, "pt_BR.arb"), '{"@@locale": "pt_BR", "layout.search": "Pesquisar"}'];
+  await writeFile(file, catalog);
+  const advice = "such as fr, pt-BR or zh-Hant";
+  for (const args of [
+    ["set", "pt_BR", "--catalog", file],
+    ["export", "zh_Hant"],
+    ["remove", "pt-br"],
+  ])
+    expect((await translation(...args)).stderr).toContain(advice);
+  expect((await person.get("/_languages/catalog?tag=pt_BR")).text).toContain(advice);
+  await translation("set", "pt-BR", "--catalog", file);
+  expect(await home({ "accept-language": "pt-BR" })).toContain("Pesquisar");
+  await translation("remove", "pt-BR");
+});
+
 test("a catalog of the configuration applies without its mistakes, which the status names", async () => {
   await writeFile(join(folder, "cy.arb"), '{"layout.search": "Chwilio", "layout.skip": "{"}');
   const translations = ["cy", "ga"].map((language) => ({ language, catalogFile: `${language}.arb` }));

@@ -3,6 +3,7 @@
  * of its own. So it has its own owner, and a mistake in one field does not hold back the others.
  */
 import Type, { type Static } from "typebox";
+import { LANGUAGE_TAG_PATTERN } from "../pattern-advice.ts";
 import { checkImage } from "../raster-image.ts";
 import type { EntryKind, FieldProblem, Members } from "./entry-kind.ts";
 import { urlProblem } from "./fields.ts";
@@ -24,9 +25,8 @@ export const APPEARANCE_LIMITS = {
   languages: 16,
 } as const;
 export const BUILT_IN_LANGUAGES = ["en", "de"] as const;
-/** BCP 47: a language, with an optional script and region. */
 export const LANGUAGE_TAG = {
-  pattern: "^[a-z]{2,3}(-[A-Z][a-z]{3})?(-[A-Z]{2}|-[0-9]{3})?$",
+  pattern: LANGUAGE_TAG_PATTERN,
   examples: ["fr", "pt-BR"],
 };
 export const SEARCH_ENGINE_MODES = ["None", "Descriptions", "All"] as const;

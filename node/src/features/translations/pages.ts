@@ -46,7 +46,11 @@ export function translationsPage(
   language: Language,
 ): string {
   const t = TEXTS[language];
-  const tag = { label: t.tag, hint: t.tagHint, attributes: html`required pattern="${LANGUAGE_TAG.pattern}"` };
+  const tag = {
+    label: t.tag,
+    hint: t.tagHint,
+    attributes: html`required pattern="${LANGUAGE_TAG.pattern}" title="${t.tagHint}"`,
+  };
   const entries = translations.map((one) => listed(one, formToken, language));
   const main = html`<h1>${t.card.title}</h1>${isSaved === true ? successNotice(t.saved) : notSavedNotice(refused?.reason, language)}
 <p>${t.introduction}</p>${entryList(entries, t.empty)}

@@ -11,6 +11,7 @@ import type { CrawlError } from "../../collect/crawl/errors.ts";
 import { CodedError } from "../../contract/coded-error.ts";
 import type { KeyExportError } from "../../contract/key-export.ts";
 import type { RefusalFacts } from "../../contract/member-api.ts";
+import { patternAdvice } from "../../contract/pattern-advice.ts";
 import type { MementoError } from "../../federation/captures/errors.ts";
 import type { IdentityError } from "../../federation/identity/errors.ts";
 import { InvitationError, isTemporary } from "../../federation/invitations/errors.ts";
@@ -280,7 +281,7 @@ function withoutPatterns(message: string): string {
   return message.replace(/must match pattern "(.*)"$/, (_all, pattern: string) =>
     pattern === COLLECTION_NAME_PATTERN
       ? 'must be a collection name: lowercase letters and digits, with "-" or "_" between them'
-      : "is not in the format that the API reference describes",
+      : patternAdvice(pattern),
   );
 }
 
