@@ -167,8 +167,9 @@ async function prepare(
   for (const name of new Set(missing.map((entry) => entry.collection))) {
     const mismatch = mismatched.has(name) ? mismatchMessage(name) : undefined;
     refusals.set(name, mismatch ?? (await prepareCollection(parts, name, required, [...edits, ...later.edits])));
-    if (doubt !== undefined && refusals.get(name) === undefined) await removeCustodians(parts, name);
   }
+  const filled = [...refusals.keys()].filter((name) => refusals.get(name) === undefined);
+  if (doubt !== undefined) await Promise.all(filled.map((name) => removeCustodians(parts, name)));
   return {
     missing,
     withdrawn: withdrawn.length,
