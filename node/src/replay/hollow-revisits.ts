@@ -1,15 +1,24 @@
 /** Finds the revisits that replay cannot show for lack of an original. Damaged files are reported elsewhere. */
+import { createHash } from "node:crypto";
+import { isDeepStrictEqual } from "node:util";
 import { type AccessScope, isVisible, scopeOf } from "../archive/catalog/access.ts";
 import type { RevisitCursor } from "../archive/catalog/revisits.ts";
 import { ruleSetOf } from "../archive/catalog/rule-set.ts";
 import type { StoredCapture } from "../archive/catalog/stored-capture.ts";
-import type { HollowRevisit, HollowRevisitService, HollowSummary } from "../archive/services/revisit-service.ts";
+import type { HollowRevisitService, HollowSummary } from "../archive/services/revisit-service.ts";
 import type { FileEvents } from "../archive/storage/file-events.ts";
 import { digestKey } from "../archive/warc/digest.ts";
 import { ALL_TIMES } from "../archive/withdrawals/hidden-captures.ts";
 import { isRedirect } from "../contract/is-redirect.ts";
 import type { CollectionConfig } from "../contract/settings/collections.ts";
 import { Scheduler } from "../platform/scheduling/scheduler.ts";
+import {
+  type HollowFindings,
+  type HollowSearch,
+  type KnownHollow,
+  readSearches,
+  saveSearches,
+} from "./hollow-searches.ts";
 import { nearest } from "./nearest.ts";
 import { EMPTY_DIGEST, originalLookUp, sameBytes } from "./raw-capture.ts";
 import { unlessDamaged } from "./record-copy.ts";
@@ -17,30 +26,29 @@ import type { RevisitParts } from "./usable-originals.ts";
 
 interface Parts extends RevisitParts {
   readonly fileEvents: Pick<FileEvents, "next">;
-}
-
-/** The last search of a collection, and the state that it saw. */
-interface Searched extends HollowSummary {
-  readonly fileEvent: Promise<void>;
-  readonly rules: string;
-  readonly withdrawnPages: unknown;
-  /** Both are sequence numbers. */
-  readonly lastWithdrawal: number | undefined;
-  readonly lastFile: number;
+  readonly dataDir: string;
 }
 
 const REVISITS_PER_PAGE = 500;
 const EXAMPLES = 20;
+/** This many hollow revisits of a collection are checked again when it gets a file. */
+const MAX_KNOWN = 200;
 const CHECK_MS = 60_000;
-/** A search is followed by a pause of this many times its duration. */
+/** After this long, a search saves its progress and pauses. */
+const STEP_MS = 3_000;
+/** A step is followed by a pause of this many times its duration. */
 const PAUSE_FACTOR = 20;
 /** Greater than the id of any capture. */
 const END_OF_FILE = 2 ** 52;
+const NOTHING: HollowFindings = { total: 0, latest: 0, known: [] };
 
 export class HollowRevisits implements HollowRevisitService {
   readonly name = "hollow revisits";
   readonly #parts: Parts;
-  readonly #searched = new Map<string, Searched>();
+  readonly #searches = new Map<string, HollowSearch>();
+  #saved: readonly HollowSearch[] = [];
+  /** The state of the archive for which all searches are complete. */
+  #completeFor: { readonly fileEvent: Promise<void>; readonly rules: string } | undefined;
   #scheduler: Scheduler | undefined;
 
   constructor(parts: Parts) {
@@ -48,6 +56,9 @@ export class HollowRevisits implements HollowRevisitService {
   }
 
   async start(): Promise<void> {
+    this.#saved = await readSearches(this.#parts.dataDir);
+    for (const search of this.#saved) this.#searches.set(search.collection, search);
+    this.#completeFor = undefined;
     this.#scheduler = new Scheduler({ schedule: {}, run: (signal) => this.#run(signal), onError: () => CHECK_MS });
     this.#scheduler.runBy(Date.now() + CHECK_MS);
     this.#scheduler.start();
@@ -58,27 +69,49 @@ export class HollowRevisits implements HollowRevisitService {
   }
 
   summaryOf(collection: string): HollowSummary | undefined {
-    return this.#searched.get(collection);
+    const search = this.#searches.get(collection);
+    if (search === undefined) return undefined;
+    const { total, latest, known } = search.reported;
+    return { total, latest, examples: known.slice(0, EXAMPLES).map(({ revisit }) => revisit) };
   }
 
   readonly page: HollowRevisitService["page"] = async (collection, after, signal) => {
-    const { index, collectionList, withdrawnPages } = this.#parts;
-    const config = collectionList.all().find(({ name }) => name === collection);
+    const config = this.#parts.collectionList.all().find(({ name }) => name === collection);
     if (config === undefined) return { captures: [], next: undefined };
-    // Captures under an embargo count, because they are shown later.
-    const scope = scopeOf({ ...config, embargoSeconds: 0 }, new Date(), withdrawnPages.hiddenIn(collection));
-    const query = { collection, digests: undefined, after, limit: REVISITS_PER_PAGE };
-    const { captures: revisits, next } = await index.read("revisits", query, signal);
-    const captures: HollowRevisit[] = [];
+    const { hollow, next } = await this.#page(this.#scopeOf(config), after, signal);
+    return { captures: hollow.map(({ revisit }) => revisit), next };
+  };
+
+  /** Captures under an embargo count, because they are shown later. */
+  #scopeOf(config: CollectionConfig): AccessScope {
+    return scopeOf({ ...config, embargoSeconds: 0 }, new Date(), this.#parts.withdrawnPages.hiddenIn(config.name));
+  }
+
+  async #page(
+    scope: AccessScope,
+    after: RevisitCursor | undefined,
+    signal: AbortSignal,
+  ): Promise<{ readonly hollow: readonly KnownHollow[]; readonly next: RevisitCursor | undefined }> {
+    const query = { collection: scope.name, digests: undefined, after, limit: REVISITS_PER_PAGE };
+    const { captures, next } = await this.#parts.index.read("revisits", query, signal);
+    return { hollow: await this.#hollowAmong(captures, scope, signal), next };
+  }
+
+  async #hollowAmong(
+    revisits: readonly StoredCapture[],
+    scope: AccessScope,
+    signal: AbortSignal,
+  ): Promise<readonly KnownHollow[]> {
+    const hollow: KnownHollow[] = [];
     for (const revisit of revisits) {
       if (!(await this.#isHollow(revisit, scope, signal))) continue;
-      const { url, urlkey, timestamp, hash: file } = revisit;
+      const { url, urlkey, timestamp, hash: file, place } = revisit;
       const last = { urlkey, at: ALL_TIMES.timeTo, fits: () => true, onlyBefore: true };
-      const isLatest = (await nearest(index, scope, last, signal))?.timestamp === timestamp;
-      captures.push({ url, timestamp, file, isLatest });
+      const isLatest = (await nearest(this.#parts.index, scope, last, signal))?.timestamp === timestamp;
+      hollow.push({ urlkey, offset: place.offset, revisit: { url, timestamp, file, isLatest } });
     }
-    return { captures, next };
-  };
+    return hollow;
+  }
 
   async #isHollow(revisit: StoredCapture, scope: AccessScope, signal: AbortSignal): Promise<boolean> {
     const { index, integrity } = this.#parts;
@@ -93,14 +126,18 @@ export class HollowRevisits implements HollowRevisitService {
 
   /** A mirror may hold only a part of its collection, and only the owner can repair it. */
   async #run(signal: AbortSignal): Promise<number> {
-    const { collectionList, logger } = this.#parts;
+    const { collectionList, withdrawnPages, fileEvents, logger } = this.#parts;
     const begunMs = performance.now();
+    const state = { fileEvent: fileEvents.next, rules: [collectionList.digest, withdrawnPages.digest, month()].join() };
+    // The catalog's threads stay idle while nothing changes.
+    if (this.#completeFor?.fileEvent === state.fileEvent && this.#completeFor.rules === state.rules) return CHECK_MS;
     const owned = collectionList.all().filter(({ mirror }) => mirror === undefined);
     const names = new Set(owned.map(({ name }) => name));
-    for (const name of this.#searched.keys()) if (!names.has(name)) this.#searched.delete(name);
+    for (const name of this.#searches.keys()) if (!names.has(name)) this.#searches.delete(name);
+    let complete = 0;
     for (const collection of owned) {
       try {
-        this.#searched.set(collection.name, await this.#searchIfChanged(collection, signal));
+        complete += Number(await this.#step(collection, begunMs + STEP_MS, signal));
       } catch (error) {
         signal.throwIfAborted();
         logger.warn(
@@ -109,40 +146,104 @@ export class HollowRevisits implements HollowRevisitService {
         );
       }
     }
+    const searches = [...this.#searches.values()];
+    if (!isDeepStrictEqual(searches, this.#saved)) await saveSearches(this.#parts.dataDir, searches);
+    this.#saved = searches;
+    this.#completeFor = complete === owned.length ? state : undefined;
     return Math.max(CHECK_MS, (performance.now() - begunMs) * PAUSE_FACTOR);
   }
 
-  async #searchIfChanged(config: CollectionConfig, signal: AbortSignal): Promise<Searched> {
-    const { index, fileEvents } = this.#parts;
-    const { name: collection, exclude, visibilityRules } = config;
-    const now = new Date();
-    const rules = JSON.stringify([exclude, visibilityRules, ruleSetOf(config, now).isMoving && now.toDateString()]);
-    const withdrawnPages = this.#parts.withdrawnPages.hiddenIn(collection)?.ranges();
-    const fileEvent = fileEvents.next;
-    const before = this.#searched.get(collection);
-    const hidesSame = before?.rules === rules && before.withdrawnPages === withdrawnPages;
-    // The catalog's threads stay idle while nothing changes.
-    if (hidesSame && before.fileEvent === fileEvent) return before;
-    const lastWithdrawal = (await index.read("lastWithdrawn", collection, signal))?.sequence;
-    const lastFile = (await index.read("blobs", { collection, before: undefined, limit: 1 }, signal))[0]?.sequence ?? 0;
-    const state = { fileEvent, rules, withdrawnPages, lastWithdrawal, lastFile };
-    const hasLostNothing = hidesSame && before.lastWithdrawal === lastWithdrawal;
-    if (hasLostNothing && before.lastFile === lastFile) return { ...before, ...state };
-    // New files can repair earlier revisits, but never break them.
-    const after = hasLostNothing && before.total === 0 ? { file: before.lastFile, id: END_OF_FILE } : undefined;
-    return { ...(await this.#search(collection, after, signal)), ...state };
+  /** @returns whether the search has reached the end of the collection */
+  async #step(config: CollectionConfig, untilMs: number, signal: AbortSignal): Promise<boolean> {
+    const { name } = config;
+    const lastFile = await this.#lastFile(name, signal);
+    if (lastFile === undefined) {
+      this.#searches.delete(name);
+      return true;
+    }
+    const search = await this.#resumed(config, lastFile, signal);
+    this.#searches.set(name, search);
+    const scope = this.#scopeOf(config);
+    do {
+      const end = (await this.#lastFile(name, signal))?.sequence ?? 0;
+      const { hollow, next } = await this.#page(scope, search.after, signal);
+      // The page may include a file that has just arrived, which would then be counted twice.
+      if (next === undefined && (await this.#lastFile(name, signal))?.sequence !== end) return false;
+      search.found = withMore(search.found, hollow);
+      search.after = next === undefined ? { file: end, id: END_OF_FILE } : { ...next };
+      if (next === undefined) {
+        search.reported = search.found;
+        return true;
+      }
+    } while (performance.now() < untilMs);
+    return false;
   }
 
-  async #search(collection: string, start: RevisitCursor | undefined, signal: AbortSignal): Promise<HollowSummary> {
-    let [total, latest, after] = [0, 0, start];
-    let examples: readonly HollowRevisit[] = [];
-    do {
-      const { captures, next } = await this.page(collection, after, signal);
-      total += captures.length;
-      latest += captures.filter(({ isLatest }) => isLatest).length;
-      examples = [...examples, ...captures].sort((a, b) => Number(b.isLatest) - Number(a.isLatest)).slice(0, EXAMPLES);
-      after = next;
-    } while (after !== undefined);
-    return { total, latest, examples };
+  async #lastFile(collection: string, signal: AbortSignal): Promise<HollowSearch["lastFile"] | undefined> {
+    const [last] = await this.#parts.index.read("blobs", { collection, before: undefined, limit: 1 }, signal);
+    return last && { sequence: last.sequence, hash: last.hash };
   }
+
+  /** A copy of the collection's search, or a new one if its findings are no longer valid. */
+  async #resumed(
+    config: CollectionConfig,
+    lastFile: HollowSearch["lastFile"],
+    signal: AbortSignal,
+  ): Promise<HollowSearch> {
+    const { name: collection } = config;
+    const before = this.#searches.get(collection);
+    const losses = await this.#lossesOf(config, signal);
+    const reported = before?.reported ?? NOTHING;
+    const anew = { collection, losses, lastFile, after: { file: 0, id: END_OF_FILE }, found: NOTHING, reported };
+    if (before === undefined || before.losses !== losses) return anew;
+    if (isDeepStrictEqual(before.lastFile, lastFile)) return { ...before };
+    // After a restore, the same numbers may refer to other files.
+    const { hash, sequence } = before.lastFile;
+    if ((await this.#parts.index.read("sequenceOf", { collection, hash }, signal)) !== sequence) return anew;
+    const found = await this.#checkedAgain(before.found, this.#scopeOf(config), signal);
+    // Nothing is reported without an example that proves it.
+    const isProven = found.latest > 0 ? latestAmong(found.known) > 0 : found.total === 0 || found.known.length > 0;
+    return isProven ? { ...before, lastFile, found } : anew;
+  }
+
+  async #lossesOf(config: CollectionConfig, signal: AbortSignal): Promise<string> {
+    const { index, withdrawnPages } = this.#parts;
+    const { name, exclude, visibilityRules } = config;
+    const { isMoving } = ruleSetOf({ ...config, embargoSeconds: 0 }, new Date());
+    const pages = (withdrawnPages.hiddenIn(name)?.ranges() ?? []).map((range) => JSON.stringify(range)).sort();
+    const last = await index.read("lastWithdrawn", name, signal);
+    const losses = [exclude, visibilityRules, isMoving && month(), pages, last?.sequence, last?.hash];
+    return createHash("sha256").update(JSON.stringify(losses)).digest("hex");
+  }
+
+  /** New files can repair earlier revisits, but never break them. */
+  async #checkedAgain(
+    { total, latest, known }: HollowFindings,
+    scope: AccessScope,
+    signal: AbortSignal,
+  ): Promise<HollowFindings> {
+    const revisits: StoredCapture[] = [];
+    for (const { urlkey, offset, revisit } of known) {
+      const fits = ({ type, hash, place }: StoredCapture): boolean =>
+        type === "revisit" && hash === revisit.file && place.offset === offset;
+      const found = await nearest(
+        this.#parts.index,
+        scope,
+        { urlkey, at: revisit.timestamp, fits, onlyBefore: true },
+        signal,
+      );
+      if (found !== undefined) revisits.push(found);
+    }
+    const others: HollowFindings = { total: total - known.length, latest: latest - latestAmong(known), known: [] };
+    return withMore(others, await this.#hollowAmong(revisits, scope, signal));
+  }
+}
+
+const month = (): string => new Date().toISOString().slice(0, "YYYY-MM".length);
+
+const latestAmong = (hollow: readonly KnownHollow[]): number => hollow.filter(({ revisit }) => revisit.isLatest).length;
+
+function withMore({ total, latest, known }: HollowFindings, more: readonly KnownHollow[]): HollowFindings {
+  const all = [...known, ...more].sort((a, b) => Number(b.revisit.isLatest) - Number(a.revisit.isLatest));
+  return { total: total + more.length, latest: latest + latestAmong(more), known: all.slice(0, MAX_KNOWN) };
 }

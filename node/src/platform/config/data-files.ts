@@ -84,6 +84,12 @@ export const FILE_STATES = {
     keep: "cache",
     contents: "MD5 and SHA-1 of [listed files](../read/export.md#wasapi)",
   }),
+  hollowRevisits: defineState({
+    file: "hollow-revisits.json",
+    keep: "cache",
+    contents:
+      "the progress of the search for [revisits without content](../understand/crawler.md#revisits-without-content)",
+  }),
   lists: defineState({
     file: "lists/",
     keep: "cache",

@@ -336,6 +336,7 @@ export function openArchive(parts: ArchiveParts): Archive {
       fullText.searchable(await index.read("lastSequence", undefined as never, signal), signal),
     count: (signal) => index.read("count", undefined as never, signal),
     services: createServices(scopes, {
+      dataDir: config.dataDir,
       blobs,
       room,
       index,

@@ -78,6 +78,7 @@ import type { FullText } from "./full-text.ts";
 import { sharedJournal } from "./shared-journal.ts";
 
 export interface Engines extends FileEngines {
+  readonly dataDir: string;
   readonly room: Room;
   readonly fileEvents: FileEvents;
   readonly lost: LostObjects;

@@ -1,0 +1,42 @@
+/** Keeps the progress and the findings of the search for hollow revisits across restarts. */
+import Type, { type Static } from "typebox";
+import { dataFiles } from "../platform/config/data-files.ts";
+import { readIfExists, writeDurably } from "../platform/files/durable-file.ts";
+import { lazyValidator } from "../platform/lazy-validator.ts";
+
+const KNOWN = Type.Object({
+  urlkey: Type.String(),
+  offset: Type.Number(),
+  revisit: Type.Object({ url: Type.String(), timestamp: Type.String(), file: Type.String(), isLatest: Type.Boolean() }),
+});
+const FINDINGS = Type.Object({ total: Type.Number(), latest: Type.Number(), known: Type.Array(KNOWN) });
+const SEARCH = Type.Object({
+  collection: Type.String(),
+  /** A digest of the collection's rules and withdrawals. */
+  losses: Type.String(),
+  /** The newest file when the known revisits were last checked. */
+  lastFile: Type.Object({ sequence: Type.Number(), hash: Type.String() }),
+  after: Type.Object({ file: Type.Number(), id: Type.Number() }),
+  found: FINDINGS,
+  /** From when a search last reached the end of the collection. */
+  reported: FINDINGS,
+});
+const isSearches = lazyValidator(Type.Array(SEARCH));
+
+export type KnownHollow = Static<typeof KNOWN>;
+export type HollowFindings = Static<typeof FINDINGS>;
+export type HollowSearch = Static<typeof SEARCH>;
+
+export async function readSearches(dataDir: string): Promise<readonly HollowSearch[]> {
+  try {
+    const saved: unknown = JSON.parse((await readIfExists(dataFiles(dataDir).hollowRevisits)) ?? "[]");
+    return isSearches(saved) ? saved : [];
+  } catch {
+    // The collections are searched again.
+    return [];
+  }
+}
+
+export function saveSearches(dataDir: string, searches: readonly HollowSearch[]): Promise<void> {
+  return writeDurably(dataFiles(dataDir).hollowRevisits, JSON.stringify(searches));
+}
