@@ -2,8 +2,9 @@
 import { createHash } from "node:crypto";
 import { recordTimestamp } from "../archive/captures/record-date.ts";
 import { surt } from "../archive/captures/surt.ts";
-import { hiddenRangesOf, isShownWhenever, type SeenCapture, scopeOf } from "../archive/catalog/access.ts";
+import { isShownWhenever, type SeenCapture } from "../archive/catalog/access.ts";
 import type { CaptureIndex } from "../archive/catalog/capture-index.ts";
+import { ruleSetOf } from "../archive/catalog/rule-set.ts";
 import type { StoredCapture } from "../archive/catalog/stored-capture.ts";
 import type { CollectionList } from "../archive/collections/collection-list.ts";
 import type { FileIntegrity } from "../archive/integrity/file-integrity.ts";
@@ -44,7 +45,7 @@ export class UsableOriginals implements OriginalService {
   readonly #parts: RevisitParts;
   /** Until when each file is avoided, by hash. */
   readonly #avoided = new RecentValues<number>(CACHE_BYTES);
-  /** Results of `#isKeptFromHolders`, by file, restrictions and minute. */
+  /** Results of `#isKeptFromHolders`, by file and restrictions. */
   readonly #keptFromHolders = new RecentValues<boolean>(CACHE_BYTES);
 
   constructor(parts: RevisitParts) {
@@ -54,7 +55,10 @@ export class UsableOriginals implements OriginalService {
   readonly originalFor: OriginalService["originalFor"] = async (revisit) => {
     const { candidate, crawl } = revisit;
     if (candidate !== undefined && this.#isShown(seenAs(candidate), revisit)) {
-      if (candidate.isPending) return candidate;
+      if (candidate.isPending) {
+        const isKept = revisit.isInSameFile !== true && (await this.#isKeptFromHolders(undefined, revisit));
+        if (!isKept) return candidate;
+      }
       const { urlkey, timestamp } = seenAs(candidate);
       const named = await this.#sameContent(revisit, urlkey, timestamp);
       if ((await this.#firstIntact(named, revisit)) !== undefined) return candidate;
@@ -88,22 +92,26 @@ export class UsableOriginals implements OriginalService {
   }
 
   /**
-   * Only custodians get a file with hidden captures, so other holders lack all its originals. Restrictions that also cover
-   * new captures do not count: they can affect the file of every run, and nothing would be deduplicated any more.
+   * Only custodians get a file with hidden captures, so other holders lack all its originals, and any collection may get such
+   * holders later. A plain embargo does not count, because it releases earlier files first.
+   *
+   * @param hash - absent: the catalog does not have the file yet, so it may contain anything
    */
-  async #isKeptFromHolders(hash: string, revisit: PlannedRevisit): Promise<boolean> {
+  async #isKeptFromHolders(hash: string | undefined, { collection }: PlannedRevisit): Promise<boolean> {
     const { index, collectionList, withdrawnPages } = this.#parts;
-    const { collection } = revisit;
-    const { timestamp } = seenAs(revisit);
-    const key = [collection, hash, collectionList.digest, withdrawnPages.digest, timestamp.slice(0, -2)].join(" ");
+    const key = [collection, hash, collectionList.digest, withdrawnPages.digest].join(" ");
     const known = this.#keptFromHolders.get(key);
     if (known !== undefined) return known;
     const config = collectionList.all().find(({ name }) => name === collection);
     if (config === undefined) return true;
-    const hidden = hiddenRangesOf(scopeOf(config, new Date(), withdrawnPages.hiddenIn(collection)));
-    const captures = hidden.filter(({ timeTo }) => timeTo < timestamp);
-    const query = { collection, hashes: [hash], captures };
-    const isKept = captures.length > 0 && (await index.read("filesWithCaptures", query)).length > 0;
+    const rules = ruleSetOf(config, new Date());
+    // What such rules hide today does not tell which files are refused later.
+    if (rules.isMoving) return true;
+    const captures = [...rules.ranges(), ...(withdrawnPages.hiddenIn(collection)?.ranges() ?? [])];
+    if (captures.length === 0) return false;
+    const isKept =
+      hash === undefined ||
+      (await index.read("filesWithCaptures", { collection, hashes: [hash], captures })).length > 0;
     this.#keptFromHolders.set(key, isKept);
     return isKept;
   }

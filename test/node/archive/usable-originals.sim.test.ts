@@ -51,3 +51,31 @@ test("an original has all of the content, and is a search result only for anothe
   expect(await isUsable("results", { more: ofResults })).toBe(false);
   expect(await isUsable("same-results", { more: ofResults, isResults: true })).toBe(true);
 });
+
+test.for([
+  [[], { same: true, pending: true, stored: true }],
+  [["exclude town.example/other"], { same: true, pending: false, stored: true }],
+  [["exclude town.example/beside"], { same: true, pending: false, stored: false }],
+  [["exclude town.example/beside older=50y"], { same: true, pending: false, stored: false }],
+] as const)("with %j, the files that may have an original are %j", async ([rules, expected]) => {
+  await using cleanUp = new AsyncDisposableStack();
+  const collection = { ...DEFAULT_COLLECTION, visibilityRules: [...rules], embargoSeconds: 20 * YEAR };
+  const archive = await startedArchive(configOf(cleanUp.use(await tempDir("originals")).path, [collection]));
+  cleanUp.defer(() => archive.stop(AbortSignal.timeout(60_000)));
+  const [url, date] = ["http://town.example/hall", "2026-01-02T03:04:05Z"];
+  const digest = sha1Field(hash("sha1", "hall", "buffer"));
+  const isUsable = async (isPending: boolean, isInSameFile: boolean) => {
+    const revisit = { collection: "default", url, date, digest, isResults: false, isInSameFile };
+    return (
+      (await archive.services.originals.originalFor({ ...revisit, candidate: { url, date, isPending } })) !== undefined
+    );
+  };
+  const [same, pending] = [await isUsable(true, true), await isUsable(true, false)];
+  const record = { date, fields: { "WARC-Payload-Digest": digest }, block: httpResponse({ body: "hall" }) };
+  await storeFile(
+    archive,
+    "default",
+    gzipEach([url, "http://town.example/beside"].map((uri) => warcRecord({ uri, ...record }))),
+  );
+  expect({ same, pending, stored: await isUsable(false, false) }).toEqual(expected);
+});

@@ -19,6 +19,15 @@ type Path = keyof typeof PAGES;
 const PATHS = Object.keys(PAGES) as Path[];
 const EVERYTHING = ["/", "/a", "/last"];
 
+const untilOver = (archive: MirrorArchive, id: string) =>
+  archive.until("the run", async () => (await archive.place.ask("crawl-status", { id })).isOver);
+
+async function repeatChanges(archive: MirrorArchive, id: string): Promise<void> {
+  await world.pass("2s");
+  expect((await archive.api.send("POST", `/api/v1/crawls/${id}/repeat`, { onlyChanges: true })).status).toBe(200);
+  await untilOver(archive, id);
+}
+
 /** An archive with the first run of a crawl. */
 async function crawled(cleanUp: AsyncDisposableStack) {
   const { archive } = await MirrorArchive.startAll(cleanUp, "archive");
@@ -34,7 +43,7 @@ async function crawled(cleanUp: AsyncDisposableStack) {
   );
   const ask = archive.place.ask.bind(archive.place);
   const { id } = await ask("crawl-create", { seed: `${site.url}/`, scope: "Host" });
-  const ended = () => archive.until("the run", async () => (await ask("crawl-status", { id })).isOver);
+  const ended = () => untilOver(archive, id);
   await ended();
   const [hash = ""] = await archive.api.hashes();
   const latest = async (path: Path) => {
@@ -56,8 +65,7 @@ async function crawled(cleanUp: AsyncDisposableStack) {
     return full;
   };
   const repeat = async (paths = PATHS) => {
-    await world.pass("2s");
-    expect((await archive.api.send("POST", `/api/v1/crawls/${id}/repeat`, { onlyChanges: true })).status).toBe(200);
+    await repeatChanges(archive, id);
     return stored(paths);
   };
   const { dataDir } = archive.node;
@@ -122,9 +130,64 @@ test("a page never refers to a withdrawn one, not even within a run", async () =
   await using cleanUp = new AsyncDisposableStack();
   const { ask, id, site, repeat, stored } = await crawled(cleanUp);
   await ask("withdraw-page", { collection, address: `${site.url}/a`, reason: "order" });
-  expect(await repeat(["/", "/copy"])).toEqual(["/copy"]);
+  expect(await repeat(["/", "/copy"])).toEqual(["/", "/copy"]);
   await ask("crawl-repeat", { id });
   expect(await stored(["/copy"])).toEqual(["/copy"]);
+});
+
+test("a holder that is refused the first run's file can open the next run", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { owner, holder } = await MirrorArchive.startAll(cleanUp, "owner", "holder");
+  const pages = { "/": '<p>Choir <a href="/gone">gone</a>', "/gone": "<p>Basses", "/a": PAGES["/a"] };
+  let home = pages["/"];
+  const site = cleanUp.use(
+    await startWebsite({
+      ...pages,
+      "/": (_request, response) =>
+        void response.writeHead(200, { "content-type": "text/html" }).end(`${home} <a href="/a">a</a>`),
+    }),
+  );
+  const { id } = await owner.place.ask("crawl-create", { seed: `${site.url}/`, scope: "Host" });
+  await untilOver(owner, id);
+  await owner.place.ask("withdraw-page", { collection, address: `${site.url}/gone`, reason: "order" });
+  home = "<p>Choir";
+  await repeatChanges(owner, id);
+  await holder.addMirror("choir", owner, { collection });
+  await holder.untilShown("choir", `${site.url}/`);
+  const { text } = await holder.api.get(`/choir/cdx?output=json&url=${site.url}/a`);
+  expect(text.trim().split("\n")).toHaveLength(1);
+  const { timestamp } = JSON.parse(text) as { timestamp: string };
+  expect(await holder.api.get(`/choir/${timestamp}id_/${site.url}/a`)).toMatchObject({
+    status: 200,
+    text: pages["/a"],
+  });
+});
+
+test("an erased entry of a feed is not reported as captured, and returns with a full run", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { archive } = await MirrorArchive.startAll(cleanUp, "archive");
+  const site = cleanUp.use(
+    await startWebsite({
+      "/a": PAGES["/a"],
+      "/feed": ({ headers }, response) =>
+        void response
+          .writeHead(200, { "content-type": "application/rss+xml" })
+          .end(`<rss><channel><item><link>http://${headers.host}/a</link></item></channel></rss>`),
+    }),
+  );
+  const { id } = await archive.place.ask("crawl-create", { seed: `${site.url}/feed`, scope: "Page" });
+  const result = async () => {
+    await untilOver(archive, id);
+    const { pages } = await archive.place.ask("crawl-status", { id });
+    return { pages, hasEntry: await archive.shows(collection, `${site.url}/a`) };
+  };
+  expect(await result()).toEqual({ pages: 2, hasEntry: true });
+  for (const hash of await archive.api.hashes()) await archive.api.withdraw(hash);
+  await repeatChanges(archive, id);
+  expect(await result()).toEqual({ pages: 1, hasEntry: false });
+  expect((await archive.api.get(`/default/cdx?url=${site.url}/feed`)).text).toContain("application/rss+xml");
+  await archive.place.ask("crawl-repeat", { id });
+  expect(await result()).toEqual({ pages: 2, hasEntry: true });
 });
 
 test("pages whose originals are erased during the run are fetched again", async () => {

@@ -21,6 +21,8 @@ export interface PlannedRevisit {
   readonly isResults: boolean;
   /** Where the crawl last saw this content. `isPending`: in a file that the crawl has not handed over yet. */
   readonly candidate?: (OriginalRef & { readonly isPending: boolean }) | undefined;
+  /** The revisit goes into the file of the candidate, so nobody gets one without the other. */
+  readonly isInSameFile?: boolean;
   /** If the candidate is unusable, the captures of the URL in the files of this crawl are tried. */
   readonly crawl?: string | undefined;
 }
@@ -44,6 +46,7 @@ export interface HollowRevisit {
   readonly isLatest: boolean;
 }
 
+/** If there are very many, the numbers may include some that later files have repaired. */
 export interface HollowSummary {
   readonly total: number;
   /** How many are the latest capture of their URL. */

@@ -48,8 +48,11 @@ export class RunOriginals {
     this.#parts = parts;
   }
 
-  /** @returns `undefined` if the response has to be stored in full */
-  async revisitFor(page: FetchedPage): Promise<Revisit | undefined> {
+  /**
+   * @param openFile - the name of the file that will get the record, if it is known
+   * @returns `undefined` if the response has to be stored in full
+   */
+  async revisitFor(page: FetchedPage, openFile: string | undefined): Promise<Revisit | undefined> {
     const { archive, frontier } = this.#parts;
     const { name, collection, campaign, isFull, round } = this.#config;
     if (archive === undefined || page.isCut || page.body.size === 0) return undefined;
@@ -58,7 +61,8 @@ export class RunOriginals {
     const crawl = campaign !== undefined || isFull === true || round === 1 ? undefined : name;
     if (known === undefined && crawl === undefined) return undefined;
     const content = { digest: sha1Field(page.payloadSha1), isResults: page.isResults === true };
-    const planned = { collection, url: page.url, date: page.date.toISOString(), ...content };
+    const isInSameFile = openFile !== undefined && known?.file === openFile;
+    const planned = { collection, url: page.url, date: page.date.toISOString(), isInSameFile, ...content };
     try {
       this.#lossVersion ??= await archive.lossVersion(collection);
       const lossVersion = this.#lossVersion;

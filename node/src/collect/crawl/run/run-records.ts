@@ -27,6 +27,8 @@ export class RunRecords {
   /** `undefined` when the crawl uses no saved session. */
   readonly secrets: SecretMasker | undefined;
   #fileSinceMs = 0;
+  /** How many calls wait for the writer to finish its file. */
+  #finishing = 0;
 
   constructor(config: CrawlTask, parts: RunRecordsParts) {
     this.#config = config;
@@ -39,7 +41,12 @@ export class RunRecords {
   /** Makes everything that was fetched so far available to the archive. @throws file system errors */
   async finishFile(): Promise<void> {
     if (await this.#originals.requeueHollow()) this.#parts.requeued?.();
-    await this.#writer.finish();
+    this.#finishing += 1;
+    try {
+      await this.#writer.finish();
+    } finally {
+      this.#finishing -= 1;
+    }
     this.#parts.frontier.noteFile(this.#writer.open);
   }
 
@@ -52,7 +59,10 @@ export class RunRecords {
   async record(page: FetchedPage, browser?: BrowserSettings): Promise<readonly string[]> {
     await using anonymous = this.secrets && (await redactPage(page, this.secrets, this.#parts.folder));
     const stored = anonymous ?? page;
-    const revisit = await this.#originals.revisitFor(stored);
+    const openFile = this.#writer.open?.name;
+    const found = await this.#originals.revisitFor(stored, openFile);
+    const isStillOpen = this.#finishing === 0 && this.#writer.open?.name === openFile;
+    const revisit = found?.planned.isInSameFile === true && !isStillOpen ? undefined : found;
     const files = await this.write(recordsOf(stored, revisit?.original, browser));
     const own = { digest: payloadKey(stored), url: stored.url, date: stored.date.toISOString(), file: files[0] };
     if (!stored.isCut) this.#originals.note(page, { revisit, original: revisit?.original ?? own });
