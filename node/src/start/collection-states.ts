@@ -1,5 +1,7 @@
 /** Tells the operator what each collection holds, whether its entry is in effect, and what needs attention. Pure. */
 import type { CollectionTotals } from "../archive/collections/collection-totals.ts";
+import { areRulesInDoubt } from "../archive/lifecycle/closing-reasons.ts";
+import type { Lifecycle } from "../archive/lifecycle/describe-collection.ts";
 import type { Settings } from "../archive/settings/settings.ts";
 import { PROBLEM_KINDS, type ProblemSummary, SUMMARY_LIMITS } from "../contract/archive-problems.ts";
 import { type CollectionReport, COLLECTIONS_REPORT_LIMITS as LIMITS } from "../contract/collections-report.ts";
@@ -7,12 +9,12 @@ import type { CopySummary } from "../contract/copy-map.ts";
 import { NAME } from "../contract/settings/fields.ts";
 
 export interface CollectionFacts {
-  readonly settings: Pick<Settings, "entries" | "get" | "of" | "problems" | "reserved">;
+  readonly settings: Pick<Settings, "entries" | "get" | "of" | "problems">;
   /** `undefined` until they have been counted. */
   readonly totals: ReadonlyMap<string, CollectionTotals> | undefined;
   readonly copies: readonly CopySummary[];
   readonly problems: ReadonlyMap<string, readonly ProblemSummary[]>;
-  readonly isClosed: (name: string) => boolean;
+  readonly lifecycleOf: (name: string) => Lifecycle;
   readonly inheritedOf: (name: string) => string | undefined;
 }
 
@@ -30,15 +32,13 @@ export function collectionStates(facts: CollectionFacts): CollectionReport[] {
     ...[...invalid.values()].flat().flatMap(({ kind, key }) => (kind === "collections" ? key : [])),
   ];
   const entries = settings.entries("collections");
-  const undeclared = [...(totals?.keys() ?? [])].filter(
-    (name) => !settings.get("collections", name) && !settings.reserved("collections").has(name),
-  );
+  const undeclared = [...(totals?.keys() ?? [])].filter((name) => facts.lifecycleOf(name).is === "absent");
   const names = new Set([...written, ...undeclared, ...entries.map(({ key }) => key)]);
   const copiesOf = new Map(facts.copies.map((summary) => [summary.collection, summary]));
 
   const stateOf = (name: string): string => {
     if (settings.get("collections", name) === undefined) return written.includes(name) ? "Refused" : "Hidden";
-    return facts.isClosed(name) ? "Closed" : "Active";
+    return areRulesInDoubt(facts.lifecycleOf(name).reasons) ? "Closed" : "Active";
   };
   const reportOf = (name: string): CollectionReport => {
     const owner = settings.get("collections", name)?.owner;

@@ -8,14 +8,11 @@ import { type CollectionCosts, costsOf } from "../../contract/collection-costs.t
 import {
   CLOSED_RULES,
   type CollectionRules,
-  DELETED_COLLECTION,
   fromStoredRules,
   rulesOf,
   storedRules,
   stricterRules,
   tightened,
-  trashedCollection,
-  trashedIn,
 } from "../../contract/collection-rules.ts";
 import {
   type CollectionDescription,
@@ -24,7 +21,6 @@ import {
 } from "../../contract/collection-settings.ts";
 import { type Custody, custodyOf } from "../../contract/custody.ts";
 import { literalId } from "../../contract/present-id.ts";
-import { membersOf } from "../../contract/settings/accept-entries.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { COLLECTIONS, CollectionConfigSchema, DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
@@ -36,6 +32,16 @@ import { type Explanation, explainVisibility } from "../catalog/access.ts";
 import { ruleSetOf } from "../catalog/rule-set.ts";
 import type { CachedEdits, EditService } from "../edits/edits.ts";
 import { AccessError } from "../errors.ts";
+import { areRulesInDoubt } from "../lifecycle/closing-reasons.ts";
+import {
+  type CollectionState,
+  collectionLifecycle,
+  describeCollection,
+  type Lifecycle,
+  type StoredCollection,
+} from "../lifecycle/describe-collection.ts";
+import { decodeEntry, encodeEntry, withErasedSettings } from "../lifecycle/stored-entry.ts";
+import type { MirrorState } from "../lifecycle/stored-mirror.ts";
 import type { Settings } from "../settings/settings.ts";
 import { editOf } from "../settings/user-entries.ts";
 import type { Hiding } from "../withdrawals/hidden-captures.ts";
@@ -73,19 +79,25 @@ export class CollectionList {
   readonly erasing = new Semaphore();
   readonly #settings: Settings;
   readonly #edits: Pick<EditService, "write" | "presentId">;
+  readonly #mirrorOf: (name: string) => MirrorState | undefined;
   readonly #descriptions: CachedEdits;
   readonly #stored: CachedEdits;
   #trashed: { readonly of?: ReadonlySet<string>; readonly list: readonly TrashedCollection[] } = { list: [] };
   #digest = { of: [] as readonly CollectionConfig[], text: "" };
 
   /** @param edits - of an archive that has not started */
-  constructor(settings: Settings, edits: Pick<EditService, "write" | "get" | "cached" | "presentId">) {
+  constructor(
+    settings: Settings,
+    edits: Pick<EditService, "write" | "get" | "cached" | "presentId">,
+    mirrorOf: (name: string) => MirrorState | undefined,
+  ) {
     this.images = new CollectionImages(edits);
     this.publicNames = new PublicNames(settings, edits);
     this.overrides = new CollectionOverrides(settings, edits);
     this.handovers = new CollectionHandovers(edits);
     this.#settings = settings;
     this.#edits = edits;
+    this.#mirrorOf = mirrorOf;
     this.#descriptions = edits.cached(DESCRIPTION);
     this.#stored = edits.cached(COLLECTIONS.editKind);
   }
@@ -160,9 +172,42 @@ export class CollectionList {
     return this.#settings.reserved("collections").has(name) || this.publicNames.collectionOf(name) !== undefined;
   }
 
-  /** Whether it is deleted, and not in the trash. */
+  stateOf(name: string): CollectionState {
+    return describeCollection({ ...this.#storedAbout(name), handover: this.handovers.of(name) });
+  }
+
+  /** The lifecycle alone is cheaper than `stateOf`, which validates the stored handover. */
+  lifecycleOf(name: string): Lifecycle {
+    return collectionLifecycle(this.#storedAbout(name));
+  }
+
+  #storedAbout(name: string): Omit<StoredCollection, "handover"> {
+    const hasTombstone = this.#settings.reserved("collections").has(name);
+    return {
+      entry: this.#settings.get("collections", name)?.value,
+      hasTombstone,
+      trashedAt: hasTombstone ? this.trashed().find((one) => one.name === name)?.deletedAt : undefined,
+      marks: this.overrides.marks.reasonsOf(name),
+      mirror: this.#mirrorOf(name),
+    };
+  }
+
+  isTrashed(name: string): boolean {
+    return this.lifecycleOf(name).is === "trashed";
+  }
+
   isErased(name: string): boolean {
-    return this.#settings.reserved("collections").has(name) && !this.isTrashed(name);
+    return this.lifecycleOf(name).is === "erased";
+  }
+
+  isTrashedOrErased(name: string): boolean {
+    const { is } = this.lifecycleOf(name);
+    return is === "trashed" || is === "erased";
+  }
+
+  /** Whether the collection's latest rules may be lost. That can also be true after its deletion. */
+  isInDoubt(name: string): boolean {
+    return areRulesInDoubt(this.lifecycleOf(name).reasons);
   }
 
   trashed(): readonly TrashedCollection[] {
@@ -172,10 +217,6 @@ export class CollectionList {
       this.#trashed = { of: deleted, list };
     }
     return this.#trashed.list;
-  }
-
-  isTrashed(name: string): boolean {
-    return this.trashed().some((collection) => collection.name === name);
   }
 
   /** Those in the trash show nothing. Decisions about the answers of peers need `HiddenCollections`. */
@@ -203,17 +244,15 @@ export class CollectionList {
 
   /** Removes a collection of users from the list, and keeps all that it has. @throws {StorageError} */
   async moveToTrash(collection: CollectionConfig, author: string): Promise<void> {
-    const trashed = { deletedAt: wholeSeconds(new Date()), stored: storedRules(this.asWritten(collection)) };
-    await this.#edits.write({
-      ...editOf("collections", collection.name, null, author),
-      value: trashedCollection(trashed),
-    });
+    const stored = storedRules(this.asWritten(collection));
+    const value = encodeEntry({ is: "trashed", trashedAt: wholeSeconds(new Date()), stored });
+    await this.#edits.write({ ...editOf("collections", collection.name, null, author), value });
   }
 
   /** @returns false if it is not in the trash @throws {StorageError} */
   async restore(name: string): Promise<boolean> {
     using _turn = await this.erasing.acquire(name);
-    const trashed = trashedIn(this.#stored.get(name)?.value);
+    const trashed = this.#inTrash(name);
     if (trashed === undefined) return false;
     await this.#edits.write({ ...editOf("collections", name, null, ""), value: trashed.stored });
     return true;
@@ -231,27 +270,32 @@ export class CollectionList {
    */
   async eraseFromTrash(name: string, author: string, deletedAt?: string): Promise<boolean> {
     using _turn = await this.erasing.acquire(name);
-    const trashed = trashedIn(this.#stored.get(name)?.value);
-    if (trashed === undefined || (deletedAt ?? trashed.deletedAt) !== trashed.deletedAt) return false;
+    const trashed = this.#inTrash(name);
+    if (trashed === undefined || (deletedAt ?? trashed.trashedAt) !== trashed.trashedAt) return false;
     await this.#erase(name, author);
     return true;
+  }
+
+  #inTrash(name: string): { readonly stored: unknown; readonly trashedAt: string } | undefined {
+    const entry = decodeEntry(this.#stored.get(name)?.value);
+    return entry.is === "trashed" ? entry : undefined;
   }
 
   async #erase(name: string, author: string): Promise<void> {
     this.#settings.checkOwner("collections", name);
     const entry = this.#settings.get("collections", name)?.value;
-    const trashed = trashedIn(this.#stored.get(name)?.value);
+    const trashed = this.#inTrash(name);
     const stored = entry ? storedRules(this.asWritten(entry)) : trashed?.stored;
     const isFeatured = this.descriptionOf(name).isFeatured === true;
-    const erased = { stored, isFeatured, ...(trashed && { trashedAt: trashed.deletedAt }) };
-    const value = { ...DELETED_COLLECTION, ...(stored !== undefined && { erased }) };
+    const value = encodeEntry({ is: "erased", stored, isFeatured, trashedAt: trashed?.trashedAt });
     await this.#edits.write({ ...editOf("collections", name, null, author), value });
   }
 
   /** The last settings of an erased collection. Its record for mirrors lacks some, and may be older. */
   beforeErasure(name: string): { readonly entry: ReturnType<typeof fromStoredRules>; readonly isFeatured: boolean } {
-    const { stored, isFeatured } = membersOf(membersOf(this.#stored.get(name)?.value)["erased"]);
-    return { entry: fromStoredRules(stored), isFeatured: isFeatured === true };
+    const last = decodeEntry(this.#stored.get(name)?.value);
+    if (last.is !== "erased") return { entry: undefined, isFeatured: false };
+    return { entry: fromStoredRules(last.stored), isFeatured: last.isFeatured };
   }
 
   /** Adds restrictions to `beforeErasure`. The time of the erasure stays. Hold `erasing`. @throws {StorageError} */
@@ -259,15 +303,14 @@ export class CollectionList {
     const [edit, { entry }] = [this.#stored.get(name), this.beforeErasure(name)];
     const stricter = entry === undefined ? required : tightened(entry, required, this.#edits.presentId);
     if (edit === undefined || stricter === undefined) return;
-    const erased = { ...membersOf(membersOf(edit.value)["erased"]), stored: storedRules(stricter) };
-    await this.#edits.write({ ...edit, value: { ...DELETED_COLLECTION, erased } });
+    await this.#edits.write({ ...edit, value: withErasedSettings(edit.value, storedRules(stricter)) });
   }
 
   /** Since when an erased collection has been out of the list, also in the trash. RFC 3339. */
   absentSince(name: string): string {
     const { value, editedAt = 0 } = this.#stored.get(name) ?? {};
-    const { trashedAt } = membersOf(membersOf(value)["erased"]);
-    return typeof trashedAt === "string" ? trashedAt : wholeSeconds(new Date(editedAt));
+    const last = decodeEntry(value);
+    return (last.is === "erased" ? last.trashedAt : undefined) ?? wholeSeconds(new Date(editedAt));
   }
 
   /**
@@ -403,9 +446,9 @@ export class CollectionList {
 }
 
 function trashedEntry(name: string, value: unknown): TrashedCollection | undefined {
-  const trashed = trashedIn(value);
-  if (trashed === undefined) return undefined;
+  const trashed = decodeEntry(value);
+  if (trashed.is !== "trashed") return undefined;
   const before: CollectionRules & Custody & CollectionCosts = fromStoredRules(trashed.stored) ?? CLOSED_RULES;
   const closed = { name, ...stricterRules(before, CLOSED_RULES), ...custodyOf(before), ...costsOf(before) };
-  return { name, deletedAt: trashed.deletedAt, former: { ...before, name }, closed };
+  return { name, deletedAt: trashed.trashedAt, former: { ...before, name }, closed };
 }

@@ -85,7 +85,7 @@ export class CollectionUpkeep implements Component {
     for (const name of unprotected) {
       if ((await this.#filesOf(name, signal)).length > 0) await collectionList.protect(name);
     }
-    const deleted = collectionList.deleted().filter((name) => !collectionList.isTrashed(name));
+    const deleted = collectionList.deleted().filter((name) => collectionList.isErased(name));
     for (const name of deleted) await this.#empty(name, signal);
     return unprotected.length + deleted.length > 0;
   }

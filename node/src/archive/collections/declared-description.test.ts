@@ -7,7 +7,7 @@ import { CollectionList, DESCRIPTION } from "./collection-list.ts";
 
 function open(edits = editsInMemory()) {
   const settings = new Settings({ edits, failed: (error) => expect.unreachable(String(error)) });
-  const list = new CollectionList(settings, edits);
+  const list = new CollectionList(settings, edits, () => undefined);
   const declare = async (description: object, others = {}) => {
     settings.declare("operator", { collections: [{ ...DEFAULT_COLLECTION, description, ...others }] });
     await list.followDeclaredDescriptions();

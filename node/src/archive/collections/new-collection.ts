@@ -12,12 +12,12 @@ export type NameCheck = (
 
 /** Files of a collection that is no longer declared keep its name, but not its rules. A new one must not publish them. */
 export function nameCheck(
-  collectionList: Pick<CollectionList, "all" | "deleted" | "publicNames">,
+  collectionList: Pick<CollectionList, "all" | "isTrashedOrErased" | "publicNames">,
   mayHaveFiles: (name: string, signal: AbortSignal) => Promise<boolean>,
 ): NameCheck {
   return async (name, rules, signal) => {
     if (collectionList.all().some((collection) => collection.name === name)) return "name-taken";
-    if (collectionList.deleted().includes(name)) return "name-deleted";
+    if (collectionList.isTrashedOrErased(name)) return "name-deleted";
     if (collectionList.publicNames.collectionOf(name) !== undefined) return "public-name-used";
     if (rules.access === "Private" && rulesOf(rules).networks === undefined) return undefined;
     return (await mayHaveFiles(name, signal)) ? "name-has-files" : undefined;

@@ -4,21 +4,14 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import Value from "typebox/value";
-import {
-  CLOSED_RULES,
-  fromStoredRules,
-  isDeletedCollection,
-  storedRules,
-  tightened,
-  trashedCollection,
-  trashedIn,
-} from "../../contract/collection-rules.ts";
+import { CLOSED_RULES, fromStoredRules, storedRules, tightened } from "../../contract/collection-rules.ts";
 import { isRecovery, SignedMoveSchema } from "../../contract/moves.ts";
 import { isAmong, type PresentId } from "../../contract/present-id.ts";
 import { membersOf } from "../../contract/settings/accept-entries.ts";
 import { DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
 import type { Members } from "../../contract/settings/entry-kind.ts";
 import type { Merge } from "../../platform/state/define-state.ts";
+import { mergeEntries } from "../lifecycle/stored-entry.ts";
 
 type Restrict = (preferred: unknown, other: unknown, later: unknown) => unknown;
 /** By the name of a member. An absent member is `undefined`. */
@@ -70,15 +63,8 @@ export const stricterCrawl: Merge = {
 
 export const stricterCollection: Merge = {
   description: "deletions, also into the trash, the stricter rules, and the removal of custodians, holders and groups",
-  restrict: (preferred, other, later, presentId) => {
-    if (isDeletedCollection(preferred)) return preferred;
-    if (isDeletedCollection(other)) return other;
-    const [own, others] = [trashedIn(preferred), trashedIn(other)];
-    const trashed = trashedIn(later) ?? own ?? others;
-    if (trashed === undefined) return stricterStoredRules(preferred, other, presentId);
-    const stored = stricterStoredRules(own?.stored ?? preferred ?? trashed.stored, others?.stored ?? other, presentId);
-    return trashedCollection({ ...trashed, stored });
-  },
+  restrict: (preferred, other, later, presentId) =>
+    mergeEntries(preferred, other, later, (own, others) => stricterStoredRules(own, others, presentId)),
 };
 
 function stricterStoredRules(preferred: unknown, other: unknown, presentId: PresentId): unknown {

@@ -1,7 +1,8 @@
 /** The values that the merge decides about: takedowns of pages, and deletions of collections. Pure. */
-import { CLOSED_RULES, isDeletedCollection, trashedIn } from "../../contract/collection-rules.ts";
+import { CLOSED_RULES } from "../../contract/collection-rules.ts";
 import { COLLECTIONS } from "../../contract/settings/collections.ts";
 import type { Edit } from "../catalog/journal.ts";
+import { decodeEntry } from "../lifecycle/stored-entry.ts";
 import { WITHDRAWN_PAGE } from "../withdrawals/withdrawn-pages.ts";
 import { isFreeingNote } from "./encode.ts";
 import { type Cause, strictness } from "./file-state.ts";
@@ -19,7 +20,8 @@ export function eventOfValue({ kind, key, value, editedAt: at }: Edit): HistoryE
 }
 
 function deletionIn(value: unknown): Cause | undefined {
-  return isDeletedCollection(value) ? "deleted" : trashedIn(value) && "trashed";
+  const causes = { present: undefined, trashed: "trashed", erased: "deleted" } as const;
+  return causes[decodeEntry(value).is];
 }
 
 export function decisionIn(edit: Edit): Decision | undefined {

@@ -14,7 +14,8 @@ import type { ArchiveServices } from "../archive.ts";
 import { journalIdentity } from "../catalog/journal-identity.ts";
 import type { AuditLogService } from "../edits/audit-log.ts";
 import { type EditService, internalEdit } from "../edits/edits.ts";
-import { expiryOf, TRASH_DAYS, type TrashItem } from "./trash.ts";
+import { TRASH_DAYS } from "../lifecycle/describe-collection.ts";
+import { expiryOf, type TrashItem } from "./trash.ts";
 
 const TRASH_CLOCK = "trash-clock";
 const CHECK_MS = DAY_MS / 24;
@@ -122,7 +123,7 @@ export class TrashExpiry implements Component {
     if (due.length > 0 && checkedMs < heldUntilMs)
       return `the archive was stopped or restarted, or its clock has jumped, so ${held}: check the clock, and restore or erase the overdue entries`;
     // The later record that such a collection waits for may have taken the entry out of the trash.
-    const undecided = new Set(due.filter(({ collection }) => services.collectionList.overrides.isClosed(collection)));
+    const undecided = new Set(due.filter(({ collection }) => services.collectionList.isInDoubt(collection)));
     for (const item of due.filter((one) => !undecided.has(one))) {
       signal.throwIfAborted();
       if (item.hash === undefined) await prepareDeletion(item.collection);

@@ -1,15 +1,13 @@
 /** Lists the files and collections in the trash, and restores or erases them. Only the primary changes it. */
-import { DAY_MS } from "../../contract/time-units.ts";
 import type { CatalogBlob } from "../catalog/blob-row.ts";
 import type { CollectionList } from "../collections/collection-list.ts";
 import type { ChangeDetails } from "../edits/audit-log.ts";
 import type { FileHistory } from "../history/file-history.ts";
 import type { FileName } from "../history/file-state.ts";
 import { reviewEdit, TRASH_REVIEW } from "../history/review-mark.ts";
+import { trashExpiryMs } from "../lifecycle/describe-collection.ts";
 import type { WithdrawnPages } from "../withdrawals/withdrawn-pages.ts";
 import { type DeletedCollection, type MissedParts, missedFiles, missedPages } from "./missed-withdrawals.ts";
-
-export const TRASH_DAYS = 30;
 
 export interface TrashItem {
   readonly collection: string;
@@ -44,7 +42,7 @@ const MISSED = "withdrawn from another collection while this one was deleted";
 
 /** In epoch milliseconds. `NaN`, which is never reached, if it is unreviewed or its time cannot be read. */
 export const expiryOf = ({ deletedAt, isUnreviewed }: TrashItem): number =>
-  isUnreviewed ? Number.NaN : Date.parse(deletedAt) + TRASH_DAYS * DAY_MS;
+  isUnreviewed ? Number.NaN : trashExpiryMs(deletedAt);
 
 /** All changes can throw a `StorageError`. */
 export class Trash {

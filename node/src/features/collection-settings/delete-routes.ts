@@ -38,15 +38,16 @@ export const collectionDeletionRoutes: Routes = async (app, options) => {
 
   app.get(DELETION_PATH, pageRoute(ADMINISTRATION, { querystring: Query }), async (request, reply) => {
     const { name } = request.query;
-    if (collectionList.isTrashed(name)) return reply.redirect(TRASH_PATH, 303);
-    if (collectionList.deleted().includes(name)) return sendPage(reply, (language) => deletedPage(name, language));
+    const { is } = collectionList.lifecycleOf(name);
+    if (is === "trashed") return reply.redirect(TRASH_PATH, 303);
+    if (is === "erased") return sendPage(reply, (language) => deletedPage(name, language));
     return send(reply, access.manageable(callerOf(request), name).name);
   });
 
   app.post(DELETION_PATH, formRoute(ADMINISTRATION, { body: Form }), async (request, reply) => {
     const { name, confirm } = request.body;
     const trash = request.body.trash === "true";
-    if (!collectionList.deleted().includes(name)) {
+    if (!collectionList.isTrashedOrErased(name)) {
       access.manageable(callerOf(request), name);
       if (deletionObstacle(collectionList, name) !== undefined || confirm.trim() !== name)
         return send(reply.code(400), name, confirm, trash);

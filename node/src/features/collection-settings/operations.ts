@@ -55,7 +55,7 @@ function viewOf(needs: FeatureOptions, name: string): CollectionView {
     ...(group !== undefined && { group }),
     description: collectionList.descriptionOf(name),
     owner,
-    isClosed: collectionList.overrides.isClosed(name),
+    isClosed: collectionList.isInDoubt(name),
   };
 }
 
@@ -113,7 +113,7 @@ function changeIn({
 /** A collection in the trash can still be erased. @throws {OperationError} if an erased one is to go into the trash */
 function isDone({ collectionList }: FeatureOptions, name: string, trash: boolean): boolean {
   if (collectionList.isTrashed(name)) return trash;
-  const isErased = collectionList.deleted().includes(name);
+  const isErased = collectionList.isErased(name);
   if (isErased && trash)
     throw refusedChange("the collection was erased before, so only backups or mirrors can give it back");
   return isErased;
@@ -287,7 +287,7 @@ export const COLLECTION_OPERATIONS = {
     run: async (needs, { name, trash = false }, call) => {
       const { collectionList } = needs;
       if (isDone(needs, name, trash)) return false;
-      if (!collectionList.deleted().includes(name)) checkDeletable(needs, name, call);
+      if (!collectionList.isTrashedOrErased(name)) checkDeletable(needs, name, call);
       await needs.recovery.prepareDeletion(name);
       if (trash) await collectionList.moveToTrash(needs.access.manageable(call.caller, name), call.author);
       else await collectionList.erase(name, call.author);
@@ -295,7 +295,7 @@ export const COLLECTION_OPERATIONS = {
     },
     preview: async (needs, { name, trash = false }, call) => {
       if (isDone(needs, name, trash)) return { canUndo: needs.collectionList.isTrashed(name) };
-      if (!needs.collectionList.deleted().includes(name)) checkDeletable(needs, name, call);
+      if (!needs.collectionList.isTrashedOrErased(name)) checkDeletable(needs, name, call);
       return withTrash(await deletionEffects(needs, name, call.signal), trash);
     },
     removes: (needs, { name, trash = false }) =>

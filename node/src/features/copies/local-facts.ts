@@ -1,6 +1,6 @@
 /** Gathers what this archive knows by itself about the safety of its collections and mirrors. */
 import type { ArchiveServices } from "../../archive/archive.ts";
-import { hasPartedOwner } from "../../archive/collections/mirror-states.ts";
+import { hasPartedOwner } from "../../archive/lifecycle/stored-mirror.ts";
 import type { AdminStatus } from "../../contract/admin-api.ts";
 import type { Actor } from "../../contract/collection-safety.ts";
 import type { CopySummary } from "../../contract/copy-map.ts";

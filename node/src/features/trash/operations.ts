@@ -62,7 +62,7 @@ async function erasableFile(
 
 /** @returns false if it is erased already */
 function isErasable({ collectionList }: Needs, collection: string): boolean {
-  if (!collectionList.deleted().includes(collection)) throw notInTrash("collection", collection);
+  if (!collectionList.isTrashedOrErased(collection)) throw notInTrash("collection", collection);
   return collectionList.isTrashed(collection);
 }
 

@@ -39,8 +39,9 @@ const SHOW: { readonly [K in SettingKind]: Show<K> } = {
     const { enforcers: _a, placement: _b, publicNames: _c, custodians: _d, copies: _e, ...entry } = applying;
     const value = { ...entry, ...collections.namedCustody(applying) };
     const { handovers } = collections;
-    const isAwaited = handovers.names().some((mirror) => handovers.of(mirror).accepted?.as === value.name);
-    if (isAwaited || handovers.of(value.name).offer !== undefined) return { value, state: "changing" };
+    const isAwaited = handovers.names().some((mirror) => collections.stateOf(mirror).handover?.takingAs === value.name);
+    if (isAwaited || collections.stateOf(value.name).handover?.giving !== undefined)
+      return { value, state: "changing" };
     const isAsWritten = isDeepStrictEqual(rulesOf(applying), rulesOf(collections.asWritten(applying)));
     return isAsWritten ? { value } : { value, state: "tightened" };
   },

@@ -229,7 +229,7 @@ export function openArchive(parts: ArchiveParts): Archive {
     state,
     logger,
   });
-  const collectionList = new CollectionList(settings, edits);
+  const collectionList = new CollectionList(settings, edits, (name) => mirrorStates.all.get(name));
   state.check("collection-name-refused", collectionList.publicNames.notes);
   state.check("description-overridden", collectionList.descriptionNotes);
   const mirrorStates = new MirrorStates(settings, edits);

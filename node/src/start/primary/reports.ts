@@ -64,7 +64,7 @@ export function createReports(node: WithFeatures, recovery: ReturnType<typeof cr
     const [counted, problems] = await Promise.all([totals(), node.problems.reportByCollection()]);
     return collectionStates({
       ...{ settings, problems, totals: counted, copies },
-      isClosed: (name) => services.collectionList.overrides.isClosed(name),
+      lifecycleOf: (name) => services.collectionList.lifecycleOf(name),
       inheritedOf: (name) => services.inheritedRules.of(name)?.summary,
     });
   };

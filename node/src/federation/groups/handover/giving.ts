@@ -190,7 +190,7 @@ export class Giving {
     const { settings, collectionList, mirrorStates } = services;
     const [entry, record] = [settings.get("collections", name)?.value, records.own(name)];
     // After a restore, its rules may be outdated.
-    if (entry === undefined || record === undefined || collectionList.overrides.isClosed(name)) return;
+    if (entry === undefined || record === undefined || collectionList.isInDoubt(name)) return;
     const origin = withoutOffer(collectionList.handovers.of(name));
     const { nodeId: owner, delegation, serviceKey } = identity.keys();
     const to = { owner: literalId(presentId(offer.to)), collection: as };

@@ -127,10 +127,10 @@ export class GroupHandovers implements Handovers, Component {
   }
 
   #keys(): readonly string[] {
-    const { handovers } = this.#parts.services.collectionList;
-    const open = handovers.names().filter((name) => {
-      const { offer, accepted } = handovers.of(name);
-      return accepted !== undefined || (offer !== undefined && offer.signed === undefined);
+    const { collectionList } = this.#parts.services;
+    const open = collectionList.handovers.names().filter((name) => {
+      const { handover } = collectionList.stateOf(name);
+      return handover?.takingAs !== undefined || handover?.giving === "offered";
     });
     return [...open, ...this.#ready.keys(), ...this.#groups().flatMap((group) => this.#giving.concerned(group))];
   }

@@ -66,7 +66,7 @@ export async function holdingsOf(
       agreedCopies: existing?.state.copies?.targetCopies ?? 0,
       isClosed: request.isClosed || isKeptForOther(parts, local ?? "", group),
       withdrawn: await sizeOf("quarantine"),
-      otherEntry: fitnessOf(existing?.state, entry, services.settings.reserved("collections").has(local ?? "")),
+      otherEntry: fitnessOf(existing?.state, entry, services.collectionList.isTrashedOrErased(local ?? "")),
       isHandingOver: existing?.state.transition?.type === "handing-over",
       ...roomOf(parts, local),
       isDamaged: damaged.has(local ?? ""),

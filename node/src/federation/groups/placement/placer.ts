@@ -148,7 +148,7 @@ export class Placer implements Component, Placements {
       edits.push(...planned, ...this.#withoutUnapproved(group).filter(({ key }) => !decided.has(key)));
     }
     // A collection may have been closed for a restore meanwhile, which brings its own placement.
-    const current = edits.filter(({ key }) => !services.collectionList.overrides.isClosed(key));
+    const current = edits.filter(({ key }) => !services.collectionList.isInDoubt(key));
     if (current.length > 0) await services.edits.write(...current);
     await this.#publish();
   }
@@ -216,7 +216,7 @@ export class Placer implements Component, Placements {
     return entries
       .slice(0, GROUP_LIMITS.collections)
       .filter(({ name }) => !awaitsAdoption(this.#parts, name, this.#parts.memberships.get(group)?.id))
-      .filter(({ name }) => !collectionList.overrides.isClosed(name) && !invalid.some(({ key }) => key === name));
+      .filter(({ name }) => !collectionList.isInDoubt(name) && !invalid.some(({ key }) => key === name));
   }
 
   #awaitsMembers({ setting: { name }, members }: HeldGroup): boolean {
@@ -284,7 +284,7 @@ export class Placer implements Component, Placements {
     const missingBytes = trashed ? 0 : (this.#missingBytes.get(entry.name) ?? 0);
     const { received: handovers } = collectionList.handovers.of(entry.name);
     // Its holders must not take a closing for a new restriction, and decline it.
-    const usual = collectionList.overrides.isClosed(entry.name) ? collectionList.asWritten(entry) : entry;
+    const usual = collectionList.isInDoubt(entry.name) ? collectionList.asWritten(entry) : entry;
     const restricted = isRestrictedNow(this.#parts, usual);
     const title = !restricted && this.#publicTitleOf(entry);
     return {

@@ -1,5 +1,8 @@
 /** Derives the state of a mirror, and what to tell its administrator. Pure. */
-import type { Closure } from "../../../archive/collections/mirror-states.ts";
+
+import { reopeningStep } from "../../../archive/lifecycle/closing-reasons.ts";
+import { mirrorLifecycle, type RecordFacts } from "../../../archive/lifecycle/describe-collection.ts";
+import type { MirrorState } from "../../../archive/lifecycle/stored-mirror.ts";
 import type { MirrorStatus } from "../../../contract/mirror-status.ts";
 import { isDeletion, recordRules } from "../../../protocol/collection-record.ts";
 import type { Contact } from "../../documents/document-follower.ts";
@@ -14,7 +17,7 @@ export interface MirrorFacts {
   readonly failure?: string;
   readonly stored: StoredRecord | undefined;
   readonly isApplied: boolean;
-  readonly closure?: Closure | undefined;
+  readonly state?: MirrorState | undefined;
   /** See `FollowedMirror`. */
   readonly getsFiles: boolean;
   readonly contact: Contact | undefined;
@@ -30,49 +33,57 @@ export function isDeletedByOwner(stored: StoredRecord | undefined): boolean {
   return stored !== undefined && isDeletion(stored.revokedBy?.notice ?? stored.record);
 }
 
-const deletionOf = (stored: StoredRecord | undefined): "trashed" | "deleted" =>
-  (stored?.revokedBy?.notice ?? stored?.record)?.trashed ? "trashed" : "deleted";
+function recordFacts(stored: StoredRecord): RecordFacts {
+  const deletion = (stored.revokedBy?.notice ?? stored.record).trashed ? "trashed" : "deleted";
+  return {
+    deletion: isDeletedByOwner(stored) ? deletion : undefined,
+    isRevoked: stored.isRevoked,
+    hasUnknownRule: recordRules(stored.record) === undefined,
+  };
+}
 
 export function conditionOf(facts: MirrorFacts): Condition {
-  const { hasEntry, conflict, failure, stored, peer } = facts;
-  const parted = `its files are kept and hidden, because ${peer} is no longer a member or a peer, so its takedowns would not arrive; add each other as peers, adopt it, or delete them`;
+  const { hasEntry, conflict, failure, stored, peer, collection } = facts;
+  const lifecycle = mirrorLifecycle(facts.state, stored === undefined ? {} : recordFacts(stored));
+  const { reasons } = lifecycle;
+  const parted = `its files are kept and hidden, because ${peer} is no longer a member or a peer, so its takedowns would not arrive; ${reopeningStep("parted", collection)}, adopt it, or delete them`;
   const removed =
-    facts.closure === "parted"
+    reasons[0] === "parted"
       ? ({ reason: "owner-left", message: parted } as const)
       : { message: "its files are kept; mirror it again, adopt it, or delete them" };
   if (!hasEntry) return { state: "Removed", ...removed };
   if (conflict !== undefined) return { state: "Conflict", message: conflict };
   if (failure !== undefined) return { state: "Waiting", message: `cannot apply the owner's record: ${failure}` };
-  if (facts.closure === "overtaken") {
+  if (reasons[0] === "overtaken") {
     return {
       state: "Closed",
       reason: "new-owner",
-      message: "its new owner hides more than the former one; consent to following it",
+      message: `its new owner hides more than the former one; ${reopeningStep("overtaken", collection)}`,
     };
   }
-  if (isDeletedByOwner(stored)) {
-    const remedy = `if that was a mistake, its administrator can run archive-node collection recover ${facts.collection}`;
+  if (lifecycle.is === "deleted") {
+    const remedy = `if that was a mistake, its administrator can run archive-node collection recover ${collection}`;
     return {
       state: "Closed",
-      reason: deletionOf(stored),
+      reason: lifecycle.isInOwnersTrash ? "trashed" : "deleted",
       message: `${peer} has deleted the collection, so this copy may be the last one; ${remedy}`,
     };
   }
-  if (stored?.isRevoked === true) {
+  if (reasons.includes("revoked")) {
     return {
       state: "Refused",
       reason: "revoked",
       message: `${peer} no longer lets this archive hold it; its files are kept and hidden`,
     };
   }
-  if (stored !== undefined && recordRules(stored.record) === undefined) {
+  if (reasons.includes("unknown-rule")) {
     return {
       state: "Closed",
       reason: "unknown-rule",
-      message: `${peer} uses a rule that this version does not know; upgrade this archive`,
+      message: `${peer} uses a rule that this version does not know; ${reopeningStep("unknown-rule", collection)}`,
     };
   }
-  return facts.closure === "parted" ? { state: "Closed", reason: "owner-left", message: parted } : connectionOf(facts);
+  return reasons[0] === "parted" ? { state: "Closed", reason: "owner-left", message: parted } : connectionOf(facts);
 }
 
 function connectionOf({ contact, isApplied, getsFiles, stored, peer, collection }: MirrorFacts): Condition {

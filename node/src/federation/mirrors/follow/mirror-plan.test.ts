@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { MirrorState, OwnerTie } from "../../../archive/collections/mirror-states.ts";
+import type { MirrorState, OwnerTie } from "../../../archive/lifecycle/stored-mirror.ts";
 import { CLOSED_RULES } from "../../../contract/collection-rules.ts";
 import type { PresentId } from "../../../contract/present-id.ts";
 import type { MirrorSetting } from "../../../contract/settings/mirrors.ts";

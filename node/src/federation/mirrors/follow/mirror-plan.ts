@@ -1,5 +1,5 @@
 /** Decides what the holder of a mirror does next, and which records it watches. Pure. */
-import { isMirror, type MirrorState, type OwnerTie } from "../../../archive/collections/mirror-states.ts";
+import { isMirror, type MirrorState, type OwnerTie } from "../../../archive/lifecycle/stored-mirror.ts";
 import { literalId, type PresentId, type PresentNodeId } from "../../../contract/present-id.ts";
 import type { MirrorShow } from "../../../contract/settings/collections.ts";
 import {

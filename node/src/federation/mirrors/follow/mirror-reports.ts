@@ -1,5 +1,5 @@
 /** Lists the mirrors of this archive with their status, and the collections that a peer offers. */
-import { closureOf, isMirror, type MirrorState, rulesInForce } from "../../../archive/collections/mirror-states.ts";
+import { isMirror, type MirrorState, rulesInForce } from "../../../archive/collections/mirror-states.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
 import type { MirrorOffer, MirrorStatus } from "../../../contract/mirror-status.ts";
 import type { MirrorSetting } from "../../../contract/settings/mirrors.ts";
@@ -72,7 +72,7 @@ function statusOf(
       stored: state && records.get(refOf(state)),
       getsFiles: follower.views.get(name)?.getsFiles !== false,
       isApplied: version !== undefined,
-      closure: closureOf(state),
+      state,
       contact: watch?.owner,
       peer: peerName(peer),
       collection,

@@ -3,8 +3,8 @@
  * signed must not appear as the owner's, so they move to a new local collection with the previous rules.
  */
 import type { ArchiveServices } from "../../../archive/archive.ts";
-import { hasPartedOwner, isMirror, type MirrorState } from "../../../archive/collections/mirror-states.ts";
 import type { NewEdit } from "../../../archive/edits/edits.ts";
+import { hasPartedOwner, isMirror, type MirrorState } from "../../../archive/lifecycle/stored-mirror.ts";
 import { CLOSED_RULES, rulesOf } from "../../../contract/collection-rules.ts";
 import type { CollectionRef } from "../../../protocol/collection-record.ts";
 import type { CollectionRecords } from "../records/interfaces.ts";

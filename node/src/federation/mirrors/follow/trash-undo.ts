@@ -4,7 +4,7 @@
  */
 import type { MirrorState } from "../../../archive/collections/mirror-states.ts";
 import type { FileState } from "../../../archive/history/file-state.ts";
-import { TRASH_DAYS } from "../../../archive/trash/trash.ts";
+import { TRASH_DAYS } from "../../../archive/lifecycle/describe-collection.ts";
 import { CLOSED_RULES, type CollectionRules } from "../../../contract/collection-rules.ts";
 import { isAmong, type PresentId } from "../../../contract/present-id.ts";
 import { withLayer } from "../../../contract/rule-layers.ts";

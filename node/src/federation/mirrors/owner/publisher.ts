@@ -285,14 +285,14 @@ export class Publisher implements Component {
   /** A closed collection stays active: custodians do not notice the closing, so nobody may ask when it opens again. */
   #pause(name: string): void {
     if (this.#awaitsNewOwner(name)) this.#active.set(name, undefined);
-    else if (!this.#parts.services.collectionList.overrides.isClosed(name)) this.#active.delete(name);
+    else if (!this.#parts.services.collectionList.isInDoubt(name)) this.#active.delete(name);
     else if (this.#active.has(name)) this.#active.set(name, undefined);
   }
 
   /** After a handover was repeated, the mirror has no rules to pass on until those of the new owner are applied. */
   #awaitsNewOwner(name: string): boolean {
     const { collectionList, mirrorStates } = this.#parts.services;
-    const isSignedOver = collectionList.handovers.of(name).offer?.signed !== undefined;
+    const isSignedOver = collectionList.stateOf(name).handover?.giving === "signed";
     return isSignedOver && mirrorStates.all.get(name)?.transition?.type === "taking-over";
   }
 
@@ -307,7 +307,7 @@ export class Publisher implements Component {
     const isTrashed = collectionList.isTrashed(name);
     const before = last && !isTrashed ? beforeDeletion(last) : last;
     const entry = this.#entryOf(name, last);
-    if (entry === undefined || collectionList.overrides.isClosed(name) || this.#awaitsNewOwner(name)) return undefined;
+    if (entry === undefined || collectionList.isInDoubt(name) || this.#awaitsNewOwner(name)) return undefined;
     const mirrors = before?.mirrors ?? [];
     const addresses = mirrors.find(({ node_id }) => node_id === mirror?.node_id)?.addresses ?? [];
     const state = {
@@ -335,10 +335,10 @@ export class Publisher implements Component {
 
   /** Signing a deletion again, as after a change of keys, would replace a later, lost record that has undone it. */
   #deletionOf(last: CollectionRecord): RecordContent | undefined {
-    const { overrides, handovers } = this.#parts.services.collectionList;
+    const { collectionList } = this.#parts.services;
     // A former owner that deletes its mirror deletes only its own copy.
-    if (handovers.of(last.collection).offer?.signed !== undefined) return undefined;
-    const awaited = overrides.awaitedVersion(last.collection) ?? 0;
+    if (collectionList.stateOf(last.collection).handover?.giving === "signed") return undefined;
+    const awaited = collectionList.overrides.marks.awaitedVersion(last.collection) ?? 0;
     return last.deleted === true && awaited > last.version ? undefined : deletedContent(last);
   }
 

@@ -49,7 +49,7 @@ class Archive {
     now: () => new Date(),
   });
   readonly settings = new Settings({ edits: this.edits, failed: () => expect.unreachable() });
-  readonly collectionList = new CollectionList(this.settings, this.edits);
+  readonly collectionList = new CollectionList(this.settings, this.edits, () => undefined);
   readonly tags = new Tags(this.edits);
   readonly pages = new WithdrawnPages(this.edits);
   readonly store = new RecordStore(this.edits);

@@ -96,7 +96,7 @@ export class CollectionRestorer {
     const { store, peerEditor, services } = this.#parts;
     // A later record may have ended an approval.
     const isLatest = ({ collection, version }: CollectionRecord) =>
-      (services.collectionList.overrides.awaitedVersion(collection) ?? 0) <= version;
+      (services.collectionList.overrides.marks.awaitedVersion(collection) ?? 0) <= version;
     const records = store.allOwn().flatMap(({ record }) => (record.deleted !== true && isLatest(record) ? record : []));
     const members = await this.#rejoin({ peer, records, added: this.addedPeers, choices }, signal);
     for (const id of this.addedPeers) if (peerEditor.entryOf(id)?.owner !== "user") this.addedPeers.delete(id);
@@ -131,7 +131,7 @@ export class CollectionRestorer {
   }
 
   #isDeleted(collection: string): boolean {
-    return this.#parts.services.settings.reserved("collections").has(collection);
+    return this.#parts.services.collectionList.isTrashedOrErased(collection);
   }
 
   /** @returns whether the newest version deletes the collection */
@@ -160,7 +160,7 @@ export class CollectionRestorer {
       const restored = this.#isDeleted(collection) ? 0 : await this.#apply(found, deletedIn, request, signal);
       // Once it is open, it would be placed in a group that a manifest has founded anew.
       if (before === undefined) await this.rejoinGroups(first.peer, undefined, signal);
-      await services.collectionList.overrides.settle(collection, restored);
+      await services.collectionList.overrides.marks.settle(collection, restored);
     }
     this.#found.delete(collection);
     // A needless version would replace a later record at a mirror that has not responded yet.
@@ -217,8 +217,8 @@ export class CollectionRestorer {
     const lost = [record, (await isLost(notice?.notice)) ? notice?.notice : undefined];
     const { overrides } = services.collectionList;
     // A holder that was away or restored may still have a record whose loss was settled long ago.
-    if (lost.some((one) => one !== undefined && !overrides.isSettled(collection, one.version)))
-      await overrides.awaitHolders([collection], "restore");
+    if (lost.some((one) => one !== undefined && !overrides.marks.isSettled(collection, one.version)))
+      await overrides.marks.awaitHolders([collection], "restore");
     if (record === undefined) return;
     await calls.fetchBlocks(peer, ownRef(collection), record, signal);
     const feed = await store.readFeed(ownRef(collection), record, signal);
@@ -240,7 +240,7 @@ export class CollectionRestorer {
   async #awaitRecord(collection: string, version: number): Promise<void> {
     const { edits, collectionList } = this.#parts.services;
     if (!(await isKnownVersion(edits, collection, version)))
-      await collectionList.overrides.awaitRecord(collection, version);
+      await collectionList.overrides.marks.awaitRecord(collection, version);
   }
 
   /** @returns `undefined` if the peer has no record that this archive has signed */
@@ -356,7 +356,7 @@ export class CollectionRestorer {
     if (deletedIn !== undefined) await this.#withdrawAbsent(collection, feed, signal);
     const { disputed } = await mergedFiles(services, collection, fileChanges(feed, false), signal);
     // No record has this version, so an administrator decides.
-    if (disputed.length > 0) await services.collectionList.overrides.awaitRecord(collection, version + 1);
+    if (disputed.length > 0) await services.collectionList.overrides.marks.awaitRecord(collection, version + 1);
     await this.restoreImage(collection, image);
     const placement = placementEdit(collection, record.placement);
     const received = originEdits(record);

@@ -72,7 +72,7 @@ export class DeletedContent {
   }
 
   #isDeleted(collection: string): boolean {
-    return this.#parts.services.settings.reserved("collections").has(collection);
+    return this.#parts.services.collectionList.isTrashedOrErased(collection);
   }
 
   async #recoverFiles(collection: string, hashes: readonly string[], author: string, signal: AbortSignal) {

@@ -139,7 +139,7 @@ export class ErasedCollections {
     ];
     if (published === undefined) await services.edits.write(...edits);
     else await store.save(ownRef(collection), { signed: published.signed }, signal, ...edits);
-    await services.collectionList.overrides.settle(collection, published?.record.version ?? 0);
+    await services.collectionList.overrides.marks.settle(collection, published?.record.version ?? 0);
     const subject = `the deleted collection ${collection} from its ${sourceNames(isBackedUp, isCopying)}, with access ${entry.access}`;
     await changes.record(author, { action: "restore", collection, subject });
     return { ...counts, ...doubt };

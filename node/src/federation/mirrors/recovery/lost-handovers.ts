@@ -80,7 +80,7 @@ export class LostHandovers implements Component {
       placementEdit(name, undefined),
       ...(entry?.group === undefined ? [] : [formerOwnEdit(name, { owner, collection }, entry.group)]),
     );
-    await collectionList.overrides.settle(name, version);
+    await collectionList.overrides.marks.settle(name, version);
     const subject = `${name}: a mirror again, because it was signed over to ${nameOf(owner)} (${owner})`;
     await changes.record("", { action: "hand-over-collection", collection: name, subject });
   }
@@ -89,7 +89,7 @@ export class LostHandovers implements Component {
   async close(signed: SignedHandover): Promise<void> {
     const { collection, version } = signed.handover;
     if (await this.#isLost(signed))
-      await this.#parts.services.collectionList.overrides.awaitRecord(collection, version);
+      await this.#parts.services.collectionList.overrides.marks.awaitRecord(collection, version);
   }
 
   /** A known one is followed by an adoption, a handover back, or another collection of that name. */
@@ -98,7 +98,7 @@ export class LostHandovers implements Component {
     const { owner, collection, version, to } = signed.handover;
     if (!ownIds().includes(owner) || (await isKnownVersion(services.edits, collection, version))) return false;
     const isMirror = services.settings.get("collections", collection)?.value.mirror !== undefined;
-    if (isMirror || services.settings.reserved("collections").has(collection)) return false;
+    if (isMirror || services.collectionList.isTrashedOrErased(collection)) return false;
     return !ownIds().includes(to.owner) && isValidHandover(signed, Date.now());
   }
 

@@ -45,7 +45,7 @@ function recordedEntry(
   const own = store.own(name);
   const isComplete = own !== undefined && lost.length === 0 && hasRules(own);
   const records = [...(own ? [own] : []), ...(isComplete ? [] : found.map(({ signed }) => signed.record))];
-  const isExact = isComplete && services.collectionList.overrides.rollbackOf(name) === undefined;
+  const isExact = isComplete && services.collectionList.overrides.marks.rollbackOf(name) === undefined;
   return records.length === 0 ? undefined : strictestOf(name, records, isExact ? [] : [PRIVATE], current);
 }
 

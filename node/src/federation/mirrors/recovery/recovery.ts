@@ -4,6 +4,7 @@
  */
 
 import type { PeerCaller } from "../../../archive/caller.ts";
+import { reopeningStep } from "../../../archive/lifecycle/closing-reasons.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
 import { typedAddress } from "../../../contract/federation-url.ts";
 import { literalId } from "../../../contract/present-id.ts";
@@ -169,8 +170,8 @@ export class Recovery implements Component {
   readonly reopen = async (collection: string, author: string): Promise<boolean> => {
     const { services, changes } = this.#parts;
     if (!this.#isClosed(collection)) return false;
-    const isLost = services.collectionList.overrides.awaitedVersion(collection) !== undefined;
-    await services.collectionList.overrides.settle(collection);
+    const isLost = services.collectionList.overrides.marks.awaitedVersion(collection) !== undefined;
+    await services.collectionList.overrides.marks.settle(collection);
     await this.#parts.rollback.giveUp(collection);
     const subject = `${collection}: reopened without its latest record`;
     await changes.record(author, { action: "change-collection", collection, subject });
@@ -346,13 +347,13 @@ export class Recovery implements Component {
   /** Nothing is stricter than a deletion, so no lost version delays it. */
   #isClosed(collection: string): boolean {
     const { collectionList } = this.#parts.services;
-    return collectionList.overrides.isClosed(collection) && !collectionList.isErased(collection);
+    return collectionList.isInDoubt(collection) && !collectionList.isErased(collection);
   }
 
   #whyClosed(collection: string): string {
     const { services, rollback, nameOf, ownIds } = this.#parts;
     const own = this.#parts.store.own(collection);
-    if (own !== undefined && services.collectionList.overrides.awaitedVersion(collection) === own.version + 1) {
+    if (own !== undefined && services.collectionList.overrides.marks.awaitedVersion(collection) === own.version + 1) {
       const what = isDeletion(own)
         ? "it was deleted"
         : "files that archive-node collection recoverable lists as withdrawn were brought back";
@@ -360,18 +361,20 @@ export class Recovery implements Component {
       return `it is closed, because ${what} in a state that this archive has lost; ${remedy}. Holders may then erase the other files`;
     }
     if (rollback.needsAdoption(collection))
-      return `it is closed, because its holders may have later rules under this archive's former identity; adopt it on the group's page, or check its settings and run archive-node collection reopen ${collection}`;
+      return `it is closed, because its holders may have later rules under this archive's former identity; adopt it on the group's page, or ${reopeningStep("rollback", collection)}`;
     const awaited = rollback.awaited(collection).map((id) => nameOf(id));
     const step = rollback.unconfirmed(collection).length > 0 ? " to confirm the adoption" : "";
     // A record of a former key is restored only on request, because that key may have been stolen.
     const onRequest =
       ownIds().length > 1 ? " (after a change of keys, with archive-node collection restore ADDRESS)" : "";
     const verb = this.#undecided().length > 0 ? "approve" : "connect";
+    const { reasons } = services.collectionList.lifecycleOf(collection);
+    const reason = reasons.includes("lost-record") ? "lost-record" : "rollback";
     const cause =
-      services.collectionList.overrides.awaitedVersion(collection) === undefined
+      reason === "rollback"
         ? `its holders may have later rules after a restore or failover; wait for ${awaited.join(", ") || "them"}${step}`
         : `this archive has lost a later version of its rules; ${verb} a holder that has them${onRequest}`;
-    return `it is closed, because ${cause}, or check its settings and run archive-node collection reopen ${collection}`;
+    return `it is closed, because ${cause}, or ${reopeningStep(reason, collection)}`;
   }
 
   #askHolders(collection: string, signal: AbortSignal): Promise<void> {
@@ -396,8 +399,8 @@ export class Recovery implements Component {
   async #settleRestored(): Promise<void> {
     const { edits, collectionList } = this.#parts.services;
     for (const name of this.#closed()) {
-      const version = collectionList.overrides.awaitedVersion(name) ?? 0;
-      if (await isKnownVersion(edits, name, version)) await collectionList.overrides.settle(name, version);
+      const version = collectionList.overrides.marks.awaitedVersion(name) ?? 0;
+      if (await isKnownVersion(edits, name, version)) await collectionList.overrides.marks.settle(name, version);
     }
   }
 
@@ -565,8 +568,8 @@ export class Recovery implements Component {
   #isNoted(collection: string, version: number): boolean {
     const { collectionList } = this.#parts.services;
     return (
-      collectionList.deleted().includes(collection) &&
-      version <= (collectionList.overrides.awaitedVersion(collection) ?? 0)
+      collectionList.isTrashedOrErased(collection) &&
+      version <= (collectionList.overrides.marks.awaitedVersion(collection) ?? 0)
     );
   }
 

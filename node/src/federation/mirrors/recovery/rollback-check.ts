@@ -8,8 +8,8 @@ import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { PeerCaller } from "../../../archive/caller.ts";
 import { journalIdentity } from "../../../archive/catalog/journal-identity.ts";
 import { handoverEdit } from "../../../archive/collections/collection-handovers.ts";
-import type { RollbackCause } from "../../../archive/collections/collection-overrides.ts";
 import { internalEdit } from "../../../archive/edits/edits.ts";
+import type { RollbackCause } from "../../../archive/lifecycle/closing-marks.ts";
 import type { PrimaryAssignment } from "../../../contract/primary-assignment.ts";
 import { membersOf } from "../../../contract/settings/accept-entries.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";
@@ -64,7 +64,7 @@ export class RollbackCheck implements Component {
     if (cause !== undefined) {
       this.#mayHaveLostVersions = true;
       const names = records.flatMap((record) => (knownHolders(record).length > 0 ? record.collection : []));
-      await services.collectionList.overrides.awaitHolders(names, cause);
+      await services.collectionList.overrides.marks.awaitHolders(names, cause);
       if (records.length > 0) await services.edits.write(...records.map((record) => unconfirmedEdit(record)));
     }
     this.#unsaved = origin;
@@ -84,7 +84,7 @@ export class RollbackCheck implements Component {
   /** An erased collection keeps its mark, and waits when it is recovered. */
   isWaiting(collection: string): boolean {
     const { collectionList } = this.#parts.services;
-    return collectionList.overrides.rollbackOf(collection) !== undefined && !collectionList.isErased(collection);
+    return collectionList.overrides.marks.rollbackOf(collection) !== undefined && !collectionList.isErased(collection);
   }
 
   /** Holders have nothing under a new identity. After a restore without the key, only an adoption brings their record. */
@@ -119,7 +119,7 @@ export class RollbackCheck implements Component {
     const { gathering, ...state } = collectionList.handovers.of(collection);
     if (gathering !== undefined && this.unconfirmed(collection).length > 0)
       await edits.write(handoverEdit(collection, { ...state, gathering: { ...gathering, awaited: [] } }));
-    await collectionList.overrides.stopAwaitingHolders(collection);
+    await collectionList.overrides.marks.stopAwaitingHolders(collection);
   }
 
   /**
@@ -139,7 +139,7 @@ export class RollbackCheck implements Component {
       // Earlier releases do not say whether a later notice has closed them.
       if (follows !== undefined) this.#noteResponse(collection, nodeId);
     } else if (this.#mayHaveLostVersions && version <= lostUpTo)
-      await services.collectionList.overrides.awaitRecord(collection, version);
+      await services.collectionList.overrides.marks.awaitRecord(collection, version);
   }
 
   #noteResponse(collection: string, holder: string): void {
@@ -160,9 +160,9 @@ export class RollbackCheck implements Component {
       this.awaited(collection).map((id) => ask(id).then(() => this.#noteResponse(collection, id))),
     );
     // A failover is unattended, so a single partner that is down must not keep the collection closed.
-    const isEnough = overrides.rollbackOf(collection) === "promotion" && this.#responded.has(collection);
+    const isEnough = overrides.marks.rollbackOf(collection) === "promotion" && this.#responded.has(collection);
     if (!isEnough && this.awaited(collection).length > 0) throw new RecordError("RECORD_NOT_READY", { collection });
-    if (this.isWaiting(collection)) await overrides.stopAwaitingHolders(collection);
+    if (this.isWaiting(collection)) await overrides.marks.stopAwaitingHolders(collection);
   }
 
   /** @param term - of the stored origin, which journals of earlier releases lack */
