@@ -12,8 +12,8 @@ import { RESTRICTING_KINDS } from "../archive/edits/merge-edits.ts";
 import { collectionOf } from "../archive/history/listed-names.ts";
 import { refuseDamage } from "../archive/journal-fixity/journal-fixity.ts";
 import { restateLostEnd } from "../archive/journal-fixity/lost-end.ts";
+import { decodeEntry } from "../archive/lifecycle/stored-entry.ts";
 import { lockDataFolder } from "../archive/storage/data-lock.ts";
-import { isDeletedCollection } from "../contract/collection-rules.ts";
 import { EXIT_CODES } from "../contract/exit-codes.ts";
 import { acceptEntries } from "../contract/settings/accept-entries.ts";
 import { COLLECTIONS, DEFAULT_COLLECTION } from "../contract/settings/collections.ts";
@@ -123,7 +123,7 @@ async function checkCollection({ config, entries }: LoadedConfig, adopt: string 
     for (const { collection } of files.values()) names.add(collectionOf(collection));
     const stored = [...edits.values()];
     for (const { key } of stored) names.add(key);
-    for (const { key } of stored.filter(({ value }) => isDeletedCollection(value))) names.delete(key);
+    for (const { key } of stored.filter(({ value }) => decodeEntry(value).is === "erased")) names.delete(key);
   }
   if (names.has(adopt)) return;
   const reason = `--adopt ${adopt}: the configuration has no such collection, only ${[...names].join(", ")}; see --config`;

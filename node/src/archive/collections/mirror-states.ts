@@ -26,10 +26,10 @@ export { isMirror, type MirrorState };
 
 export const MIRROR_STATE = "mirror-state";
 
-export type Closure = "overtaken" | "parted" | "taking-over" | "hiding";
+type Closure = "overtaken" | "parted" | "taking-over" | "hiding";
 
 /** Why a mirror shows nothing, whatever its rules. The reasons that need a person come first. */
-export function closureOf(state: MirrorState | undefined): Closure | undefined {
+function closureOf(state: MirrorState | undefined): Closure | undefined {
   if (state?.isOvertaken === true) return "overtaken";
   if (hasPartedOwner(state)) return "parted";
   if (state?.transition?.type === "taking-over") return "taking-over";

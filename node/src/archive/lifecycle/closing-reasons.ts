@@ -40,8 +40,3 @@ export function reopeningStep(reason: ClosingReason, collection: string): string
 export function areRulesInDoubt(reasons: readonly ClosingReason[]): boolean {
   return reasons.some((reason) => REASONS[reason].effect === "private");
 }
-
-/** Whether a mirror must show nothing, whatever its stored rules allow. */
-export function hidesMirror(reasons: readonly ClosingReason[]): boolean {
-  return reasons.some((reason) => REASONS[reason].effect === "hidden");
-}

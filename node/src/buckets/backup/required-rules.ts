@@ -1,12 +1,7 @@
 /** The rules that the collections had in a backup. They stay in force for the files that a restore adds. */
 import type { Edit } from "../../archive/catalog/journal.ts";
-import {
-  areAsStrict,
-  type CollectionRules,
-  fromStoredRules,
-  stricterRules,
-  trashedIn,
-} from "../../contract/collection-rules.ts";
+import { decodeEntry } from "../../archive/lifecycle/stored-entry.ts";
+import { areAsStrict, type CollectionRules, fromStoredRules, stricterRules } from "../../contract/collection-rules.ts";
 import { type Custody, narrowerCustody } from "../../contract/custody.ts";
 import { COLLECTIONS, type CollectionConfig, DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
 import type { BackupReader } from "./backup-reader.ts";
@@ -26,7 +21,8 @@ export function madeCollections(edits: readonly Edit[]): readonly CollectionConf
 }
 
 function storedCollection(name: string, stored: unknown): readonly CollectionConfig[] {
-  const rules = fromStoredRules(trashedIn(stored)?.stored ?? stored);
+  const entry = decodeEntry(stored);
+  const rules = fromStoredRules(entry.is === "trashed" ? (entry.stored ?? stored) : stored);
   return rules === undefined ? [] : [{ ...rules, name }];
 }
 

@@ -14,7 +14,7 @@ import { subjectKey } from "../../archive/history/merge.ts";
 import { decisionFor, type Removal, withoutOtherVersions } from "../../archive/history/merge-difference.ts";
 import type { JournalHistory } from "../../archive/history/merge-journal.ts";
 import { closedInsteadOfDeleted } from "../../archive/history/merge-values.ts";
-import { trashedIn } from "../../contract/collection-rules.ts";
+import { decodeEntry } from "../../archive/lifecycle/stored-entry.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { BackupError } from "./errors.ts";
 import { reportedMessage } from "./requests.ts";
@@ -144,12 +144,12 @@ export async function prepareCollection(
 ): Promise<string | undefined> {
   if (collectionList.isTrashed(name)) {
     // `restoreSettings` has added the restrictions to those that it gets back.
-    if (edits.some(({ key, value }) => key === name && trashedIn(value) !== undefined)) return undefined;
+    if (edits.some(({ key, value }) => key === name && decodeEntry(value).is === "trashed")) return undefined;
     // The files would be erased with it, although nobody has deleted them.
     return `the collection "${name}" is in the trash: take it out and restore again`;
   }
   const current = collectionList.allAsWritten().find((collection) => collection.name === name);
-  if (collectionList.deleted().includes(name)) return `the collection "${name}" was deleted, so it is not restored`;
+  if (collectionList.isErased(name)) return `the collection "${name}" was deleted, so it is not restored`;
   if (current === undefined) return `the archive has no collection "${name}": add it and restore again`;
   const rules = neededRules(current, required);
   // Also if it is strict enough, which it may be only while its declaration is invalid.

@@ -7,10 +7,11 @@ import { MIRROR_STATE } from "../../../archive/collections/mirror-states.ts";
 import { TAGS } from "../../../archive/edits/tags.ts";
 import { type History, hidesContent, standingAmong, subjectKey } from "../../../archive/history/merge.ts";
 import type { Outcomes } from "../../../archive/history/merge-outcome.ts";
+import { decodeEntry } from "../../../archive/lifecycle/stored-entry.ts";
+import { isStoredMirror } from "../../../archive/lifecycle/stored-mirror.ts";
 import { latestVersions, shorterVersionsIn } from "../../../archive/withdrawals/replacements.ts";
 import { WITHDRAWN_PAGE } from "../../../archive/withdrawals/withdrawn-pages.ts";
-import { fromStoredRules, isDeletedCollection, trashedIn } from "../../../contract/collection-rules.ts";
-import { membersOf } from "../../../contract/settings/accept-entries.ts";
+import { fromStoredRules } from "../../../contract/collection-rules.ts";
 import { COLLECTIONS, type CollectionConfig } from "../../../contract/settings/collections.ts";
 import { SITES } from "../../../contract/settings/sites.ts";
 
@@ -26,7 +27,7 @@ const seconds = (time: string): number => Math.floor(Date.parse(time) / 1_000);
 /** Its files belong to another archive, whose takedowns it no longer gets. */
 export function wasMirror(edits: readonly Edit[]): boolean {
   const last = edits.findLast(({ kind, value }) => kind === MIRROR_STATE && value !== null);
-  return last !== undefined && membersOf(last.value)["isAdopted"] !== true;
+  return last !== undefined && isStoredMirror(last.value);
 }
 
 /** @param journals - the values of one collection in each */
@@ -39,7 +40,7 @@ function withoutClearing(edits: readonly Edit[]): readonly Edit[] {
   const values = new Map<string, Edit>();
   let isErased = false;
   for (const edit of edits) {
-    if (isEntry(edit)) isErased = isDeletedCollection(edit.value);
+    if (isEntry(edit)) isErased = decodeEntry(edit.value).is === "erased";
     if (CLEARED_KINDS.includes(edit.kind) && !(isErased && edit.value === null)) values.set(editKey(edit), edit);
   }
   return [...values.values()];
@@ -48,8 +49,8 @@ function withoutClearing(edits: readonly Edit[]): readonly Edit[] {
 /** @returns the last rules of the journal, and the last ones of each other journal that it has not seen */
 export function lastRules(name: string, own: readonly Edit[], others: readonly (readonly Edit[])[]) {
   const rulesIn = ({ value }: Edit): CollectionConfig | [] => {
-    const erased = membersOf(membersOf(value)["erased"])["stored"];
-    const rules = fromStoredRules(isDeletedCollection(value) ? erased : (trashedIn(value)?.stored ?? value));
+    const entry = decodeEntry(value);
+    const rules = fromStoredRules(entry.is === "erased" ? entry.stored : (entry.stored ?? value));
     return rules === undefined ? [] : { ...rules, name };
   };
   const seen = new Set(own.filter(isEntry).map((edit) => JSON.stringify(edit)));
