@@ -132,6 +132,12 @@ export default {
       },
     ),
     forbid(
+      "lifecycle-encoding",
+      "only code that reads or writes journals decodes a collection's entry; other code asks for its lifecycle",
+      { path: "^node/src/(?!archive/|buckets/backup/|cli/rebuild\\.ts$)", pathNot: TESTS },
+      { path: "^node/src/archive/lifecycle/stored-entry\\.ts$" },
+    ),
+    forbid(
       "federation-services",
       "gossip, sync, search and captures meet in start/ only",
       { path: "^node/src/federation/(gossip|sync|search|captures)/", pathNot: TESTS },

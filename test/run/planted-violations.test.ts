@@ -35,6 +35,9 @@ const PLANTED: Record<string, Record<string, string>> = {
   "peers-answer-locally": { "node/src/search/local-search.ts": 'import "../federation/search/peer-client.ts";\n' },
   "history-encoding": { "node/src/archive/trash/planted.ts": 'import "../history/stored-names.ts";\n' },
   "history-by-its-service": { "node/src/federation/planted.ts": 'import "../archive/history/encode.ts";\n' },
+  "lifecycle-encoding": {
+    "node/src/federation/planted-lifecycle.ts": 'import "../archive/lifecycle/stored-entry.ts";\n',
+  },
   "sqlite-in-storage": { "node/src/archive/warc/planted-sql.ts": 'import "node:sqlite";\n' },
 };
 
