@@ -207,7 +207,7 @@ test("a participant fetches only what its own terms allow", FULL, async () => {
   await campaign.until([owner], { blocked: 2 }, { state: "blocked" });
   await campaign.join(partner, { ...terms, limits: { pages: 4 } });
   await campaign.untilMembers(owner, [partner], "limit");
-  await campaign.until([owner], { done: 1, blocked: 1 });
+  await campaign.until([owner], { blocked: 2, pages: 4 });
   await campaign.join(partner, terms);
   await campaign.until([owner], { done: 2, pages: 6 });
 

@@ -5,8 +5,10 @@
  */
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
+import { writeFile } from "node:fs/promises";
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
+import { join } from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { selfSigned } from "../../../node/src/federation/identity/certificate.ts";
@@ -15,6 +17,7 @@ import { logIn } from "../../testkit/clients/logged-in.ts";
 import { runNodeCommand } from "../../testkit/clients/node-command.ts";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
 import { type SiteHandler, startWebsite, type Website } from "../../testkit/servers/website.ts";
+import { tempDir } from "../../testkit/temp-dir.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const WAIT_MS = 30_000;
@@ -95,6 +98,20 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
     expect(ended.exitCode).toBe(0);
     return ended.stdout.trim();
   }
+
+  test("seeds take turns under a page limit", async () => {
+    const page = (path: string) => `<p>News of ${path}</p><a href="a">a</a> <a href="b">b</a> <a href="c">c</a>`;
+    await using site = await startWebsite((path) => (/^\/(choir|chess)\//.test(path) ? page(path) : undefined));
+    await using folder = await tempDir("browser-seeds");
+    const list = join(folder.path, "seeds.txt");
+    await writeFile(list, `${site.url}/choir/\n${site.url}/chess/`);
+    const options = "--browser --scope prefix --delay 0 --max-pages 4".split(" ");
+    expect(await runNodeCommand("crawl", "--list", list, ...options, "--data", node.dataDir)).toMatchObject({
+      exitCode: 0,
+    });
+    const pages = new Set(site.asked.filter((path) => path.startsWith("/ch")));
+    expect(pages).toEqual(new Set(["/choir/", "/chess/", "/choir/a", "/chess/a"]));
+  });
 
   async function opened(address: string): Promise<Page> {
     const page = await (await reader.newContext()).newPage();

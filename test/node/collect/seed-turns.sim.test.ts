@@ -61,6 +61,10 @@ async function archived(seeds: readonly string[], files = PAGES): Promise<number
   return counts;
 }
 
+const SYSTEM = { tags: "system" };
+
+test("the seeds of two hosts divide the page limit evenly", () => expectEvenShares(2, 2, "--max-pages 8"));
+
 test.each([
   [12, 1, "--max-pages 24"],
   [12, 1, "--max-size 30KB"],
@@ -71,19 +75,25 @@ test.each([
   [1, 4, "--max-time 7s"],
   [1, 4, "--max-host-pages 8"],
   [1, 4, "--max-host-size 9KB"],
-])("%i hosts with %i seeds each divide %s evenly", async (hostCount, perHost, limit) => {
+])("%i hosts with %i seeds each divide %s evenly", SYSTEM, expectEvenShares);
+
+async function expectEvenShares(hostCount: number, perHost: number, limit: string): Promise<void> {
   const seeds = await startClubs(hostCount, perHost);
   expect((await crawl(seeds, limit)).report).not.toHaveProperty("seedsWithoutPage");
   const counts = await archived(seeds);
   expect(Math.min(...counts), counts.join()).toBeGreaterThanOrEqual(Math.max(2, Math.max(...counts) - 1));
   expect(counts).not.toContain(PAGES.length);
-});
+}
 
-test.each(["--max-pages 10", "--max-size 12KB"])("seeds that share a host keep their part of %s", async (limit) => {
-  const seeds = [...(await startClubs(3, 1)), ...(await startClubs(1, 6))];
-  await crawl(seeds, limit);
-  expect(await archived(seeds, [""])).not.toContain(0);
-});
+test.each(["--max-pages 10", "--max-size 12KB"])(
+  "seeds that share a host keep their part of %s",
+  SYSTEM,
+  async (limit) => {
+    const seeds = [...(await startClubs(3, 1)), ...(await startClubs(1, 6))];
+    await crawl(seeds, limit);
+    expect(await archived(seeds, [""])).not.toContain(0);
+  },
+);
 
 test("seeds without a page are named, and continuing goes on with the next turn", async () => {
   const seeds = await startClubs(1, 4);
@@ -143,6 +153,7 @@ test.each([
   ["time", "10s", "1h"],
 ])(
   "the sites of a campaign take turns under --max-%s, and are completed when it is raised",
+  SYSTEM,
   async (name, low, high) => {
     const seeds = await startClubs(6, 1);
     await writeFile(list, seeds.join("\n"));
@@ -159,3 +170,35 @@ test.each([
     expect(await archived(seeds)).toEqual(seeds.map(() => PAGES.length));
   },
 );
+
+test("seeds without a page are named while a quota pauses the crawl", SYSTEM, async () => {
+  const seeds = await startClubs(1, 12);
+  await archive.declare({ name: "small", quota: 3_000 });
+  await archive.configure({ crawls: [{ name: "clubs", collection: "small", seeds, delayMs: 0 }] });
+  await archive.until("the warning", async () => (await run("status")).stdout.includes(new URL(seeds[0] ?? "").host));
+  const { stdout } = await run("crawl status clubs");
+  expect(stdout).toContain(`no page of ${seeds.at(-1)}: it waits for its turn`);
+  expect(stdout).not.toContain(`no page of ${seeds[0]}`);
+  const { text } = await (await archive.user()).get("/crawl?id=clubs");
+  expect(text).toContain("start URLs without a page</h2>");
+  await run("crawl stop clubs");
+});
+
+test("turns go on after a restart", SYSTEM, async () => {
+  const seeds = await startClubs(1, 4);
+  const limits = { pages: 12, bytes: 1e9, seconds: 3_600 };
+  await archive.configure({ crawls: [{ name: "long", collection: "default", scope: "Prefix", seeds, limits }] });
+  const status = () => archive.place.ask("crawl-status", { id: "long" });
+  await archive.until("six pages", async () => (await status()).pages >= 6);
+  await archive.restart();
+  expect((await status()).isOver).toBe(false);
+  await archive.until("the end", async () => (await status()).isOver);
+  expect(await archived(seeds)).toEqual([3, 3, 3, 3]);
+});
+
+test("each of more than 1,000 seeds gets its page", SYSTEM, async () => {
+  const seeds = await startClubs(10, 105);
+  const { report } = await crawl(seeds, "--max-pages 1050");
+  expect(report).not.toHaveProperty("seedsWithoutPage");
+  expect(await archived(seeds, [""])).not.toContain(0);
+});

@@ -210,7 +210,7 @@ function reportOf(status: CrawlStatus): string {
       : [`to list what each page lacks: archive-node crawl omissions ${id}`]),
     ...(isOver && isCutShort(status) ? [`to continue with a larger budget: archive-node crawl continue ${id}`] : []),
   ];
-  const seeds = report?.seedsWithoutPage ? seedLines(report.seedsWithoutPage).map((line) => `  ${line}`) : [];
+  const seeds = report?.seedsWithoutPage ? seedLines(report.seedsWithoutPage, isOver).map((line) => `  ${line}`) : [];
   return [summaryOf(status), ...seeds, ...lines, ...steps].join("\n");
 }
 

@@ -144,13 +144,14 @@ function links({ crawl, isOneList }: CrawlPage, language: Language): Html {
   return html`<p class="crawl-actions">${link(copy, t.open)}${seeds}${runs}${hasStarted(crawl) ? ofRun : undefined}${link(excluded, t.excludedUrls)}${back}<noscript>${link("", t.refresh)}</noscript></p>`;
 }
 
-function missedSeeds({ id, isOver, report }: CrawlStatus, language: Language): Html | undefined {
-  if (!isOver || report?.seedsWithoutPage === undefined) return undefined;
+function missedSeeds({ id, isOver, state, report }: CrawlStatus, language: Language): Html | undefined {
+  if (!(isOver || state === "paused") || report?.seedsWithoutPage === undefined) return undefined;
   const t = CRAWL_TEXTS[language];
   const { count, examples } = report.seedsWithoutPage;
+  const noTurn = isOver ? t.results.noTurn : t.results.open;
   const items = examples.map(
     ({ url, problem }) =>
-      html`<li><span class="crawl-seed">${url}</span><span class="facts">${problem ? t.problems[problem] : t.results.noTurn}</span></li>`,
+      html`<li><span class="crawl-seed">${url}</span><span class="facts">${problem ? t.problems[problem] : noTurn}</span></li>`,
   );
   const all = html`<p><a href="${resultsPath("seeds", id, { problems: "on" })}">${t.results.seeds}</a></p>`;
   return html`<h2>${t.seedsWithoutPage(count)}</h2><ul class="plain">${items}</ul>${count > items.length ? all : undefined}`;

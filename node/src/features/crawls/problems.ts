@@ -25,8 +25,9 @@ export const crawlProblems: ProblemSource<{ readonly crawls: CrawlLifecycle }> =
   });
   const missed = all.flatMap((crawl): readonly StateItem[] => {
     const seeds = crawl.report?.seedsWithoutPage;
+    const isHalted = crawl.isOver || crawl.obstacle?.kind === "quota";
     // A person who stops a crawl expects the gap, and the peers of a shared crawl may fill it.
-    const isExpected = !crawl.isOver || crawl.state === "stopped" || crawl.settings.share !== undefined;
+    const isExpected = !isHalted || crawl.state === "stopped" || crawl.settings.share !== undefined;
     if (seeds === undefined || isExpected || hasFailed(crawl)) return [];
     const state = CRAWL_TEXTS[language].seedsWithoutPage(seeds.count);
     return [

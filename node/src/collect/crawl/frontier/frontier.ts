@@ -327,7 +327,7 @@ export class Frontier {
   report(): CrawlReport {
     const { pages: captured = 0, state = "waiting", seeds = 0 } = this.run ?? {};
     const counts = { captured, failed: this.count("failed"), excluded: this.count("excluded") };
-    const missed = hasEnded(state) && seeds > 1 ? seedsWithoutPage(this.#database) : undefined;
+    const missed = (hasEnded(state) || state === "paused") && seeds > 1 ? seedsWithoutPage(this.#database) : undefined;
     return { ...this.#findings.report(counts, hasEnded(state)), ...(missed && { seedsWithoutPage: missed }) };
   }
 

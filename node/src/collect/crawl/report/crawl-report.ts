@@ -118,10 +118,13 @@ const SeedsWithoutPageSchema = Type.Object(
     count: Count,
     examples: Type.Array(Type.Object({ url: Type.String(), problem: Type.Optional(ProblemKindSchema) }), {
       maxItems: MAX_EXAMPLES,
-      description: "The first of them. Without `problem`, the run ended before the seed's turn.",
+      description: "The first of them. Without `problem`, the seed has not had its turn.",
     }),
   },
-  { description: "The seeds that got no page, once a run with several seeds has ended. Absent if there are none." },
+  {
+    description:
+      "The seeds that got no page, once a run with several seeds has ended or is paused. Absent if there are none.",
+  },
 );
 export type SeedsWithoutPage = Static<typeof SeedsWithoutPageSchema>;
 
@@ -204,10 +207,9 @@ export const seedsWithoutPageText = (seeds: SeedsWithoutPage): string =>
   `seeds without a page: ${seeds.count} (${namedSeeds(seeds)})`;
 
 /** One line for each seed, with the cause. */
-export function seedLines({ count, examples }: SeedsWithoutPage): readonly string[] {
-  const lines = examples.map(
-    ({ url, problem }) => `no page of ${url}: ${problem ? PROBLEM_TEXTS[problem] : "the run ended before its turn"}`,
-  );
+export function seedLines({ count, examples }: SeedsWithoutPage, isOver: boolean): readonly string[] {
+  const noTurn = isOver ? "the run ended before its turn" : "it waits for its turn";
+  const lines = examples.map(({ url, problem }) => `no page of ${url}: ${problem ? PROBLEM_TEXTS[problem] : noTurn}`);
   const more = count - lines.length;
   return more === 0 ? lines : [...lines, `no page of ${more} more: see "Results by start URL" on the crawl's page`];
 }

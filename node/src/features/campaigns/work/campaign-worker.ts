@@ -8,7 +8,7 @@ import type {
   SiteCrawlProgress,
   SiteProgress,
 } from "../../../collect/crawl/sites/site-source.ts";
-import { type MemberStatus, REPORT_LIMITS } from "../../../protocol/campaign-reports.ts";
+import { type Claim, type MemberStatus, REPORT_LIMITS } from "../../../protocol/campaign-reports.ts";
 import type { HeldCampaign } from "../definitions/interfaces.ts";
 import { CampaignError } from "../errors.ts";
 import type { MergedCampaign } from "../progress/merged-campaign.ts";
@@ -19,6 +19,7 @@ import { crawlSettingsOf, ownTermsOf } from "./own-terms.ts";
 import type { WorkParts } from "./parts.ts";
 import { siteEntryOf } from "./site-entries.ts";
 import { SiteJob, type VersionedOrder } from "./site-job.ts";
+import { turnOf } from "./turn-size.ts";
 
 export interface WorkerParts extends WorkParts {
   readonly hasBrowser: () => boolean;
@@ -170,8 +171,24 @@ export class CampaignWorker {
     this.#network = new NetworkWatch();
     this.#reportProblem = undefined;
     this.#settleByMs = nowMs() + SETTLE_MS;
-    if (status?.run === run) for (const claim of status?.claims ?? []) this.#jobs.set(claim.site, new SiteJob(claim));
+    if (status?.run === run) this.#restore(campaign.held, status?.claims ?? []);
     else logger.info({ campaign: this.#name, run }, "run of a campaign");
+  }
+
+  /** With turns, there are far more claims than capacity. */
+  #restore(held: HeldCampaign, claims: readonly Claim[]): void {
+    const hasTurns = this.#hasTurns(held);
+    for (const claim of claims) {
+      const job = new SiteJob(claim);
+      if (hasTurns && claim.pages > 0) job.rest();
+      this.#jobs.set(claim.site, job);
+    }
+  }
+
+  #hasTurns(held: HeldCampaign): boolean {
+    const { contributions, room } = this.#parts;
+    const { collection = held.collection } = contributions.destinationOf(held.name);
+    return turnOf(held, 0, room.quotaOf(collection)) !== undefined;
   }
 
   #runAfter(last: number | undefined, { held, run: latest, readySinceMs }: MergedCampaign): number | undefined {
@@ -230,7 +247,11 @@ export class CampaignWorker {
     if (!isReady || run !== this.#run || this.#hasUnsettled()) return;
     const count = Math.min(this.#freeCapacity(held), REPORT_LIMITS.claims - this.#jobs.size);
     if (count <= 0) return;
-    for (const site of board.queues.choose({ self: nodeId(), count, members, except: this.#jobs, random })) {
+    const choice = { self: nodeId(), count, members, except: this.#jobs, random };
+    // Sites that a member began before it reached a limit wait for those that have no page yet.
+    const isBegun = (site: string) => this.#jobs.has(site) || (board.verdictOf(site)?.outcome?.pages ?? 0) > 0;
+    const fresh = this.#hasTurns(held) ? board.queues.choose({ ...choice, except: { has: isBegun } }) : [];
+    for (const site of fresh.length > 0 ? fresh : board.queues.choose(choice)) {
       this.#jobs.set(site, new SiteJob({ site, at: nowMs(), pages: 0, bytes: 0 }, this.#network.postponementsOf(site)));
     }
     this.#settleByMs = nowMs() + SETTLE_MS;
@@ -245,14 +266,16 @@ export class CampaignWorker {
     if (this.#hasUnsettled() || held.definition.paused) return;
     const jobs = [...this.#jobs.values()];
     const count = Math.max(this.#freeCapacity(held), jobs.some(({ needsCapacity }) => needsCapacity) ? 0 : 1);
-    const resting = jobs.filter(({ isResting }) => isResting).sort((a, b) => a.turn - b.turn);
+    const resting = jobs
+      .filter(({ isResting }) => isResting)
+      .sort((a, b) => a.turn - b.turn || a.claim.pages - b.claim.pages);
     for (const job of resting.slice(0, count)) job.beginTurn();
   }
 
   async #prepare(held: HeldCampaign, { rules }: MergedCampaign["board"], signal: AbortSignal): Promise<void> {
     for (const [site, job] of [...this.#jobs]) {
       await job.prepare(this.#parts, held, rules.demandOf(site), signal);
-      if (job.isSettled) this.#fetchPayloads(held, site, job);
+      if (job.isSettled && !job.isResting) this.#fetchPayloads(held, site, job);
     }
   }
 

@@ -44,6 +44,7 @@ export function createWork(
   const work = new CampaignWork({
     ...{ ...common, merged, contributions, browsers, logger },
     nextFileChange: () => services.holdings.nextChange(),
+    room: services.intake.room,
     random: Math.random,
     note: state.reporter("campaign-cannot-crawl"),
   });

@@ -1,5 +1,6 @@
 /** What the work on campaigns needs from the rest of the node. */
 
+import type { IntakeService } from "../../../archive/archive.ts";
 import type { BrowserLimit } from "../../../collect/browser/browser-limit.ts";
 import type { PresentNodeId } from "../../../contract/present-id.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
@@ -14,6 +15,7 @@ export interface WorkParts {
   readonly merged: Pick<MergedCampaigns, "get" | "outdate" | "onChange">;
   readonly contributions: Contributions;
   readonly browsers: Pick<BrowserLimit, "canGetBrowser" | "onChange">;
+  readonly room: Pick<IntakeService["room"], "quotaOf" | "quotaLeft">;
   /** Resolves when the archive next gains or loses a file. */
   readonly nextFileChange: () => Promise<void>;
   readonly nodeId: () => PresentNodeId;

@@ -48,6 +48,11 @@ export class SiteJob {
     return this.#turn;
   }
 
+  /** It gets no order until its next turn. */
+  rest(): void {
+    this.#state = "resting";
+  }
+
   /** Takes effect with the next `prepare`. */
   beginTurn(): void {
     this.#turn += 1;
@@ -66,19 +71,21 @@ export class SiteJob {
 
   /** Follows the definition. A seed that this archive has not approved is left out, and reopens the site later. */
   async prepare(
-    { definitions }: WorkParts,
+    { definitions, contributions, room }: WorkParts,
     held: HeldCampaign,
     demand: SiteDemand,
     signal: AbortSignal,
   ): Promise<void> {
-    if (this.#orderedFor === held) return;
+    // A changed order would begin a turn, whatever the capacity.
+    if (this.#orderedFor === held || this.isResting) return;
     const { site } = this.#claim;
     const seeds = (await definitions.seedsOf(held.name, site, signal)).map(({ url }) => url);
     const since = held.sites.sinceOf(site);
     const version = since > held.approved ? held.approved : held.definition.version;
     const asked = Math.max(demand.retrySince, demand.browserSince);
     const attempt = this.#postponements === 0 ? asked : `${asked} ${this.#postponements}`;
-    const turn = turnOf(held, this.#turn);
+    const { collection = held.collection } = contributions.destinationOf(held.name);
+    const turn = turnOf(held, this.#turn, await room.quotaLeft(collection));
     const order = {
       site,
       seeds,

@@ -1,0 +1,79 @@
+/**
+ * Turns under own limits and quotas, across restarts, and among participants. The web servers count what was fetched.
+ *
+ * @module-tag system
+ */
+import { hash } from "node:crypto";
+import { expect, test } from "vitest";
+import { type CampaignWebsite, DeclaredCampaign, startSites } from "../../testkit/federation/campaign-archives.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+
+const PATHS = ["/", ..."abcdefg".split("").map((name) => `/${name}`)];
+const LIMITS = { pages: 1_000, bytes: 1e9, seconds: 86_400 };
+const fetched = ({ asked }: CampaignWebsite): number => asked.filter((path) => PATHS.includes(path)).length;
+
+/** Six sites, whose pages take a second and about 10 KB of a quota each. `load` counts simultaneous requests. */
+async function startSlowSites(cleanUp: AsyncDisposableStack) {
+  const sites = await startSites(cleanUp, 6);
+  const load = { now: 0, most: 0 };
+  const links = PATHS.map((path) => `<a href="${path}">more</a>`).join("");
+  for (const { site, pages } of sites) {
+    for (const path of PATHS) {
+      const text = Array.from({ length: 150 }, (_, line) => hash("sha512", `${site}${path}${line}`, "base64"));
+      pages[path] = (_request, response) => {
+        load.now += 1;
+        load.most = Math.max(load.most, load.now);
+        response.once("close", () => {
+          load.now -= 1;
+        });
+        const page = `<p>${text.join(" ")}</p>${links}`;
+        setTimeout(() => response.writeHead(200, { "content-type": "text/html" }).end(page), 1_000);
+      };
+    }
+  }
+  return { sites, load, seeds: sites.map(({ seed }) => seed) };
+}
+
+test("participants with their own limits give each site a page between them", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { owner, early, late } = await MirrorArchive.startAll(cleanUp, "owner", "early", "late");
+  const { sites, seeds } = await startSlowSites(cleanUp);
+  const campaign = new DeclaredCampaign(owner);
+  await campaign.declare({ seeds, campaign: { capacity: 0, invite: [early.id, late.id] } });
+  for (const partner of [early, late]) {
+    await campaign.join(partner, { capacity: 1, limits: { pages: 3 } });
+    await campaign.untilMembers(owner, [partner], "limit");
+  }
+  expect(sites.map(fetched)).toEqual([1, 1, 1, 1, 1, 1]);
+  for (const seed of seeds) await owner.untilShown("default", seed);
+});
+
+test("sites take turns under a quota, and are completed when it is removed", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { owner } = await MirrorArchive.startAll(cleanUp, "owner");
+  const { sites, seeds } = await startSlowSites(cleanUp);
+  const campaign = new DeclaredCampaign(owner);
+  await owner.declare({ name: "small", quota: 130_000 });
+  await campaign.declare({ seeds, collection: "small", campaign: { capacity: 2 } });
+  await campaign.untilMembers(owner, [owner], "hindered");
+  expect(sites.map(fetched)).not.toContain(0);
+  await owner.declare({ name: "small" });
+  await campaign.until([owner], { done: 6, pages: 48 });
+});
+
+test("resting sites keep within the capacity after a restart and after a change of the limits", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { owner } = await MirrorArchive.startAll(cleanUp, "owner");
+  const { sites, seeds, load } = await startSlowSites(cleanUp);
+  const campaign = new DeclaredCampaign(owner);
+  const untilEachHas = (pages: number) =>
+    owner.until(`${pages} pages of each site`, async () => sites.every((site) => fetched(site) >= pages));
+  await campaign.declare({ seeds, perHost: 1, limits: { ...LIMITS, pages: 23 }, campaign: { capacity: 2 } });
+  await untilEachHas(2);
+  await owner.restart();
+  await owner.until("a third turn", async () => sites.some((site) => fetched(site) >= 4));
+  expect.soft(load.most).toBe(2);
+  await campaign.declare({ limits: LIMITS });
+  await campaign.until([owner], { done: 6, pages: 48 });
+  expect(load.most).toBe(2);
+});
