@@ -56,7 +56,9 @@ test("sites take turns under a quota, and are completed when it is removed", asy
   await owner.declare({ name: "small", quota: 130_000 });
   await campaign.declare({ seeds, collection: "small", campaign: { capacity: 2 } });
   await campaign.untilMembers(owner, [owner], "hindered");
+  await campaign.until([owner], { blocked: 6 });
   expect(sites.map(fetched)).not.toContain(0);
+  expect((await campaign.progress(owner)).totals.pages).toBeGreaterThanOrEqual(6);
   await owner.declare({ name: "small" });
   await campaign.until([owner], { done: 6, pages: 48 });
 });
@@ -77,3 +79,25 @@ test("resting sites keep within the capacity after a restart and after a change 
   await campaign.until([owner], { done: 6, pages: 48 });
   expect(load.most).toBe(2);
 });
+
+test.each(["stop", "restart and stop", "suspension"])(
+  "the owner gets the pages of resting sites after a %s",
+  async (end) => {
+    await using cleanUp = new AsyncDisposableStack();
+    const { owner, partner } = await MirrorArchive.startAll(cleanUp, "owner", "partner");
+    const { sites, seeds } = await startSlowSites(cleanUp);
+    const campaign = new DeclaredCampaign(owner);
+    await campaign.declare({
+      seeds,
+      limits: { ...LIMITS, pages: 47 },
+      campaign: { capacity: 0, invite: [partner.id] },
+    });
+    await campaign.join(partner, { capacity: 1 });
+    await owner.until("a turn of each site", async () => sites.every((site) => fetched(site) >= 3));
+    if (end === "restart and stop") await partner.restart();
+    if (end === "suspension") await campaign.join(partner, { capacity: 1, suspend: true });
+    else await owner.place.ask("campaign-change", { name: campaign.name, command: { action: "stop" } });
+    for (const seed of seeds) await owner.untilShown("default", seed);
+    expect(sites.map(fetched)).not.toContain(PATHS.length);
+  },
+);

@@ -85,6 +85,8 @@ export interface CrawlTask extends Omit<CrawlConfig, "campaign"> {
   readonly seedsDigest?: string | undefined;
   /** An idle shared run takes no sites for now, for example because it has no browser. */
   readonly mustWait?: boolean;
+  /** Once the run of a campaign is paused, its sites end with what they have. */
+  readonly isClosing?: boolean;
   /** A user requested a stop. */
   readonly isStopped?: boolean;
   readonly isPaused?: boolean;

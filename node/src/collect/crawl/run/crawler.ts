@@ -142,14 +142,15 @@ export class Crawler {
   }
 
   async #campaignProgress(
-    { task: { name, orders = [] }, crawl, run: { state, begunMs } }: OpenCampaign,
+    { task: { name, orders = [], isClosing }, crawl, run: { state, begunMs } }: OpenCampaign,
     finished: readonly FinishedCrawlFile[],
   ): Promise<CampaignRunProgress> {
     const pendingFiles = new Set([
       ...finished.flatMap((file) => (file.crawl === name ? nameOfFile(file.path) : [])),
       ...(await rejectedFiles(crawl.folder)).map((file) => file.name),
     ]);
-    const facts = { nowMs: this.#parts.nowMs(), hasReachedLimit: isLimit(state), pendingFiles };
+    const isClosed = isClosing === true && state !== "running";
+    const facts = { nowMs: this.#parts.nowMs(), hasReachedLimit: isLimit(state) || isClosed, isClosed, pendingFiles };
     return { name, state, begunMs, sites: crawl.campaign.progress(orders, facts) };
   }
 

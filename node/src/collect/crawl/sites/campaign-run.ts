@@ -19,6 +19,8 @@ interface KnownTotals {
 export interface RunFacts {
   readonly nowMs: number;
   readonly hasReachedLimit: boolean;
+  /** It accepts no more orders, so a site with a new one ends as interrupted. */
+  readonly isClosed: boolean;
   /** Names of the finished files that are not in the archive. */
   readonly pendingFiles: ReadonlySet<string>;
 }
@@ -43,7 +45,7 @@ export class CampaignRun {
   progress(orders: readonly SiteTask[], facts: RunFacts): readonly SiteProgress[] {
     const before = this.#known;
     this.#known = new Map();
-    const accepted = orders.filter((order) => this.#sites.has(order));
+    const accepted = orders.filter((order) => facts.isClosed || this.#sites.has(order));
     this.#last = accepted.map((order) => this.#progressOf(order, before.get(order.site), facts));
     const has = (wanted: SiteProgress["state"]) => this.#last.some(({ state }) => state === wanted);
     this.#storingSinceMs = has("storing") ? (this.#storingSinceMs ?? facts.nowMs) : undefined;
@@ -73,11 +75,12 @@ export class CampaignRun {
     return storing.filter(({ site }) => this.#sites.filesOf(site).some(({ content }) => content === undefined)).length;
   }
 
-  #progressOf({ site, key, attempt, turn }: SiteTask, before: KnownTotals | undefined, facts: RunFacts): SiteProgress {
+  #progressOf(order: SiteTask, before: KnownTotals | undefined, facts: RunFacts): SiteProgress {
+    const { site, key, attempt, turn } = order;
     const isFinal = facts.hasReachedLimit || !this.#sites.hasUrls(site, "waiting", "running");
     const isCurrent = before?.key === key && before.isFinal === isFinal && (isFinal || facts.nowMs < before.untilMs);
-    const known = isCurrent ? before : this.#totals(site, key, isFinal, facts.nowMs);
-    this.#known.set(site, known);
+    const known = isCurrent && !facts.isClosed ? before : this.#totals(site, key, isFinal, facts.nowMs);
+    if (!facts.isClosed) this.#known.set(site, known);
     const { result, urls: _urls, ...totals } = known.totals;
     const open = { site, attempt, ...totals, files: [] };
     if (!isFinal) return { ...open, state: "crawling" };
@@ -88,7 +91,7 @@ export class CampaignRun {
     const stored = files.flatMap(({ name, content }) => (facts.pendingFiles.has(name) ? [] : (content ?? [])));
     return stored.length < files.length
       ? { ...open, state: "storing" }
-      : { ...open, state: "ended", result, files: stored };
+      : { ...open, state: "ended", result: this.#sites.has(order) ? result : "interrupted", files: stored };
   }
 
   #totals(site: string, key: string, isFinal: boolean, nowMs: number): KnownTotals {

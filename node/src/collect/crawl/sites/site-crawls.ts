@@ -67,9 +67,9 @@ export class SiteCrawls {
     for (const task of tasks) {
       const one = listed.get(task.name);
       if (one === undefined || !hasOpenSites(one)) continue;
-      const { campaign: id, name, run } = one.crawl;
+      const { campaign: id, name, run, isClosing } = one.crawl;
       const orders = await this.#orders(one, task.isPaused !== true, signal);
-      completed.push({ ...task, campaign: { id, name, run }, orders });
+      completed.push({ ...task, campaign: { id, name, run }, orders, ...(isClosing && { isClosing }) });
     }
     return completed;
   }
@@ -107,7 +107,9 @@ export class SiteCrawls {
     const isSameRun = last?.crawl.run === crawl.run && last.crawl.settings.collection === crawl.settings.collection;
     const before = isSameRun ? last : undefined;
     const keys = new Map(crawl.sites.map((order) => [order.site, { order, key: keyOf(order, before) }]));
-    const hasSameLimits = isDeepStrictEqual(before?.crawl.settings.limits, crawl.settings.limits);
+    const hasSameLimits =
+      before?.crawl.isClosing === crawl.isClosing &&
+      isDeepStrictEqual(before?.crawl.settings.limits, crawl.settings.limits);
     const isValid = ({ site, result }: SiteProgress) =>
       keys.get(site)?.key === before?.keys.get(site)?.key && (hasSameLimits || result !== "interrupted");
     const sites = new Map([...(before?.sites ?? [])].filter(([, progress]) => isValid(progress)));
@@ -164,13 +166,14 @@ const hasOpenSites = ({ keys, sites }: Listed): boolean =>
 
 /** The record that an ordinary crawl would have in its place. It counts as running until its files are stored. */
 function asCrawl(listed: Listed): Crawl {
-  const { definition, state, sites } = listed;
+  const { crawl, definition, state, sites } = listed;
   const isOver = !hasOpenSites(listed);
-  const isRunning = !isOver && (state === "running" || [...sites.values()].some((one) => one.state === "storing"));
+  const isStoring = crawl.isClosing === true || [...sites.values()].some((one) => one.state === "storing");
+  const isRunning = !isOver && (state === "running" || isStoring);
   const record: CrawlRecord = {
     ...newRecord(0),
     isOver,
-    isSuspended: definition.entry.value.suspend,
+    isSuspended: crawl.isClosing ?? definition.entry.value.suspend,
     progress: isRunning ? RUNNING : undefined,
   };
   return { definition, record };

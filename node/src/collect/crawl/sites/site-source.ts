@@ -27,6 +27,8 @@ export interface SiteCrawl {
    * taken away: nothing more of it is fetched. If it is listed again, it continues where it was.
    */
   readonly sites: readonly SiteOrder[];
+  /** Nothing more is fetched, and the listed sites end with what they have, as at a limit. */
+  readonly isClosing?: boolean;
 }
 
 export interface SiteCrawlProgress {

@@ -29,6 +29,8 @@ export interface WorkerParts extends WorkParts {
 
 /** A member that is reachable but does not acknowledge claims delays each by no more than this. */
 const SETTLE_MS = 10_000;
+/** How long the crawler has to end its sites when the work stops. */
+const CLOSE_MS = 120_000;
 const NO_NETWORK = "no site responds, so this archive tries again later: check its network, name server and proxy";
 const UNSCHEDULED_RUN =
   "its current run is not in its schedule: wait for the next one, or ask the owner to start it again";
@@ -39,6 +41,7 @@ export class CampaignWorker {
   readonly #jobs = new Map<string, SiteJob>();
   #run: number | undefined;
   #settleByMs = 0;
+  #closeByMs: number | undefined;
   #network = new NetworkWatch();
   #obstacle: CrawlObstacle | undefined;
   /** Why it stays out of the current run. */
@@ -72,7 +75,7 @@ export class CampaignWorker {
     this.#enterRun(before);
     const pausedUntilMs = this.#network.pausedUntilMs(this.#parts.nowMs());
     const campaign = this.#publish(before);
-    for (const [site, job] of this.#jobs) if (!this.#mayKeep(campaign, site, job)) this.#release(site);
+    this.#releaseUnwanted(campaign);
     this.#settle();
     this.#claim(this.#publish(campaign));
     this.#beginTurns(campaign.held);
@@ -80,18 +83,27 @@ export class CampaignWorker {
     if (firstKeptRun !== undefined) reports.keepFrom(this.#name, firstKeptRun);
     await this.#prepare(held, board, signal);
     if (this.#hasUnsettled()) return reports.isAcknowledged(this.#name) ? 0 : this.#settleByMs;
+    if (this.#isClosing(held)) return this.#closeByMs;
     return pausedUntilMs ?? (readySinceMs === undefined ? undefined : nextDueMs(held.definition, readySinceMs));
   }
 
   /** What the crawler is to do now. */
   crawlOf(held: HeldCampaign): { readonly crawl: SiteCrawl; readonly orders: ReadonlyMap<string, VersionedOrder> } {
     const { collection = held.collection } = this.#parts.contributions.destinationOf(held.name);
-    const mayFetch = this.#mayWork(held) && !held.definition.paused;
-    const orders = new Map([...this.#jobs].flatMap(([site, { order }]) => (mayFetch && order ? [[site, order]] : [])));
+    const isClosing = this.#isClosing(held);
+    const isListed = isClosing || (this.#mayWork(held) && !held.definition.paused);
+    const orders = new Map([...this.#jobs].flatMap(([site, { order }]) => (isListed && order ? [[site, order]] : [])));
     const sites = Array.from(orders.values(), ({ order }) => order);
     const settings = crawlSettingsOf(held, collection);
     return {
-      crawl: { name: held.name, campaign: held.definition.id, run: String(this.#run), settings, sites },
+      crawl: {
+        name: held.name,
+        campaign: held.definition.id,
+        run: String(this.#run),
+        settings,
+        sites,
+        ...(isClosing && { isClosing }),
+      },
       orders,
     };
   }
@@ -139,7 +151,8 @@ export class CampaignWorker {
     if (telling.length > 0) await reports.append(this.#name, run, telling).catch((error) => this.#refused(error));
     merged.outdate(this.#name);
     if (run !== this.#run) return;
-    if (ended.some(({ result }) => result === "interrupted")) this.#reached = crawl?.settings.limits;
+    const isAtLimit = crawl?.isClosing !== true && ended.some(({ result }) => result === "interrupted");
+    if (isAtLimit) this.#reached = crawl?.settings.limits;
     for (const { site } of ended) this.#release(site);
   }
 
@@ -215,12 +228,26 @@ export class CampaignWorker {
     return approved >= definition.terms_since && ["active", "limit"].includes(this.#stateOf(held));
   }
 
+  /** With turns, most sites are unfinished when the work stops. The owner gets only the files of reported sites. */
+  #isClosing(held: HeldCampaign): boolean {
+    if (this.#run === undefined || this.#jobs.size === 0 || held.ended !== undefined) return false;
+    const isHalted = isStopped(held.definition, this.#run) || ownTermsOf(held).isSuspended;
+    return (isHalted || this.#obstacle?.kind === "quota") && this.#hasTurns(held);
+  }
+
   #hasBrowser(held: HeldCampaign): boolean {
     return ownTermsOf(held).takesBrowserSites && this.#parts.hasBrowser();
   }
 
+  #releaseUnwanted(campaign: MergedCampaign): void {
+    this.#closeByMs = this.#isClosing(campaign.held) ? (this.#closeByMs ?? this.#parts.nowMs() + CLOSE_MS) : undefined;
+    for (const [site, job] of this.#jobs) if (!this.#mayKeep(campaign, site, job)) this.#release(site);
+  }
+
   #mayKeep({ held, board }: MergedCampaign, site: string, job: SiteJob): boolean {
-    if (!this.#mayWork(held) || job.isEmpty) return false;
+    if (job.isEmpty) return false;
+    if (this.#closeByMs !== undefined) return job.claim.bytes > 0 && this.#parts.nowMs() < this.#closeByMs;
+    if (!this.#mayWork(held)) return false;
     if (board.rules.demandOf(site).browser && !this.#hasBrowser(held)) return false;
     return board.verdictOf(site)?.claim?.crawler === this.#parts.nodeId();
   }
@@ -263,8 +290,13 @@ export class CampaignWorker {
 
   /** Resting sites get the capacity that no new site needs. Claimed sites are finished even if the capacity is now 0. */
   #beginTurns(held: HeldCampaign): void {
-    if (this.#hasUnsettled() || held.definition.paused) return;
     const jobs = [...this.#jobs.values()];
+    if (this.#isClosing(held)) {
+      // After a restart, a resting site needs an order before it can end.
+      for (const job of jobs) if (job.isResting && job.order === undefined) job.beginTurn();
+      return;
+    }
+    if (this.#hasUnsettled() || held.definition.paused) return;
     const count = Math.max(this.#freeCapacity(held), jobs.some(({ needsCapacity }) => needsCapacity) ? 0 : 1);
     const resting = jobs
       .filter(({ isResting }) => isResting)
