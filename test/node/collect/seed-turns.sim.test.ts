@@ -176,7 +176,7 @@ test("seeds without a page are named while a quota pauses the crawl", SYSTEM, as
   await archive.declare({ name: "small", quota: 3_000 });
   await archive.configure({ crawls: [{ name: "clubs", collection: "small", seeds, delayMs: 0 }] });
   await archive.until("the warning", async () => (await run("status")).stdout.includes(new URL(seeds[0] ?? "").host));
-  const { stdout } = await run("crawl status clubs");
+  const { stdout } = await run("crawl show clubs");
   expect(stdout).toContain(`no page of ${seeds.at(-1)}: it waits for its turn`);
   expect(stdout).not.toContain(`no page of ${seeds[0]}`);
   const { text } = await (await archive.user()).get("/crawl?id=clubs");
@@ -198,7 +198,13 @@ test("turns go on after a restart", SYSTEM, async () => {
 
 test("each of more than 1,000 seeds gets its page", SYSTEM, async () => {
   const seeds = await startClubs(10, 105);
-  const { report } = await crawl(seeds, "--max-pages 1050");
-  expect(report).not.toHaveProperty("seedsWithoutPage");
+  const limits = { pages: seeds.length, bytes: 1e9, seconds: 3_600 };
+  await archive.configure({
+    crawls: [{ name: "many", collection: "default", scope: "Prefix", delayMs: 0, seeds, limits }],
+  });
+  const status = () => archive.place.ask("crawl-status", { id: "many" });
+  await archive.until("all pages", async () => (await status()).pages >= seeds.length);
+  await archive.until("the end", async () => (await status()).isOver);
+  expect((await status()).report).not.toHaveProperty("seedsWithoutPage");
   expect(await archived(seeds, [""])).not.toContain(0);
 });

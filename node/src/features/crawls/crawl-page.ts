@@ -144,8 +144,8 @@ function links({ crawl, isOneList }: CrawlPage, language: Language): Html {
   return html`<p class="crawl-actions">${link(copy, t.open)}${seeds}${runs}${hasStarted(crawl) ? ofRun : undefined}${link(excluded, t.excludedUrls)}${back}<noscript>${link("", t.refresh)}</noscript></p>`;
 }
 
-function missedSeeds({ id, isOver, state, report }: CrawlStatus, language: Language): Html | undefined {
-  if (!(isOver || state === "paused") || report?.seedsWithoutPage === undefined) return undefined;
+function missedSeeds({ id, isOver, isPaused, obstacle, report }: CrawlStatus, language: Language): Html | undefined {
+  if (!(isOver || isPaused || obstacle) || report?.seedsWithoutPage === undefined) return undefined;
   const t = CRAWL_TEXTS[language];
   const { count, examples } = report.seedsWithoutPage;
   const noTurn = isOver ? t.results.noTurn : t.results.open;

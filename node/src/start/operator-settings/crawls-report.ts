@@ -85,19 +85,16 @@ function describeCrawl(crawl: CrawlStatus): Described {
 
 function outcomeOf(crawl: CrawlStatus): Outcome {
   const { state, isOver, isPaused, obstacle, settings } = crawl;
-  const awaited = obstacle && { phase: "Waiting" as const, message: obstacleText(obstacle) };
+  const awaited = obstacle && { phase: "Waiting" as const, message: `${obstacleText(obstacle)}${missedSeeds(crawl)}` };
   if (isOver && state !== "waiting") return resultOf(crawl);
-  if (isPaused || state === "paused" || settings.suspend === true) return paused(crawl);
+  if (isPaused || state === "paused" || settings.suspend === true) return { phase: "Paused" };
   if (awaited) return awaited;
   if (isOver) return { phase: settings.schedule === undefined ? "Waiting" : "Scheduled" };
   return { phase: state === "waiting" ? "Waiting" : "Running" };
 }
 
-function paused({ obstacle, report }: CrawlStatus): Outcome {
-  if (obstacle?.kind !== "quota") return { phase: "Paused" };
-  const seeds = report?.seedsWithoutPage ? `; ${seedsWithoutPageText(report.seedsWithoutPage)}` : "";
-  return { phase: "Paused", message: `${obstacleText(obstacle)}${seeds}` };
-}
+const missedSeeds = ({ report }: CrawlStatus): string =>
+  report?.seedsWithoutPage ? `; ${seedsWithoutPageText(report.seedsWithoutPage)}` : "";
 
 function resultOf(crawl: CrawlStatus): Outcome {
   const { state, pages, trouble, report } = crawl;

@@ -89,6 +89,7 @@ export class Frontier {
     this.controls = new StoredControls(this.#database);
     // After a power failure the last seconds are fetched again, which costs less than a flush for each URL.
     this.#database.exec("PRAGMA synchronous = NORMAL");
+    this.order.returnTurns();
     // A URL that was in progress at every crash is probably the cause.
     this.#database
       .prepare(
@@ -99,6 +100,7 @@ export class Frontier {
 
   /** Requeues the URLs that were in progress when the volume failed. */
   resume(): void {
+    this.order.returnTurns();
     this.#database.exec("UPDATE urls SET state = 'waiting' WHERE state = 'running'");
     // Earlier versions queued a search of the site for each page.
     this.#database.exec("DELETE FROM urls WHERE state IN ('waiting', 'held') AND origin = 'search'");

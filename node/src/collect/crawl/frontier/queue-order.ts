@@ -85,6 +85,16 @@ export class QueueOrder {
     ).run(id);
   }
 
+  /** Gives the turn back to the seeds whose requests were interrupted. Call it before these return to the queue. */
+  returnTurns(): void {
+    this.#database.exec(
+      `UPDATE turns SET seed = interrupted.seed - 1
+       FROM (SELECT host, ${STAGE} AS stage, min(${SEED}) AS seed FROM urls
+             WHERE state = 'running' AND hops = 0 GROUP BY 1, 2) AS interrupted
+       WHERE turns.host = interrupted.host AND turns.stage = interrupted.stage`,
+    );
+  }
+
   /** Hosts with queued URLs, beginning with the one that has waited longest for its turn. */
   get hosts(): readonly string[] {
     const rows = this.#sql(
