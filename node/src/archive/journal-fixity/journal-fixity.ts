@@ -128,7 +128,7 @@ export class JournalFixity {
       this.#rangeRepair = repair.catch(() => undefined);
       await unlessAborted(repair, signal);
     }
-    return await damagedLines(journal, range, signal);
+    return damagedLines(journal, range, signal);
   }
 
   /**
