@@ -30,7 +30,7 @@ const logOf = async (at: MirrorArchive) => (await at.api.get("/api/v1/audit-log"
 test("two holders remove a file that its owner has freed", SLOW, async () => {
   await using cleanUp = new AsyncDisposableStack();
   const { owner, first, second } = await MirrorArchive.startAll(cleanUp, "owner", "first", "second");
-  await owner.declare({ name: "news" });
+  await owner.place.ask("collection-add", { name: "news", access: "Public" });
   await owner.upload("news", freed, kept);
   for (const holder of [first, second]) await holder.addMirror("news", owner);
   for (const one of [owner, first, second]) await untilCopies(one, 3);
@@ -46,11 +46,23 @@ test("two holders remove a file that its owner has freed", SLOW, async () => {
   await world.pass("5s");
   expect(await logOf(owner)).toContain("Other holders still list copies");
 
+  const deletions = [
+    ["withdraw", kept.sha256, "--collection", "news"],
+    ["collection", "remove", "news"],
+  ];
+  for (const args of deletions)
+    expect((await run(owner, ...args, "--dry-run")).stdout).toContain("mirrors can give it back");
+
   const { stderr } = await run(second, ...REMOVE);
   expect(stderr).toMatch(new RegExp(`last known copy of 1 file.*${freed.sha256}.*promised until`, "s"));
   await world.pass("5s");
   expect(await logOf(owner)).toContain("No known copy is left of 1 file");
   expect((await owner.api.get("/api/v1/status")).text).toContain("copies-too-few");
+  for (const args of deletions) {
+    const { stdout } = await run(owner, ...args, "--dry-run");
+    expect(stdout).toContain("This cannot be undone.");
+    expect(stdout).not.toMatch(/erases it|keeps the files/);
+  }
 });
 
 test("a consent, and a dark copy whose owner has just failed", SLOW, async () => {

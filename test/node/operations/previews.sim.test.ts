@@ -209,6 +209,10 @@ test("a mirror does what the preview expects of it", async () => {
     "hides town",
     "asked",
   ]);
+  await owner.until(
+    "the counted copy",
+    async () => (await owner.place.ask("copies-show", { collection: "town" })).summary.fewestCopies === 2,
+  );
   expect(effectsAt(holder, await preview("withdraw", { collection: "town", hash }))).toEqual(["erases town"]);
   expect(effectsAt(holder, await preview("collection-save", { name: "town", exclude: [page.address] }))).toEqual([
     "hides town",

@@ -4,7 +4,7 @@ import type { EffectNote } from "../../contract/effects.ts";
 import { type CollectionConfig, groupCopiesOf } from "../../contract/settings/collections.ts";
 import type { Previewed } from "../../operations/operation.ts";
 import type { FeatureOptions } from "../options.ts";
-import { atHolders, type ContentNeeds, combined, erasedNote } from "../previews/content-effects.ts";
+import { atHolders, type ContentNeeds, combined, confirmedBy, erasedNote } from "../previews/content-effects.ts";
 import { minutesNotes, shownEffects } from "../previews/shown-effects.ts";
 
 export type EffectNeeds = ContentNeeds &
@@ -103,7 +103,10 @@ export async function deletionEffects(needs: EffectNeeds, name: string, signal: 
     captures,
     files,
     bytes,
-    partners: atHolders(needs, name, () => "closes"),
+    partners: confirmedBy(
+      needs.copies.keepersOf(name),
+      atHolders(needs, name, () => "closes"),
+    ),
     notes: [
       ...(hasTrash ? [{ code: "erased-from-trash" } as const] : []),
       erasedNote(needs),

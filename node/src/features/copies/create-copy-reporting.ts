@@ -49,6 +49,8 @@ export function createCopyReporting(parts: CopyReportingParts) {
   const shown = (all: readonly CopySummary[]) => (buckets.isUnconfirmed() ? all.map(doubted) : all);
   const service: CopyService = {
     summaries: () => shown(judged()),
+    keepersOf: copyMap.keepersOf,
+    file: copyMap.file,
     files: copyMap.files,
     verify: copyMap.verify,
     fetch: fetchListed({ copyMap, sync }, () => identity.keys().nodeId),

@@ -16,7 +16,7 @@ interface ReportIssuer extends ReportSigner {
   readonly version: string;
 }
 
-export interface CopyService extends Pick<CopyMapService, "summaries" | "files" | "verify"> {
+export interface CopyService extends Pick<CopyMapService, "summaries" | "keepersOf" | "file" | "files" | "verify"> {
   readonly map: (collection: string, signal: AbortSignal) => Promise<CollectionCopies | undefined>;
   /** Adds a file that other holders list to an own collection. @returns why that failed; `undefined` if it is here now */
   readonly fetch: (collection: string, hash: string, signal: AbortSignal) => Promise<string | undefined>;

@@ -8,9 +8,11 @@ import type { CollectionHolder } from "../../contract/collection-holders.ts";
 import type { EffectNote, PartnerEffect } from "../../contract/effects.ts";
 import type { Holders } from "../../federation/mirrors/owner/holders.ts";
 import type { Call, Previewed, Removal } from "../../operations/operation.ts";
+import type { CopyService } from "../copies/service.ts";
 
 export interface ContentNeeds extends Pick<ArchiveServices, "blobs" | "withdrawnPages"> {
   readonly collectionHolders: Pick<Holders, "known" | "isCutOff">;
+  readonly copies: Pick<CopyService, "keepersOf" | "file">;
   readonly backups: Pick<BackupsOnDemand, "keptUntil"> | undefined;
 }
 
@@ -34,6 +36,30 @@ export function atHolders(
 /** An index has no file to erase, and a removed mirror follows only restrictions. */
 export const ofWithdrawnFile = ({ role }: CollectionHolder): Effect =>
   role === "holder" || role === "custodian" ? "erases" : "hides";
+
+/**
+ * The effects `erases` and `closes` tell the user that a holder can give the content back. A record still names a holder
+ * that has deleted its mirror, so the copy map must confirm them.
+ */
+export function confirmedBy(keepers: readonly string[], partners: readonly PartnerEffect[]): PartnerEffect[] {
+  return partners.map((partner): PartnerEffect => {
+    const impliesCopy = partner.effect === "erases" || partner.effect === "closes";
+    return impliesCopy && !keepers.includes(partner.nodeId) ? { ...partner, effect: "unknown" } : partner;
+  });
+}
+
+async function keepersOfFile(
+  { copies }: ContentNeeds,
+  collection: string,
+  hash: string,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const keepers = copies.keepersOf(collection);
+  if (keepers.length === 0) return [];
+  // A failing copy map must not prevent a takedown.
+  const file = await copies.file(collection, hash, signal).catch(() => undefined);
+  return file === undefined ? [] : [...file.verifiedBy, ...file.claimedBy].filter((id) => keepers.includes(id));
+}
 
 export async function pageEffects(
   needs: ContentNeeds,
@@ -73,11 +99,12 @@ export async function fileEffects(
   const { signal } = call;
   const file = await needs.blobs.blob(collection, hash, signal);
   if (file === undefined) return undefined;
+  const keepers = await keepersOfFile(needs, collection, hash, signal);
   return {
     ...(await needs.withdrawnPages.previewLoss(collection, { file: hash }, signal)),
     files: 1,
     bytes: file.size,
-    partners: atHolders(needs, collection, ofWithdrawnFile),
+    partners: confirmedBy(keepers, atHolders(needs, collection, ofWithdrawnFile)),
     notes: [bytesNote(needs, file, call), { code: "other-copies" }],
     canUndo: false,
   };
