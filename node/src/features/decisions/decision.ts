@@ -39,6 +39,8 @@ export interface Decision {
   readonly needsPage?: boolean;
   /** Whether a problem says the same. Pages leave that out; conditions, metrics and notifications keep it. */
   readonly replaces?: (problem: Problem) => boolean;
+  /** The status page only counts decisions, so it still shows the problems that a decision about damage replaces. */
+  readonly isAboutDamage?: boolean;
 }
 
 export interface ListedDecision extends Decision {

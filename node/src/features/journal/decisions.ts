@@ -19,6 +19,7 @@ export const journalDecisions: DecisionSource<FeatureOptions> = ({ journalFixity
     happened: lineCount > 0 ? t.changed(lineCount) : t.differs(differenceCount),
     follows: t.repairFollows,
     choices: [{ name: "repair", label: t.repair, operation: "journal-repair", input: { requireIntact: true } }],
+    isAboutDamage: true,
     replaces: ({ code }) => code === "journal-damaged" || code === "backup-failed",
   };
   if (repairFailures === undefined) return [repair];

@@ -31,7 +31,7 @@ export const BACKUP_PATH = "/_backup";
 export const DRILL_PATH = "/_drill";
 
 interface StatePage extends FederationState {
-  /** Without those that the list of decisions has. */
+  /** Without those that the list of decisions has, except for damage. */
   readonly problems: readonly Problem[];
   readonly decisions?: number;
   readonly mirrors: readonly MirrorWithFiles[];

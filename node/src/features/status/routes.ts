@@ -31,7 +31,8 @@ export const statePageRoutes: FastifyPluginAsync<FeatureOptions> = async (app, o
         readDamage(options, state, signal),
         allListed(options.campaigns, "ofOtherPages"),
       ]);
-      const problems = otherProblems(all, waiting);
+      const decisions = waiting.decisions.filter(({ isAboutDamage }) => isAboutDamage !== true);
+      const problems = otherProblems(all, { ...waiting, decisions });
       const backupActions = options.drills && {
         isBackingUp: options.backups?.progress().running !== undefined,
         isDrilling: options.drills.progress.isRunning,
