@@ -77,6 +77,9 @@ test("damage stops backups but not new restrictions, and one step repairs it fro
     exitCode: 1,
     stderr: expect.stringContaining("journal repair") as string,
   });
+  const { text: page } = await (await archive.user()).get("/state");
+  expect(page).toContain('data-problem="journal-damaged"');
+  expect(page).toContain("so restrictions could be lost");
   await hide(1);
   await world.pass("20s");
   expect(await backups()).toEqual(before);
@@ -90,6 +93,17 @@ test("damage stops backups but not new restrictions, and one step repairs it fro
   expect((await journalIn(archive.place)).toString()).toContain(expected);
   await archive.until("the next backup", async () => (await backups())[0] !== before[0]);
   expect((await command("status", "--json")).stdout).not.toContain("journal-damaged");
+});
+
+test.for(["running", "stopped"])("a failed backup is repeated after the repair of a %s node", async (state) => {
+  const repair = async () => expect(await command("journal", "repair")).toMatchObject({ exitCode: 0 });
+  await world.pass("5s");
+  await damageJournal(archive.place, "order 0");
+  expect(await command("backup")).toMatchObject({ exitCode: 1 });
+  expect((await command("status", "--json")).stdout).toContain("backup-failed");
+  await (state === "stopped" ? archive.restart(repair) : repair());
+  await world.pass("20s");
+  expect((await command("status", "--json")).stdout).not.toMatch(/backup-failed|journal is damaged/);
 });
 
 test("a rebuild repairs the journal from the backup first", async () => {

@@ -2,13 +2,19 @@
 import { errorKind } from "../../contract/coded-error.ts";
 import { sizeText } from "../../contract/size-input.ts";
 
+const DAMAGED_JOURNAL = "the journal is damaged";
+
+/** Recognises `JOURNAL_DAMAGED` in a stored report, which has no code. */
+export const isAboutJournalDamage = (message: string | undefined): boolean =>
+  message?.startsWith(DAMAGED_JOURNAL) === true;
+
 export const StorageError = errorKind("StorageError", {
   /** An index file is corrupt. */
   INDEX_DAMAGED: ({ file, reason }: { file: string; reason: string }) =>
     `${file} is damaged (${reason}): stop the node and run archive-node rebuild --data DIR; no archived file is lost`,
   /** Lines of the journal have changed since they were written. */
   JOURNAL_DAMAGED: ({ reason }: { reason: string }) =>
-    `the journal is damaged (${reason}), so restrictions could be lost: run archive-node journal repair`,
+    `${DAMAGED_JOURNAL} (${reason}), so restrictions could be lost: run archive-node journal repair`,
   /** A later version of the program wrote the index file, in a form this one does not know. */
   INDEX_NEWER: ({ file, version, known }: { file: string; version: number; known: number }) =>
     `${file} was written by a later version of archive-node (schema ${version}, this one knows up to ${known}): run that` +

@@ -5,6 +5,7 @@ import type { ArchiveServices } from "../../archive/archive.ts";
 import { journalBytes } from "../../archive/catalog/journal-bytes.ts";
 import type { SecretStore } from "../../archive/secrets/secret-store.ts";
 import { openForReading } from "../../archive/storage/database.ts";
+import { isAboutJournalDamage } from "../../archive/storage/errors.ts";
 import { type AdminBackup, AdminBackupSchema } from "../../contract/admin-api.ts";
 import { bucketMessage } from "../../contract/backup-messages.ts";
 import type { ListedBackup, RestoredBackup } from "../../contract/backup-requests.ts";
@@ -245,6 +246,8 @@ class ScheduledBackups implements Backups {
       this.checkAgain();
       if (needsRetry(this.#last) && this.#running === undefined) this.#backups?.runNow();
     });
+    // The journal may have been repaired while the node was stopped.
+    if (needsRetry(this.#last) && isAboutJournalDamage(this.#last.message)) this.#backups.runNow();
     requests.onChange(wakeForRequest);
     wakeForRequest();
     this.#publish();
