@@ -87,11 +87,14 @@ test("a damaged identity key is reported, stops the next start, and is repaired 
       exitCode: 1,
       stdout: expect.stringContaining(nodeId.trim()) as string,
     });
-    expect((await withFile("export", "damaged.pem")).stderr).toContain("identity.key: is damaged");
-    expect(await person.send("/identity", "/identity", { passphrase: PASSPHRASE, repeated: PASSPHRASE })).toBe(409);
-    expect((await person.get("/state")).text).toContain("identity.key: is damaged");
+    expect((await withFile("export", "damaged.pem")).stderr).toContain("identity.key is damaged");
+    const { text: page } = await person.get("/identity");
+    expect(page).toContain("the key cannot be exported");
+    expect(page).not.toContain("Download the encrypted key");
+    expect(await person.send("/peers", "/identity", { passphrase: PASSPHRASE, repeated: PASSPHRASE })).toBe(409);
+    expect((await person.get("/state")).text).toContain("identity.key is damaged");
   }
-  await expect(startTestNode({ dataDir: at("data") })).rejects.toThrow("identity.key: is damaged");
+  await expect(startTestNode({ dataDir: at("data") })).rejects.toThrow("identity.key is damaged");
   expect((await withFile("import", "former.pem")).stderr).toContain("already has the identity");
   await writeFile(at("data/keys/sealing.keys"), "damaged");
   expect(await withFile("import", "key.pem")).toMatchObject({ exitCode: 0, stdout: nodeId });

@@ -17,15 +17,18 @@ export interface IdentityPage extends IdentityExportState {
   readonly nodeId: string;
   readonly owner: CollectionOwner;
   readonly formToken: string;
-  readonly refusal?: "tooShort" | "different" | "damaged" | undefined;
+  readonly isDamaged: boolean;
+  readonly refusal?: "tooShort" | "different" | undefined;
 }
 
 export function identityPage(page: IdentityPage, language: Language): string {
   const t = TEXTS[language];
-  const refusals = { tooShort: t.tooShort(PASSPHRASE_CHARS.min), different: t.different, damaged: t.damaged };
-  const main = html`<h1>${t.card.title}</h1>${errorNotice(page.refusal && refusals[page.refusal])}<p>${t.introduction}</p>
+  const refusals = { tooShort: t.tooShort(PASSPHRASE_CHARS.min), different: t.different };
+  const error = page.isDamaged ? t.damaged : page.refusal && refusals[page.refusal];
+  const form = page.isDamaged ? undefined : exportForm(page, language);
+  const main = html`<h1>${t.card.title}</h1>${errorNotice(error)}<p>${t.introduction}</p>
 <p class="facts">${t.nodeId(urlText(page.nodeId))}</p>
-${page.hasKey ? exportForm(page, language) : keptElsewhere(page, language)}`;
+${page.hasKey ? form : keptElsewhere(page, language)}`;
   return pageOf({ language, title: t.card.title, main, query: "" });
 }
 

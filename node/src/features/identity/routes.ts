@@ -15,10 +15,11 @@ const Form = Type.Object({ passphrase: Passphrase, repeated: Passphrase });
 
 export const identityPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
   const { identityExports, changes, callerOf } = options;
-  const show = (reply: FastifyReply, refusal?: IdentityPage["refusal"]) => {
+  const show = async (reply: FastifyReply, refusal?: IdentityPage["refusal"]) => {
     const { formToken } = reply.request;
+    const isDamaged = (await identityExports.verify()).length > 0;
     const page = { ...identityExports.state(), nodeId: options.nodeId(), owner: options.owner, formToken, refusal };
-    return sendPage(reply, (language) => identityPage(page, language));
+    return sendPage(reply, (language) => identityPage({ ...page, isDamaged }, language));
   };
 
   app.get(
@@ -32,7 +33,7 @@ export const identityPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asy
     if (!identityExports.state().hasKey) return show(reply.code(409));
     if (passphrase.length < PASSPHRASE_CHARS.min) return show(reply.code(400), "tooShort");
     if (passphrase !== repeated) return show(reply.code(400), "different");
-    if ((await identityExports.verify()).length > 0) return show(reply.code(409), "damaged");
+    if ((await identityExports.verify()).length > 0) return show(reply.code(409));
     const { nodeId, text } = await identityExports.create(passphrase);
     await changes.record(authorOf(callerOf(request)), { action: "export-identity", subject: nodeId });
     const disposition = `attachment; filename="identity-${nodeId.slice(0, 12)}.pem"`;

@@ -7,7 +7,7 @@ export const IdentityError = errorKind("IdentityError", {
     `${details.file}: ${details.reason}; restore it, or replace it with a valid one`,
   /** A file of the identity is missing, or is not what the archive has written. */
   KEY_DAMAGED: (details: { file: string; reason: string }) =>
-    `${details.file}: ${details.reason}; stop the archive, and run archive-node identity import with its exported key. Without an export, see docs/reference/identity-keys.md`,
+    `${details.file} ${details.reason}; stop the archive, and run archive-node identity import with its exported key. Without an export, see docs/reference/identity-keys.md`,
   NO_IDENTITY_KEY: ({ folder }: { folder: string }) =>
     `${folder} has no identity key: check the data folder; in Kubernetes, use kubectl archive identity export`,
   /** An import would replace this identity. */
