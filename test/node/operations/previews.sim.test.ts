@@ -448,6 +448,10 @@ test("forms ask before they hide or show something, and only then", async () => 
   expect(await user.send("/peers", "/peers/decide/review", { nodeId: owner.id, do: "block" })).toBe(400);
   expect(await (await holder.user()).send("/peers", "/mirror/remove/review", { name: "asked" })).toBe(200);
   expect((await holder.place.ask("mirror-show", { name: "asked" })).entry).toBeDefined();
+  await owner.until(
+    "the holder in the copy map",
+    async () => (await owner.place.ask("copies-show", { collection: "asked" })).summary.holders === 2,
+  );
   const { text } = await user.get("/collection/delete?name=asked");
   expect(text).toContain("closes its mirror");
   expect(text).toMatch(/can be undone[^<]*erase it at once instead, that cannot be undone/);
