@@ -4,10 +4,12 @@
  * @module-tag system
  */
 
+import { generateKeyPairSync } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import type { KindName } from "@archivestream/crds";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";
+import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
 import { RELEASES } from "../../tools/cluster/releases.mjs";
 import { type ApiUser, apiUser } from "../testkit/api-server/api-user.ts";
 import { pathOf } from "../testkit/api-server/kinds-in-cluster.ts";
@@ -24,7 +26,11 @@ const NEED_MORE: readonly KindName[] = ["Crawl", "ArchiveCollection", "Federatio
 interface Manifest {
   readonly kind: KindName;
   readonly metadata: { readonly name: string; readonly annotations?: { readonly accepted?: string } };
-  readonly spec?: { readonly join?: object; readonly endpoint?: { readonly gateway?: object } };
+  readonly spec?: {
+    readonly join?: object;
+    readonly identity?: { readonly secretRef?: { readonly name: string } };
+    readonly endpoint?: { readonly gateway?: object };
+  };
 }
 
 const cleanUp = new AsyncDisposableStack();
@@ -42,6 +48,18 @@ afterAll(async () => {
   await cleanUp.disposeAsync();
 });
 
+/** A sample that names a Secret for its key tells the user to create it first. */
+async function createIdentity(namespace: string, name: string): Promise<void> {
+  const pem = generateKeyPairSync("ed25519").privateKey.export({ type: "pkcs8", format: "pem" });
+  const secret = {
+    apiVersion: "v1",
+    kind: "Secret",
+    metadata: { namespace, name },
+    stringData: { "identity.key": pem },
+  };
+  await world.admin.create(RESOURCES.Secret, secret, world.signal);
+}
+
 async function applyAll(file: string): Promise<{ place: ArchiveNamespace; objects: readonly Manifest[] }> {
   const place = places.get(file);
   if (place === undefined) throw new Error(`no namespace for ${file}`);
@@ -50,6 +68,8 @@ async function applyAll(file: string): Promise<{ place: ArchiveNamespace; object
   for (const object of objects) {
     // The sample that joins a group is written for another namespace than the one that founds it.
     const { namespace } = object.spec?.join === undefined ? place : await world.beside(freshName("joining"));
+    const identity = object.spec?.identity?.secretRef?.name;
+    if (identity !== undefined) await createIdentity(namespace, identity);
     const { status, body } = await user.ask({
       method: "PATCH",
       path: `${pathOf(object.kind, namespace, object.metadata.name)}?fieldManager=kubectl&fieldValidation=Strict`,

@@ -81,7 +81,7 @@ export async function renderNotes(...values: readonly string[]): Promise<string>
 
 /** The commands in the notes that create a first archive. */
 export function firstArchive(notes: string): string {
-  const [, commands] = /^Make a first archive:\n\n(.*?)\n\nThe token/ms.exec(notes) ?? [];
+  const [, commands] = /^Make a first archive:\n\n(.*?)\n\nIf it is not ready/ms.exec(notes) ?? [];
   if (commands === undefined) throw new Error(`the notes have no commands for a first archive:\n${notes}`);
   return commands;
 }
