@@ -13,14 +13,19 @@ import { type Output, withoutAdditions } from "./command-output.ts";
 import { readRecords } from "./records.ts";
 import { playScenario } from "./scenario.ts";
 
-/** Deliberate differences: by command, what replaces parts of its recorded output. Give the reason for each. */
-const CHANGED: Readonly<Record<string, (recorded: Output) => Partial<Output>>> = {
-  // Both list every field, and `languages` and `rateLimit` are new.
+/** By command, what replaces parts of its recorded output. */
+type Changes = Readonly<Record<string, (recorded: Output) => Partial<Output>>>;
+
+/** Both list every field, and `languages` and `rateLimit` are new. */
+const APPEARANCE_FIELDS: Changes = {
   "appearance show": ({ text = [] }) => ({ text: [...text, "languages  user  -", "rateLimit  user  -"] }),
   "appearance show --json": ({ json = [] }) => ({
     json: [[...json.flat(), ...["languages", "rateLimit"].map((field) => ({ field, value: "", owner: "user" }))]],
   }),
 };
+
+/** Deliberate differences, by release. Give the reason for each. */
+const CHANGED: Readonly<Record<string, Changes>> = { "9619e632": APPEARANCE_FIELDS, "39c6209b": APPEARANCE_FIELDS };
 
 test.each(readRecords("commands"))("accepts every command, operand and option of $commit", async ({ entries }) => {
   const parse = async (args: readonly string[]): Promise<unknown> => parseWith(await loadCommands(args[0]), args);
@@ -36,12 +41,12 @@ test.each(readRecords("commands"))("accepts every command, operand and option of
   expect(refused).toEqual([]);
 });
 
-test.each(readRecords("output"))("prints the output of $commit, with its exit codes", async ({ entries }) => {
+test.each(readRecords("output"))("prints the output of $commit, with its exit codes", async ({ commit, entries }) => {
   await using node = await startTestNode({ web: true });
   const commands = entries.map(({ command }) => command);
   const outputs = await playScenario(commands, node, runCommandInProcess);
   for (const [at, recorded] of entries.entries()) {
-    const expected = { ...recorded, ...CHANGED[recorded.command]?.(recorded) };
+    const expected = { ...recorded, ...CHANGED[commit]?.[recorded.command]?.(recorded) };
     expect.soft(withoutAdditions(outputs[at]!, expected), recorded.command).toEqual(expected);
   }
 });
