@@ -151,6 +151,8 @@ test("a collection outlives its adopter too, and an owner that gives way lifts n
   await town.place.ask("group-set", { name, consent: { opening: true } });
   const local = await place(town, "news", "Public", news);
   await world.pass("5s");
+  // The node ids decide which member is only a substitute. A substitute does not record whose adoption it has confirmed.
+  const [holder, third] = (await school.stores(news)) ? [school, museum] : [museum, school];
   await town.stop();
   await adopt(city, town.id);
   for (const at of [museum, school]) await confirm(at, town.id, city);
@@ -158,8 +160,8 @@ test("a collection outlives its adopter too, and an owner that gives way lifts n
   await withdraw(city, local, first);
   const atSchool = (await mirrorsAt(school))[0]?.split(" ")[0] ?? "";
   await school.untilShown(atSchool, first, false);
-  const other = { name, member: town.id, adopter: museum.id };
-  await expect(school.place.ask("group-confirm-adoption", other)).rejects.toThrow("must be approved");
+  const other = { name, member: town.id, adopter: third.id };
+  await expect(holder.place.ask("group-confirm-adoption", other)).rejects.toThrow("must be approved");
   await world.pass("5s");
   await city.stop();
   const [atMuseum = ""] = (await adopt(museum, city.id)).collections;
