@@ -1,11 +1,11 @@
 /**
- * `archive-node rebuild --data DIR`: rebuilds the indexes from the stored files and the journal. The old indexes are
- * kept under other names until the new ones are complete, because the old catalog may list files that the journal does
+ * `archive-node rebuild --data DIR`: rebuilds the indexes from the stored files and the journal. The old catalog is
+ * kept under another name until the new one is complete, because it may list files that the journal does
  * not. A file that is in neither is not assigned to a collection, because the collection decides who may read it.
  */
 
 import { createReadStream, existsSync } from "node:fs";
-import { access, rename, rm } from "node:fs/promises";
+import { rename, rm } from "node:fs/promises";
 import { finalState } from "../archive/catalog/journal-state.ts";
 import { deletedEdits, PreviousCatalog } from "../archive/catalog/previous-catalog.ts";
 import { RESTRICTING_KINDS } from "../archive/edits/merge-edits.ts";
@@ -18,7 +18,7 @@ import { EXIT_CODES } from "../contract/exit-codes.ts";
 import { acceptEntries } from "../contract/settings/accept-entries.ts";
 import { COLLECTIONS, DEFAULT_COLLECTION } from "../contract/settings/collections.ts";
 import { type LoadedConfig, loadConfig } from "../platform/config/config.ts";
-import { dataFiles, filesKeptAs } from "../platform/config/data-files.ts";
+import { dataFiles } from "../platform/config/data-files.ts";
 import { settingsFolders } from "../platform/config/env.ts";
 import { StartError } from "../platform/config/errors.ts";
 import { NodeState } from "../platform/lifecycle/node-state.ts";
@@ -50,20 +50,17 @@ export async function rebuild(options: RebuildOptions, { show }: Io): Promise<nu
   using _lock = lockDataFolder(config.dataDir);
   const loaded = await withOperatorSettings(fromFile);
   await checkCollection(loaded, options.adopt);
-  const { catalog, journal } = dataFiles(config.dataDir);
+  const { catalog, fullText, journal } = dataFiles(config.dataDir);
   // Before the catalog is set aside, which may be the only other record of a restriction.
   const backups = config.backup?.destination ?? (await lastRun(config.dataDir)).backups;
   const fixity = stoppedJournalFixity(config.dataDir, backups, createLogger("warn", config.name));
   refuseDamage(await fixity.repair(new AbortController().signal));
   restateLostEnd({ journal, database: catalog, kinds: RESTRICTING_KINDS }, new Date().toISOString());
-  const indexes = filesKeptAs(config.dataDir, "index");
-  for (const file of indexes) await setAside(file);
-  const { left, missing, adopted, files, captures } = await fill(
-    loaded,
-    { catalog: `${catalog}${FORMER}`, journal },
-    options.adopt,
-  );
-  for (const file of indexes) await removeFormer(file);
+  const catalogs = await setAside(catalog);
+  // An interrupted rebuild of a released program leaves the second one.
+  for (const file of [fullText, `${fullText}${FORMER}`]) await removeDatabase(file);
+  const { left, missing, adopted, files, captures } = await fill(loaded, { catalogs, journal }, options.adopt);
+  for (const file of catalogs) await removeDatabase(file);
   const summary = `rebuilt: ${files} files, ${captures} captures; ${adopted} files were not in the journal`;
   await show({ files, captures, adopted, left, missing }, summary);
   const problems: string[] = [];
@@ -106,7 +103,7 @@ interface Filled extends Adoption {
 
 async function fill(
   { config, entries }: LoadedConfig,
-  former: { readonly catalog: string; readonly journal: string },
+  former: { readonly catalogs: readonly string[]; readonly journal: string },
   fallback: string | undefined,
 ): Promise<Filled> {
   const logger = createLogger("warn", config.name);
@@ -115,7 +112,7 @@ async function fill(
   const never = new AbortController().signal;
   try {
     await archive.start(never);
-    using catalog = new PreviousCatalog(former.catalog);
+    using catalog = new PreviousCatalog(former.catalogs);
     // Restores edits that the journal lost. After an interrupted rebuild, the old catalog may still contain edits that
     // users have deleted since.
     const isDeleted = deletedEdits(former.journal);
@@ -149,20 +146,21 @@ async function checkCollection({ config, entries }: LoadedConfig, adopt: string 
   throw new StartError("BAD_USAGE", { reason });
 }
 
-/** After an interrupted rebuild, the old index is already under the other name, and the new one is incomplete. */
-async function setAside(file: string): Promise<void> {
-  const exists = await access(`${file}${FORMER}`).then(
-    () => true,
-    () => false,
-  );
-  for (const suffix of SUFFIXES) {
-    const operation = exists ? rm(`${file}${suffix}`) : rename(`${file}${suffix}`, `${file}${FORMER}${suffix}`);
-    await operation.catch(ignoreMissing);
-  }
+/**
+ * Renames the catalog. An interrupted rebuild leaves an old one, and the node may have run with the new one since, so each
+ * may know something that the other does not.
+ *
+ * @returns all old versions of the catalog, the newest first
+ */
+async function setAside(file: string): Promise<readonly string[]> {
+  const versions = [`${file}${FORMER}`];
+  while (existsSync(versions[0] as string)) versions.unshift(`${file}${FORMER}${versions.length + 1}`);
+  for (const suffix of SUFFIXES) await rename(`${file}${suffix}`, `${versions[0]}${suffix}`).catch(ignoreMissing);
+  return versions;
 }
 
-async function removeFormer(file: string): Promise<void> {
-  for (const suffix of SUFFIXES) await rm(`${file}${FORMER}${suffix}`, { force: true });
+async function removeDatabase(file: string): Promise<void> {
+  for (const suffix of SUFFIXES) await rm(`${file}${suffix}`, { force: true });
 }
 
 function ignoreMissing(error: NodeJS.ErrnoException): void {

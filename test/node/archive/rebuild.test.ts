@@ -3,7 +3,18 @@
  *
  * @module-tag system
  */
-import { appendFile, cp, open as openFile, readFile, rename, rm, stat, truncate, writeFile } from "node:fs/promises";
+import {
+  appendFile,
+  cp,
+  open as openFile,
+  readdir,
+  readFile,
+  rename,
+  rm,
+  stat,
+  truncate,
+  writeFile,
+} from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -177,6 +188,16 @@ test("an interrupted rebuild keeps the old catalog for the next one", async () =
   await writeFile(join(dir.path, "catalog.db"), "");
   expect((await rebuild(dir.path)).stdout).toContain("3 files were not in the journal");
   await withArchive(dir.path, async (archive) => expect(await answersOf(archive, FILES)).toEqual(before));
+});
+
+test("a rebuild also salvages what the node stored after an interrupted one", async () => {
+  await using dir = await filled();
+  const later = sampleFile({ name: "later", pages: 1 });
+  await cp(join(dir.path, "catalog.db"), join(dir.path, "catalog.db.old"));
+  await withArchive(dir.path, (archive) => archive.upload(later.bytes));
+  await rm(join(dir.path, "journal.ndjson"));
+  expect((await rebuild(dir.path)).stdout).toContain("4 files, 91 captures; 4 files were not in the journal");
+  expect((await readdir(dir.path)).filter((name) => name.includes(".old"))).toEqual([]);
 });
 
 test("an incomplete line after a crash is truncated; a damaged line is recovered from the catalog after a review", async () => {

@@ -95,7 +95,7 @@ test("a rebuild can read a version 1 catalog", async () => {
   await using dir = await tempDir("former");
   const { database } = catalogFiles(dir.path);
   firstVersion(database);
-  using former = new PreviousCatalog(database);
+  using former = new PreviousCatalog([database]);
   expect(former.entriesOf(HASH)).toEqual([
     { collection: "web", hash: HASH, filename: "a.warc.gz", size: 2000, receivedAt: TIME },
   ]);

@@ -29,59 +29,47 @@ function toEntry(row: Record<string, SQLOutputValue>): JournalEntry {
 
 const EDITS_AT_ONCE = 500;
 
-export class PreviousCatalog implements Disposable {
-  #database: DatabaseSync | undefined;
+/** @returns nothing if the database or its table is damaged or does not exist */
+function salvage<T>(read: () => readonly T[]): readonly T[] {
+  try {
+    return read();
+  } catch {
+    return [];
+  }
+}
 
-  constructor(file: string) {
-    try {
-      this.#database = openForReading(file);
-    } catch {
-      this.#database = undefined;
-    }
+export class PreviousCatalog implements Disposable {
+  readonly #versions: readonly DatabaseSync[];
+
+  /** @param files - its versions, the newest first. There are several after an interrupted rebuild. */
+  constructor(files: readonly string[]) {
+    this.#versions = files.flatMap((file) => salvage(() => [openForReading(file)]));
   }
 
   /** One entry per collection that held the file. */
   entriesOf(hash: string): readonly JournalEntry[] {
-    try {
-      const rows = this.#database?.prepare(ENTRIES).all(hash);
-      return (rows ?? []).map(toEntry).filter(({ collection }) => COLLECTION.test(collectionOf(collection)));
-    } catch {
-      return [];
-    }
+    const entries = this.#versions
+      .flatMap((database) => salvage(() => database.prepare(ENTRIES).all(hash).map(toEntry)))
+      .filter(({ collection }) => COLLECTION.test(collectionOf(collection)));
+    return entries.filter((entry, at) => entries.findIndex(({ collection }) => collection === entry.collection) === at);
   }
 
-  /** Values that users set. */
+  /** Values that users set, those of the newest version first. */
   *edits(): Generator<Edit, void> {
-    const kinds = this.#read("SELECT DISTINCT kind FROM edits").map((row) => String(row["kind"]));
-    for (const kind of kinds) {
-      for (let after: string | undefined; ; ) {
-        const page = this.#editsAfter(kind, after);
-        yield* page;
-        if (page.length < EDITS_AT_ONCE) break;
-        after = page.at(-1)?.key;
+    for (const database of this.#versions) {
+      for (const { kind } of salvage(() => database.prepare("SELECT DISTINCT kind FROM edits").all())) {
+        for (let after: string | undefined; ; ) {
+          const page = salvage(() => editsOf(database, { kind: String(kind), after, limit: EDITS_AT_ONCE }));
+          yield* page;
+          if (page.length < EDITS_AT_ONCE) break;
+          after = page.at(-1)?.key;
+        }
       }
     }
   }
 
-  #editsAfter(kind: string, after: string | undefined): readonly Edit[] {
-    try {
-      return this.#database === undefined ? [] : editsOf(this.#database, { kind, after, limit: EDITS_AT_ONCE });
-    } catch {
-      return [];
-    }
-  }
-
-  /** @returns no rows if the table is damaged or does not exist */
-  #read(sql: string): readonly Record<string, SQLOutputValue>[] {
-    try {
-      return this.#database?.prepare(sql).all() ?? [];
-    } catch {
-      return [];
-    }
-  }
-
   [Symbol.dispose](): void {
-    this.#database?.close();
+    for (const database of this.#versions) database.close();
   }
 }
 

@@ -130,13 +130,13 @@ test("a rebuild reads values that the journal lost from the previous catalog", a
     await using archive = await opened();
     await archive.edits.write(note("a", 1), note("b", 2), { ...note("a", 3), kind: "peer-name" });
   }
-  using former = new PreviousCatalog(files.database);
+  using former = new PreviousCatalog([files.database]);
   expect([...former.edits()].map(({ kind, key, value }) => [kind, key, value])).toEqual([
     ["crawl-run", "a", 1],
     ["crawl-run", "b", 2],
     ["peer-name", "a", 3],
   ]);
-  using none = new PreviousCatalog(`${files.database}.none`);
+  using none = new PreviousCatalog([`${files.database}.none`]);
   expect([...none.edits()]).toEqual([]);
 });
 
