@@ -4,7 +4,7 @@ import { timestampText } from "../../contract/timestamp.ts";
 import type { OwnText } from "../text/rendered-text.ts";
 import type { Original } from "./borrowed-texts.ts";
 import { unpackDigest } from "./packed-digest.ts";
-import { PASSAGE_IDS, type PackedPassage, unpackPassages } from "./passages.ts";
+import { PASSAGE_IDS, PASSAGES_OF_DOCUMENT, type PackedPassage, unpackPassages } from "./passages.ts";
 import { RENDERED_TEXT } from "./schema.ts";
 import type { Sightings } from "./sightings.ts";
 
@@ -18,9 +18,7 @@ const statements = (database: DatabaseSync) => ({
   row: database.prepare(
     "SELECT title, shown_title, coalesce(main_words, length - title_words) AS main FROM docs WHERE id = ?",
   ),
-  passages: database.prepare(
-    `SELECT bytes, text AS packed FROM passages WHERE id >= ?1 AND id < ?1 + ${PASSAGE_IDS} ORDER BY id`,
-  ),
+  passages: database.prepare(PASSAGES_OF_DOCUMENT),
   holder: database.prepare(
     `SELECT timestamp, s.blob, hash, coalesce(s.digest, d.digest) AS digest
      FROM sightings s JOIN blob_stats b ON b.blob = s.blob JOIN docs d ON d.id = ?3

@@ -10,6 +10,8 @@ import { zlibResult } from "../../archive/warc/index.ts";
 const PASSAGE_CHARS = 8_000;
 /** A passage id is the document id times this, plus the passage number. A text has fewer passages than this. */
 export const PASSAGE_IDS = 1_024;
+/** Selects the passages of a document, given the id of its first one. */
+export const PASSAGES_OF_DOCUMENT = `SELECT bytes, text AS packed FROM passages WHERE id >= ?1 AND id < ?1 + ${PASSAGE_IDS} ORDER BY id`;
 /** A small window is enough for a passage, and takes less time to prepare. Level 4 takes a third longer to save 3 %. */
 const COMPRESSION = { level: 3, windowBits: 13, memLevel: 6, finishFlush: constants.Z_SYNC_FLUSH } as const;
 /** The trailer that a flush writes. It is not stored (as in RFC 7692, 7.2.1). */

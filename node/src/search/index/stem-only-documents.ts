@@ -2,7 +2,7 @@
 import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../../archive/storage/database.ts";
 import { ByteReader } from "./byte-reader.ts";
-import { PASSAGE_IDS, type PackedPassage, textOrNothing } from "./passages.ts";
+import { PASSAGE_IDS, PASSAGES_OF_DOCUMENT, type PackedPassage, textOrNothing } from "./passages.ts";
 import { lastStemOnlyDoc } from "./schema.ts";
 import type { StoredRow, StoredWords } from "./stored-texts.ts";
 import { readEntries, termOfEntry } from "./term-blocks.ts";
@@ -63,8 +63,7 @@ export class StemOnlyDocuments {
 
   /** Empty in a ledger. */
   passages(doc: number): readonly PackedPassage[] {
-    const sql = `SELECT bytes, text AS packed FROM passages WHERE id >= ?1 AND id < ?1 + ${PASSAGE_IDS} ORDER BY id`;
-    return prepared(this.#database, sql).all(doc * PASSAGE_IDS) as unknown as PackedPassage[];
+    return prepared(this.#database, PASSAGES_OF_DOCUMENT).all(doc * PASSAGE_IDS) as unknown as PackedPassage[];
   }
 
   /** Reads the whole segment of a group, because nothing else lists the terms of a document. */

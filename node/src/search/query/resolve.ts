@@ -5,6 +5,7 @@
 
 import { FullTextError } from "../index/errors.ts";
 import { leavesOf } from "../syntax/expression.ts";
+import { signedClauses } from "../syntax/query-clauses.ts";
 import { analyse } from "../text/analyzer.ts";
 import type { DocColumns } from "./doc-columns.ts";
 import type { Clause, IndexQuery } from "./index-query.ts";
@@ -135,10 +136,6 @@ function testedClauses({ condition }: IndexQuery): readonly Clause[] {
   return leavesOf(condition).flatMap((leaf) => ("clause" in leaf ? leaf.clause : []));
 }
 
-function clausesOf(query: IndexQuery): readonly Clause[] {
-  return [...testedClauses(query), ...query.groups.flat(), ...query.excluded];
-}
-
 // Limits of memory and time
 
 /**
@@ -204,7 +201,7 @@ export function loadQuery(query: IndexQuery, lists: TermLists, options: ReadingO
     isPrefixCut ||= kept.length < terms.length || isCut;
     return kept;
   };
-  const plans = new Map(clausesOf(query).map((clause) => [clause, planOf(clause, options, expand)]));
+  const plans = new Map(signedClauses(query).map(({ clause }) => [clause, planOf(clause, options, expand)]));
   const bytesAt = (each: ReadingCosts["bytesOf"]): number =>
     sum(Array.from(plans.values(), (plan) => memoryCostOf(plan, { ...costs, bytesOf: each }).bytes));
   // The lists of a usual query fit in memory whatever its words are, so they need not be measured. Counting the visible

@@ -1,14 +1,16 @@
 /** Says whether a parsed query depends on the written forms of words, and makes it match by stems instead. Pure. */
-import type { Clause, Condition, ParsedQuery } from "../../archive/services/search-services.ts";
+import type { Clause, Condition, ConditionLeaf, ParsedQuery } from "../../archive/services/search-services.ts";
 import { fold, joined, leavesOf } from "./expression.ts";
 
 type Clauses = Pick<ParsedQuery, "groups" | "excluded" | "condition">;
+type SignedClause = Extract<ConditionLeaf, { readonly clause: Clause }>;
 
-function signedClauses({ groups, excluded, condition }: Clauses) {
+/** Every word and phrase of a query, and whether it is negated. */
+export function signedClauses({ groups, excluded, condition }: Clauses): readonly SignedClause[] {
   return [
+    ...leavesOf(condition).flatMap((leaf) => ("clause" in leaf ? leaf : [])),
     ...groups.flat().map((clause) => ({ clause, negated: false })),
     ...excluded.map((clause) => ({ clause, negated: true })),
-    ...leavesOf(condition).flatMap((leaf) => ("clause" in leaf ? leaf : [])),
   ];
 }
 
