@@ -5,10 +5,11 @@ import { expect, test } from "vitest";
 import { noEvidence } from "../../../../../test/testkit/components/no-evidence.ts";
 import { tempDir } from "../../../../../test/testkit/temp-dir.ts";
 import type { ReportedTarget } from "../report.ts";
+import { DueFiles } from "../target/due-files.ts";
 import { TargetFiles } from "../target/target-files.ts";
 import { WantedStore } from "../wanted/store.ts";
 import { CopyPlacement, type CopyPlacementParts } from "./copy-placement.ts";
-import { PlacedFiles, type PlacedFilesParts, reviewStandingBy } from "./placed-files.ts";
+import { type PlacedFilesParts, reviewStandingBy } from "./placed-files.ts";
 import type { CopyCounts } from "./placement.ts";
 
 const A = "a".repeat(64);
@@ -20,7 +21,7 @@ const POLICY = {
   replication: { minCopies: 2, targetCopies: 3, maxCopies: 3 },
 };
 
-function deciding({ place }: CopyPlacement, counts: CopyCounts): Omit<PlacedFilesParts, "files"> {
+function deciding({ place }: CopyPlacement, counts: CopyCounts): PlacedFilesParts {
   return { decide: (items) => place("web", items, counts), nowMs: () => Date.now() };
 }
 
@@ -54,7 +55,8 @@ test.each<[how: string, ends: (peer: TargetFiles) => Promise<void>]>([
     if (pair === undefined) throw new Error("both pairs are remembered");
     return new TargetFiles(store, pair);
   }) as [TargetFiles, TargetFiles];
-  const toCopy = async () => new PlacedFiles({ files: atA, ...deciding(placement, POLICY.replication) }).next(false);
+  const toCopy = async () =>
+    new DueFiles({ files: atA, random: () => 0, ...deciding(placement, POLICY.replication) }).next(false);
 
   await store.call("freed", { collection: "web", hash: HASH, size: 5, atMs: 0, holders: [A, B] });
   await atA.takePage("e:1", 0, [{ hash: HASH, size: 5, filename: undefined, reason: "queued" }]);
@@ -86,7 +88,7 @@ test("a file stops standing by once it has enough copies, and its wait is not re
   const counts = { minCopies: 2, targetCopies: 2, maxCopies: 2 };
   const listed = [{ hash: HASH, size: 5, filename: undefined, reason: "queued" } as const];
   await atA.takePage("e:1", 0, listed);
-  expect(await new PlacedFiles({ files: atA, ...deciding(placement, counts) }).next(false)).toEqual([]);
+  expect(await new DueFiles({ files: atA, random: () => 0, ...deciding(placement, counts) }).next(false)).toEqual([]);
   const waiting = await atA.standingBy("", 9);
   expect(waiting).toHaveLength(1);
   await reviewStandingBy(atA, deciding(placement, counts));

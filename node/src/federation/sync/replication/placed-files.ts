@@ -1,9 +1,6 @@
-/**
- * Iterates over the due files of a target that this node should copy, rarest first. The other files are postponed with
- * a reason. Reads ahead, because copies are counted in batches.
- */
+/** Stores where the files of a target are placed. Those that this node does not copy are postponed with a reason. */
 
-import { groupOf, LEFT_OUT, type TargetFiles } from "../target/target-files.ts";
+import { LEFT_OUT, type TargetFiles } from "../target/target-files.ts";
 import { type DueItem, NEVER_MS } from "../wanted/calls.ts";
 import { type CopyCounts, GRACE_MS, type Placement } from "./placement.ts";
 
@@ -15,65 +12,44 @@ export type PlaceFiles = (
 ) => Promise<readonly Placement[] | undefined>;
 
 export interface PlacedFilesParts {
-  readonly files: Pick<TargetFiles, "due" | "place">;
   /** One placement per file; `undefined` while there is too little information to decide. */
   readonly decide: (items: readonly DueItem[]) => Promise<readonly Placement[] | undefined>;
   /** Epoch milliseconds. */
   readonly nowMs: () => number;
 }
 
-const READ_AHEAD = 500;
+const REVIEW_PAGE = 500;
 /** Copies are recounted when a peer appears or disappears, and after this time in case something was missed. */
 const RECOUNT_MS = 4 * GRACE_MS;
 
-export class PlacedFiles {
-  readonly #parts: PlacedFilesParts;
-  readonly #beganMs: number;
-  #ready: DueItem[] = [];
-  #last: DueItem | undefined;
-
-  constructor(parts: PlacedFilesParts) {
-    this.#parts = parts;
-    this.#beganMs = parts.nowMs();
-  }
-
-  /**
-   * @param isGrouped - whether small files may be grouped
-   * @returns an empty array at the end
-   * @throws {StorageError}
-   */
-  async next(isGrouped: boolean): Promise<readonly DueItem[]> {
-    const { files, decide } = this.#parts;
-    while (this.#ready.length === 0) {
-      const items = await files.due({ nowMs: this.#beganMs, limit: READ_AHEAD, after: this.#last });
-      if (items.length === 0) return [];
-      const placements = await decide(items);
-      if (placements === undefined) return [];
-      this.#last = items.at(-1);
-      this.#ready = await this.#sort(items, placements);
-    }
-    return this.#ready.splice(0, isGrouped ? groupOf(this.#ready).length : 1);
-  }
-
-  async #sort(items: readonly DueItem[], placements: readonly Placement[]): Promise<DueItem[]> {
-    const nowMs = this.#parts.nowMs();
-    const sorted = items.map((item, at) => {
-      const placement = placements[at] ?? ELSEWHERE;
-      return {
-        item,
-        ...(placement.kind === "copy" ? placement : { copies: undefined, isSpare: false }),
-        ...storedStateOf(item, placement, nowMs),
-      };
-    });
-    const moved = sorted.filter(({ item, reason, dueMs }) => item.reason !== reason || item.dueMs !== dueMs);
-    if (moved.length > 0) await this.#parts.files.place(moved);
-    return sorted
-      .flatMap(({ item, reason, copies, isSpare }) =>
-        copies === undefined ? [] : [{ item: { ...item, reason, isSpare }, copies }],
-      )
-      .sort((one, other) => one.copies - other.copies)
-      .map(({ item }) => item);
-  }
+/**
+ * Postpones the files that this node does not copy now.
+ *
+ * @returns the others, those with the fewest copies first
+ * @throws {StorageError}
+ */
+export async function applyPlacements(
+  files: Pick<TargetFiles, "place">,
+  items: readonly DueItem[],
+  placements: readonly Placement[],
+  nowMs: number,
+): Promise<readonly DueItem[]> {
+  const sorted = items.map((item, at) => {
+    const placement = placements[at] ?? ELSEWHERE;
+    return {
+      item,
+      ...(placement.kind === "copy" ? placement : { copies: undefined, isSpare: false }),
+      ...storedStateOf(item, placement, nowMs),
+    };
+  });
+  const moved = sorted.filter(({ item, reason, dueMs }) => item.reason !== reason || item.dueMs !== dueMs);
+  if (moved.length > 0) await files.place(moved);
+  return sorted
+    .flatMap(({ item, reason, copies, isSpare }) =>
+      copies === undefined ? [] : [{ item: { ...item, reason, isSpare }, copies }],
+    )
+    .sort((one, other) => one.copies - other.copies)
+    .map(({ item }) => item);
 }
 
 /**
@@ -84,10 +60,10 @@ export class PlacedFiles {
  */
 export async function reviewStandingBy(
   files: Pick<TargetFiles, "standingBy" | "place">,
-  { decide, nowMs }: Omit<PlacedFilesParts, "files">,
+  { decide, nowMs }: PlacedFilesParts,
 ): Promise<void> {
   for (let after: string | undefined = ""; after !== undefined; ) {
-    const items: readonly DueItem[] = await files.standingBy(after, READ_AHEAD);
+    const items: readonly DueItem[] = await files.standingBy(after, REVIEW_PAGE);
     const waiting = items.map((item) => ({ ...item, dueMs: 0 }));
     const placements = (await decide(waiting)) ?? [];
     const moved = waiting.flatMap((item, at) => {
@@ -96,7 +72,7 @@ export async function reviewStandingBy(
       return [{ item, ...storedStateOf(item, placement, nowMs()) }];
     });
     if (moved.length > 0) await files.place(moved);
-    after = items.length < READ_AHEAD ? undefined : items.at(-1)?.hash;
+    after = items.length < REVIEW_PAGE ? undefined : items.at(-1)?.hash;
   }
 }
 

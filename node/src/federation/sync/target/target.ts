@@ -30,18 +30,19 @@ import { NO_FILES } from "../policies/local-changes.ts";
 import { type PlannedTarget, remoteName } from "../policies/plan.ts";
 import type { TransferMeter } from "../progress/transfer-meter.ts";
 import type { Inventories } from "../reconcile/inventories.ts";
-import { PlacedFiles, type PlacedFilesParts, type PlaceFiles, reviewStandingBy } from "../replication/placed-files.ts";
+import { type PlacedFilesParts, type PlaceFiles, reviewStandingBy } from "../replication/placed-files.ts";
 import type { Restorable } from "../replication/restorable.ts";
 import type { ReportedTarget } from "../report.ts";
 import { type DueItem, MAX_WANTED, type NewItem, type StoredPair } from "../wanted/calls.ts";
 import type { WantedStore } from "../wanted/store.ts";
 import type { ComparisonPlan } from "./comparison-plan.ts";
 import { countArrived } from "./count-arrived.ts";
+import { DueFiles } from "./due-files.ts";
 import type { PeerLists } from "./peer-lists.ts";
 import { classifyHashes, type DiscoveryMethod, type LocalCollection, readList } from "./read-list.ts";
 import { RunClock } from "./run-clock.ts";
 import { ShortageWait } from "./shortage.ts";
-import { DueFiles, TargetFiles } from "./target-files.ts";
+import { TargetFiles } from "./target-files.ts";
 import { blocksAllFiles, reportedCounts, reportedReason, stateOf, type TargetView } from "./target-state.ts";
 
 export interface TargetDeps {
@@ -442,14 +443,12 @@ export class Target implements ReportedTarget {
   }
 
   /** The due files that this node should copy. */
-  #dueFiles(signal: AbortSignal): Pick<DueFiles, "next"> {
+  #dueFiles(signal: AbortSignal): DueFiles {
     const { nowMs, random } = this.#deps;
     const { mirror } = this.planned;
     const files = this.#files;
     const byCopies = this.#byCopies;
-    if (mirror === undefined) {
-      return byCopies ? new PlacedFiles({ files, decide: byCopies, nowMs }) : new DueFiles(files, nowMs(), random);
-    }
+    if (mirror === undefined) return new DueFiles({ files, decide: byCopies, nowMs, random });
     const parts = { ...this.#deps, ...this.planned, mirror, byCopies };
     const decide = (items: readonly DueItem[]) =>
       chooseMirrorFiles(parts, items, signal).catch((error: unknown) => {
@@ -457,7 +456,7 @@ export class Target implements ReportedTarget {
         if (!signal.aborted) this.#listCannotBeRead(error);
         return undefined;
       });
-    return new PlacedFiles({ files, decide, nowMs });
+    return new DueFiles({ files, decide, nowMs, random });
   }
 
   #listCannotBeRead(error: unknown): void {
