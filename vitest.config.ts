@@ -47,6 +47,7 @@ const project = (name: string, include: string[], timeoutMs: number, options = {
       "test/run/random-stalls.ts",
       "test/testkit/setup/buffer-equality.ts",
       "test/testkit/setup/bundled-threads.ts",
+      "test/testkit/setup/well-formed-requests.ts",
     ],
     tags: [
       { name: "linux", description: "Needs /proc, GNU programs or loopback addresses other than 127.0.0.1." },
@@ -88,7 +89,11 @@ export default defineConfig({
       }),
       project("simulation", [SIMULATED, CONTRACTS], 300_000, {
         exclude: configDefaults.exclude,
-        setupFiles: ["test/run/record-processor-time.ts", "test/testkit/setup/buffer-equality.ts"],
+        setupFiles: [
+          "test/run/record-processor-time.ts",
+          "test/testkit/setup/buffer-equality.ts",
+          "test/testkit/setup/well-formed-requests.ts",
+        ],
         runner: "test/testkit/simulation/runner.ts",
         execArgv: FEWER_COLLECTIONS,
         env: { TZ: "UTC" },

@@ -34,6 +34,7 @@ import { OutgoingPeers } from "./peers/outgoing-peers.ts";
 import { OwnRecord } from "./peers/own-record.ts";
 import type { PeerLinkParts } from "./peers/peer-link.ts";
 import { PeerTable, type TRUST_LEVELS } from "./peers/peer-table.ts";
+import { RefusedRequests } from "./peers/refused-requests.ts";
 import { Revocations, readRevocations } from "./peers/revocations.ts";
 import { SeedRoutes } from "./peers/seed-routes.ts";
 import { PeerSessions } from "./peers/sessions.ts";
@@ -152,6 +153,7 @@ export function createPeering(parts: PeeringParts): Peering {
     allowedNetworks,
     seeds: new SeedRoutes(seeds, (id) => successions.current(id)),
     dialBacks: new DialBacks(() => performance.now()),
+    refused: new RefusedRequests(logger, () => performance.now()),
     onOtherNode: (found, at) => {
       if (successions.learn(found.record)) table.learn(found, "proven", "handshake");
       else if (at.rule.kind === "learnt" && trust.isAdmitted(found.record.node_id))

@@ -11,6 +11,8 @@ import { pathPrefixOf } from "../contract/public-url.ts";
 import type { ForwardedBy } from "../platform/config/forwarders.ts";
 import type { RunningWork } from "../platform/lifecycle/running-work.ts";
 import type { Logger } from "../platform/observability/logging.ts";
+import { USER_AGENT } from "../platform/outgoing/user-agent.ts";
+import { isMalformed, MALFORMED_LOG } from "../protocol/malformed-requests.ts";
 import { addLinks, linkTo, routedUrl } from "./links.ts";
 import type { HttpMetrics } from "./metrics.ts";
 import { limitBodyTime } from "./requests/body-time.ts";
@@ -207,6 +209,10 @@ function addHooks(app: FastifyInstance, { logger, metrics, listener, work }: App
         "request failed",
       );
     }
+    if (isFromMember(request) && isMalformed({ code: problem.code, detail: problem.message })) {
+      const { code, message: detail } = problem;
+      logger.warn({ route: request.routeOptions.url, code, detail }, MALFORMED_LOG.received);
+    }
     return sendProblem(request, reply, problem);
   });
   app.setNotFoundHandler((request, reply) =>
@@ -216,6 +222,11 @@ function addHooks(app: FastifyInstance, { logger, metrics, listener, work }: App
       new HttpProblem("not-found", `see ${linkTo(request, "/api/v1/openapi.json")} for what is here`),
     ),
   );
+}
+
+/** These routes authenticate their caller before they read a request, so strangers cannot fill the log. */
+function isFromMember({ routeOptions, headers }: FastifyRequest): boolean {
+  return routeOptions.url?.startsWith("/api/v1/members/") === true && headers["user-agent"] === USER_AGENT;
 }
 
 /** Bodies up to this size are drained, so that the client is still connected to read the response. */

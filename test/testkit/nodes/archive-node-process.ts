@@ -3,6 +3,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
+import { noteOtherProgram, watchLog } from "./malformed-requests.ts";
 import { prepareNode, type TestNode, type TestNodeOptions } from "./test-node.ts";
 
 const PROGRAM = resolve(import.meta.dirname, "../../../node/bin/archive-node");
@@ -44,11 +45,14 @@ export async function startArchiveNode(options: ArchiveNodeOptions = {}): Promis
   });
   options.killed?.addEventListener("abort", () => child.kill("SIGKILL"));
   let log = "";
+  const watch = watchLog();
   child.stderr.on("data", (chunk: Buffer) => {
     log += chunk.toString();
+    watch(chunk.toString());
   });
   // "close" fires after all output was read, so `log` is complete; "exit" may fire earlier.
   const exited = once(child, "close").then(([code]) => code as number | null);
+  if (options.program !== undefined) noteOtherProgram(exited);
   const announcement = await untilReady(child, exited, () => log, options.readyMs ?? READY_MS);
   const end = async (signal: NodeJS.Signals) => {
     if (child.exitCode === null && child.signalCode === null) child.kill(signal);

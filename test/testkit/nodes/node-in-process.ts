@@ -5,6 +5,7 @@
 import type { ServeOptions } from "../../../node/src/platform/config/config.ts";
 import { isSimulated } from "../simulation/core/simulation.ts";
 import { startArchiveNode } from "./archive-node-process.ts";
+import { watchLog } from "./malformed-requests.ts";
 import { nodeProgram } from "./node-program.ts";
 import { prepareNode, type TestNode, type TestNodeOptions } from "./test-node.ts";
 import { checkDeclared } from "./undeclared-files.ts";
@@ -17,8 +18,10 @@ export async function startTestNode(options: TestNodeOptions = {}, memberName?: 
   const stopping = new AbortController();
   const ready = Promise.withResolvers<string>();
   let log = "";
+  const watch = watchLog();
   const write = (line: string): void => {
     log += line;
+    watch(line);
   };
   const serve = async (): Promise<number> => {
     try {

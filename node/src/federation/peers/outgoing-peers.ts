@@ -262,7 +262,9 @@ export class OutgoingPeers implements PeerLinks {
     const isBytes = body instanceof Uint8Array;
     const sent = body === undefined ? {} : { body: isBytes ? body : JSON.stringify(body) };
     const type = body === undefined || isBytes ? {} : { "content-type": "application/json" };
-    return this.#link(nodeId).call({ ...call, headers: { ...headers, ...type }, ...sent }, signal, take);
+    return this.#link(nodeId).call({ ...call, headers: { ...headers, ...type }, ...sent }, signal, async (response) =>
+      take((await this.#parts.refused?.inspect(nodeId, call, response, signal)) ?? response),
+    );
   }
 
   #link(nodeId: string): PeerLink {

@@ -2,6 +2,7 @@
 import { errorKind } from "../../contract/coded-error.ts";
 import type { MissingReason } from "../../contract/federation-reports.ts";
 import { requestedWaitMs } from "../../contract/retry-after.ts";
+import { MALFORMED_STATUSES } from "../../protocol/malformed-requests.ts";
 
 export const SyncError = errorKind("SyncError", {
   /** The peer sent no data, or too little, within the timeout. */
@@ -19,6 +20,9 @@ export const SyncError = errorKind("SyncError", {
   /** 429, 503: retry later. */
   PEER_BUSY: ({ status }: { status: number; retryAfterMs: number }) =>
     `the peer responded with ${status}: will retry after the delay it requested`,
+  /** 400, 413, 414, 422, 431: the fault is probably this program's. */
+  REQUEST_REFUSED: ({ status }: { status: number }) =>
+    `the peer refused this node's request as malformed (${status}): check for a proxy that limits requests, or report it to the developers`,
   UNEXPECTED_STATUS: ({ status }: { status: number }) =>
     `the peer responded with ${status}: ask its operator to check its log`,
   /** The list violates the protocol. */
@@ -44,6 +48,7 @@ const REASONS: Readonly<Record<SyncError["code"], MissingReason>> = {
   REFUSED: "refused",
   NOT_THERE: "no-holder",
   PEER_BUSY: "queued",
+  REQUEST_REFUSED: "failed",
   UNEXPECTED_STATUS: "failed",
   BAD_LIST: "failed",
   TOO_LARGE: "too-large",
@@ -94,5 +99,5 @@ export function statusError(status: number, retryAfter: string | undefined): Syn
     const retryAfterMs = requestedWaitMs(retryAfter, Date.now()) ?? DEFAULT_BACKOFF_MS;
     return new SyncError("PEER_BUSY", { status, retryAfterMs });
   }
-  return new SyncError("UNEXPECTED_STATUS", { status });
+  return new SyncError(MALFORMED_STATUSES.has(status) ? "REQUEST_REFUSED" : "UNEXPECTED_STATUS", { status });
 }
