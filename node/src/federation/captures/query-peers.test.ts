@@ -42,3 +42,13 @@ test("peers whose turn did not come before the deadline are asked by the next lo
   expect(await Promise.all(queries.ask(QUERY, AbortSignal.timeout(20)))).toHaveLength(36);
   expect(calls.all).toBe(100);
 });
+
+test.for([
+  ["an address", { url: `https://example.org/${"a".repeat(8_192)}` }],
+  ["a requested address", { asked: { requested_url: `https://example.org/${"a".repeat(16_384)}` } }],
+  ["an encoded address", { url: `https://example.org/${"ü".repeat(6_000)}` }],
+] as const)("%s that peers would refuse as too long is not sent", async ([, long]) => {
+  const { calls, queries } = queriesOf(1, () => nextTurn());
+  const lists = await Promise.all(queries.ask({ ...QUERY, ...long }, new AbortController().signal));
+  expect([calls.all, lists]).toMatchObject([0, [{ isUnasked: true }]]);
+});

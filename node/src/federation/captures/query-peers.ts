@@ -29,6 +29,8 @@ const UNTRUSTED_RESPONSE_BYTES = { each: 4 * 1024 ** 2, together: 64 * 1024 ** 2
 const CONTENT_BYTES = [READ.contentBytes, 256 * 1024, 256 * 1024, 256 * 1024];
 /** How long a peer that did not respond is skipped. A holder that fails at once delays nobody, so it is soon retried. */
 const SKIP_MS = { usual: 30_000, failedHolder: 2_000 } as const;
+/** A request line and its headers have at most 32 KiB. */
+const QUERY_CHARS = 28 * 1024;
 export const HOLDER_TIMEOUT_MS = 5_000;
 
 export interface PeerQuery extends Pick<View, "peers" | "requestedUrl"> {
@@ -93,9 +95,10 @@ export class PeerCaptureQueries {
     const { each, together } = UNTRUSTED_RESPONSE_BYTES;
     const untrusted = targets.slice(0, MAX_SEARCH_PEERS).filter(({ peer }) => !peer.isTrusted).length;
     const turns = new Semaphore(PEERS_AT_ONCE);
+    const canAsk = fitsRequest(query);
     return targets.map(async (target, at) => {
       const { peer } = target;
-      const waiting = at < MAX_SEARCH_PEERS ? turns.acquire(undefined, deadline) : undefined;
+      const waiting = canAsk && at < MAX_SEARCH_PEERS ? turns.acquire(undefined, deadline) : undefined;
       using turn = await waiting?.catch(() => undefined);
       if (turn === undefined) return { peer, nodeId: peer.nodeId, hasAnswered: false, isUnasked: true, captures: [] };
       const listBytes = peer.isTrusted ? CAPTURE_LIST.bytes : Math.min(each, Math.floor(together / untrusted));
@@ -243,6 +246,13 @@ export class PeerCaptureQueries {
     if (status !== 200 || !Value.Check(CaptureListSchema, body)) return undefined;
     return { captures: body.captures.map((one) => ({ ...one, status: one.status })) };
   }
+}
+
+/** A peer refuses a longer address, and would then be skipped for all readers as if it had failed. */
+function fitsRequest({ url, asked }: PeerQuery): boolean {
+  const { length } = new URLSearchParams({ url, ...asked }).toString();
+  const fitsSchema = url.length <= CAPTURE_LIST.urlChars && (asked["requested_url"]?.length ?? 0) <= READ.textChars;
+  return fitsSchema && length <= QUERY_CHARS;
 }
 
 function isChosen({ nodeId, isTrusted, isMember }: KnownPeer, choice: View["peers"]): boolean {

@@ -57,15 +57,21 @@ function clientFor(primary: Json, alternate: Json) {
     clock,
     metrics: { asked: () => {} },
   });
-  const search = async () => {
+  const search = async (query = QUERY) => {
     using deadline = new Deadline(clock, 10_000, new AbortController().signal);
-    const outcome = client.search(PEER, QUERY, deadline);
+    const outcome = client.search(PEER, query, deadline);
     await setImmediate();
     clock.advance(P95_MS);
     return (await outcome).status;
   };
   return { search, sent, aborted, health };
 }
+
+test("a request that is larger than the protocol allows is not sent", async () => {
+  const { search, sent } = clientFor(responding(413), responding(413));
+  const message = { ...QUERY.message, filters: { collections: Array.from({ length: 64 }, () => "a".repeat(63)) } };
+  expect([await search({ ...QUERY, message }), sent]).toEqual(["refused", []]);
+});
 
 test("a late request is repeated on the alternate address, and the slower one is aborted", async () => {
   const { search, sent, aborted } = clientFor(never, responding(200));

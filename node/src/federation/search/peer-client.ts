@@ -107,10 +107,12 @@ export class PeerClient {
     const { clock } = this.#deps;
     const startedMs = clock.monotonicMs();
     const tookMs = (): number => Math.round(clock.monotonicMs() - startedMs);
-    const budgetMs = Math.floor(deadline.leftMs - (peer.rttMs ?? 0) - MERGE_MS);
     const isByStems = !hasWordForms(peer);
-    const timeoutMs = Math.max(SEARCH_LIMITS.minTimeoutMs, budgetMs);
-    const body = { ...(isByStems ? withoutWordForms(message) : message), timeout_ms: timeoutMs };
+    const body = messageFor(peer, message, deadline);
+    // The names of collections and the hits of a second round can make a long query too long.
+    if (Buffer.byteLength(JSON.stringify(body)) > SEARCH_LIMITS.requestBytes) {
+      return { status: "refused", tookMs: 0, isExcused: true };
+    }
     try {
       const response = await this.#send(peer.nodeId, { method: "POST", path: "/search", body }, deadline.signal);
       if (lacksCondition(peer, message, response)) return { status: "unsupported", tookMs: tookMs() };
@@ -226,6 +228,12 @@ export class PeerClient {
       finished.abort(noLongerNeeded());
     }
   }
+}
+
+function messageFor(peer: KnownPeer, message: SearchRequestMessage, { leftMs }: Deadline): SearchRequestMessage {
+  const budgetMs = Math.floor(leftMs - (peer.rttMs ?? 0) - MERGE_MS);
+  const timeoutMs = Math.max(SEARCH_LIMITS.minTimeoutMs, budgetMs);
+  return { ...(hasWordForms(peer) ? message : withoutWordForms(message)), timeout_ms: timeoutMs };
 }
 
 export function hasWordForms({ features }: KnownPeer): boolean {

@@ -5,10 +5,11 @@
 
 import type { HoldingQueries } from "../../../archive/archive.ts";
 import type { FileSelectionService, RevisitTarget } from "../../../archive/services/file-selection.ts";
+import { lazyValidator } from "../../../platform/lazy-validator.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import { backoffMs } from "../../../platform/scheduling/backoff.ts";
 import { ReconcileQueue, type Requeue } from "../../../platform/scheduling/reconcile-queue.ts";
-import { FILE_SELECTION } from "../../../protocol/file-selection.ts";
+import { FILE_SELECTION, OriginalsRequestSchema } from "../../../protocol/file-selection.ts";
 import type { PeerLists } from "../target/peer-lists.ts";
 import type { WantedStore } from "../wanted/store.ts";
 import { limitsOf } from "./mirror-limits.ts";
@@ -35,6 +36,8 @@ const FILES_PER_PAGE = 100;
 const PAUSE_MS = 500;
 /** An original may reach the owner later than the revisit, or never. */
 const RETRY = { firstMs: 5_000, maxMs: 3_600_000 };
+
+const isRevisit = lazyValidator(OriginalsRequestSchema.properties.revisits.items);
 
 export class RevisitOriginals {
   readonly #parts: RevisitOriginalsParts;
@@ -157,6 +160,8 @@ function holdsPart(plan: MirrorPlan): boolean {
   return (plan.copies ?? limitsOf(plan)) !== undefined;
 }
 
-function fitsMessage({ url, digest = "" }: RevisitTarget): boolean {
-  return url.length <= FILE_SELECTION.urlChars && digest.length <= FILE_SELECTION.digestChars;
+/** The values come from a file. A source refuses the whole request if one of them is invalid, or if it is too large. */
+function fitsMessage(target: RevisitTarget): boolean {
+  const maxBytes = FILE_SELECTION.requestBytes / (FILE_SELECTION.items + 1);
+  return isRevisit(target) && Buffer.byteLength(JSON.stringify(target)) <= maxBytes;
 }
