@@ -544,7 +544,7 @@ spec:
                       format: int32
                       minimum: 1
                       maximum: 64
-                      description: "Concurrent transfers per node. Absent: 4."
+                      description: "Concurrent transfers per node. Absent: 6."
                     maxItemSize:
                       x-kubernetes-int-or-string: true
                       anyOf:

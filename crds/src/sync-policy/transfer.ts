@@ -28,7 +28,7 @@ export const limits = object(
         cel: [wholeBytesRule("policy-daily-quota-whole", "limits.dailyQuota")],
       }),
       concurrency: integer(
-        { description: "Concurrent transfers per node.", absent: "4." },
+        { description: "Concurrent transfers per node.", absent: "6." },
         { minimum: 1, maximum: 64 },
       ),
       maxItemSize: quantity({ description: "Larger files are skipped.", absent: "`64Gi`, which is also the maximum." }),

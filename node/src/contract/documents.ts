@@ -214,7 +214,7 @@ export const PolicyEntrySchema = Type.Object({
   ),
   /** How many nodes should hold each file (min <= target <= max). Absent: this node copies all files. */
   replication: Type.Optional(Type.Object({ minCopies: Copies, targetCopies: Copies, maxCopies: Copies })),
-  maxTransfers: Type.Optional(Type.Integer({ minimum: 1, maximum: 64, ...described("Concurrent transfers.", "4") })),
+  maxTransfers: Type.Optional(Type.Integer({ minimum: 1, maximum: 64, ...described("Concurrent transfers.", "6") })),
   backoff: Type.Optional(
     Type.Object(
       {

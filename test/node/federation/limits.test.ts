@@ -73,7 +73,7 @@ async function reluctant(atOnce: number) {
 
 test.each([
   ["as set by the policy", { maxTransfers: 2 }, 2],
-  ["four by default", {}, 4],
+  ["six by default", {}, 6],
   ["never more than eight of one peer", { maxTransfers: 64 }, 8],
 ])("concurrent files: %s", async (_, limits, atOnce) => {
   const peer = await reluctant(atOnce);

@@ -47,7 +47,7 @@ const POLICY_OPTIONS = {
   "--max-copies N": "Surplus copies that policies made are deleted. Default: `5`, or the target if higher.",
   "--bandwidth SIZE": "Bytes per second, such as `10Mi`.",
   "--daily-quota SIZE": "Bytes per UTC day.",
-  "--concurrency N": "Concurrent transfers. Default: `4`.",
+  "--concurrency N": "Concurrent transfers. Default: `6`.",
   "--max-item-size SIZE": "Larger files are skipped.",
   "--verification WORD": "`Digest` checks the file's hash; `Full` also refuses damaged records. Default: `Digest`.",
   "--conflict WORD":

@@ -531,6 +531,7 @@ function repairSources(parts: BackgroundParts): RepairSources {
   return {
     fromBucket,
     claim: (hash) => items.claim(hash),
+    slot: (peer, signal) => items.slot({ peer, policy: { name: "copies/repair" } }, signal),
     calls,
     logger,
     stored: archive.stored,

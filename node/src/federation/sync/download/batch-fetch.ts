@@ -247,6 +247,8 @@ export class BatchFetch {
         await throttle?.pass(length, signal);
         if (bytes !== undefined && isValid(bytes, hash, sizes.get(hash))) yield { hash, filename, bytes };
       }
+      // Aborting before the end of the response would close the connection, and a new one takes many round trips.
+      await body.next();
     } finally {
       // Also closes the request if its response was not fully read.
       ended.abort();

@@ -65,8 +65,11 @@ const MAX_TRANSFERS = { overall: 64, perPeer: SYNC_LIMITS.blobsPerPeer };
 const PIECES_FROM_BYTES = 16 * 1024 ** 2;
 /** The pieces of larger files would take too much memory while in flight. */
 const PIECES_TO_BYTES = 32 * 1024 ** 3;
-/** Default limit of concurrent transfers per policy. */
-export const DEFAULT_MAX_TRANSFERS = 4;
+/**
+ * Default limit of concurrent transfers per policy. Each transfer idles for a round trip per request, so a distant peer
+ * needs many. The rest of the peer's limit is left to repairs and other policies.
+ */
+export const DEFAULT_MAX_TRANSFERS = 6;
 
 export class ItemFetch {
   readonly #deps: ItemFetchDeps;

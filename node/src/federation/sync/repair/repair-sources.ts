@@ -14,6 +14,8 @@ export interface RepairSources extends RepairDeps {
   readonly fromBucket: RepairFile;
   /** Keeps policies from fetching the file at the same time. @returns `undefined` if one is fetching it */
   readonly claim: (hash: string) => Disposable | undefined;
+  /** Waits until the peer's limit of concurrent transfers allows another one. */
+  readonly slot: (peer: string, signal: AbortSignal) => Promise<Disposable>;
   readonly logger: Pick<Logger, "info" | "warn">;
 }
 
@@ -37,6 +39,7 @@ async function repairFromPeers(
   const { hash } = file;
   for (const peer of (await sources.peers(hash, signal)).filter((one) => !offline.has(one))) {
     try {
+      using _slot = await sources.slot(peer, signal);
       const fetched = await repairFromPeer(sources, { ...file, peer, copy: join(folder, `${hash}.mended`) }, signal);
       if (fetched !== undefined) logger.warn({ hash, peer, fetched }, "repaired a damaged file from a peer");
       return fetched !== undefined;
