@@ -155,7 +155,7 @@ const members = atomicList(
         addresses,
         space: quantity({
           description:
-            "What an ArchiveNode of this namespace offers. It then needs no object of its own, and shares `approve`, `approveAll`, `confirmRemovals`, `show` and `consent` with the founder. Ignored if it has such an object, or is in another namespace.",
+            "What an ArchiveNode of this namespace offers. It then needs no object of its own, and shares `approve`, `approveAll`, `confirmRemovals`, `show`, `fullText` and `consent` with the founder. Ignored if it has such an object, or is in another namespace.",
           absent: "It needs a FederationGroup of its own.",
           cel: [wholeBytesRule("group-member-space-bytes", "members[].space")],
         }),
@@ -264,6 +264,11 @@ export const FederationGroupSpecSchema = object(
         },
         ["Unlisted", "Listed", "Hidden"],
       ),
+      fullText: boolean({
+        description:
+          "`false`: the text of the copies that it keeps for others is not indexed, except that of divided collections.",
+        absent: "true.",
+      }),
       consent,
       leave: leave("group-leave", "leave"),
     },

@@ -38,6 +38,7 @@ const BENCHES: Readonly<Record<string, () => Promise<{ readonly run: () => Promi
   federation: () => import("./federation.ts"),
   "federated-search": () => import("./federation/federated-search.ts"),
   "search-holders": () => import("./federation/holders.ts"),
+  "kept-copy": () => import("./federation/kept-copy.ts"),
   "many-peers": () => import("./federation/many-peers.ts"),
   "large-federation": () => import("./federation/large-federation.ts"),
   "small-files": () => import("./federation/small-files.ts"),

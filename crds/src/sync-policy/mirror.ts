@@ -112,6 +112,12 @@ export const mirror = object(
         message: `an index-only mirror covers the whole collection: remove ${NOT_WITH_INDEX.join(", ")}`,
         reason: "FieldValueForbidden",
       }),
+      cel({
+        id: "mirror-needs-full-text",
+        rule: "!has(self.fullText) || self.fullText || !((has(self.divided) && self.divided) || (has(self.indexOnly) && self.indexOnly))",
+        message: "a divided or index-only mirror needs its full text: remove fullText",
+        reason: "FieldValueForbidden",
+      }),
     ],
   },
   {
@@ -139,6 +145,11 @@ export const mirror = object(
       indexOnly: flag(
         "Keeps only the index of captures and their texts, answers searches, and replays from the holders. It does not count as a copy.",
       ),
+      fullText: boolean({
+        description:
+          "`false`: the text of its pages is not indexed here, and searches ask the owner or other holders. Not for a divided or index-only mirror.",
+        absent: "true.",
+      }),
       quota: quantity({
         description: "Space that its files may take. At this size it stops copying, and tells the owner.",
         absent: "No limit.",

@@ -69,6 +69,17 @@ export const MIRROR_CASES: Readonly<Record<string, RuleCases>> = {
       { why: "to a copy", old: mirror({ indexOnly: true }), spec: mirror() },
     ],
   },
+  "mirror-needs-full-text": {
+    kind: "SyncPolicy",
+    accepts: [
+      { why: "a whole copy", spec: mirror({ fullText: false, divided: false }) },
+      { why: "the default written out", spec: mirror({ fullText: true, divided: true }) },
+    ],
+    refuses: [
+      { why: "divided", spec: mirror({ fullText: false, divided: true }) },
+      { why: "index-only", spec: mirror({ fullText: false, indexOnly: true }) },
+    ],
+  },
   "mirror-index-only-whole": {
     kind: "SyncPolicy",
     accepts: [{ why: "with rules", spec: mirror({ indexOnly: true, rules: { exclude: ["example.net"] } }) }],

@@ -51,6 +51,8 @@ export type ReaderFor = (caller: Caller) => Reader;
 export interface Search extends FederatedRequest {
   /** Those of `named` that select nothing in this archive. */
   readonly elsewhere: readonly string[];
+  /** Those of `withoutFullText` that this archive owns. Other archives may answer for a mirror. */
+  readonly switchedOff: readonly string[];
   run(
     signal: AbortSignal,
     change?: Partial<Pick<FederatedRequest, "q" | "sort" | "offset" | "limit" | "scope" | "snapshot" | "needsListing">>,
@@ -106,6 +108,7 @@ export class Reader {
     return {
       ...request,
       elsewhere: asked.named?.filter((name) => !readable.some((one) => selects(name, one))) ?? [],
+      switchedOff: withoutFullText(readable.filter(({ mirror }) => mirror === undefined)),
       run: async (signal, change) => {
         const found = await federated.search(change === undefined ? request : { ...request, ...change }, signal);
         const collection = found.facets.collection?.filter(({ value }) => isOffered(value));
@@ -116,6 +119,7 @@ export class Reader {
           ...(found.collections && {
             collections: found.collections.filter(({ local }) => !local || isOffered(local)),
           }),
+          ...(found.unindexed && { unindexed: found.unindexed.filter(({ local }) => !local || isOffered(local)) }),
           ...(partlyIndexed.length > 0 && { partlyIndexed: [...partlyIndexed] }),
         };
       },

@@ -78,6 +78,12 @@ export const MirrorStatusSchema = Type.Object({
   dark: Type.Boolean(),
   /** Present if it keeps only captures and texts. `files` and `bytes` are then those of its index files. */
   indexOnly: Type.Optional(Type.Boolean()),
+  fullText: Type.Optional(
+    Type.Enum(["Off", "Required"], {
+      description:
+        "`Off`: its text is not indexed here. `Required`: its group's setting `fullText: false` does not apply, because the collection is divided",
+    }),
+  ),
   /** Of the record in force. */
   version: Type.Optional(Count),
   /** RFC 3339: when the owner last confirmed it, since this node started. */

@@ -130,6 +130,7 @@ export function createSearch(parts: SearchParts): SearchComponents {
     local: services.search,
     leaf: services.leaf,
     originsOf: (names) => originsOf(services, self(), names),
+    allCollections: () => services.collectionList.all().map(({ name }) => name),
     client: new PeerClient({
       calls,
       alternates: peers.others,

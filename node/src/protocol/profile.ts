@@ -6,7 +6,7 @@ import Type, { type Static } from "typebox";
 import Value from "typebox/value";
 import { HOST_FILTER_BYTES } from "./host-filter.ts";
 import { NameFilter, nameFilterSchema } from "./name-filter.ts";
-import { Count, Languages, Sample, SEARCH_LIMITS } from "./search-messages.ts";
+import { Count, Languages, type OriginMessage, Sample, SEARCH_LIMITS, Unindexed } from "./search-messages.ts";
 
 export const PROFILE = {
   path: "/profile",
@@ -36,6 +36,8 @@ export const ProfileSchema = Type.Object({
   terms: Type.Optional(
     Type.Object({ analyzer: Type.String({ maxLength: 64 }), filter: nameFilterSchema(PROFILE.termBytes) }),
   ),
+  /** A caller that skips the node because of this summary still learns what it could not have answered for. */
+  unindexed: Unindexed,
 });
 export type ProfileMessage = Static<typeof ProfileSchema>;
 
@@ -48,6 +50,7 @@ export interface Profile {
   readonly hosts: NameFilter | undefined;
   readonly pages: NameFilter | undefined;
   readonly terms: NameFilter | undefined;
+  readonly unindexed?: readonly OriginMessage[];
 }
 
 /**
@@ -57,7 +60,7 @@ export interface Profile {
  */
 export function readProfile(body: unknown, analyzer: string): Profile | undefined {
   if (!Value.Check(ProfileSchema, body)) return undefined;
-  const { documents, sample, languages, years, hosts, pages, terms } = body;
+  const { documents, sample, languages, years, hosts, pages, terms, unindexed } = body;
   return {
     documents,
     sample,
@@ -66,5 +69,18 @@ export function readProfile(body: unknown, analyzer: string): Profile | undefine
     hosts: hosts && new NameFilter(hosts),
     pages: pages && new NameFilter(pages),
     terms: terms?.analyzer === analyzer ? new NameFilter(terms.filter) : undefined,
+    ...(unindexed && { unindexed }),
   };
+}
+
+/** Adds as many collections to a profile as its size allows. @param text - its JSON, which is too long to parse each time */
+export function withUnindexed(text: string, unindexed: readonly OriginMessage[]): string {
+  let bytesLeft = PROFILE.bytes - Buffer.byteLength(text) - ',"unindexed":[]\n'.length;
+  const listed = unindexed
+    .map((one) => JSON.stringify(one))
+    .filter((json) => {
+      bytesLeft -= Buffer.byteLength(json) + 1;
+      return bytesLeft >= 0;
+    });
+  return listed.length === 0 ? text : `${text.slice(0, -1)},"unindexed":[${listed.join()}]}`;
 }

@@ -42,6 +42,8 @@ export interface LeafSearchDeps {
   readonly index: Pick<FullTextIndex, "candidates" | "profile" | "inventory">;
   /** The current visibility rules of a collection; `undefined` if it does not exist. */
   readonly scopeOf: (collection: string) => CollectionScope | undefined;
+  /** See `LeafSearchService`. Absent: all collections have a complete index. */
+  readonly unindexed?: LeafSearchService["unindexed"];
   readonly clock: Clock;
 }
 
@@ -58,14 +60,18 @@ const isSearchResult = lazyValidator(SearchResultSchema);
 const isOtherHit = lazyValidator(OtherHitSchema);
 
 export function createLeafSearch(deps: LeafSearchDeps): LeafSearchService {
-  const { clock, scopeOf } = deps;
+  const { clock, scopeOf, unindexed = async (): Promise<readonly string[]> => [] } = deps;
   const profile = new OwnProfile(deps.index, clock.monotonicMs);
   const inventory = new OwnInventory(deps.index, clock.monotonicMs);
   const scopesOf = (collections: readonly string[]) => collections.flatMap((name) => scopeOf(name) ?? []);
   return {
     parse: parsePeerQuery,
     profile: (collections, signal) => profile.of(scopesOf(collections), signal),
-    inventory: (collections, signal) => inventory.of(scopesOf(collections), signal),
+    unindexed,
+    inventory: async (collections, signal) => {
+      const omitted = await unindexed(collections, signal);
+      return inventory.of(scopesOf(collections.filter((name) => !omitted.includes(name))), signal);
+    },
     ask: async (request, signal) => {
       const startedMs = clock.monotonicMs();
       const took = () => ({ took_ms: Math.round(clock.monotonicMs() - startedMs) });

@@ -30,11 +30,12 @@ export function dividedCollections(parts: DividedParts): DividedOf {
     const collection = parts.services.collectionList.all().find((one) => one.name === name);
     const division = collection && (collection.mirror ? ofMirror(parts, name) : byPolicy(parts, collection));
     if (collection === undefined || division === undefined) return undefined;
-    const { kind, holders, contentHolders, limit } = division;
+    const { kind, holders, allHolders, contentHolders, limit } = division;
     return {
       name,
       kind,
       holders,
+      ...(allHolders && { allHolders }),
       ...(contentHolders && { contentHolders }),
       audience: collection.access === "Public" ? "public" : "member",
       period: periodOf(currentScope(parts, collection), limit),
@@ -44,7 +45,7 @@ export function dividedCollections(parts: DividedParts): DividedOf {
   };
 }
 
-interface Division extends Pick<DividedCollection, "kind" | "holders" | "contentHolders"> {
+interface Division extends Pick<DividedCollection, "kind" | "holders" | "allHolders" | "contentHolders"> {
   readonly limit: MirrorLimit;
 }
 
@@ -54,6 +55,7 @@ function ofMirror({ mirrors }: DividedParts, name: string): Division {
   return {
     kind: "mirror",
     holders: mirror?.setting.divided === true ? holders : [],
+    allHolders: holders,
     ...(mirror?.isIndexOnly === true && { contentHolders: holders }),
     limit: mirror?.setting ?? {},
   };

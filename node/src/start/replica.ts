@@ -22,6 +22,7 @@ import { CrawlFollower } from "../collect/crawl/failover/crawl-follower.ts";
 import { MEMBER_NAME_HEADER } from "../contract/member-api.ts";
 import { createProblemMetrics } from "../features/status/metrics.ts";
 import { ProblemList } from "../features/status/problem-list.ts";
+import { originsOf } from "../federation/names/collection-names.ts";
 import { createReplicaSearch } from "../federation/search/local-only-search.ts";
 import { withPendingText } from "../federation/search/pending-text.ts";
 import { StatisticsCache } from "../federation/search/statistics-cache.ts";
@@ -217,6 +218,7 @@ async function publicListeners(base: Base, parts: ListenerParts) {
       withPendingText(
         createReplicaSearch({
           local: services.search,
+          originsOf: (names) => originsOf(services, nodeId(), names),
           clock: SYSTEM_CLOCK,
           statistics: new StatisticsCache(SYSTEM_CLOCK.monotonicMs),
           get self() {

@@ -68,7 +68,7 @@ function resolve(
   if (listing !== undefined && "reason" in listing) return { refusal: listing };
   const way = listing === undefined ? wayFromOutside(group, around) : wayInCluster(group, node, listing, around);
   if (way === undefined) return {};
-  const { approveAll, show, consent, confirmRemovals, approve = [] } = group.spec;
+  const { approveAll, show, fullText, consent, confirmRemovals, approve = [] } = group.spec;
   const listed = othersIn(listing, node, around).filter(({ approved }) => approved);
   const approved = [...new Set([...listed.map(({ nodeID }) => nodeID), ...approve.map((id) => id.toLowerCase())])];
   const { leave, refusal } = leaveOf(group, offer, listing);
@@ -84,6 +84,7 @@ function resolve(
       confirmRemovals?.map((id) => id.toLowerCase()),
     ),
     ...given("show", show),
+    ...given("fullText", fullText),
     ...given("consent", consent),
     ...given("leave", leave),
   };

@@ -13,12 +13,19 @@ const MIRROR = {
   to: "2015-06",
   divided: true,
   indexOnly: false,
+  fullText: true,
   rules: { access: "Federation", embargo: "1h" },
   consent: { deletions: true },
   takeOver: true,
   quota: "1Gi",
 } as const satisfies SyncPolicySpec["mirror"];
 const RULES = { access: "Federation", embargoSeconds: 3_600 };
+
+test("a mistake in another field does not switch the full text on", () => {
+  const { entry, problem } = resolveMirror({ ...MIRROR, divided: false, fullText: false, to: "2013" }, {});
+  expect(problem).toContain("copies nothing");
+  expect(entry).toMatchObject({ fullText: false, suspend: true });
+});
 
 test("every field of the entry can be set", () => {
   const { entry, problem } = resolveMirror(MIRROR, { limits: { bandwidth: "1Ki" }, suspend: true });

@@ -26,12 +26,13 @@ const ANY_PEER = "0".repeat(64);
 
 /** An invalid mirror copies nothing and consents to nothing. If its rules are invalid, it also shows nothing. */
 export function resolveMirror(mirror: MirrorSpec, { limits, suspend }: Spec): ResolvedMirror {
-  const { name, collection, sites, divided, indexOnly, consent, takeOver } = mirror;
-  // Even a stopped mirror is bound to its kind.
+  const { name, collection, sites, divided, indexOnly, fullText, consent, takeOver } = mirror;
+  // Even a stopped mirror is bound to its kind. Nor does a mistake start the indexing of all its files.
   const restricted = {
     name,
     collection,
     ...given("indexOnly", indexOnly || undefined),
+    ...(fullText === false && divided !== true && indexOnly !== true && { fullText }),
     ...given("rules", mirror.rules && rulesOf(mirror.rules)),
   };
   const stopped = { ...restricted, suspend: true };
@@ -53,6 +54,7 @@ export function resolveMirror(mirror: MirrorSpec, { limits, suspend }: Spec): Re
     ...given("sites", sites?.toSorted()),
     ...given("divided", divided),
     ...given("indexOnly", indexOnly),
+    ...given("fullText", fullText),
     ...given("consent", consent),
     ...given("bandwidth", bytesOf(limits?.bandwidth)),
     ...given("quota", quotaOf(mirror.quota)),

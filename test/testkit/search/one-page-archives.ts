@@ -57,6 +57,7 @@ export const localServices: Pick<ArchiveServices, "search" | "leaf"> = {
   leaf: {
     parse: parsePeerQuery,
     ask: async () => onePageResponse("own"),
+    unindexed: async () => [],
     inventory: async () => [],
     profile: () => Promise.reject(new Error("not used in tests")),
   },

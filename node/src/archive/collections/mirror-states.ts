@@ -45,7 +45,7 @@ export class MirrorStates {
   readonly #edits: Pick<EditService, "write">;
   readonly #stored: CachedEdits;
   readonly #chunks: CachedEdits;
-  readonly #listeners: ((names: readonly string[]) => void)[] = [];
+  readonly #listeners = new Set<(names: readonly string[]) => void>();
   #states: ReadonlyMap<string, MirrorState> = new Map();
 
   /** @param edits - of an archive that has not started */
@@ -82,8 +82,10 @@ export class MirrorStates {
     return this.#states;
   }
 
-  onChange(listener: (names: readonly string[]) => void): void {
-    this.#listeners.push(listener);
+  /** @returns a function that unsubscribes */
+  onChange(listener: (names: readonly string[]) => void): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
   }
 
   /**
@@ -115,6 +117,19 @@ function layersInForce(state: MirrorState, entry: MirrorSetting | undefined): La
   return added.reduce(withLayer, { rules, layers: validLayers({ rules, layers }) });
 }
 
+/** `true` prevails over a declared collection of the same name: other archives rely on the index of such a mirror. */
+function fullTextOf({ isDivided, isIndexOnly, isTextOff }: MirrorState): Pick<CollectionConfig, "fullText"> {
+  if (isDivided === true || isIndexOnly === true) return { fullText: true };
+  return isTextOff === true ? { fullText: false } : {};
+}
+
+/** Whether a public mirror is closed only until a step ends that needs no person. */
+export function isClosedBriefly(state: MirrorState | undefined, entry: MirrorSetting | undefined): boolean {
+  const closure = closureOf(state);
+  if (state === undefined || (closure !== "hiding" && closure !== "taking-over")) return false;
+  return rulesInForce(state, entry).access === "Public";
+}
+
 export function mirroredCollection(
   name: string,
   state: MirrorState,
@@ -126,6 +141,7 @@ export function mirroredCollection(
   return {
     name,
     ...rules,
+    ...fullTextOf(state),
     mirror: {
       owner: movedTo,
       collection,

@@ -39,6 +39,8 @@ const MirrorStateSchema = Type.Object({
   copies: MirrorStatusSchema.properties.copies,
   /** As in the entry. */
   isDivided: Type.Optional(Type.Boolean()),
+  /** The last entry has switched off the full text. */
+  isTextOff: Type.Optional(Type.Boolean()),
   /** As in the last entry. */
   show: Type.Optional(Type.Enum(["Listed", "Unlisted", "Hidden"])),
   /** As in the entry when the first record arrived. */

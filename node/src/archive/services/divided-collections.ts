@@ -22,6 +22,8 @@ export interface DividedCollection {
   readonly kind: "mirror" | "policy";
   /** The other archives to ask. A mirror that copies every file has none. */
   readonly holders: readonly Holder[];
+  /** Of a mirror: the owner, and then the other holders. They are searched while it has no complete index. */
+  readonly allHolders?: readonly Holder[];
   /** Of an index-only mirror: the archives that are asked for the content of its captures, and for nothing else. */
   readonly contentHolders?: readonly Holder[];
   /** On whose behalf they are asked. It follows from the collection, because its readers are already admitted. */

@@ -258,8 +258,13 @@ export interface FederatedResponse
   readonly peers: readonly ArchiveReport[];
   /** Human-readable reason why the result is incomplete. */
   readonly notice?: string;
-  /** Collections of this archive that were not searched, because their full text is switched off. */
+  /** Collections that this archive owns, and has not searched because their full text is switched off. */
   readonly withoutFullText?: string[];
+  /**
+   * Collections that may be missing, because a copy has no complete index and nobody answered in its place. Empty if all
+   * of them are left out of this reader's lists.
+   */
+  readonly unindexed?: FoundCollection[];
   /** Collections of this archive with files whose text is not indexed yet. */
   readonly indexing?: string[];
   /** Collections of this archive with captures whose text the index lacks, wholly or in part. */
@@ -307,6 +312,11 @@ export interface LeafSearchService {
   ask(query: LeafQuery, signal: AbortSignal): Promise<SearchResponseMessage>;
   /** @param collections - those that the caller may read */
   profile(collections: readonly string[], signal: AbortSignal): Promise<ProfileDocument>;
-  /** Omits collections without full text. An inventory stays the same object until it changes. */
+  /**
+   * Those for which this archive answers for nobody: collections without full text, and mirrors whose index is catching
+   * up. A search of such a mirror still finds what is indexed so far.
+   */
+  unindexed(collections: readonly string[], signal: AbortSignal): Promise<readonly string[]>;
+  /** Omits the collections that are `unindexed`. An inventory stays the same object until it changes. */
   inventory(collections: readonly string[], signal: AbortSignal): Promise<readonly CollectionInventory[]>;
 }

@@ -24,6 +24,8 @@ const CHOICES = {
   "--site TEXT": "This archive's institution or location. Copies go to different ones where possible.",
   "--show HOW":
     "How the public collections that this archive keeps for others appear on its site: `Unlisted` (default), `Listed` or `Hidden`.",
+  "--full-text BOOLEAN":
+    "`off`: do not index the text of the copies that this archive keeps for others, except that of divided collections.",
   "--approve-all BOOLEAN": "`true`: approve every present or future member on which you have not decided.",
   "--consent KIND...":
     "Accept these changes by owners in advance: `deletions`, `fewerCopies`, `opening`, `handovers`, or `none`.",
@@ -248,6 +250,7 @@ export function bytesOf(typed: string): number {
 interface TypedChoices {
   readonly site: string | undefined;
   readonly show: string | undefined;
+  readonly fullText: string | undefined;
   readonly approveAll: string | undefined;
   readonly consent: readonly string[];
   readonly grace?: string | undefined;
@@ -256,6 +259,7 @@ interface TypedChoices {
 function choicesOf({
   site,
   show,
+  fullText,
   approveAll,
   consent,
   grace,
@@ -268,6 +272,7 @@ function choicesOf({
   return given({
     site: site || undefined,
     show: show === undefined ? undefined : oneOf("--show", ["Unlisted", "Listed", "Hidden"], show),
+    fullText: fullText === undefined ? undefined : fullText !== "false",
     approveAll: approveAll === undefined ? undefined : approveAll === "true",
     consent:
       kinds.length === 0

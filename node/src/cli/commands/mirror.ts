@@ -28,6 +28,8 @@ const SETTINGS = {
   "--exclude URL...": "Hide this URL, prefix or host here, in addition to the owner's exclusions.",
   "--rule RULE...": "A visibility rule that applies in addition to the owner's.",
   "--consent KIND...": "Accept these changes in advance: `deletions`, `fewerCopies`, `opening`, `custodians`.",
+  "--full-text BOOLEAN":
+    "`off`: do not index its text here. Searches ask the owner or other holders. Not for divided or index-only mirrors.",
   "--quota SIZE": "Stop copying at this size, such as `500Gi`.",
   "--bandwidth SIZE": "Bytes per second, such as `10Mi`.",
 } as const;
@@ -201,6 +203,7 @@ function copyingText({ state, reason, missingFiles, filesElsewhere }: Copying): 
   return `${state}${cause}; ${filesText(missingFiles)} missing, ${filesElsewhere} kept by other holders`;
 }
 
-function stateOf({ state, suspended, indexOnly }: MirrorStatus): string {
-  return `${state}${suspended ? ",Suspended" : ""}${indexOnly === true ? ",IndexOnly" : ""}`;
+function stateOf({ state, suspended, indexOnly, fullText }: MirrorStatus): string {
+  const marks = [suspended && "Suspended", indexOnly && "IndexOnly", fullText && `FullText${fullText}`];
+  return [state, ...marks.filter(Boolean)].join(",");
 }

@@ -74,6 +74,7 @@ function messageOf(response: FederatedResponse) {
     peers,
     notice,
     partlyIndexed,
+    unindexed: response.unindexed,
   };
 }
 
@@ -95,6 +96,7 @@ function notesOf(response: FederatedResponse): readonly string[] {
     ...(hits.length > 0 ? ["times are in UTC"] : []),
     ...missing.map(({ node_id, reason }) => `peer ${node_id}: ${reason}`),
     ...(notice === undefined ? [] : [notice]),
+    ...(response.unindexed ?? []).map(({ value }) => `without a complete index: ${value}`),
     ...hits.flatMap(({ url, omission }) =>
       omission === undefined ? [] : `not fully searchable (${omission}): ${url}`,
     ),

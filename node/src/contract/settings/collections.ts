@@ -157,7 +157,7 @@ export const COLLECTIONS: EntryKind<CollectionConfig> = {
 
 function withDeclaredRules({ name, mirror, ...own }: CollectionConfig, declared: CollectionConfig): CollectionConfig {
   const { rules, layers } = withLayer({ rules: own, layers: mirror?.layers }, { ...declared, networks: [] });
-  const entry = { name, ...rules, ...costsOf(declared) };
+  const entry = { name, ...rules, ...costsOf({ ...declared, fullText: own.fullText ?? declared.fullText }) };
   if (mirror === undefined) return entry;
   const { layers: _layers, ...origin } = mirror;
   return { ...entry, mirror: { ...origin, ...(layers && { layers }) } };

@@ -90,6 +90,14 @@ export const GroupSettingSchema = Type.Object({
       ...described("How the public collections that it keeps for others appear on its own site.", "`Unlisted`"),
     }),
   ),
+  fullText: Type.Optional(
+    Type.Boolean(
+      described(
+        "`false`: the text of the copies that it keeps for others is not indexed, except that of divided collections.",
+        "true",
+      ),
+    ),
+  ),
   consent: Type.Optional(
     Type.Object(
       {

@@ -89,12 +89,18 @@ function accessOf(text: string): Rules["access"] | Refused {
   return access === "Public" ? undefined : access;
 }
 
+function fullTextOf(text: string): false | undefined | Refused {
+  if (/^(?:on|true)$/i.test(text)) return undefined;
+  return /^(?:off|false)$/i.test(text) ? false : new Refused("expected on or off");
+}
+
 const FIELDS = {
   site: { path: ["sites"], parse: sitesOf, format: ({ sites }) => sites?.join("\n") },
   from: bound("from"),
   to: bound("to"),
   divided: flag("divided"),
   indexOnly: flag("indexOnly"),
+  fullText: { path: ["fullText"], parse: fullTextOf, format: ({ fullText }) => (fullText === false ? "off" : "") },
   access: { path: ["rules", "access"], parse: accessOf, format: ({ rules }) => rules?.access },
   embargo: {
     path: ["rules", "embargoSeconds"],

@@ -47,6 +47,14 @@ export const MirrorSettingSchema = Type.Object({
     "Keeps only the captures and texts, and replays from the holders. It is not a copy. It cannot change later, or be " +
       "combined with `sites`, `from`, `to`, `divided` or `takeOver`.",
   ),
+  fullText: Type.Optional(
+    Type.Boolean({
+      description:
+        "`false`: the text of its pages is not indexed here, and searches ask the owner or other holders. It cannot " +
+        "be combined with `divided` or `indexOnly`.",
+      "x-absent": "true",
+    }),
+  ),
   rules: Type.Optional(LocalRulesSchema),
   consent: Type.Optional(
     Type.Object(
@@ -111,6 +119,13 @@ function mirrorProblem(mirror: MirrorSetting): FieldProblem | undefined {
   const other = (["sites", "from", "to", "divided", "takeOver"] as const).find((member) => mirror[member]);
   if (mirror.indexOnly === true && other !== undefined) {
     return { path: `/${other}`, problem: "not possible for an index-only mirror, which covers the whole collection" };
+  }
+  if (mirror.fullText === false && (mirror.divided === true || mirror.indexOnly === true)) {
+    const problem =
+      mirror.divided === true
+        ? "a divided mirror needs its full text, because the other holders search its part here"
+        : "an index-only mirror needs its full text, because it is kept for searching";
+    return { path: "/fullText", problem };
   }
   const found = COLLECTIONS.problemOf?.({ name, ...localRulesOf(mirror) });
   return found === undefined || found.path === "/name" ? found : { ...found, path: `/rules${found.path}` };

@@ -1,10 +1,13 @@
 /** `GET /api/v1/federation/profile`: a summary of what this node holds, which peers use to choose whom to query. */
+import { hash } from "node:crypto";
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import { FEDERATION_PATH } from "../../contract/federation-url.ts";
+import { originsOf } from "../../federation/names/collection-names.ts";
 import { TokenBuckets } from "../../platform/limits/token-buckets.ts";
 import { INVENTORY } from "../../protocol/inventory.ts";
-import { PROFILE, ProfileSchema } from "../../protocol/profile.ts";
+import { PROFILE, ProfileSchema, withUnindexed } from "../../protocol/profile.ts";
+import { MAX_ORIGINS } from "../../protocol/search-messages.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
 import { ProblemReplies } from "../../web/responses/schemas.ts";
@@ -37,12 +40,15 @@ export const profileRoutes: FastifyPluginAsyncTypebox<LeafSearchRoutesOptions> =
       const retryAfterMs = rates.take(searcherOf(caller, request));
       if (retryAfterMs > 0) throw new HttpProblem("rate-limited", "too many requests from this peer", { retryAfterMs });
       const collections = readableFor(request.query.audience, caller, options.access);
-      const { text, etag } = await options.leaf.profile(collections, requestSignal(request));
-      const tag = `"${etag}"`;
+      const signal = requestSignal(request);
+      const names = await options.leaf.unindexed(collections, signal);
+      const unindexed = names.length === 0 ? [] : originsOf(options, options.nodeId(), names).slice(0, MAX_ORIGINS);
+      const { text, etag } = await options.leaf.profile(collections, signal);
+      const tag = `"${unindexed.length === 0 ? etag : hash("sha256", etag + JSON.stringify(unindexed))}"`;
       reply.header("etag", tag).header("cache-control", "no-cache").header(INVENTORY.header, "1");
       if (request.headers["if-none-match"] === tag) return reply.code(304).send(null);
       // The text is JSON already.
-      return reply.type("application/json").send(text as never);
+      return reply.type("application/json").send(withUnindexed(text, unindexed) as never);
     },
   );
 };

@@ -217,7 +217,11 @@ async function runSearch(
   if (Buffer.byteLength(query) > SEARCH_LIMITS.queryBytes) {
     throw new HttpProblem("bad-query", `shorten the query: at most ${SEARCH_LIMITS.queryBytes} bytes`);
   }
-  const { collections, named } = selected(services, admitted);
+  const collections = selectedBy(services, admitted, admitted.readable).map(({ name }) => name);
+  // Asked first: what is indexed during the search may be missing from it.
+  const unindexed = await leaf.unindexed(collections, signal);
+  const complete = collections.filter((name) => !unindexed.includes(name));
+  const named = filters.collections && [...new Set(selectedBy(services, admitted, complete).flatMap(({ by }) => by))];
   const parsed = leaf.parse(query, filters, message.condition);
   const found = await leaf.ask(
     {
@@ -238,22 +242,32 @@ async function runSearch(
     ...(message.query_id === undefined ? {} : { query_id: message.query_id }),
     ...forCallerVersion(message, withoutInFacets(found, named === undefined ? unlisted : [], message)),
     ...(named === undefined ? {} : { collections: named }),
-    ...originsFor(services, admitted, found, named === undefined ? [] : collections),
+    ...originsFor(services, admitted, found, named === undefined ? [] : complete),
+    ...unindexedFor(services, admitted, unindexed),
   };
 }
 
-/** The collections to search, and those names of the filter that select any. */
-function selected(
+/** The collections that pass the filter of the request, each with the names of the filter that select it. */
+function selectedBy(
   { collectionList }: TitleSources,
-  { message, readable, self = "" }: AdmittedSearch,
-): { readonly collections: readonly string[]; readonly named?: string[] } {
+  { message, self = "" }: AdmittedSearch,
+  collections: readonly string[],
+): readonly { readonly name: string; readonly by: readonly string[] }[] {
   const wanted = message.filters?.collections;
-  if (wanted === undefined) return { collections: readable };
+  if (wanted === undefined) return collections.map((name) => ({ name, by: [] }));
   const entries = new Map(collectionList.all().map((one) => [one.name, one]));
   const selecting = (name: string) =>
     searchNamesOf(entries.get(name) ?? { name }, self).filter((one) => wanted.includes(one));
-  const collections = readable.filter((name) => selecting(name).length > 0);
-  return { collections, named: [...new Set(collections.flatMap(selecting))] };
+  return collections.map((name) => ({ name, by: selecting(name) })).filter(({ by }) => by.length > 0);
+}
+
+function unindexedFor(
+  services: TitleSources,
+  { message, self }: AdmittedSearch,
+  names: readonly string[],
+): Pick<SearchResponseMessage, "unindexed"> {
+  if (message.origins !== true || self === undefined || names.length === 0) return {};
+  return { unindexed: originsOf(services, self, names).slice(0, MAX_ORIGINS) };
 }
 
 /** Only searched collections are described, so the audience may read them. */

@@ -27,7 +27,7 @@ export interface FormState {
   readonly typed?: Fields | undefined;
 }
 
-type Choices = Pick<GroupSetting, "space" | "site" | "approveAll" | "show" | "consent" | "graceSeconds">;
+type Choices = Pick<GroupSetting, "space" | "site" | "approveAll" | "show" | "fullText" | "consent" | "graceSeconds">;
 
 /** Followed by a node id, it names the checkbox that approves that member. */
 export const APPROVE_PREFIX = "approve.";
@@ -52,16 +52,26 @@ export function sentChoices(fields: Fields, offered?: number): Choices | Refusal
     space,
     approveAll: fields["approveAll"] !== undefined,
     show: show === "Listed" || show === "Hidden" ? show : "Unlisted",
+    fullText: fields["fullText"] !== "off",
     consent: Object.fromEntries(GROUP_CONSENTS.flatMap((kind) => (fields[kind] === undefined ? [] : [[kind, true]]))),
     ...(site?.trim() && { site: site.trim() }),
     ...(graceMs && { graceSeconds: Math.ceil(graceMs / 1_000) }),
   };
 }
 
-export function fieldsOf({ space, site, show, approveAll, consent }: GroupSetting, graceSeconds: number): Fields {
+export function fieldsOf(setting: GroupSetting, graceSeconds: number): Fields {
+  const { space, site, show, approveAll, consent } = setting;
+  const fullText = setting.fullText === false ? "off" : "on";
   const ticked = Object.entries({ ...consent, approveAll }).filter(([, isTicked]) => isTicked);
   const grace = graceSeconds % DAY_SECONDS === 0 ? `${graceSeconds / DAY_SECONDS}d` : `${graceSeconds}s`;
-  return { space: spaceText(space), site, show, grace, ...Object.fromEntries(ticked.map(([name]) => [name, "true"])) };
+  return {
+    space: spaceText(space),
+    site,
+    show,
+    fullText,
+    grace,
+    ...Object.fromEntries(ticked.map(([name]) => [name, "true"])),
+  };
 }
 
 export function form(path: string, { formToken }: FormState, hidden: Fields, content: Part, style = "fields"): Html {
@@ -82,6 +92,7 @@ export function choiceInputs(fields: Fields, language: Language, more?: Html): H
   const box = (name: string, label: string) => checkbox(name, label, fields[name] !== undefined);
   const hasConsent = ["approveAll", ...GROUP_CONSENTS].some((name) => fields[name] !== undefined);
   return html`${selectField({ name: "show", label: t.show }, Object.entries(t.shown), { show: fields["show"] ?? "Unlisted" })}
+${selectField({ name: "fullText", label: t.fullText, hint: t.fullTextHint }, Object.entries(t.fullTextStates), { fullText: fields["fullText"] ?? "on" })}
 <details class="how"${hasConsent ? html` open` : undefined}><summary>${t.inAdvance}</summary><fieldset class="choices" aria-label="${t.inAdvance}">${box("approveAll", t.approveAll)}${GROUP_CONSENTS.map((kind) => box(kind, t.consent[kind]))}<p class="hint">${t.consentHint}</p></fieldset></details>
 ${advancedFields(html`${textField({ name: "site", label: t.site, hint: t.siteHint, value: fields["site"] })}${more}`, language)}`;
 }

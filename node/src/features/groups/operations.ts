@@ -34,11 +34,12 @@ const {
   approve,
   approveAll,
   show,
+  fullText,
   consent,
   graceSeconds,
   leave,
 } = GroupSettingSchema.properties;
-const CHOICES = { space, site, approveAll, show, consent };
+const CHOICES = { space, site, approveAll, show, fullText, consent };
 const OfMember = Type.Object({
   ...Named.properties,
   member: Type.String({ ...NodeIdSchema, description: "Node id of a member" }),

@@ -51,7 +51,12 @@ export function mirrorInputs(fields: MirrorFields, language: Language, isIndexOn
     [fields.divided, fields.takeOver].includes("true") || (more !== undefined && fields.indexOnly === "true");
   const advanced = html`${more}${isIndexOnly ? undefined : divided}${input("bandwidth")}`;
   const part = group(t.groups.part, site || from || to, [input("site"), input("from"), input("to")]);
-  return html`${input("quota")}${isIndexOnly ? html`<input type="hidden" name="indexOnly" value="true">` : part}
+  const fullText = selectField(
+    { name: "fullText", label: labels.fullText, hint: hints.fullText },
+    Object.entries(t.fullText),
+    { fullText: fields.fullText || "on" },
+  );
+  return html`${input("quota")}${isIndexOnly ? html`<input type="hidden" name="indexOnly" value="true">` : html`${fullText}${part}`}
 ${group(t.groups.rules, hasRules, [selectField({ name: "access", label: labels.access }, Object.entries(t.access), { access }), input("embargo"), input("exclude"), input("rule")])}
 ${group(t.groups.consent, consent, [...consents, html`<p class="hint">${t.consentHint}</p>`])}
 ${advancedFields(advanced, language, isAdvanced || Boolean(fields.bandwidth))}`;

@@ -84,7 +84,7 @@ export function mirrorPage(page: MirrorPage, language: Language): string {
   const state = html`<p class="facts">${joined([...factsOf(page, page, language), t.storedAs(name)])}</p>${banner(level, text, detail)}
 ${files?.progress && html`<p>${transferProgress(files.progress, language)}</p>`}${figures(page, files, language)}
 ${safetyLine(page, language)}
-${status.dark && status.state !== "Closed" ? html`<p class="hint">${t.darkHint}</p>` : undefined}${status.indexOnly ? html`<p class="hint">${t.indexOnlyHint}</p>` : undefined}
+${status.dark && status.state !== "Closed" ? html`<p class="hint">${t.darkHint}</p>` : undefined}${status.indexOnly ? html`<p class="hint">${t.indexOnlyHint}</p>` : undefined}${status.fullText && html`<p class="hint">${t.fullTextHints[status.fullText]}</p>`}
 ${moved === undefined ? undefined : html`<p>${t.ownFiles(html`<a href="${collectionPath(moved)}">${moved}</a>`)}</p>`}
 <p>${joined([...linksOf(status, page, language), html`<a href="/mirrors">${t.allMirrors}</a>`])}</p>`;
   const main = html`<h1><bdi>${title}</bdi></h1>${mirrorRefusalNotice(page.refusal, language)}${live(state, isBusy([status], page))}
@@ -134,6 +134,7 @@ function marksOf(status: MirrorStatus, isStandby: boolean, language: Language): 
     state === "Following" ? mark(t.states[state], "good") : mark(t.states[state], isNeutral ? "" : "attention"),
     status.suspended ? mark(isStandby ? t.substitute : t.suspended) : undefined,
     status.indexOnly ? mark(t.indexOnly) : undefined,
+    status.fullText === "Off" ? mark(t.noFullText) : undefined,
     status.dark ? mark(t.dark) : undefined,
     status.pending.length > 0 ? mark(t.needsConsent, "attention") : undefined,
   ];

@@ -104,7 +104,7 @@ function results(page: SearchPage, response: FederatedResponse, language: Langua
   return html`<div class="results">
 <div class="results-head">
 <div class="results-bar">${summary(page, response, language)}${isSortable ? sortLinks(link, language) : undefined}</div>
-${reading(page, language)}${unsupported(page, response, language)}${inexact(page, response, language)}${withoutOwn(link, response, language)}${switchedOff(page, response, language)}${stillIndexing(page, response, language)}${unsorted(link, response, language)}${activeFilters(understood, page.understood.filters, filterNames(response, page), language)}
+${reading(page, language)}${unsupported(page, response, language)}${inexact(page, response, language)}${withoutOwn(link, response, language)}${switchedOff(page, response, language)}${withoutIndex(page, response, language)}${stillIndexing(page, response, language)}${unsorted(link, response, language)}${activeFilters(understood, page.understood.filters, filterNames(response, page), language)}
 ${yearChart(understood, page.years, language)}
 <p class="facts results-notes">${page.watched && watchLink(page.watched, language)}${hasTimelines ? html`<span>${TEXTS[language].timelines}</span>` : undefined}</p>
 </div>
@@ -169,6 +169,13 @@ function withoutOwn(link: SearchLink, { coverage, hits }: FederatedResponse, lan
 function switchedOff({ nameOf }: Names, { withoutFullText }: FederatedResponse, language: Language): Html | undefined {
   if (withoutFullText === undefined) return undefined;
   return html`<p class="notice">${TEXTS[language].withoutFullText(FORMATS[language].list(withoutFullText.map(nameOf)))}</p>`;
+}
+
+function withoutIndex({ nameOf }: Names, { unindexed }: FederatedResponse, language: Language): Html | undefined {
+  if (unindexed === undefined) return undefined;
+  const t = TEXTS[language];
+  const titles = unindexed.map(({ local, title }) => (local === undefined ? title : nameOf(local)));
+  return html`<p class="notice">${titles.length === 0 ? t.unindexedUnlisted : t.unindexed(FORMATS[language].list(titles))}</p>`;
 }
 
 function stillIndexing({ nameOf }: Names, { indexing }: FederatedResponse, language: Language): Html | undefined {

@@ -89,6 +89,13 @@ const Coverage = Type.Object({
   ),
 });
 
+const FOUND_COLLECTION = {
+  value: Type.String({ description: "For the parameter `collection`, where it selects all copies" }),
+  title: Type.String({ description: "As the archive that has the collection says" }),
+  owner: Type.String({ description: "Id of the node that owns it" }),
+  local: Type.Optional(Type.String({ description: "Its name in this archive" })),
+};
+
 export const SearchReply = Type.Object({
   total: Type.Integer({ minimum: 0, description: "Matching pages; one that several archives have counts once" }),
   totalIsLowerBound: Type.Boolean({ description: "False if `total` is exact. True if there may be more pages" }),
@@ -118,10 +125,7 @@ export const SearchReply = Type.Object({
     Type.Array(
       Type.Object({
         ...Facets.items.properties,
-        value: Type.String({ description: "For the parameter `collection`, where it selects all copies" }),
-        title: Type.String({ description: "As the archive that has the collection says" }),
-        owner: Type.String({ description: "Id of the node that owns it" }),
-        local: Type.Optional(Type.String({ description: "Its name in this archive" })),
+        ...FOUND_COLLECTION,
       }),
       {
         description:
@@ -151,6 +155,13 @@ export const SearchReply = Type.Object({
   withoutFullText: Type.Optional(
     Type.Array(CollectionName, {
       description: "Collections that were not searched, because their full text is switched off",
+    }),
+  ),
+  unindexed: Type.Optional(
+    Type.Array(Type.Object(FOUND_COLLECTION), {
+      description:
+        "Collections whose pages may be missing, because a copy has no complete full-text index and no other archive " +
+        "answered for it. Unlisted copies are left out for anonymous readers, so it can be empty",
     }),
   ),
   indexing: Type.Optional(

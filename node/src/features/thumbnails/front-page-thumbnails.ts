@@ -1,5 +1,5 @@
 /** Prepares the thumbnails of the sites that readers see first, so that the first reader does not get placeholders. */
-import { isDarkCopy } from "../../archive/access.ts";
+import { isDarkCopy, isShownInLists } from "../../archive/access.ts";
 import type { ArchiveServices } from "../../archive/archive.ts";
 import type { BrowserLimit } from "../../collect/browser/browser-limit.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
@@ -75,13 +75,13 @@ export class FrontPageThumbnails implements Component {
     return pages.length;
   }
 
-  /** The first site of each collection, which the home page shows, then the second one, and so on. */
+  /** The first site of each collection on the home page, then the second one, and so on. Unlisted copies wait for a reader. */
   async #frontPages(signal: AbortSignal): Promise<readonly PageRef[]> {
     const { collectionList, siteList } = this.#parts.services;
     const isFeatured = (name: string) => Number(collectionList.descriptionOf(name).isFeatured === true);
     const names = collectionList
       .all()
-      .flatMap((collection) => (isDarkCopy(collection) ? [] : collection.name))
+      .flatMap((collection) => (isDarkCopy(collection) || !isShownInLists(collection) ? [] : collection.name))
       .sort((a, b) => isFeatured(b) - isFeatured(a));
     return (await siteList.frontPages(names, SITES_PER_COLLECTION, signal))
       .flatMap(({ collection, pages }) => pages.map((page, rank) => ({ ...page, collection, rank })))

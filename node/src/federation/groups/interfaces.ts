@@ -94,7 +94,8 @@ export interface InvitedGroup {
   readonly members: readonly { readonly nodeId: string; readonly name: string }[];
 }
 
-export interface JoinFields extends Pick<GroupSetting, "space" | "site" | "approveAll" | "show" | "consent"> {
+export interface JoinFields
+  extends Pick<GroupSetting, "space" | "site" | "approveAll" | "show" | "fullText" | "consent"> {
   readonly invitation: string;
   readonly name?: string | undefined;
   /** The listed members to approve. Absent: all that are listed at this moment. */

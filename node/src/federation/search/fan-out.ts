@@ -75,6 +75,8 @@ export interface SearchPlan extends Pick<Selection, "asked" | "tried"> {
   readonly mirrors?: MirrorSearch | undefined;
   /** Set if some of `asked` may answer for others. */
   readonly holders?: HolderSearch | undefined;
+  /** Is called once, with the responses that the result is made of. */
+  readonly onLeaves?: (leaves: readonly Leaf[]) => void;
   readonly budgetMs: number;
   readonly signal: AbortSignal;
 }
@@ -168,6 +170,7 @@ function respond(search: Search, results: Results, languages: readonly string[])
   const built = buildResponse(request, merged, { self, ...outcomes, skipped, statistics, limitations, inexact });
   const response = results.found?.addTo(built, merged.collections ?? []) ?? built;
   recordUsefulness(health, outcomes, response);
+  search.onLeaves?.(leaves);
   // Hits of holders no longer have the names by which they could be fetched.
   if (search.mirrors === undefined) search.checks.offer(search.query, languages, peerOnlyHits(outcomes, response));
   if (holders === undefined) return search.mirrors?.marked(response) ?? response;

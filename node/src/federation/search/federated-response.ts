@@ -9,7 +9,7 @@ import { SearchError } from "../../search/errors.ts";
 import { isNearDuplicate } from "../../search/query/shown-hits.ts";
 import { PREFIX_TERMS } from "../../search/query/term-lists.ts";
 import { hasMoreMatches } from "./counts.ts";
-import type { Leaf } from "./leaf-response.ts";
+import { type Leaf, lacksCollection } from "./leaf-response.ts";
 import { type Merged, type MergedHit, shownHits } from "./merge.ts";
 import type { Outcome } from "./peer-client.ts";
 import type { PeerSearchStatus } from "./peer-selection.ts";
@@ -106,7 +106,9 @@ export function buildResponse(
 /** A peer that was not queried, or did not say which collections it has, may have any. */
 function unknownToPeers(named: readonly string[], { peers, skipped }: Archives): readonly string[] {
   if (skipped.length > 0) return [];
-  return named.filter((name) => [...peers.values()].every(({ leaf }) => leaf?.collections?.includes(name) === false));
+  return named.filter((name) =>
+    [...peers.values()].every(({ leaf }) => leaf !== undefined && lacksCollection(leaf, name)),
+  );
 }
 
 /** A hit without title and snippet keeps its place, or further pages would shift. Only the first page is filled up. */
@@ -268,6 +270,8 @@ export const NOTICES = {
   prefixCut: `too many words begin with the letters before *, so only up to ${PREFIX_TERMS} common ones were searched for: add letters`,
   unlisted:
     "some matching pages are not listed, because the best ones have very many versions: add a word, or a filter such as year:",
+  unindexed:
+    "pages of some collections may be missing: their copies have no complete full-text index, and no other archive answered for them",
   shifted:
     "this archive is reading the texts of its files again, so hits may have moved between pages of results: some may be missing or repeated",
   inexactHere:

@@ -9,10 +9,10 @@ import type {
   FederatedResponse,
   FederatedSearchService,
 } from "../../archive/archive.ts";
-import type { DividedOf } from "../../archive/services/divided-collections.ts";
+import type { DividedOf, Holder } from "../../archive/services/divided-collections.ts";
 import { Deadline } from "../../platform/lifecycle/deadline.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
-import { SEARCH_LIMITS } from "../../protocol/search-messages.ts";
+import { type OriginMessage, SEARCH_LIMITS } from "../../protocol/search-messages.ts";
 import { SearchError } from "../../search/errors.ts";
 import { refuseDeeperPage } from "../../search/local-search.ts";
 import { parseQuery } from "../../search/query-parser.ts";
@@ -20,6 +20,7 @@ import { QUERY_LIMITS } from "../../search/syntax/typed-query.ts";
 import { type FanOutDeps, fanOut, firstRoundMs, requestMessage, type SearchPlan } from "./fan-out.ts";
 import { archiveReport, collapseSimilar, NOTICES } from "./federated-response.ts";
 import { HolderSearch, type HolderSearchDeps } from "./holders/holder-search.ts";
+import type { Leaf } from "./leaf-response.ts";
 import { type LocalOnlyDeps, searchLocalOnly } from "./local-only-search.ts";
 import { analyzeQuery, mayMatch } from "./may-match.ts";
 import type { FederatedMetrics } from "./metrics.ts";
@@ -28,6 +29,7 @@ import type { PeerProfiles } from "./peer-profiles.ts";
 import { expectedGain, type Selection, selectPeers } from "./peer-selection.ts";
 import type { SearchCache } from "./search-cache.ts";
 import type { SpotChecks } from "./spot-checks.ts";
+import { missingCollections, type PeerClaims, withMissingCollections } from "./unindexed-collections.ts";
 
 /** The settings in the federation document. */
 export interface FederatedSettings {
@@ -46,6 +48,8 @@ export interface FederatedSearchDeps extends FanOutDeps, LocalOnlyDeps, HolderSe
   readonly mayAskAnonymously: () => boolean;
   /** Absent: the archive has no mirrors. */
   readonly dividedOf?: DividedOf;
+  /** The names of all collections of this archive, whoever may read them. */
+  readonly allCollections?: () => readonly string[];
   readonly cache: SearchCache;
   readonly metrics: FederatedMetrics;
 }
@@ -115,7 +119,55 @@ async function search(
   request: FederatedRequest,
   signal: AbortSignal,
 ): Promise<FederatedResponse> {
-  if (request.scope === "local") return searchLocalOnly(deps, request, { signal });
+  let leaves: readonly Leaf[] = [];
+  const response =
+    request.scope === "local"
+      ? await searchLocalOnly(deps, request, { signal })
+      : await searchFederation(deps, request, signal, (used) => {
+          leaves = used;
+        });
+  const { self, originsOf, allCollections } = deps;
+  const { named = [], withoutFullText = [] } = request;
+  const peers = claimsOf(deps, request, response, leaves);
+  if (originsOf === undefined || (withoutFullText.length === 0 && peers.every((one) => one.unindexed.length === 0)))
+    return response;
+  const local = originsOf(withoutFullText).filter(({ owner }) => owner !== self);
+  const held = originsOf(allCollections?.() ?? []);
+  // Only a divided mirror that the reader has searched depends on the indexes of its other holders.
+  const isDecidedHere = ({ owner, collection }: OriginMessage): boolean => {
+    const copy = held.find((one) => one.owner === owner && one.collection === collection);
+    return copy === undefined ? owner === self : copy.divided !== true || !request.collections.includes(copy.name);
+  };
+  return withMissingCollections(response, missingCollections({ named, local, peers, isDecidedHere }));
+}
+
+/** With any other status, the summary of the response already says that the archive is missing. */
+const ANSWERED_STATUSES: ReadonlySet<string> = new Set(["ok", "partial", "not_needed", "covered"]);
+
+function claimsOf(
+  { directory, checks, profiles }: FederatedSearchDeps,
+  { audience }: FederatedRequest,
+  { peers }: FederatedResponse,
+  leaves: readonly Leaf[],
+): readonly PeerClaims[] {
+  if (peers.length === 0) return [];
+  const known = checks.withDemotions(directory.known());
+  const trusted = new Set(known.flatMap(({ nodeId, isTrusted }) => (isTrusted ? nodeId : [])));
+  const responses = new Map(leaves.map((leaf) => [leaf.nodeId, leaf]));
+  return peers.map(({ node_id: nodeId, status }) => {
+    const leaf = responses.get(nodeId);
+    const { unindexed = [] } = leaf ?? profiles.of(audience, nodeId) ?? {};
+    const hasAnswered = ANSWERED_STATUSES.has(status);
+    return { nodeId, isTrusted: trusted.has(nodeId), hasAnswered, unindexed, origins: leaf?.origins ?? [] };
+  });
+}
+
+async function searchFederation(
+  deps: FederatedSearchDeps,
+  request: FederatedRequest,
+  signal: AbortSignal,
+  onLeaves: NonNullable<SearchPlan["onLeaves"]>,
+): Promise<FederatedResponse> {
   const { statistics, profiles, settings } = deps;
   // This throws for an invalid query, before any peer is contacted.
   const query = parseQuery(request.q, request);
@@ -123,7 +175,9 @@ async function search(
   const analyzed = analyzeQuery(query, statistics.languagesFor(request));
   profiles.want(request.audience);
 
-  const mirrors = deps.dividedOf && MirrorSearch.of(request, deps.dividedOf);
+  const unindexed = request.named === undefined ? [] : await deps.leaf.unindexed(request.collections, signal);
+  const mirrors =
+    deps.dividedOf && MirrorSearch.of(request, deps.dividedOf, unindexed, (holder) => canAnswer(deps, request, holder));
   const budgetMs = request.timeoutMs ?? settings().timeoutMs ?? SEARCH_LIMITS.defaultTimeoutMs;
   const selected = select(deps, { request, analyzed, mirrors, budgetMs });
   const { asked, tried, others } = selected;
@@ -143,9 +197,19 @@ async function search(
   // Inventories lag behind, so they cannot prove that a list is complete.
   const holders =
     mirrors === undefined && !request.needsListing ? HolderSearch.of(deps, request, query, asked) : undefined;
-  const plan = { request, query, analyzed, asked, tried, skipped, mirrors, holders, budgetMs, signal };
+  const plan = { request, query, analyzed, asked, tried, skipped, mirrors, holders, onLeaves, budgetMs, signal };
   const response = await fanOut(deps, plan);
   return !hasPeers && response.total === 0 ? withSuggestion(deps, plan, response) : response;
+}
+
+function canAnswer(
+  { directory, health, profiles }: FederatedSearchDeps,
+  { audience }: FederatedRequest,
+  { nodeId, collection }: Holder,
+): boolean {
+  const peer = directory.known().find((one) => one.nodeId === nodeId);
+  if (peer?.isTrusted !== true || !peer.isConnected || health.missesOf(nodeId) > 0) return false;
+  return profiles.of(audience, nodeId)?.unindexed?.some(({ name }) => name === collection) !== true;
 }
 
 async function searchWithoutPeers(

@@ -7,11 +7,13 @@
 import { surt } from "../../archive/captures/surt.ts";
 import type { FacetName } from "../../archive/services/search-services.ts";
 import type { Withheld } from "../../archive/withdrawals/withheld.ts";
+import { copyNameOf } from "../../contract/copy-name.ts";
 import { type Omission, parseOmission } from "../../contract/text-omissions.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
 import {
   type FeaturesMessage,
   type LevelMessage,
+  type OriginMessage,
   type OtherHitMessage,
   SEARCH_LIMITS,
   type SearchResponseMessage,
@@ -107,6 +109,8 @@ export interface Leaf {
   readonly collections?: readonly string[] | undefined;
   /** Absent for earlier versions. */
   readonly origins?: SearchResponseMessage["origins"];
+  /** The collections for which it has no complete index. Absent: none, or an earlier version. */
+  readonly unindexed?: SearchResponseMessage["unindexed"];
   /** True if its counts may include pages that this archive does not show. */
   readonly mayCountWithheld?: boolean;
 }
@@ -161,6 +165,7 @@ export function validateResponse(body: unknown, expected: Expected): ValidatedRe
       isAsWritten: response.as_written,
       collections: response.collections ?? (hasSearchedNothing(response) ? [] : undefined),
       origins: response.origins,
+      ...(response.unindexed && { unindexed: response.unindexed }),
       // Hits that were left out could have had any rank, so the order is not known to be exact.
       rest: kept.length === response.results.length + (response.others?.length ?? 0) ? response.rest : undefined,
     },
@@ -168,6 +173,14 @@ export function validateResponse(body: unknown, expected: Expected): ValidatedRe
     timedOut: response.timed_out === true,
   };
 }
+
+/** Whether an archive has said that it has no collection of this name for the caller, indexed or not. */
+export function lacksCollection({ collections, unindexed = [] }: Leaf, name: string): boolean {
+  return collections?.includes(name) === false && !unindexed.some((one) => isNamedAs(one, name));
+}
+
+export const isNamedAs = (origin: OriginMessage, name: string): boolean =>
+  origin.name === name || copyNameOf(origin) === name;
 
 /** This is how earlier versions respond if they have none of the named collections. */
 function hasSearchedNothing({ stats, levels, timed_out: timedOut }: SearchResponseMessage): boolean {

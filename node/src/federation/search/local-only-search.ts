@@ -9,6 +9,7 @@ import type {
   SearchService,
 } from "../../archive/archive.ts";
 import { type Clock, Deadline } from "../../platform/lifecycle/deadline.ts";
+import type { OriginMessage } from "../../protocol/search-messages.ts";
 import { isTimeout } from "../../search/errors.ts";
 import { parseQuery } from "../../search/query-parser.ts";
 import { mayLoseHitsByStems } from "../../search/syntax/query-clauses.ts";
@@ -23,6 +24,7 @@ import {
 } from "./federated-response.ts";
 import type { PeerSearchStatus } from "./peer-selection.ts";
 import type { StatisticsCache } from "./statistics-cache.ts";
+import { missingCollections, withMissingCollections } from "./unindexed-collections.ts";
 
 /** Applies when the user sets no timeout. The HTTP server ends a request sooner. */
 const DEFAULT_TIMEOUT_MS = 60_000;
@@ -137,11 +139,16 @@ function limitNotice({ offset, limit }: FederatedRequest, result: SearchResult |
 }
 
 /** The search of a read replica. Federated queries go to the primary first, and arrive here only if that failed. */
-export function createReplicaSearch(deps: LocalOnlyDeps): FederatedSearchService {
+export function createReplicaSearch(
+  deps: LocalOnlyDeps & { readonly originsOf: (names: readonly string[]) => readonly OriginMessage[] },
+): FederatedSearchService {
   return {
     search: async (request, signal) => {
       const notice = request.scope === "local" ? undefined : NOTICES.primaryUnavailable;
-      const response = await searchLocalOnly(deps, request, { signal, notice });
+      const found = await searchLocalOnly(deps, request, { signal, notice });
+      const local = deps.originsOf(request.withoutFullText ?? []).filter(({ owner }) => owner !== deps.self);
+      const missing = missingCollections({ named: [], local, peers: [], isDecidedHere: () => true });
+      const response = withMissingCollections(found, missing);
       return request.collapse === "similar" ? { ...response, hits: collapseSimilar(response.hits) } : response;
     },
   };

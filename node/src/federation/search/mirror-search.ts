@@ -4,7 +4,7 @@
  */
 import type { FederatedRequest, FederatedResponse } from "../../archive/archive.ts";
 import { surt } from "../../archive/captures/surt.ts";
-import type { DividedCollection, DividedOf } from "../../archive/services/divided-collections.ts";
+import type { DividedCollection, DividedOf, Holder } from "../../archive/services/divided-collections.ts";
 import type { SearchFilters } from "../../protocol/search-messages.ts";
 import type { KnownPeer } from "../peers/peer-calls.ts";
 import { type Leaf, type LeafHit, withoutRemoved, withUncheckedMatches } from "./leaf-response.ts";
@@ -22,10 +22,21 @@ export class MirrorSearch {
     this.holders = new Set(mirrors.flatMap(({ holders }) => holders.map(({ nodeId }) => nodeId)));
   }
 
-  /** @returns `undefined` if the request names no mirror that the user may read */
-  static of({ named = [], collections }: FederatedRequest, dividedOf: DividedOf): MirrorSearch | undefined {
+  /**
+   * @param unindexed - the mirrors that cannot answer for themselves
+   * @param canAnswer - whether a holder is expected to respond, with a complete index
+   * @returns `undefined` if the request names no mirror that the user may read
+   */
+  static of(
+    { named = [], collections }: FederatedRequest,
+    dividedOf: DividedOf,
+    unindexed: readonly string[],
+    canAnswer: (holder: Holder) => boolean,
+  ): MirrorSearch | undefined {
     const divided = collections.flatMap((name) => (named.includes(name) && dividedOf(name)) || []);
-    const mirrors = divided.filter(({ kind }) => kind === "mirror");
+    const mirrors = divided
+      .filter(({ kind }) => kind === "mirror")
+      .map((one) => (unindexed.includes(one.name) ? { ...one, holders: standInsOf(one, canAnswer) } : one));
     const others = named.filter((name) => !mirrors.some((mirror) => mirror.name === name));
     return mirrors.length === 0 ? undefined : new MirrorSearch(mirrors, others);
   }
@@ -72,6 +83,13 @@ export class MirrorSearch {
       hits: response.hits.map((hit) => (names.has(hit.collection) ? { ...hit, isInMirror: true } : hit)),
     };
   }
+}
+
+/** The owner has all files, so others are asked only if it may not answer. A divided mirror asks all its holders anyway. */
+function standInsOf(mirror: DividedCollection, canAnswer: (holder: Holder) => boolean): readonly Holder[] {
+  const [owner, ...others] = mirror.allHolders ?? [];
+  if (mirror.holders.length > 0 || owner === undefined) return mirror.holders;
+  return canAnswer(owner) ? [owner] : [owner, ...others.filter(canAnswer)];
 }
 
 /** A holder returns the newest matching capture of a page, which must be one that the mirror shows. */

@@ -62,13 +62,18 @@ export function storedFiles({ index, blobs, ingest, integrity, volume, fileEvent
   };
 }
 
+const WITHOUT_TEXT = {
+  "switched-off": "full text is switched off for this collection",
+  unsearchable: "its text is not indexed while nobody can search this copy",
+} as const;
+
 export function infoOf({ fullText, integrity }: FileEngines, blob: CatalogBlob): BlobInfo {
   const { sequence, collection, ...info } = blob;
   const damage = integrity.damaged.find(blob.hash);
   if (damage !== undefined) return { ...info, state: "failed", fault: damage.fault, reason: damage.reason };
   if (blob.reason !== undefined) return { ...info, state: "failed" };
-  if (fullText.isOff(collection))
-    return { ...info, state: "captured", reason: "full text is switched off for this collection" };
+  const off = fullText.whyOff(collection);
+  if (off !== undefined) return { ...info, state: "captured", reason: WITHOUT_TEXT[off] };
   const setAside = fullText.setAside(sequence);
   if (setAside !== undefined)
     return { ...info, state: "captured", reason: `not all pages are searchable: ${setAside}` };

@@ -4,6 +4,7 @@ import type { Registry } from "prom-client";
 import type { LeafSearchService, SearchService } from "../../archive/archive.ts";
 import type { AccessScope } from "../../archive/catalog/access.ts";
 import type { CaptureIndex } from "../../archive/catalog/capture-index.ts";
+import type { NoTextReason, TextPlan } from "../../archive/collections/text-plan.ts";
 import type { OmissionService } from "../../archive/services/omission-service.ts";
 import type { AdminStatus } from "../../contract/admin-api.ts";
 import type { OpenSearchConfig } from "../../contract/opensearch.ts";
@@ -24,10 +25,12 @@ import { createOpenSearchMetrics, type OpenSearchMetrics } from "../../search/op
 import { openOpenSearchIndex } from "../../search/opensearch/search-pool.ts";
 import { SCORING_SHARE } from "../../search/query/index-query.ts";
 import { type FullTextIndex, openFullTextIndex } from "../../search/query/reader-pool.ts";
+import { createUnindexed } from "../../search/unindexed.ts";
 import { createIndexing, type IndexingParts } from "./indexing.ts";
 import { withRestoredText } from "./restoring-text.ts";
 
 export interface FullTextParts extends IndexingParts {
+  readonly switchedOff: TextPlan;
   readonly registry: Registry;
   readonly catalog: Pick<CaptureIndex, "read">;
   /** Identifies the archive; absent in commands that work on a stopped node. */
@@ -40,8 +43,9 @@ export interface FullText extends Omit<FullTextEngine, "index"> {
   readonly matches: MatchListing;
   readonly leaf: LeafSearchService;
   readonly omissions: OmissionService;
-  /** Whether the full text of a collection is switched off. */
+  /** Whether a collection gets no full text. */
   readonly isOff: (collection: string) => boolean;
+  readonly whyOff: (collection: string) => NoTextReason | undefined;
   readonly titles: FullTextIndex["titles"];
   readonly status: () => Pick<AdminStatus, "openSearch">;
 }
@@ -67,7 +71,7 @@ export function createFullText(
   const openSearch: OpenSearchEngine | undefined =
     config.openSearch && openSearchEngine(parts, config.openSearch, { metrics, ofOpenSearch });
   const { index, ...indexing } = openSearch?.engine ?? embeddedEngine(parts, metrics);
-  const isOff = (collection: string): boolean => parts.switchedOff.list().includes(collection);
+  const isOff = (collection: string): boolean => parts.switchedOff.reasonOf(collection) !== undefined;
   const requested = {
     index,
     scopeOf: (collection: string) => {
@@ -78,6 +82,13 @@ export function createFullText(
       return { name, cutoff: cutoff === undefined ? undefined : Number(cutoff), hidden, ...(indexOf && { indexOf }) };
     },
   };
+  const unindexed = createUnindexed({
+    plan: parts.switchedOff,
+    catalog: parts.catalog,
+    listed: () => indexing.searchableUpTo(),
+    firstWaiting: () => undefined,
+    nowMs: () => Date.now(),
+  });
   return {
     ...indexing,
     search: createLocalSearch({
@@ -88,7 +99,7 @@ export function createFullText(
       nowMs: () => performance.now(),
     }),
     matches: createMatchListing({ ...requested, taggedKeys, isRenewing: indexing.isRenewing }),
-    leaf: createLeafSearch({ ...requested, clock: SYSTEM_CLOCK }),
+    leaf: createLeafSearch({ ...requested, unindexed, clock: SYSTEM_CLOCK }),
     omissions: {
       list: (collection, page) => indexing.omitted()?.list(collection, page),
       affected: async (collections, signal) => {
@@ -109,6 +120,7 @@ export function createFullText(
       },
     },
     isOff,
+    whyOff: (collection) => parts.switchedOff.reasonOf(collection),
     titles: index.titles,
     status: () => (openSearch === undefined ? {} : { openSearch: openSearch.status() }),
   };

@@ -17,6 +17,7 @@ import { polledSizes } from "../../archive/collections/collection-sizes.ts";
 import { HiddenCollections } from "../../archive/collections/hidden-collections.ts";
 import { createCollectionMetrics } from "../../archive/collections/metrics.ts";
 import { MirrorStates } from "../../archive/collections/mirror-states.ts";
+import { TextPlan } from "../../archive/collections/text-plan.ts";
 import { undeclaredMessage, undeclaredOf } from "../../archive/collections/undeclared.ts";
 import { Edits } from "../../archive/edits/edits.ts";
 import { Tags } from "../../archive/edits/tags.ts";
@@ -45,7 +46,6 @@ import type { Hiding } from "../../archive/withdrawals/hidden-captures.ts";
 import { noteVersions } from "../../archive/withdrawals/known-versions.ts";
 import { WithdrawalCounts } from "../../archive/withdrawals/withdrawal-counts.ts";
 import { WithdrawnPages } from "../../archive/withdrawals/withdrawn-pages.ts";
-import { withoutFullText } from "../../contract/collection-costs.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { WrittenEntries } from "../../contract/settings/kinds.ts";
@@ -177,10 +177,7 @@ export function openArchive(parts: ArchiveParts): Archive {
     publicScopeOf: (name) =>
       collectionList.all().some((one) => one.name === name && one.access === "Public") ? scopes(name) : undefined,
   });
-  const switchedOff = {
-    list: () => withoutFullText(collectionList.withTrashed()),
-    onChange: (call: () => void) => settings.onChange("collections", call),
-  };
+  const switchedOff: TextPlan = new TextPlan(() => ({ settings, collectionList, mirrorStates }));
   const fullText = createFullText(
     { ...parts, switchedOff, catalog: index, suspect: integrity.suspect, onFailure: (error) => volume.failed(error) },
     scopes,

@@ -1,7 +1,7 @@
 /** The parameters of a search, and the query built from them for a caller. Used by the API and the results page. */
 
 import Type, { type Static } from "typebox";
-import type { FederatedRequest, FederatedResponse } from "../../archive/archive.ts";
+import type { FederatedResponse } from "../../archive/archive.ts";
 import { AccessError } from "../../archive/errors.ts";
 import type { Reader, Search } from "../../archive/reader.ts";
 import { SORT_ORDERS } from "../../contract/search-results.ts";
@@ -105,11 +105,11 @@ export async function searchArchives(search: Search, ...asked: Parameters<Search
 
 /** The same without the notices that quote stored names, for pages. @throws as `searchArchives` */
 export async function searchKnown(search: Search, ...asked: Parameters<Search["run"]>): Promise<FederatedResponse> {
-  const { elsewhere, withoutFullText = [] } = search;
+  const { elsewhere, switchedOff } = search;
   if (search.scope === "local") refuseUnknown(elsewhere);
   const result = await search.run(...asked);
   refuseUnknown(elsewhere.filter((name) => result.unknownToPeers?.includes(name)));
-  return withoutFullText.length === 0 ? result : { ...result, withoutFullText: [...withoutFullText] };
+  return switchedOff.length === 0 ? result : { ...result, withoutFullText: [...switchedOff] };
 }
 
 function withElsewhere(result: FederatedResponse, { elsewhere }: Search): FederatedResponse {
@@ -121,10 +121,7 @@ export function withNotice(result: FederatedResponse, note: string): FederatedRe
   return { ...result, notice: result.notice === undefined ? note : `${result.notice}; ${note}` };
 }
 
-function withSwitchedOff(
-  result: FederatedResponse,
-  { withoutFullText: names = [] }: FederatedRequest,
-): FederatedResponse {
+function withSwitchedOff(result: FederatedResponse, { switchedOff: names }: Search): FederatedResponse {
   if (names.length === 0) return result;
   const note = `full text is switched off in this archive for ${quoted(names)}`;
   return withNotice(result, note);

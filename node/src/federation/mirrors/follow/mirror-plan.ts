@@ -88,11 +88,12 @@ function watchesOf(
   return { entry: binding === "take-over" ? named : undefined, kept, newOwner };
 }
 
-function firstStateOf({ peer, collection, indexOnly, placed }: MirrorSetting): MirrorState {
+function firstStateOf({ peer, collection, indexOnly, fullText, placed }: MirrorSetting): MirrorState {
   return {
     owner: literalId(peer),
     collection,
     ...(indexOnly && { isIndexOnly: true }),
+    ...(fullText === false && { isTextOff: true }),
     ...(placed && { show: placed.show }),
   };
 }
@@ -131,8 +132,13 @@ function contributorsOf({ stored, owner, self, presentId }: ObservedMirror): str
 
 /** What still applies when the entry is gone. The entry of a group takes its rules from the state. */
 function storedOf(setting: MirrorSetting): StateChange {
-  const { divided: isDivided, placed, rules } = setting;
-  return { isDivided, show: placed?.show, ...(placed === undefined && { localRules: rules && localRulesOf(setting) }) };
+  const { divided: isDivided, fullText, placed, rules } = setting;
+  return {
+    isDivided,
+    isTextOff: fullText === false || undefined,
+    show: placed?.show,
+    ...(placed === undefined && { localRules: rules && localRulesOf(setting) }),
+  };
 }
 
 function acceptedInAdvance(

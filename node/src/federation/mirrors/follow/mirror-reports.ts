@@ -29,7 +29,9 @@ export async function listMirrors(parts: ReportParts, isCounted = true): Promise
   const totals = isCounted ? await services.collections.totals() : undefined;
   const describe = (name: string, setting: MirrorSetting | undefined, state: MirrorState | undefined) => {
     const { files = 0, bytes = 0 } = (state && totals?.get(name)) ?? {};
-    return { ...kindOf(setting, state), ...statusOf(parts, name, setting, state), files, bytes };
+    const fullText = state && fullTextOf(settings, name, setting);
+    const status = statusOf(parts, name, setting, state);
+    return { ...kindOf(setting, state), ...status, ...(fullText && { fullText }), files, bytes };
   };
   const entered = settings
     .entries("mirrors")
@@ -38,6 +40,16 @@ export async function listMirrors(parts: ReportParts, isCounted = true): Promise
     .filter(([name, state]) => isMirror(state) && settings.get("mirrors", name) === undefined)
     .map(([name, state]) => ({ status: describe(name, undefined, state), entry: undefined }));
   return [...entered, ...removed];
+}
+
+function fullTextOf(
+  settings: ReportParts["services"]["settings"],
+  name: string,
+  setting: MirrorSetting | undefined,
+): MirrorStatus["fullText"] {
+  if (settings.get("collections", name)?.value.fullText === false) return "Off";
+  const group = setting?.placed && settings.get("groups", setting.placed.group)?.value;
+  return setting?.divided === true && group?.fullText === false ? "Required" : undefined;
 }
 
 /** An entry that was changed in a file still applies, apart from this member. */

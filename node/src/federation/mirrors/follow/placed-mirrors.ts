@@ -108,6 +108,8 @@ export class PlacedMirrors {
         {
           ...{ name, peer, collection, quota, ...keptRules(state) },
           ...(isDivided === true && { divided: true }),
+          // The owner decides whether a collection is divided, so the group's setting cannot be refused for it.
+          ...(setting.fullText === false && isDivided !== true && { fullText: false }),
           ...(opening && { consent: { opening } }),
           ...(role === "standby" && { suspend: true }),
           placed: { group, show: showOf(copy, setting), isStandby: role === "standby" },

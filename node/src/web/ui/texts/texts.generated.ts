@@ -2091,6 +2091,12 @@ export interface Texts {
         readonly Listed: string;
         readonly Hidden: string;
       };
+      readonly fullText: string;
+      readonly fullTextStates: {
+        readonly on: string;
+        readonly off: string;
+      };
+      readonly fullTextHint: string;
       readonly inAdvance: string;
       readonly approveAll: string;
       readonly consent: {
@@ -2612,6 +2618,11 @@ export interface Texts {
     readonly darkHint: string;
     readonly indexOnly: string;
     readonly indexOnlyHint: string;
+    readonly noFullText: string;
+    readonly fullTextHints: {
+      readonly Off: string;
+      readonly Required: string;
+    };
     readonly needsConsent: string;
     readonly ownFiles: (link: Part) => Html;
     readonly allCopies: string;
@@ -2681,6 +2692,10 @@ export interface Texts {
         readonly Federation: string;
         readonly Private: string;
       };
+      readonly fullText: {
+        readonly on: string;
+        readonly off: string;
+      };
       readonly consent: {
         readonly deletions: string;
         readonly fewerCopies: string;
@@ -2704,6 +2719,7 @@ export interface Texts {
       readonly quota: string;
       readonly suspend: string;
       readonly indexOnly: string;
+      readonly fullText: string;
       readonly takeOver: string;
     };
     readonly hints: {
@@ -2712,6 +2728,7 @@ export interface Texts {
       readonly embargo: string;
       readonly exclude: string;
       readonly quota: string;
+      readonly fullText: string;
       readonly bandwidth: string;
     };
     readonly adopt: {
@@ -3404,6 +3421,8 @@ export interface Texts {
     readonly timelines: string;
     readonly notAllSearched: string;
     readonly indexing: (collections: string) => string;
+    readonly unindexed: (collections: string) => string;
+    readonly unindexedUnlisted: string;
     readonly withoutFullText: (collections: string) => string;
     readonly noWildcard: (words: string) => Html;
     readonly readAs: (query: string) => Html;

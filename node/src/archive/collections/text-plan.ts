@@ -1,0 +1,92 @@
+/**
+ * Decides which collections get no full text: those that have it switched off, and copies that nobody can search here.
+ * Their files wait in the indexer's backlog, so a collection that leaves this list is caught up without a further step.
+ */
+import type { CollectionConfig } from "../../contract/settings/collections.ts";
+import type { Settings } from "../settings/settings.ts";
+import type { CollectionList } from "./collection-list.ts";
+import { isClosedBriefly, type MirrorStates } from "./mirror-states.ts";
+
+export type NoTextReason = "switched-off" | "unsearchable";
+
+/**
+ * Only a public mirror has readers; see `mayRead`. That includes one that is hidden on this archive's site, because
+ * peers still search it. Pure.
+ *
+ * @param isBrief - whether it is closed only for a moment. Its index then stays complete for the time after
+ */
+export function whyNoText({ fullText, mirror, access }: CollectionConfig, isBrief: boolean): NoTextReason | undefined {
+  if (fullText === false) return "switched-off";
+  return mirror === undefined || access === "Public" || isBrief ? undefined : "unsearchable";
+}
+
+interface TextPlanParts {
+  readonly settings: Pick<Settings, "get" | "onChange">;
+  readonly collectionList: Pick<CollectionList, "all" | "trashed" | "withTrashed">;
+  readonly mirrorStates: Pick<MirrorStates, "all" | "onChange">;
+}
+
+interface Plan {
+  /** What it was derived from. */
+  readonly inputs: readonly unknown[];
+  readonly reasons: ReadonlyMap<string, NoTextReason>;
+  readonly names: readonly string[];
+  readonly indexedMirrors: readonly string[];
+}
+
+export class TextPlan {
+  readonly #parts: () => TextPlanParts;
+  #known: Plan | undefined;
+
+  /** @param parts - a function, because the index is created before the settings */
+  constructor(parts: () => TextPlanParts) {
+    this.#parts = parts;
+  }
+
+  /** @returns `undefined` if the collection is indexed */
+  reasonOf(collection: string): NoTextReason | undefined {
+    return this.#current().reasons.get(collection);
+  }
+
+  list(): readonly string[] {
+    return this.#current().names;
+  }
+
+  /** The same list until a collection changes. */
+  indexedMirrors(): readonly string[] {
+    return this.#current().indexedMirrors;
+  }
+
+  /** Calls only when `list` has changed, because each call may start the indexer's thread. @returns a function that ends it */
+  onChange(call: () => void): () => void {
+    const { settings, mirrorStates } = this.#parts();
+    let before = this.list().join();
+    const compare = (): void => {
+      const now = this.list().join();
+      if (now === before) return;
+      before = now;
+      call();
+    };
+    const ends = [settings.onChange("collections", compare), mirrorStates.onChange(compare)];
+    return () => {
+      for (const end of ends) end();
+    };
+  }
+
+  #current(): Plan {
+    const { settings, collectionList, mirrorStates } = this.#parts();
+    const inputs = [collectionList.all(), collectionList.trashed(), mirrorStates.all];
+    if (this.#known?.inputs.every((one, at) => one === inputs[at])) return this.#known;
+    const reasons = new Map<string, NoTextReason>();
+    const indexedMirrors: string[] = [];
+    for (const collection of collectionList.withTrashed()) {
+      const { name } = collection;
+      const isBrief = isClosedBriefly(mirrorStates.all.get(name), settings.get("mirrors", name)?.value);
+      const reason = whyNoText(collection, isBrief);
+      if (reason !== undefined) reasons.set(name, reason);
+      else if (collection.mirror !== undefined) indexedMirrors.push(name);
+    }
+    this.#known = { inputs, reasons, names: [...reasons.keys()], indexedMirrors };
+    return this.#known;
+  }
+}

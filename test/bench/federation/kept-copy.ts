@@ -1,0 +1,95 @@
+/**
+ * Bench `kept-copy`: what a mirror of real pages costs its holder with full text, with it switched off, and as a private
+ * copy. Each holder is a new process, and is measured from adding the mirror until it rests.
+ */
+import { stat } from "node:fs/promises";
+import { setTimeout as delay } from "node:timers/promises";
+import type { MirrorSetting } from "../../../node/src/contract/settings/mirrors.ts";
+import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
+import { NodeArchive, sha256Of } from "../../testkit/clients/uploads.ts";
+import { type SyncNode, startSyncProcess, stopNodes } from "../../testkit/federation/sync-nodes.ts";
+import { gzipEach } from "../../testkit/samples/warc-builder.ts";
+import { waitUntil } from "../../testkit/wait-until.ts";
+import { openOriginals } from "../corpus/originals.ts";
+import { realCaptures, recordsOf } from "../corpus/pages.ts";
+import { peakResidentBytes, processorMs } from "../processes.ts";
+import { table } from "../table.ts";
+
+const FILES = Number(process.env["BENCH_COPY_FILES"] ?? 12);
+const PAGES_PER_FILE = 250;
+const COLLECTION = "pages";
+const WAIT = { deadlineMs: 1_200_000, everyMs: 500 };
+/** A holder rests when it has used less than `usedMs` of processor time in `everyMs`. */
+const REST = { everyMs: 3_000, usedMs: 60 };
+
+const COPIES: readonly (readonly [string, Partial<MirrorSetting>])[] = [
+  ["with full text", {}],
+  ["full text off", { fullText: false }],
+  ["private", { rules: { access: "Private" } }],
+];
+
+export async function run(): Promise<void> {
+  await using cleanUp = new AsyncDisposableStack();
+  cleanUp.defer(stopNodes);
+  const owner = await startSyncProcess();
+  const { hashes, bytes } = await fill(owner);
+  const rows = [];
+  let fullMs: number | undefined;
+  for (const [name, setting] of COPIES) {
+    const { usedMs, peakBytes, textBytes, catalogBytes } = await keep(owner, setting, hashes);
+    fullMs ??= usedMs;
+    const percent = (part: number) => (100 * part) / bytes;
+    rows.push([name, usedMs / 1e3, usedMs / fullMs, peakBytes / 1e6, percent(textBytes), percent(catalogBytes)]);
+  }
+  console.log(table(["copy", "processor s", "ratio", "peak MB", "text index, % of files", "catalog, %"], rows));
+  console.log(`\n${FILES * PAGES_PER_FILE} pages in ${FILES} files, ${Math.round(bytes / 1e6)} MB. Target: ratio 0.25`);
+}
+
+/** The owner indexes no text, so that it leaves the processors to the holder. */
+async function fill(owner: SyncNode) {
+  const originals = await openOriginals();
+  await owner.ask("collection-add", { name: COLLECTION, access: "Public", fullText: false });
+  await using api = new NodeArchive(owner.node);
+  const hashes: string[] = [];
+  let bytes = 0;
+  for (let first = 0; first < FILES * PAGES_PER_FILE; first += PAGES_PER_FILE) {
+    const file = gzipEach(realCaptures(originals, first, first + PAGES_PER_FILE).flatMap((one) => recordsOf(one)));
+    const { status } = await api.upload(file, COLLECTION);
+    if (status !== 201) throw new Error(`upload got status ${status}`);
+    hashes.push(sha256Of(file));
+    bytes += file.length;
+  }
+  return { hashes, bytes };
+}
+
+async function keep(owner: SyncNode, setting: Partial<MirrorSetting>, hashes: readonly string[]) {
+  const holder = await startSyncProcess();
+  const { pid } = holder.process;
+  await owner.addPeer(holder);
+  await holder.addPeer(owner);
+  const beforeMs = await atRest(pid);
+  const name = COLLECTION;
+  await holder.ask("mirror-add", { name, peer: owner.node.nodeId, collection: name, ...setting });
+  await waitUntil("all files", async () => (await holder.ask("mirror-show", { name })).status.files === FILES, WAIT);
+  if (Object.keys(setting).length === 0) {
+    await using api = new NodeArchive(holder.node);
+    const stateOf = async (hash: string) => (await api.get(`/api/v1/collections/${name}/warcs/${hash}`)).text;
+    for (const hash of hashes)
+      await waitUntil("the text", async () => (await stateOf(hash)).includes('"searchable"'), WAIT);
+  }
+  const usedMs = (await atRest(pid)) - beforeMs;
+  const peakBytes = await peakResidentBytes(pid);
+  await holder.end();
+  const { fullText, catalog } = dataFiles(holder.dataDir);
+  return { usedMs, peakBytes, textBytes: (await stat(fullText)).size, catalogBytes: (await stat(catalog)).size };
+}
+
+/** @returns the processor time so far */
+async function atRest(pid: number): Promise<number> {
+  for (let beforeMs = await processorMs(pid); ; ) {
+    await delay(REST.everyMs);
+    const nowMs = await processorMs(pid);
+    if (nowMs - beforeMs < REST.usedMs) return nowMs;
+    beforeMs = nowMs;
+  }
+}
