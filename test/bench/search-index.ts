@@ -50,7 +50,7 @@ export async function fillIndex(file: string, { pages, source }: SearchCorpus): 
   const done = Promise.withResolvers<void>();
   let isKept = false;
   const onEvent = (event: IndexerEvent): void => {
-    if (!("sequence" in event)) return;
+    if (event.kind !== "ready" && event.kind !== "backlog") return;
     isKept ||= event.kind === "ready" && event.sequence > 0;
     if (event.sequence >= last) done.resolve();
   };

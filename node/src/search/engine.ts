@@ -1,6 +1,7 @@
 /** What the node needs from a full-text engine, and the progress that engines report. */
 
 import { unlessAborted } from "../platform/lifecycle/unless-aborted.ts";
+import type { BacklogState } from "./index/backlog-state.ts";
 import type { OmissionReader } from "./index/omission-reader.ts";
 import type { FullTextIndex } from "./query/reader-pool.ts";
 
@@ -14,7 +15,7 @@ export interface FullTextEngine extends Indexing {
 
 /** The writing side of an engine. Sequence numbers are positions in the catalog's commit order. */
 export interface Indexing {
-  /** Files up to this sequence number can be found. */
+  /** All files up to this sequence number can be found, and perhaps later ones. The number can go back. */
   readonly searchableUpTo: () => number;
   /** Why a file that was already processed is not searchable; `undefined` if it is searchable. */
   readonly setAside: (sequence: number) => string | undefined;
@@ -24,8 +25,8 @@ export interface Indexing {
   readonly omitted: () => Pick<OmissionReader, "list" | "withVisible" | "unreadFiles"> | undefined;
   /** Whether documents of an earlier version are being replaced. */
   readonly isRenewing: () => boolean;
-  /** Whether a file was passed while the full text of its collection was switched off, and may not be indexed yet. */
-  readonly isSkipped: (file: { readonly collection: string; readonly sequence: number }) => boolean;
+  /** The files that wait. */
+  readonly backlog: () => BacklogState;
   /**
    * Identifies the engine in use, and the files that it could not index. `undefined` while files up to this
    * sequence number are waiting.
@@ -53,8 +54,11 @@ export class Progress {
   #changed = Promise.withResolvers<void>();
 
   reached(sequence: number): void {
-    // A retried file has a lower sequence number.
-    this.sequence = Math.max(this.sequence, sequence);
+    this.moveTo(Math.max(this.sequence, sequence));
+  }
+
+  moveTo(sequence: number): void {
+    this.sequence = sequence;
     this.#changed.resolve();
     this.#changed = Promise.withResolvers<void>();
   }

@@ -48,7 +48,7 @@ function openIndex(folder: string, readers = READER_VERSIONS) {
   const list = (q: string, more = {}) => matcher.list(queryOf(q, more), { index: "", after: undefined }, 1).matches;
   return {
     ...{ database, writer, matcher, match, list },
-    add: (blob: number, ...entries: BatchEntry[]) => writer.commit(blobOf(blob), entries, writer.cursor),
+    add: (blob: number, ...entries: BatchEntry[]) => writer.commit(blobOf(blob), entries),
     withdraw: (blob: number) => {
       while (!writer.remove({ sequence: blob, blob }));
     },
@@ -263,9 +263,9 @@ test("a newer reader splits a document whose payloads turn out to have different
 test("a ledger exports an equal text once, with the digest of each capture", async () => {
   await using dir = await tempDir("versions");
   using ledger = new Ledger(`${dir.path}/ledger.db`, "source", { encode: () => Buffer.from("{}"), onFlush: () => {} });
-  ledger.writer.commit(blobOf(1), [capture(1)], ledger.writer.cursor);
+  ledger.writer.commit(blobOf(1), [capture(1)]);
   ledger.acknowledge([...ledger.changes(10)]);
-  ledger.writer.commit(blobOf(2), [capture(2), revisit(3, 1)], ledger.writer.cursor);
+  ledger.writer.commit(blobOf(2), [capture(2), revisit(3, 1)]);
   const sightings = [1, 2, 1].map((month) => ({ digest: digestOf(month) }));
   expect([...ledger.changes(10)]).toMatchObject([{ doc: 1, document: { json: undefined, sightings } }]);
 });

@@ -189,10 +189,7 @@ async function writeSeed(file: string, images = IMAGES): Promise<readonly TermPo
     entries.push(...added, ...(at % 10 === 0 ? added.map((entry) => ({ ...entry, ...revisit })) : []));
   }
   using database = openWriter(file);
-  new IndexWriter(database).commit({ sequence: 1, hash: "seed", collection: "default" }, entries, {
-    sequence: 1,
-    ordinal: 0,
-  });
+  new IndexWriter(database).commit({ sequence: 1, hash: "seed", collection: "default" }, entries);
   const chunk = database.prepare("SELECT chunk FROM places WHERE id = ?");
   const joined = (list: Uint8Array) =>
     Buffer.concat(readChunks(list).map(({ id }) => chunk.get(id)?.["chunk"] as Uint8Array));

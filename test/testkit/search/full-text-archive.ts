@@ -116,8 +116,7 @@ export async function openFullTextArchive(options: FullTextArchiveOptions): Prom
     nowMs: () => performance.now(),
   });
   const leaf = createLeafSearch({ index, scopeOf: options.scopeOf ?? openToAll, clock: SYSTEM_CLOCK });
-  const sequences = () =>
-    events.map((event) => ("sequence" in event && event.kind !== "withdrawn" ? event.sequence : 0));
+  const sequences = () => events.map((event) => (event.kind === "backlog" ? event.sequence : 0));
   const reached = (sequence: number): boolean => sequences().some((seen) => seen >= sequence);
   const indexed = async (sequence: number): Promise<void> => {
     const deadlineMs = options.indexDeadlineMs ?? 60_000;

@@ -52,7 +52,7 @@ export function openIndexInProcess(file: string, scopeOf = openToAll, isRenewing
     leaf: createLeafSearch({ index, scopeOf, clock: SYSTEM_CLOCK }),
     add: (entries, collection = "web", hash = String(sequence + 1)) => {
       sequence += 1;
-      writer.commit({ sequence, hash, collection }, entries, { sequence, ordinal: 0 });
+      writer.commit({ sequence, hash, collection }, entries);
     },
     [Symbol.dispose]: () => {
       reader.close();

@@ -72,7 +72,8 @@ export function openIndexSource(options: unknown): IndexSource {
   const parts = { queries, open, originals, spoolFolder };
   return {
     isLoading: () => files.inPlace.isLoading(Date.now()),
-    blobsAfter: async (sequence, limit) => queries.blobsAfter({ sequence, limit }),
+    blobsAfter: async (sequence, limit) =>
+      queries.blobsAfter({ sequence, limit }).map((blob) => ({ ...blob, captureCount: blob.captures })),
     withdrawnAfter: async (sequence, limit) => queries.withdrawnAfter({ sequence, limit }),
     captures: (blob, signal, wanted) =>
       wanted === undefined ? capturesOf(parts, blob, signal) : capturesAt(parts, blob, wanted, signal),

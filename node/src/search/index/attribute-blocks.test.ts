@@ -40,7 +40,7 @@ function packedIndex(database: DatabaseSync, pages = 2) {
       ...pageEntry(`https://site${site}.example/${page}`, { body: "", timestamp }),
       digest,
     }));
-    writer.commit({ sequence, hash: String(sequence), collection: `c${site % 2}` }, entries, { sequence, ordinal: 0 });
+    writer.commit({ sequence, hash: String(sequence), collection: `c${site % 2}` }, entries);
   };
   database.exec("INSERT INTO sqlite_sequence VALUES ('docs', 0)");
   for (const site of [1, 2, 3, 4]) {

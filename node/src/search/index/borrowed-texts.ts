@@ -54,6 +54,10 @@ const statements = (database: DatabaseSync) => ({
   next: database.prepare(
     "SELECT collection, urlkey, digest, blob, target, url FROM revisit_targets WHERE due_ms <= :nowMs LIMIT :limit + 0",
   ),
+  nextIn: database.prepare(
+    `SELECT collection, urlkey, digest, blob, target, url FROM revisit_targets INDEXED BY revisit_targets_by_blob
+     WHERE blob = :blob AND due_ms <= :nowMs LIMIT :limit + 0`,
+  ),
   setDue: database.prepare(
     `UPDATE revisit_targets SET due_ms = :dueMs WHERE ${OF_TEXT} AND blob = :blob AND target = :target`,
   ),
@@ -122,9 +126,13 @@ export class BorrowedTexts {
     return this.due(nowMs, 1)[0];
   }
 
-  due(nowMs: number, limit: number): readonly DueRevisit[] {
+  /** @param blob - leaves out the revisits of other blobs */
+  due(nowMs: number, limit: number, blob?: number): readonly DueRevisit[] {
+    if (!this.#hasAny) return [];
+    const rows =
+      blob === undefined ? this.#sql.next.all({ nowMs, limit }) : this.#sql.nextIn.all({ blob, nowMs, limit });
     // The columns are those of the type.
-    return this.#hasAny ? (this.#sql.next.all({ nowMs, limit }) as unknown as DueRevisit[]) : [];
+    return rows as unknown as DueRevisit[];
   }
 
   /** @param dueMs - since 1970; `undefined`: not before the original or the revisit's document changes */

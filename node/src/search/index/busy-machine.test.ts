@@ -4,7 +4,7 @@ import { IDLE_THREAD } from "../../../../test/testkit/search/idle-thread.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { ThreadError } from "../../platform/threads/errors.ts";
 import { createDocumentReader } from "../documents/document-reader.ts";
-import { followBlobs, retryFailed } from "./follow-blobs.ts";
+import { followBlobs } from "./follow-blobs.ts";
 import { IndexWriter } from "./index-writer.ts";
 import { openWriter } from "./schema.ts";
 import type { IndexSource } from "./source.ts";
@@ -66,7 +66,7 @@ test("a document that stalls is reported, holds up no other page, and gets its t
 
   const documents = createDocumentReader();
   await using _ended = { [Symbol.asyncDispose]: documents.end };
-  await retryFailed({ ...deps, documents, nowMs: () => 3_600_000 }, signal);
+  await followBlobs({ ...deps, documents, nowMs: () => 3_600_000 }, signal);
   expect(lengths.all()).toEqual([{ words: WORDS }, { words: 3 }]);
   expect(writer.setAside(1)).toEqual([]);
 }, 120_000);

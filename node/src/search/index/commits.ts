@@ -1,46 +1,48 @@
 /** Commits batches of added pages, removes what was withdrawn from the archive, and reports both. */
 import { setImmediate } from "node:timers/promises";
+import type { IsOff } from "./backlog-state.ts";
 import type { IndexWriter } from "./index-writer.ts";
 import type { IndexerEvent } from "./indexer.ts";
 import { MAX_SET_ASIDE } from "./set-aside-list.ts";
 import type { IndexSource, WithdrawnBlob } from "./source.ts";
 
-/** Blobs fetched per listing. Their pages are committed at the end of the list at the latest. */
+/** Blobs fetched per listing. */
 export const BLOBS_PER_LISTING = 1_000;
 
 export interface CommitDeps {
   readonly source: IndexSource;
   readonly writer: IndexWriter;
   readonly post: (event: IndexerEvent) => void;
+  /** Whether the full text of a collection is switched off. Absent: of none. */
+  readonly isOff?: IsOff;
 }
 
-/** Commits what was added, and reports the blobs that are searchable now. */
-export function commit({ writer, post }: Omit<CommitDeps, "source">): void {
+/** Commits what was added, and reports the blobs that are searchable now, and those that still wait. */
+export function commit({ writer, post, isOff = () => false }: Omit<CommitDeps, "source">): void {
   for (const blob of writer.flush()) post({ kind: "indexed", ...blob });
+  const backlog = writer.backlog.takeReport(isOff);
+  if (backlog !== undefined) post({ kind: "backlog", ...backlog });
 }
 
-/**
- * Removes the text of blobs that were withdrawn from the archive.
- *
- * @returns the sequences of those blobs
- */
-export async function removeWithdrawn(
-  { source, writer, post }: CommitDeps,
-  signal: AbortSignal,
-): Promise<ReadonlySet<number>> {
-  const removed = new Set<number>();
+export function commitIfDue(deps: Omit<CommitDeps, "source">, pace: CommitSchedule): void {
+  if (!pace.isDue(deps.writer.pendingBytes)) return;
+  commit(deps);
+  pace.next();
+}
+
+/** Removes the text of blobs that were withdrawn from the archive. */
+export async function removeWithdrawn(deps: CommitDeps, signal: AbortSignal): Promise<void> {
+  const { source, writer, post } = deps;
   for (;;) {
     const withdrawn = await source.withdrawnAfter(writer.withdrawn, BLOBS_PER_LISTING);
-    if (withdrawn.length === 0) return removed;
-    commit({ writer, post });
+    if (withdrawn.length === 0) return;
+    commit(deps);
     for (const one of withdrawn) {
-      if (await removeBlob(writer, one, signal)) {
-        removed.add(one.blob);
-        post({ kind: "withdrawn", ...one });
-      }
-      if (signal.aborted) return removed;
+      if (await removeBlob(writer, one, signal)) post({ kind: "withdrawn", ...one });
+      if (signal.aborted) return;
     }
-    reportSetAside({ writer, post });
+    reportSetAside(deps);
+    commit(deps);
   }
 }
 
@@ -51,10 +53,6 @@ async function removeBlob(writer: IndexWriter, blob: WithdrawnBlob, signal: Abor
     await setImmediate();
     if (isDone || signal.aborted) return isDone;
   }
-}
-
-export function reportSkipped({ writer, post }: Omit<CommitDeps, "source">): void {
-  post({ kind: "skipped", firsts: writer.skipped.firsts() });
 }
 
 /** Reports all blobs that are set aside. */

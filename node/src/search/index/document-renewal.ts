@@ -15,9 +15,9 @@ import { type RenewalState, renewalStateIn, storeRenewalState } from "./renewal-
 import { lastStemOnlyDoc } from "./schema.ts";
 import type { HeldPayload, Sightings } from "./sightings.ts";
 
-/** Files that are set aside or skipped get their turn elsewhere. */
+/** Files that are set aside or in the backlog get their turn elsewhere. */
 const BLOBS = `FROM blob_stats WHERE blob > :done AND blob <= :last
-  AND blob NOT IN (SELECT sequence FROM failures) AND blob NOT IN (SELECT blob FROM skipped)`;
+  AND blob NOT IN (SELECT sequence FROM failures) AND blob NOT IN (SELECT blob FROM backlog)`;
 
 /** The last version that did not record itself in each document. */
 const UNRECORDED = 7;
@@ -27,6 +27,9 @@ const statements = (database: DatabaseSync) => ({
   count: database.prepare(`SELECT count(*) AS files ${BLOBS}`),
   next: database.prepare(`SELECT blob ${BLOBS} ORDER BY blob LIMIT 1`),
   retryFailures: database.prepare("UPDATE failures SET program = ''"),
+  rewindBacklog: database.prepare(
+    "UPDATE backlog SET ordinal = 0, renews = 1 WHERE blob IN (SELECT blob FROM blob_stats)",
+  ),
   lastBegun: database.prepare("SELECT coalesce(max(blob), 0) AS blob FROM blob_stats"),
   lastDoc: database.prepare("SELECT coalesce(max(id), 0) AS doc FROM docs"),
   former: database.prepare(
@@ -128,6 +131,7 @@ export class DocumentRenewal {
     const version = newestVersion(this.#versions);
     if (former.version !== version) {
       this.#sql.retryFailures.run();
+      this.#sql.rewindBacklog.run();
       const last = Number(this.#sql.lastBegun.get()?.["blob"]);
       const lastDoc = former.version < UNRECORDED ? Number(this.#sql.lastDoc.get()?.["doc"]) : former.lastDoc;
       this.#note({ ...NO_STATE, version, last, lastDoc, since: former.last === 0 ? former.version : former.since });

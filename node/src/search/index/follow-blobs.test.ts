@@ -3,8 +3,9 @@ import { expect, test } from "vitest";
 import { IDLE_THREAD as THREAD } from "../../../../test/testkit/search/idle-thread.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { StorageError } from "../../archive/storage/errors.ts";
+import { completeUpTo } from "./backlog-state.ts";
 import { removeWithdrawn } from "./commits.ts";
-import { type FollowDeps, followBlobs, indexSkipped, retryFailed } from "./follow-blobs.ts";
+import { type FollowDeps, followBlobs } from "./follow-blobs.ts";
 import { IndexWriter } from "./index-writer.ts";
 import type { IndexerEvent } from "./indexer.ts";
 import { loadExtraction } from "./load-extraction.ts";
@@ -13,6 +14,9 @@ import type { IndexSource, SourceCapture } from "./source.ts";
 
 const CAPTURES = 1_200;
 const BLOB = { sequence: 1, hash: "a".repeat(64), collection: "web" };
+
+const doneUpTo = ({ backlog }: IndexWriter): number => completeUpTo(backlog.state, () => false);
+const ofFiles = (events: readonly IndexerEvent[]) => events.filter(({ kind }) => kind !== "backlog");
 
 const listedPage = (n: number): SourceCapture => ({
   url: `https://www.example.org/${n}`,
@@ -57,7 +61,7 @@ test("resumes in the middle of a blob", async () => {
     const writer = new IndexWriter(database);
     const source = manyCaptures(before, (n) => n === 1_100 && abort.abort());
     await followBlobs({ source, writer, post, nowMs, ...THREAD }, abort.signal);
-    expect(writer.cursor).toEqual({ sequence: 0, ordinal: 1_101 });
+    expect(writer.backlog.get(1)?.ordinal).toBe(1_101);
     database.close();
   }
   const database = openWriter(file);
@@ -69,8 +73,8 @@ test("resumes in the middle of a blob", async () => {
   );
   expect(before.at(-1)).toBe(1_100);
   expect([after[0], after.length]).toEqual([1_101, CAPTURES - 1_101]);
-  expect(writer.cursor).toEqual({ sequence: 1, ordinal: 0 });
-  expect(events).toEqual([{ kind: "indexed", sequence: 1, hash: BLOB.hash, captures: CAPTURES }]);
+  expect(doneUpTo(writer)).toBe(1);
+  expect(ofFiles(events)).toEqual([{ kind: "indexed", sequence: 1, hash: BLOB.hash, captures: CAPTURES }]);
   expect(database.prepare("SELECT docs FROM blob_stats").all()).toEqual([{ docs: CAPTURES }]);
   expect(database.prepare("SELECT count(*) AS n FROM docs").get()).toEqual({ n: CAPTURES });
   database.close();
@@ -83,7 +87,8 @@ test.each([
   await using dir = await tempDir("follow");
   const database = openWriter(`${dir.path}/fulltext.db`);
   const writer = new IndexWriter(database);
-  for (let attempt = 1; attempt <= 3; attempt += 1) writer.begin();
+  writer.list([BLOB]);
+  for (let attempt = 1; attempt <= 3; attempt += 1) writer.backlog.countAttempt(BLOB.sequence, 1);
   const events: IndexerEvent[] = [];
   const post = (event: IndexerEvent): void => void events.push(event);
   const source = manyCaptures([], () => {});
@@ -106,7 +111,7 @@ test("a blob that cannot be read three times is set aside with the reason, keepi
   const deps = { source, writer, post: (event: IndexerEvent) => void events.push(event), nowMs: () => 0, ...THREAD };
   await followBlobs(deps, new AbortController().signal);
   expect(tries).toBe(3);
-  expect(events).toEqual([
+  expect(ofFiles(events)).toEqual([
     { kind: "one-set-aside", blob: { sequence: 1, hash: BLOB.hash, reason: "bad sector" } },
     { kind: "failed", sequence: 1, hash: BLOB.hash, reason: "bad sector" },
   ]);
@@ -127,7 +132,7 @@ test("a database error does not count as an attempt at the blob", async () => {
   expect(database.prepare("SELECT count(*) AS n FROM failures").get()).toEqual({ n: 0 });
   database.exec("PRAGMA max_page_count = 1000000");
   await followBlobs(deps, new AbortController().signal);
-  expect(writer.cursor).toEqual({ sequence: 1, ordinal: 0 });
+  expect(doneUpTo(writer)).toBe(1);
   database.close();
 });
 
@@ -154,19 +159,19 @@ test("a blob that one version set aside is retried exactly once by another", asy
   });
   const blobsOnce = (sequence: number) => source.blobsAfter(sequence, 1);
   await followBlobs(program("1.0"), never);
-  await retryFailed(program("1.0"), never);
+  await followBlobs(program("1.0"), never);
   expect(tries).toBe(3);
-  await retryFailed(program("1.1"), never);
-  await retryFailed(program("1.1"), never);
+  await followBlobs(program("1.1"), never);
+  await followBlobs(program("1.1"), never);
   expect(tries).toBe(4);
   broken = false;
   events.length = 0;
-  await retryFailed(program("1.2"), never);
-  expect(events).toEqual([
+  await followBlobs(program("1.2"), never);
+  expect(ofFiles(events)).toEqual([
     { kind: "indexed", sequence: 1, hash: BLOB.hash, captures: CAPTURES },
     { kind: "set-aside", blobs: [] },
   ]);
-  expect(writer.cursor).toEqual({ sequence: 1, ordinal: 0 });
+  expect(doneUpTo(writer)).toBe(1);
   expect(database.prepare("SELECT count(*) AS n FROM docs").get()).toEqual({ n: CAPTURES });
   database.close();
 });
@@ -209,17 +214,17 @@ test("an unavailable bucket delays neither withdrawals nor other blobs, and its 
     events.findIndex(({ kind }) => kind === "failed"),
   );
   expect(documents()).toEqual([{ blob: 3 }]);
-  await retryFailed(deps, never);
+  await followBlobs(deps, never);
   expect(asked).toBe(3);
   nowMs += 15 * 60_000;
-  await retryFailed(deps, never);
-  await retryFailed(deps, never);
+  await followBlobs(deps, never);
+  await followBlobs(deps, never);
   expect(asked).toBe(4);
   isUnreachable = false;
   nowMs += 15 * 60_000;
-  await retryFailed(deps, never);
+  await followBlobs(deps, never);
   expect(documents()).toEqual([{ blob: 2 }, { blob: 3 }]);
-  expect(events.at(-1)).toEqual({ kind: "set-aside", blobs: [] });
+  expect(ofFiles(events).at(-1)).toEqual({ kind: "set-aside", blobs: [] });
 });
 
 test("a source that stays away is waited for once, not for each of its blobs", async () => {
@@ -252,7 +257,7 @@ test("a source that stays away is waited for once, not for each of its blobs", a
   expect([pauses, documents()]).toEqual([3, [{ blob: 4 }]]);
   isAway = false;
   nowMs += 15 * 60_000;
-  await retryFailed(deps, never);
+  await followBlobs(deps, never);
   expect(documents()).toHaveLength(4);
 });
 
@@ -290,12 +295,12 @@ test("a blob withdrawn during indexing leaves nothing, and the next one is read 
   expect(database.prepare("SELECT blob, docs FROM blob_stats").all()).toEqual([{ blob: 2, docs: CAPTURES }]);
   expect(database.prepare("SELECT DISTINCT blob FROM docs").all()).toEqual([{ blob: 2 }]);
   expect(database.prepare("SELECT DISTINCT blob FROM sightings").all()).toEqual([{ blob: 2 }]);
-  expect([writer.cursor, writer.withdrawn]).toEqual([{ sequence: 2, ordinal: 0 }, 3]);
+  expect([doneUpTo(writer), writer.withdrawn]).toEqual([2, 3]);
   expect(events.filter(({ kind }) => kind === "failed")).toEqual([]);
   database.close();
 });
 
-test("a withdrawal found after a restart removes the indexed part, and moves the cursor past the blob", async () => {
+test("a withdrawal found after a restart removes the indexed part, and ends the blob's wait", async () => {
   await using dir = await tempDir("follow");
   const file = `${dir.path}/fulltext.db`;
   {
@@ -304,19 +309,18 @@ test("a withdrawal found after a restart removes the indexed part, and moves the
     const source = manyCaptures([], (n) => n === 1_100 && abort.abort());
     const writer = new IndexWriter(database);
     await followBlobs({ source, writer, post: () => {}, nowMs: () => 0, ...THREAD }, abort.signal);
-    expect(writer.cursor).toEqual({ sequence: 0, ordinal: 1_101 });
+    expect(writer.backlog.get(1)?.ordinal).toBe(1_101);
     database.close();
   }
   const database = openWriter(file);
   const writer = new IndexWriter(database);
   const withdrawn = async (sequence: number) => (sequence < 2 ? [{ sequence: 2, blob: BLOB.sequence }] : []);
   const source = { ...manyCaptures([], () => {}), blobsAfter: async () => [], withdrawnAfter: withdrawn };
-  const removed = await removeWithdrawn({ source, writer, post: () => {} }, new AbortController().signal);
-  expect([...removed]).toEqual([BLOB.sequence]);
+  await removeWithdrawn({ source, writer, post: () => {} }, new AbortController().signal);
   for (const table of ["docs", "postings", "passages", "sightings", "pages", "blob_stats"]) {
     expect(database.prepare(`SELECT count(*) AS n FROM ${table}`).get(), table).toEqual({ n: 0 });
   }
-  expect([writer.cursor, writer.withdrawn]).toEqual([{ sequence: 1, ordinal: 0 }, 2]);
+  expect([doneUpTo(writer), writer.withdrawn]).toEqual([1, 2]);
   database.close();
 });
 
@@ -326,7 +330,8 @@ async function visibleBefore(file: string, blobs: number, msPerBlob: number): Pr
   using reader = openReader(file);
   const visible: number[] = [];
   let nowMs = 0;
-  const blob = (sequence: number) => ({ ...BLOB, sequence, hash: String(sequence) });
+  // Too large to interrupt each other.
+  const blob = (sequence: number) => ({ ...BLOB, sequence, hash: String(sequence), size: 10_000_000 });
   const source: IndexSource = {
     ...manyCaptures([], () => {}),
     blobsAfter: async (sequence) => Array.from({ length: blobs - sequence }, (_none, at) => blob(sequence + at + 1)),
@@ -350,10 +355,9 @@ test("while many blobs wait, the first pages are searchable after seconds, and l
 });
 
 test.each([
-  { kind: "without captures", isOff: false, isSkipped: false },
-  { kind: "whose full text is off", isOff: true, isSkipped: false },
-  { kind: "whose full text was switched on again", isOff: false, isSkipped: true },
-])("a command ends the work on many blobs $kind", async ({ isOff, isSkipped }) => {
+  { kind: "without captures", isSkipped: false },
+  { kind: "whose full text was switched on again", isSkipped: true },
+])("a command ends the work on many blobs $kind", async ({ isSkipped }) => {
   await using dir = await tempDir("follow");
   using database = openWriter(`${dir.path}/fulltext.db`);
   const writer = new IndexWriter(database);
@@ -363,14 +367,26 @@ test.each([
     blobsAfter: async (sequence, limit) => blobs.slice(sequence, sequence + limit),
     captures: async function* () {},
   };
-  const deps = { source, writer, post: () => {}, nowMs: () => 0, ...THREAD, isOff: () => isOff };
+  const deps = { source, writer, post: () => {}, nowMs: () => 0, ...THREAD };
   const stop = new AbortController();
   await loadExtraction();
   if (isSkipped) await followBlobs({ ...deps, isOff: () => true }, stop.signal);
   // Like a command or the heartbeat, this needs a turn of the event loop.
   setImmediate(() => stop.abort());
-  await (isSkipped ? indexSkipped : followBlobs)(deps, stop.signal);
-  expect(isSkipped ? writer.skipped.firsts().get(BLOB.collection) : writer.cursor.sequence).toBeLessThan(5);
+  await followBlobs(deps, stop.signal);
+  expect(doneUpTo(writer)).toBeLessThan(5);
+});
+
+test("a command ends the listing of many blobs whose full text is off", async () => {
+  using database = openWriter(":memory:");
+  const writer = new IndexWriter(database);
+  const blobsAfter = async (after: number, limit: number) =>
+    Array.from({ length: limit }, (_none, at) => ({ ...BLOB, sequence: after + at + 1 }));
+  const source = { ...manyCaptures([], () => {}), blobsAfter };
+  const stop = new AbortController();
+  setImmediate(() => stop.abort());
+  await followBlobs({ source, writer, post: () => {}, nowMs: () => 0, ...THREAD, isOff: () => true }, stop.signal);
+  expect(writer.backlog.listed).toBeLessThan(5_000);
 });
 
 test("a command ends the removal of many blobs without documents", async () => {
@@ -419,8 +435,8 @@ test("a retry that is interrupted by a stop is repeated", async () => {
   writer.fail(BLOB, "cannot be parsed", "an earlier version");
   const stop = new AbortController();
   const deps = { source: manyCaptures([], () => stop.abort()), writer, post: () => {}, nowMs: () => 0, ...THREAD };
-  await retryFailed(deps, stop.signal);
+  await followBlobs(deps, stop.signal);
   expect(writer.setAside(1)).toHaveLength(1);
-  await retryFailed(deps, new AbortController().signal);
+  await followBlobs(deps, new AbortController().signal);
   expect(writer.setAside(1)).toEqual([]);
 });

@@ -1,246 +1,267 @@
 /**
- * Indexes all blobs that the index has not seen yet: reads each, extracts text, commits and reports. After a restart it
- * resumes in the middle of a blob. A blob that cannot be read, or that repeatedly crashed the thread, is set aside, so
- * that it does not stop the others.
+ * Indexes all blobs that the index lacks, in the order that `turns.ts` chooses: reads each, extracts text, commits and
+ * reports. After a restart it resumes in the middle of a blob. A blob that cannot be read, or that repeatedly crashed the
+ * thread, is set aside, so that it does not stop the others.
+ *
+ * Long work gives way to new blobs every few seconds. An interrupted blob stays open meanwhile, because finding a
+ * position again means reading everything before it.
  */
 
 import { setImmediate } from "node:timers/promises";
-import { isFileFault, StorageError } from "../../archive/storage/errors.ts";
 import { messageOf } from "../../contract/coded-error.ts";
-import { DAY_MS } from "../../contract/time-units.ts";
 import { isStall } from "../../platform/threads/errors.ts";
+import type { WaitingBlob } from "./backlog.ts";
 import {
   BLOBS_PER_LISTING,
   CommitSchedule,
   commit,
+  commitIfDue,
   removeWithdrawn,
   reportFailure,
   reportSetAside,
-  reportSkipped,
 } from "./commits.ts";
+import {
+  ATTEMPTS,
+  type AwaySources,
+  bucketTurn,
+  crashReason,
+  dayTurn,
+  type FailureDeps,
+  pauseAfter,
+  retryMarker,
+  unavailableSource,
+} from "./failed-blobs.ts";
 import { type BlobDeps, indexBlob, type Work } from "./index-blob.ts";
-import type { IndexCursor } from "./index-writer.ts";
 import { loadExtraction } from "./load-extraction.ts";
 import { ReadAhead } from "./read-ahead.ts";
 import { isDatabaseError } from "./schema.ts";
-import type { SourceBlob } from "./source.ts";
+import { blobAt, blobsAt, type SourceBlob } from "./source.ts";
 import type { StoredWords } from "./stored-texts.ts";
+import { SMALL_BYTES } from "./turns.ts";
 
-/** Attempts per blob. Reads may fail temporarily (disk, network), and a thread may run out of memory. */
-const ATTEMPTS = 3;
-/**
- * Attempts per blob if only the whole node exited. Usually a user or the system stopped it, and the blob was not the
- * cause.
- */
-const ATTEMPTS_ACROSS_RESTARTS = 10;
-/** Retry interval for blobs that could not be read from the bucket, which may have recovered or have them again. */
-const BUCKET_RETRY_MS = 15 * 60_000;
+/** Work gives way after this time, and new blobs get as long. */
+const SLICE_MS = 2_000;
+/** Each interrupted blob holds the pages and documents that were read ahead in memory. */
+const MAX_INTERRUPTED = 3;
+/** A blob that is not small may interrupt one that is this many times larger. */
+const SIZE_RATIO = 8;
+/** After a crash, this many blobs are read and committed one by one, so that the next crash identifies its blob. */
+const CAREFUL_BLOBS = 1_000;
 
-export interface FollowDeps extends BlobDeps {
-  readonly nowMs: () => number;
-  /** Waits before retrying an unavailable bucket. A withdrawal ends the wait. */
-  readonly pause: () => Promise<void>;
-  /** Version of this program: blobs that another version set aside are tried again. */
-  readonly program: string;
-  /** Why the previous thread exited, unless it was stopped on purpose. */
-  readonly lastEnd: string | undefined;
-  /** Whether the full text of a collection is switched off. Absent: of none. */
-  readonly isOff?: (collection: string) => boolean;
+export interface FollowDeps extends BlobDeps, FailureDeps {
   /** Reads documents back from OpenSearch; `undefined` while it is unavailable. Absent for the embedded index. */
   readonly exportedWords?:
     | ((docs: readonly number[]) => Promise<ReadonlyMap<number, StoredWords> | undefined>)
     | undefined;
 }
 
-/** Indexes until no blob is left. Returns early when aborted; what was read until then is committed. */
+/** What all work shares, also that which interrupts other work. */
+interface Pass {
+  readonly deps: FollowDeps;
+  readonly signal: AbortSignal;
+  readonly pace: CommitSchedule;
+  readonly away: AwaySources;
+  /** The blobs that are being read. All but the last are interrupted. */
+  readonly open: number[];
+  carefulBlobs: number;
+}
+
+function beginPass(deps: FollowDeps, signal: AbortSignal): Pass {
+  return { deps, signal, pace: new CommitSchedule(deps.nowMs), away: new Set(), open: [], carefulBlobs: 0 };
+}
+
+/**
+ * Indexes until no blob is left. Between the turns, it retries blobs that another version set aside and, periodically,
+ * those that could not be read. Returns early when aborted; what was read until then is committed.
+ */
 export async function followBlobs(deps: FollowDeps, signal: AbortSignal): Promise<void> {
-  const pace = new CommitSchedule(deps.nowMs);
-  const away = new Set<string | undefined>();
-  while (!signal.aborted && deps.source.isLoading?.() !== true) {
-    const blobs = await deps.source.blobsAfter(deps.writer.cursor.sequence, BLOBS_PER_LISTING);
-    if (blobs.length === 0) return;
-    // The libraries are loaded before the attempt is counted: a node that is killed meanwhile has not tried the blob.
-    if (!blobs.every(({ collection }) => deps.isOff?.(collection))) await loadExtraction();
-    await indexAll(deps, { blobs, pace, away }, signal);
-    commit(deps);
-  }
-}
-
-interface Pass extends Pick<Work, "pace"> {
-  /** Sources that were waited for in vain. One may stay away for good, and must not hold up the files behind its own. */
-  readonly away: Set<string | undefined>;
-}
-
-interface WaitingBlobs extends Pass {
-  readonly blobs: readonly SourceBlob[];
-}
-
-async function indexAll(deps: FollowDeps, { blobs, ...pass }: WaitingBlobs, signal: AbortSignal): Promise<void> {
-  let commitsEachBlob = false;
-  await using reader = new ReadAhead(deps);
-  for (const [index, blob] of blobs.entries()) {
-    if (deps.isOff?.(blob.collection)) skip(deps, blob);
-    else {
-      const attempts = beginAttempt(deps);
-      // A thread died in the batch that began here. Reading and committing blob by blob lets the next crash identify the blob.
-      commitsEachBlob ||= attempts > 1;
-      const following = () => blobs.slice(index + 1).filter(({ collection }) => !deps.isOff?.(collection));
-      const work = { blob, ...pass, ...(!commitsEachBlob && { ahead: { reader, following } }) };
-      await indexNext(deps, work, attempts, signal);
-      if (commitsEachBlob) commit(deps);
+  const { writer, source, isOff = () => false } = deps;
+  const pass = beginPass(deps, signal);
+  const slices = new Slices(pass, 0);
+  for (let retried = 0; !signal.aborted; ) {
+    await listNewBlobs(pass);
+    if (source.isLoading?.() === true) {
+      await indexArrivals(pass, { after: 0, maxSize: SMALL_BYTES });
+      break;
     }
-    // After a withdrawal, the list may contain blobs that are gone.
-    if ((await afterBlob(deps, signal)).size > 0 || signal.aborted) return;
+    const turn = writer.turns.next(isOff);
+    await indexTurn(pass, turn, slices);
+    // The files of a collection that is complete need not wait for the batch of another to fill.
+    if (turn.some(({ collection }) => !writer.backlog.has(collection))) commit(deps);
+    retried = await retryNext(pass, retried, slices);
+    if (turn.length === 0 && retried === 0) break;
+  }
+  commit(deps);
+}
+
+/** Call it once per thread. The order and the estimate of the backlog need the sizes of its files. */
+export async function measureBacklog({ source, writer }: FollowDeps, signal: AbortSignal): Promise<void> {
+  const sequences = writer.backlog.unmeasured();
+  for (let at = 0; at < sequences.length && !signal.aborted; at += BLOBS_PER_LISTING) {
+    writer.measure([...(await blobsAt(source, sequences.slice(at, at + BLOBS_PER_LISTING))).values()]);
+    await setImmediate();
   }
 }
 
-/** @returns how many attempts began at the cursor, this one included */
-function beginAttempt(deps: FollowDeps): number {
-  // A crash undoes the count in an open batch. Only a batch that began with an attempt has one that survives.
-  if (deps.writer.hasOnlySkips) commit(deps);
-  return deps.writer.begin();
+async function listNewBlobs({ deps, signal }: Pass): Promise<void> {
+  const { source, writer } = deps;
+  while (!signal.aborted) {
+    const blobs = await source.blobsAfter(writer.backlog.listed, BLOBS_PER_LISTING);
+    if (blobs.length > 0) writer.list(blobs);
+    if (blobs.length < BLOBS_PER_LISTING) break;
+    await setImmediate();
+  }
+  writer.turns.noteListed();
+  if (!writer.hasBatch) commit(deps);
 }
 
-/**
- * Yields to commands and the heartbeat, which a blob with few captures does not do.
- *
- * @returns the sequences of the blobs that were withdrawn meanwhile
- */
-export async function afterBlob(deps: FollowDeps, signal: AbortSignal): Promise<ReadonlySet<number>> {
+/** Work that can be interrupted. */
+export interface Interruptible {
+  /** Of the blob that is being read. */
+  readonly size?: number | undefined;
+  /** A crash during the interruption must not count against this work. */
+  readonly countAttempt?: (step: 1 | -1) => unknown;
+}
+
+/** Interrupts work for new blobs whenever its slice of time is over. */
+class Slices {
+  readonly #pass: Pass;
+  readonly #after: number;
+  #sinceMs: number;
+  /** How much longer the interruptions have taken than the work itself. */
+  #owedMs = 0;
+
+  /** @param after - only blobs after this sequence number interrupt */
+  constructor(pass: Pass, after: number) {
+    this.#pass = pass;
+    this.#after = after;
+    this.#sinceMs = pass.deps.nowMs();
+  }
+
+  async giveWay({ size = 0, countAttempt }: Interruptible): Promise<void> {
+    const pass = this.#pass;
+    const beganMs = pass.deps.nowMs();
+    if (beganMs - this.#sinceMs < SLICE_MS || pass.open.length > MAX_INTERRUPTED) return;
+    this.#owedMs = Math.max(0, this.#owedMs - (beganMs - this.#sinceMs));
+    await listNewBlobs(pass);
+    const maxSize = Math.max(SMALL_BYTES, this.#owedMs > 0 ? 0 : size / SIZE_RATIO);
+    await indexArrivals(pass, { after: this.#after, maxSize, countAttempt });
+    this.#sinceMs = pass.deps.nowMs();
+    this.#owedMs += this.#sinceMs - beganMs;
+  }
+}
+
+/** For long work outside of {@link followBlobs}. Call the result often. It may commit, and apply withdrawals. */
+export function givingWay(deps: FollowDeps, signal: AbortSignal, work: Interruptible = {}): () => Promise<void> {
+  const slices = new Slices(beginPass(deps, signal), 0);
+  return () => slices.giveWay(work);
+}
+
+interface Interruption {
+  readonly after: number;
+  readonly maxSize: number;
+  readonly countAttempt?: Interruptible["countAttempt"] | undefined;
+}
+
+/** Indexes and commits new blobs for one slice of time. */
+async function indexArrivals(pass: Pass, { countAttempt, ...filter }: Interruption): Promise<void> {
+  const { deps, signal, open } = pass;
+  const { writer, source, nowMs, isOff = () => false } = deps;
+  const beganMs = nowMs();
+  // The files of a source that is being loaded wait until that has ended.
+  const withSources = source.isLoading?.() !== true;
+  let hasInterrupted = false;
+  for (const group of writer.turns.arrivals({ ...filter, withSources, isOff, nowMs: beganMs })) {
+    const turn = group.filter(({ sequence }) => !open.includes(sequence));
+    if (turn.length === 0) continue;
+    if (!hasInterrupted) {
+      commit(deps);
+      countAttempt?.(-1);
+      hasInterrupted = true;
+    }
+    await indexTurn(pass, turn, new Slices(pass, writer.backlog.listed), true);
+    if (signal.aborted || nowMs() - beganMs >= SLICE_MS) break;
+  }
+  if (!hasInterrupted) return;
+  commit(deps);
+  countAttempt?.(1);
+}
+
+async function indexTurn(pass: Pass, turn: readonly WaitingBlob[], slices: Slices, isUrgent = false): Promise<void> {
+  const { deps, signal, pace } = pass;
+  const { writer } = deps;
+  if (turn.length === 0) return;
+  // The libraries are loaded before the attempt is counted: a node that is killed meanwhile has not tried the blob.
+  await loadExtraction();
+  const sequences = turn.map(({ sequence }) => sequence);
+  const blobs = await blobsAt(deps.source, sequences);
+  const isUnread = (sequence: number): boolean => {
+    const waiting = writer.backlog.get(sequence);
+    return waiting?.ordinal === 0 && waiting.renews === 0;
+  };
+  await using reader = new ReadAhead(deps);
+  for (const [at, sequence] of sequences.entries()) {
+    if (signal.aborted) return;
+    const following = () => sequences.slice(at + 1).flatMap((next) => (isUnread(next) && blobs.get(next)) || []);
+    const blob = blobs.get(sequence);
+    if (blob === undefined) writer.forget(sequence);
+    else await indexNext(pass, { blob, isUrgent, ahead: { reader, following } }, slices);
+    commitIfDue(deps, pace);
+    await afterBlob(deps, signal);
+    if (!isUrgent) await slices.giveWay({});
+  }
+}
+
+/** Yields to commands and the heartbeat, which a blob with few captures does not do, and applies withdrawals. */
+export async function afterBlob(deps: FollowDeps, signal: AbortSignal): Promise<void> {
   await setImmediate();
-  return signal.aborted ? new Set() : removeWithdrawn(deps, signal);
+  if (!signal.aborted) await removeWithdrawn(deps, signal);
 }
 
-function skip(deps: FollowDeps, blob: SourceBlob): void {
-  const isFirst = !deps.writer.skipped.firsts().has(blob.collection);
-  deps.writer.skip(blob);
-  // Before the commit reports the new position, so that the blob never counts as searchable.
-  if (isFirst) reportSkipped(deps);
+type Next = Pick<Work, "blob" | "ahead" | "isUrgent">;
+
+async function indexNext(pass: Pass, { ahead, ...next }: Next, slices: Slices): Promise<void> {
+  const { deps, signal, pace, open } = pass;
+  const { blob } = next;
+  // An interruption or a withdrawal may have ended its wait.
+  const waiting = deps.writer.backlog.get(blob.sequence);
+  if (waiting === undefined || deps.isOff?.(waiting.collection)) return;
+  const countAttempt = (step: 1 | -1): number => deps.writer.backlog.countAttempt(blob.sequence, step);
+  const crashes = countAttempt(1) - 1;
+  const refusal = crashReason(deps, crashes);
+  if (refusal !== undefined) return setAside(deps, blob, refusal, deps.program);
+  // A crash undoes the counts in an open batch, so it may have been caused by any blob of the batch that began here.
+  pass.carefulBlobs = crashes > 0 ? CAREFUL_BLOBS : Math.max(0, pass.carefulBlobs - 1);
+  const isCareful = pass.carefulBlobs > 0;
+  const giveWay = () => slices.giveWay({ size: blob.size, countAttempt });
+  open.push(blob.sequence);
+  await indexWithRetries(pass, {
+    ...next,
+    pace,
+    giveWay,
+    ahead: isCareful || waiting.renews === 1 ? undefined : ahead,
+  });
+  open.pop();
+  if (isCareful || signal.aborted) commit(deps);
+  if (signal.aborted) countAttempt(-1);
 }
 
-/**
- * Indexes the skipped blobs of collections whose full text was switched on again. New blobs take priority. Call it when
- * none are waiting.
- */
-export async function indexSkipped(deps: FollowDeps, signal: AbortSignal): Promise<void> {
-  const next = () => [...deps.writer.skipped.firsts()].find(([collection]) => !deps.isOff?.(collection))?.[1];
-  for (let sequence = next(); sequence !== undefined && !signal.aborted; sequence = next()) {
-    const [blob] = await deps.source.blobsAfter(sequence - 1, 1);
-    if (blob?.sequence === sequence) await indexSkippedBlob(deps, blob, signal);
-    else deps.writer.skipped.remove(sequence);
-    reportSkipped(deps);
-    await afterBlob(deps, signal);
-    await followBlobs(deps, signal);
-  }
-}
-
-async function indexSkippedBlob(deps: FollowDeps, blob: SourceBlob, signal: AbortSignal): Promise<void> {
-  const { writer } = deps;
-  const { cursor, skipped } = writer;
-  try {
-    refuseAfterCrashes(deps, skipped.countAttempt(blob.sequence, 1) - 1);
-    // It may have been skipped during a renewal.
-    const cursors = { skip: 0, inside: () => cursor, behind: cursor, isRenewed: true };
-    await indexBlob(deps, { blob, pace: new CommitSchedule(deps.nowMs) }, cursors, signal);
-    commit(deps);
-    skipped.remove(blob.sequence);
-  } catch (error) {
-    if (isDatabaseError(error)) throw error;
-    commit(deps);
-    if (signal.aborted) return void skipped.countAttempt(blob.sequence, -1);
-    writer.failSkipped(blob, messageOf(error), retryMarker(deps, error));
-    reportFailure(deps, blob.sequence);
-    await pauseAfter(error, deps);
-  }
-}
-
-const maxAttempts = ({ lastEnd }: FollowDeps): number => (lastEnd === undefined ? ATTEMPTS_ACROSS_RESTARTS : ATTEMPTS);
-const crashReason = ({ lastEnd }: FollowDeps, crashes: number): string =>
-  `indexing it crashed the thread ${crashes} times: ${lastEnd ?? "the node exited"}`;
-
-/** @throws when a blob is not to be tried again */
-export function refuseAfterCrashes(deps: FollowDeps, crashes: number): void {
-  if (crashes >= maxAttempts(deps)) throw new Error(crashReason(deps, crashes));
-}
-
-/**
- * Retries blobs that another version set aside and, periodically, those that could not be read in time. Call it
- * when no new blobs are waiting.
- */
-export async function retryFailed(deps: FollowDeps, signal: AbortSignal): Promise<void> {
-  const claim = (after: number) =>
-    signal.aborted ? undefined : deps.writer.claimFailed(deps.program, bucketTurn(deps), dayTurn(), after);
-  for (let claimed = claim(0); claimed !== undefined; claimed = claim(claimed)) {
-    const [blob] = await deps.source.blobsAfter(claimed - 1, 1);
-    if (blob?.sequence === claimed) await retry(deps, blob, signal);
-    // A bucket request may be slow to fail. Changes made meanwhile must not wait for the next retry.
-    await afterBlob(deps, signal);
-    await followBlobs(deps, signal);
-  }
-}
-
-const bucketTurn = ({ nowMs }: FollowDeps): string => `bucket ${Math.floor(nowMs() / BUCKET_RETRY_MS)}`;
-const dayTurn = (): string => `day ${Math.floor(Date.now() / DAY_MS)}`;
-
-/** The marker stored with a blob that is set aside. It decides when the blob is retried. */
-export const retryMarker = (deps: FollowDeps, error: unknown): string =>
-  // A missing or damaged file may be repaired, so it is retried like one in an unavailable bucket.
-  isOutage(error) || isFileFault(error) || isStall(error) ? bucketTurn(deps) : deps.program;
-
-function isOutage(error: unknown): boolean {
-  return error instanceof StorageError && (error.code === "BUCKET_FAILED" || error.code === "SOURCE_UNAVAILABLE");
-}
-
-async function retry(deps: FollowDeps, blob: SourceBlob, signal: AbortSignal): Promise<void> {
-  const { cursor } = deps.writer;
-  if (deps.isOff?.(blob.collection)) {
-    deps.writer.skipped.add(blob);
-    deps.writer.recovered(blob.sequence);
-    reportSkipped(deps);
-    return reportSetAside(deps);
-  }
-  try {
-    const cursors = { skip: 0, inside: () => cursor, behind: cursor, isRenewed: true };
-    await indexBlob(deps, { blob, pace: new CommitSchedule(deps.nowMs) }, cursors, signal);
-    commit(deps);
-    deps.writer.recovered(blob.sequence);
-    reportSetAside(deps);
-  } catch (error) {
-    if (isDatabaseError(error)) throw error;
-    commit(deps);
-    if (signal.aborted) return deps.writer.releaseFailed(blob.sequence);
-    // A document that stalls again may be made to do so, and each attempt takes minutes.
-    deps.writer.recordFailure(blob.sequence, messageOf(error), isStall(error) ? dayTurn() : retryMarker(deps, error));
-    reportFailure(deps, blob.sequence);
-  }
-}
-
-/** @param attempts - how many began at this position */
-async function indexNext(deps: FollowDeps, work: Work & Pass, attempts: number, signal: AbortSignal): Promise<void> {
-  if (attempts > maxAttempts(deps)) setAside(deps, work.blob, crashReason(deps, attempts - 1));
-  else await indexWithRetries(deps, work, signal);
-  if (signal.aborted) deps.writer.discountAttempt();
-}
-
-async function indexWithRetries(deps: FollowDeps, work: Work & Pass, signal: AbortSignal): Promise<void> {
-  const { writer } = deps;
-  const { blob, away } = work;
-  const { sequence } = writer.cursor;
+async function indexWithRetries({ deps, signal, away }: Pass, work: Work): Promise<void> {
+  const { blob } = work;
   let failure: unknown;
-  for (let attempt = 1; attempt <= ATTEMPTS && !isStall(failure); attempt += 1) {
+  for (let attempt = 1; ; attempt += 1) {
+    // A withdrawn blob's bytes can be deleted while they are being read.
+    const waiting = deps.writer.backlog.get(blob.sequence);
+    if (waiting === undefined || signal.aborted) return;
+    if (attempt > ATTEMPTS || isStall(failure)) break;
     try {
-      const inside = (ordinal: number): IndexCursor => ({ sequence, ordinal });
-      // The cursor's ordinal counts captures of the first blob after its sequence.
-      const behind = { sequence: blob.sequence, ordinal: 0 };
-      await indexBlob(deps, work, { skip: writer.cursor.ordinal, inside, behind }, signal);
-      return;
+      return await indexBlob(deps, work, { skip: waiting.ordinal, isRenewed: waiting.renews === 1 }, signal);
     } catch (error) {
-      // A database failure is not the blob's fault. The thread exits, and the next one resumes here.
-      if (isDatabaseError(error) && !signal.aborted) throw error;
+      throwIfDatabaseFailed(error, signal);
       commit(deps);
       await pauseAfter(error, deps, away);
-      // A withdrawn blob's bytes can be deleted while they are being read.
-      if (signal.aborted || (await removeWithdrawn(deps, signal)).has(blob.sequence)) return;
+      await afterBlob(deps, signal);
+      await work.giveWay();
       failure = error;
     }
   }
@@ -248,19 +269,70 @@ async function indexWithRetries(deps: FollowDeps, work: Work & Pass, signal: Abo
   setAside(deps, blob, messageOf(failure), retryMarker(deps, failure));
 }
 
-export function unavailableSource(error: unknown): string | undefined {
-  return error instanceof StorageError && error.code === "SOURCE_UNAVAILABLE" ? error.details.source : undefined;
+/** A database failure is not the blob's fault. The thread exits, and the next one resumes here. */
+function throwIfDatabaseFailed(error: unknown, signal: AbortSignal): void {
+  if (isDatabaseError(error) && !signal.aborted) throw error;
 }
 
-/** Without a pause, a bucket outage would set aside all of its blobs almost at once. */
-export async function pauseAfter(error: unknown, { pause }: FollowDeps, away?: Pass["away"]): Promise<void> {
-  const source = unavailableSource(error);
-  if (source !== undefined && away?.has(source) === true) return;
-  if (isOutage(error)) await pause();
-}
-
-function setAside(deps: FollowDeps, blob: SourceBlob, reason: string, marker = deps.program): void {
+function setAside(deps: FollowDeps, blob: SourceBlob, reason: string, marker: string): void {
+  commit(deps);
   deps.writer.fail(blob, reason, marker);
   reportFailure(deps, blob.sequence);
   deps.post({ kind: "failed", sequence: blob.sequence, hash: blob.hash, reason });
+  commit(deps);
+}
+
+/** @returns the sequence number of the blob that was due for a retry; 0 if there is none after `after` */
+async function retryNext(pass: Pass, after: number, slices: Slices): Promise<number> {
+  const { deps, signal } = pass;
+  const claimed = signal.aborted
+    ? undefined
+    : deps.writer.claimFailed(deps.program, bucketTurn(deps), dayTurn(), after);
+  if (claimed !== undefined) await retry(pass, claimed, slices);
+  return claimed ?? 0;
+}
+
+/** Reads a blob that is set aside once more. */
+async function retry({ deps, signal, pace }: Pass, sequence: number, slices: Slices): Promise<void> {
+  const { writer } = deps;
+  // Makes the claim survive a crash.
+  commit(deps);
+  const blob = await blobAt(deps.source, sequence);
+  if (blob === undefined) return;
+  const failure = await readAgain(deps, { blob, pace, giveWay: () => slices.giveWay({ size: blob.size }) }, signal);
+  if (failure === undefined) {
+    writer.recovered(sequence);
+    reportSetAside(deps);
+  } else if (signal.aborted) writer.releaseFailed(sequence);
+  else {
+    const { error } = failure;
+    // A document that stalls again may be made to do so, and each attempt takes minutes.
+    writer.recordFailure(sequence, messageOf(error), isStall(error) ? dayTurn() : retryMarker(deps, error));
+    reportFailure(deps, sequence);
+  }
+  // A bucket request may be slow to fail. Withdrawals must not wait for the next retry.
+  await afterBlob(deps, signal);
+}
+
+/**
+ * Reads a blob that has had its turn from its start, and commits. While the full text of its collection is switched off,
+ * it goes back to the backlog instead.
+ *
+ * @returns why it was not read to its end
+ */
+export async function readAgain(
+  deps: FollowDeps,
+  work: Work,
+  signal: AbortSignal,
+): Promise<{ readonly error: unknown } | undefined> {
+  let failure: { readonly error: unknown } | undefined;
+  try {
+    if (deps.isOff?.(work.blob.collection)) deps.writer.putBack(work.blob);
+    else await indexBlob(deps, work, { skip: 0, isRenewed: true }, signal);
+  } catch (error) {
+    if (isDatabaseError(error)) throw error;
+    failure = { error };
+  }
+  commit(deps);
+  return failure;
 }

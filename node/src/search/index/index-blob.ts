@@ -11,15 +11,15 @@ import { DOCUMENT_LIMITS, type DocumentReader } from "../documents/document-read
 import { type DocumentText, unreadText } from "../documents/document-text.ts";
 import { DocumentError, omissionOf } from "../documents/errors.ts";
 import type { OwnText } from "../text/rendered-text.ts";
-import { type CommitDeps, type CommitSchedule, commit, removeWithdrawn } from "./commits.ts";
+import { type CommitDeps, type CommitSchedule, commit, commitIfDue, removeWithdrawn } from "./commits.ts";
 import type { BatchDeps } from "./index-batch.ts";
-import type { BatchEntry, IndexCursor, WritableEntry } from "./index-writer.ts";
+import type { BatchEntry, WritableEntry } from "./index-writer.ts";
 import { loadExtraction } from "./load-extraction.ts";
 import type { PagePool } from "./page-pool.ts";
 import { type BlobReading, ReadAhead } from "./read-ahead.ts";
 import type { ReadCapture } from "./read-capture.ts";
-import { resolveRevisits } from "./resolve-revisits.ts";
-import { type CaptureKey, isIndexFile, type LongPayload, type SourceBlob } from "./source.ts";
+import { type RevisitWork, resolveRevisits } from "./resolve-revisits.ts";
+import { blobAt, type CaptureKey, isIndexFile, type LongPayload, type SourceBlob } from "./source.ts";
 
 /** After this many captures, yield to commands and the heartbeat, and check for withdrawals. */
 const CAPTURES_PER_YIELD = 16;
@@ -37,60 +37,91 @@ export interface BlobDeps extends CommitDeps {
 export interface Work {
   readonly blob: SourceBlob;
   readonly pace: CommitSchedule;
+  /** Lets new blobs go first from time to time. It may commit, and apply withdrawals. */
+  readonly giveWay: () => Promise<void>;
+  /** Whether it interrupts other work, whose revisits it must not wait for. */
+  readonly isUrgent?: boolean;
   /** Lets reading continue into the next blobs. */
-  readonly ahead?: { readonly reader: ReadAhead } & Pick<BlobReading, "following">;
+  readonly ahead?: ({ readonly reader: ReadAhead } & Pick<BlobReading, "following">) | undefined;
 }
 
-export interface CursorPlan {
+export interface BlobStart {
   /** Captures at the blob's start that are already committed. */
   readonly skip: number;
-  /** The cursor to commit after `ordinal` captures, and after the whole blob. */
-  readonly inside: (ordinal: number) => IndexCursor;
-  readonly behind: IndexCursor;
   /** Whether to re-read documents that may get a better text than the index has. */
-  readonly isRenewed?: boolean;
+  readonly isRenewed: boolean;
 }
 
 /**
  * @throws {ThreadError} `STALLED` if a document has to be read later, after all other captures were added
  * @throws when the blob cannot be read; or the signal's reason
  */
-export async function indexBlob(deps: BlobDeps, work: Work, cursors: CursorPlan, signal: AbortSignal): Promise<void> {
+export async function indexBlob(deps: BlobDeps, work: Work, start: BlobStart, signal: AbortSignal): Promise<void> {
+  const { blob } = work;
   // Cancels pending documents when the blob is abandoned.
   const abandoned = new AbortController();
-  const run = new BlobRun(deps, work, cursors, anySignal([signal, abandoned.signal]));
+  const run = new BlobRun(deps, work, start, anySignal([signal, abandoned.signal]));
   await using own = new AsyncDisposableStack();
   own.defer(async () => deps.source.release?.());
   const { reader, following } = work.ahead ?? { reader: own.use(new ReadAhead(deps)), following: () => [] };
-  const reading = { blob: work.blob, skip: cursors.skip, isRenewed: cursors.isRenewed === true, following };
+  const isWithdrawn = watchWithdrawal(deps, blob);
+  const isGoneAfterBreak = async (): Promise<boolean> => {
+    await setImmediate();
+    await removeWithdrawn(deps, signal);
+    await work.giveWay();
+    return isWithdrawn();
+  };
   try {
-    for await (const read of reader.captures(reading, signal)) {
-      await run.take(read);
-      if (run.ordinal % CAPTURES_PER_YIELD !== 0) continue;
-      await setImmediate();
-      if ((await removeWithdrawn(deps, signal)).has(work.blob.sequence)) return;
-    }
-    while (run.isReading) {
-      await run.addDocuments();
-      if ((await removeWithdrawn(deps, signal)).has(work.blob.sequence)) return;
-    }
+    const captures = reader.captures({ blob, ...start, following }, signal);
+    if (!(await addCaptures(run, captures, isGoneAfterBreak))) return;
     // The blob is not searchable before its revisits are, and those that waited for it.
-    if ((await resolveDueRevisits(deps, work.pace, signal)).has(work.blob.sequence)) return;
+    await resolveDueRevisits(deps, { ...work, urgentBlob: work.isUrgent === true ? blob.sequence : undefined }, signal);
+    if (await isWithdrawn()) return;
   } finally {
     abandoned.abort();
   }
   signal.throwIfAborted();
   if (run.stall !== undefined) throw run.stall;
-  deps.writer.finish(work.blob, run.ordinal, cursors.behind);
+  deps.writer.finish(blob, run.ordinal);
+}
+
+/** @returns false if the blob was withdrawn meanwhile */
+async function addCaptures(
+  run: BlobRun,
+  captures: AsyncIterable<ReadCapture | undefined>,
+  isGoneAfterBreak: () => Promise<boolean>,
+): Promise<boolean> {
+  const addDocumentsWhile = async (state: "isFull" | "isReading"): Promise<boolean> => {
+    while (run[state]) {
+      await run.addDocuments();
+      if (await isGoneAfterBreak()) return false;
+    }
+    return true;
+  };
+  for await (const read of captures) {
+    if (read !== undefined) await run.take(read);
+    const isBreakDue = read === undefined || run.ordinal % CAPTURES_PER_YIELD === 0;
+    if (isBreakDue && (await isGoneAfterBreak())) return false;
+    if (run.isFull && !(await addDocumentsWhile("isFull"))) return false;
+  }
+  return addDocumentsWhile("isReading");
+}
+
+/** @returns a function that tells whether the blob is gone. It looks only after a withdrawal was applied. */
+function watchWithdrawal({ writer, source }: BlobDeps, { sequence }: SourceBlob): () => Promise<boolean> {
+  let applied = writer.withdrawn;
+  return async () => {
+    if (writer.withdrawn === applied) return false;
+    applied = writer.withdrawn;
+    return (await blobAt(source, sequence)) === undefined;
+  };
 }
 
 /** See {@link resolveRevisits}. */
-export function resolveDueRevisits(
-  deps: BlobDeps,
-  pace: CommitSchedule,
-  signal: AbortSignal,
-): Promise<ReadonlySet<number>> {
-  return resolveRevisits({ ...deps, pace, extractionOf: (blob) => extractionOf(deps, blob, false, signal) }, signal);
+export function resolveDueRevisits(deps: BlobDeps, work: RevisitWork, signal: AbortSignal): Promise<void> {
+  const { pace, giveWay, urgentBlob } = work;
+  const extraction = (blob: SourceBlob): BatchDeps => extractionOf(deps, blob, false, signal);
+  return resolveRevisits({ ...deps, pace, giveWay, urgentBlob, extractionOf: extraction }, signal);
 }
 
 function extractionOf(deps: BlobDeps, blob: SourceBlob, isRenewed: boolean, signal: AbortSignal): BatchDeps {
@@ -135,25 +166,28 @@ async function disposeUnread(body: Uint8Array | LongPayload): Promise<undefined>
 class BlobRun {
   readonly #deps: BlobDeps;
   readonly #work: Work;
-  readonly #cursors: CursorPlan;
   readonly #signal: AbortSignal;
   readonly #extraction: BatchDeps;
   readonly #pending = new PendingEntries();
   /** Captures seen so far. */
   ordinal: number;
 
-  constructor(deps: BlobDeps, work: Work, cursors: CursorPlan, signal: AbortSignal) {
+  constructor(deps: BlobDeps, work: Work, start: BlobStart, signal: AbortSignal) {
     this.#deps = deps;
     this.#work = work;
-    this.#cursors = cursors;
     this.#signal = signal;
-    this.ordinal = cursors.skip;
-    this.#extraction = extractionOf(deps, work.blob, cursors.isRenewed === true, signal);
+    this.ordinal = start.skip;
+    this.#extraction = extractionOf(deps, work.blob, start.isRenewed, signal);
   }
 
   /** Whether documents are being read. */
   get isReading(): boolean {
     return this.#pending.size > 0;
+  }
+
+  /** Whether a document must finish before the next capture is taken. */
+  get isFull(): boolean {
+    return this.#pending.isFull;
   }
 
   get stall(): Error | undefined {
@@ -167,15 +201,11 @@ class BlobRun {
     if (begun.later !== undefined) this.#pending.add(this.ordinal, begun);
     const done = this.#pending.takeDone();
     this.#add(begun.entry === undefined ? done : [...done, begun.entry]);
-    while (this.#pending.isFull) await this.addDocuments();
   }
 
-  /** Waits for a document. If that takes long, the other entries are committed first so that they become searchable. */
+  /** Waits a moment for a document. If none is read by then, the other entries are committed, and become searchable. */
   async addDocuments(): Promise<void> {
-    if (!(await this.#pending.isReadyWithin(SOON_MS))) {
-      commit(this.#deps);
-      await this.#pending.oneDone();
-    }
+    if (!(await this.#pending.isReadyWithin(SOON_MS))) return commit(this.#deps);
     this.#signal.throwIfAborted();
     this.#add(this.#pending.takeDone());
   }
@@ -183,10 +213,9 @@ class BlobRun {
   #add(entries: readonly WritableEntry[]): void {
     const { writer } = this.#deps;
     const { blob, pace } = this.#work;
-    writer.add(blob, entries, this.#cursors.inside(this.#pending.doneUpTo(this.ordinal)));
-    if (!pace.isDue(writer.pendingBytes)) return;
-    commit(this.#deps);
-    pace.next();
+    writer.add(blob, entries);
+    writer.backlog.advance(blob.sequence, this.#pending.doneUpTo(this.ordinal));
+    commitIfDue(this.#deps, pace);
   }
 }
 

@@ -1,25 +1,21 @@
 /** Follows the events of an indexer, and tells what its index lacks. */
 import { hash } from "node:crypto";
+import { type BacklogState, completeUpTo } from "./backlog-state.ts";
 import type { SetAside } from "./index-writer.ts";
 import type { IndexerEvent } from "./indexer.ts";
 
 export class IndexGaps {
   /** Absent while no indexer runs. It goes back when a damaged index is rebuilt. */
-  #sequence: number | undefined;
+  #backlog: BacklogState | undefined;
   #isRenewing = false;
-  #skipped: readonly string[] = [];
   #setAside: readonly SetAside[] = [];
   /** Of `#setAside`, once it was asked for. */
   #digest: string | undefined;
 
   observe(event: IndexerEvent): void {
-    if (event.kind === "ready") this.#sequence = event.sequence;
+    if (event.kind === "backlog") this.#backlog = event;
     else if (event.kind === "renewing") this.#isRenewing = event.files > 0;
-    else if (event.kind === "skipped") this.#skipped = [...event.firsts.keys()];
     else if (event.kind === "set-aside") [this.#setAside, this.#digest] = [event.blobs, undefined];
-    else if (event.kind === "indexed" || event.kind === "failed") {
-      this.#sequence = Math.max(this.#sequence ?? 0, event.sequence);
-    }
   }
 
   get isRenewing(): boolean {
@@ -27,9 +23,8 @@ export class IndexGaps {
   }
 
   indexerExited(): void {
-    this.#sequence = undefined;
+    this.#backlog = undefined;
     this.#isRenewing = false;
-    this.#skipped = [];
   }
 
   /**
@@ -37,8 +32,8 @@ export class IndexGaps {
    * @returns a digest of the files that were set aside, empty if there are none; `undefined` while files are waiting
    */
   upTo(sequence: number, switchedOff: readonly string[]): string | undefined {
-    if (this.#sequence === undefined || this.#sequence < sequence || this.#isRenewing) return undefined;
-    if (!this.#skipped.every((name) => switchedOff.includes(name))) return undefined;
+    if (this.#backlog === undefined || this.#isRenewing) return undefined;
+    if (completeUpTo(this.#backlog, (name) => switchedOff.includes(name)) < sequence) return undefined;
     this.#digest ??= digestOf(this.#setAside.map((blob) => blob.hash));
     return this.#digest;
   }

@@ -1,11 +1,12 @@
 /**
- * The only writer of the full-text database. Documents, statistics and the position in the list of blobs are committed
+ * The only writer of the full-text database. Documents, statistics and the backlog of blobs are committed
  * in one transaction, which may have the pages of many blobs. So they agree after a crash, and indexing resumes where
  * it stopped.
  */
 
 import type { DatabaseSync } from "node:sqlite";
 import { missingBlocks, storeBlocks } from "./attribute-blocks.ts";
+import { Backlog } from "./backlog.ts";
 import { BlobRemoval } from "./blob-removal.ts";
 import { BorrowedTexts, type DueRevisit, type ResolvedRevisit, type TextKey } from "./borrowed-texts.ts";
 import type { IndexDocument } from "./document.ts";
@@ -19,21 +20,15 @@ import { newestVersion, READER_VERSIONS } from "./reader-versions.ts";
 import { BLOCK_DOCS, lastRevOf, RENDERED_TEXT } from "./schema.ts";
 import { SegmentWriter } from "./segments.ts";
 import { type HeldPayload, Sightings, type StoredSighting } from "./sightings.ts";
-import { SkippedBlobs } from "./skipped-blobs.ts";
 import type { RecordLookup, SourceBlob, WithdrawnBlob } from "./source.ts";
 import { StemOnlyDocuments } from "./stem-only-documents.ts";
+import { Turns } from "./turns.ts";
 
 /** A blob whose text is in the index. */
 export interface IndexedBlob {
   readonly sequence: number;
   readonly hash: string;
   readonly captures: number;
-}
-
-/** Next capture to index: the `ordinal`-th of the first blob after `sequence`. */
-export interface IndexCursor {
-  readonly sequence: number;
-  readonly ordinal: number;
 }
 
 /**
@@ -82,21 +77,7 @@ const statements = (database: DatabaseSync) => ({
   stopWaiting: database.prepare(
     "DELETE FROM waiting WHERE collection = :collection AND urlkey = :urlkey AND digest = :digest",
   ),
-  cursor: database.prepare("SELECT sequence, ordinal FROM cursor"),
-  // When the cursor moves inside a blob, the current attempt also counts for the new position. The cursor does not move
-  // while a document that could crash the thread is being read.
-  moveCursor: database.prepare(
-    `UPDATE cursor SET sequence = ?1, ordinal = ?2, attempts = iif(sequence = ?1 AND ordinal = ?2, attempts, ?2 > 0)`,
-  ),
-  begin: database.prepare("UPDATE cursor SET attempts = attempts + 1 RETURNING attempts"),
-  discountAttempt: database.prepare("UPDATE cursor SET attempts = max(0, attempts - 1)"),
   withdrawn: database.prepare("SELECT withdrawn FROM cursor"),
-  // If a withdrawn blob is partly indexed, the cursor moves past it. Otherwise its `ordinal` would apply to the next
-  // blob.
-  leaveBlob: database.prepare(
-    `UPDATE cursor SET sequence = :blob, ordinal = 0, attempts = 0
-     WHERE sequence < :blob AND EXISTS (SELECT 1 FROM blob_stats WHERE blob = :blob)`,
-  ),
   moveWithdrawn: database.prepare("UPDATE cursor SET withdrawn = ?"),
   fail: database.prepare(
     "INSERT OR REPLACE INTO failures(sequence, hash, reason, program) VALUES (:sequence, :hash, :reason, :program)",
@@ -133,7 +114,8 @@ const REVS_PER_PURGE = 500_000;
 
 export class IndexWriter {
   readonly texts: KnownTexts;
-  readonly skipped: SkippedBlobs;
+  readonly backlog: Backlog;
+  readonly turns: Turns;
   readonly stemOnly: StemOnlyDocuments;
   readonly #database: DatabaseSync;
   readonly #sql: ReturnType<typeof statements>;
@@ -155,11 +137,11 @@ export class IndexWriter {
   #mayWait: boolean;
   /** Blobs that were finished since the last commit. */
   #finished: IndexedBlob[] = [];
-  #onlySkips = false;
 
   /** @param store - for words and texts; by default they stay in the database */
   constructor(database: DatabaseSync, store?: TextStore, readers = READER_VERSIONS) {
-    this.skipped = new SkippedBlobs(database);
+    this.backlog = new Backlog(database);
+    this.turns = new Turns(this.backlog);
     this.stemOnly = new StemOnlyDocuments(database);
     this.#database = database;
     this.#sql = statements(database);
@@ -193,11 +175,6 @@ export class IndexWriter {
     this.#isSearched = store === undefined;
   }
 
-  get cursor(): IndexCursor {
-    const row = this.#sql.cursor.get();
-    return { sequence: Number(row?.["sequence"]), ordinal: Number(row?.["ordinal"]) };
-  }
-
   /** Sequence number of the last withdrawal that was applied. */
   get withdrawn(): number {
     return Number(this.#sql.withdrawn.get()?.["withdrawn"]);
@@ -211,9 +188,8 @@ export class IndexWriter {
   remove({ sequence, blob }: WithdrawnBlob): boolean {
     let isDone = false;
     this.#transaction(() => {
-      this.#sql.leaveBlob.run({ blob });
       isDone = this.#removal.step(blob);
-      this.skipped.remove(blob);
+      this.backlog.remove(blob);
       if (isDone) this.#sql.moveWithdrawn.run(sequence);
     });
     this.#mayWait = this.#sql.anyWaiting.get() !== undefined;
@@ -291,17 +267,43 @@ export class IndexWriter {
     return blocks.length < BLOCKS_PER_STEP;
   }
 
-  /**
-   * Adds captures of a blob. They can be found from the next {@link flush} on.
-   *
-   * @param cursor - the position after them
-   */
-  add(blob: SourceBlob, entries: readonly WritableEntry[], cursor: IndexCursor): void {
+  /** Adds the next blobs of the catalog to the backlog. */
+  list(blobs: readonly SourceBlob[]): void {
+    this.#besideBatch(() => {
+      for (const blob of blobs) this.backlog.add(blob);
+      this.backlog.noteListed(blobs.at(-1)?.sequence ?? 0);
+    });
+    for (const blob of blobs) this.turns.noteArrival(blob);
+  }
+
+  /** See {@link Backlog.unmeasured}. */
+  measure(blobs: readonly SourceBlob[]): void {
+    this.#besideBatch(() => {
+      for (const blob of blobs) this.backlog.measure(blob);
+    });
+  }
+
+  /** Lets a blob wait that has had its turn. */
+  putBack(blob: SourceBlob): void {
+    this.#besideBatch(() => this.backlog.add(blob));
+  }
+
+  /** Takes a blob that the catalog no longer has from the backlog. */
+  forget(sequence: number): void {
+    this.#besideBatch(() => this.backlog.remove(sequence));
+  }
+
+  /** Whether something was added that is not committed. */
+  get hasBatch(): boolean {
+    return this.#database.isTransaction;
+  }
+
+  /** Adds captures of a blob. They can be found from the next {@link flush} on. */
+  add(blob: SourceBlob, entries: readonly WritableEntry[]): void {
     this.#inBatch(() => {
       const lengths = entries.flatMap((entry) => this.#addEntry(blob, entry) ?? []);
       const totalLength = lengths.reduce((sum, length) => sum + length, 0);
       this.#sql.addBlob.run(blob.sequence, blob.origin?.original ?? blob.hash, lengths.length, totalLength);
-      this.#sql.moveCursor.run(cursor.sequence, cursor.ordinal);
     });
   }
 
@@ -331,33 +333,10 @@ export class IndexWriter {
   }
 
   /** Records that all captures of a blob were added. */
-  finish(blob: SourceBlob, captures: number, cursor: IndexCursor): void {
-    this.add(blob, [], cursor);
+  finish(blob: SourceBlob, captures: number): void {
+    this.add(blob, []);
+    this.#inBatch(() => this.backlog.remove(blob.sequence));
     this.#finished.push({ sequence: blob.sequence, hash: blob.hash, captures });
-  }
-
-  /** Moves the cursor past a blob that is not to be read now. */
-  skip(blob: SourceBlob): void {
-    const onlySkips = this.#onlySkips || !this.#database.isTransaction;
-    this.#inBatch(() => {
-      this.skipped.add(blob);
-      this.#sql.moveCursor.run(blob.sequence, 0);
-    });
-    this.#finished.push({ sequence: blob.sequence, hash: blob.hash, captures: 0 });
-    this.#onlySkips = onlySkips;
-  }
-
-  /** Whether a batch is open that consists of skipped blobs. */
-  get hasOnlySkips(): boolean {
-    return this.#onlySkips && this.#database.isTransaction;
-  }
-
-  /** Sets aside a skipped blob that could not be indexed. See {@link fail}. */
-  failSkipped({ sequence, hash }: SourceBlob, reason: string, program: string): void {
-    this.#transaction(() => {
-      this.#sql.fail.run({ sequence, hash, reason, program });
-      this.skipped.remove(sequence);
-    });
   }
 
   /**
@@ -369,6 +348,7 @@ export class IndexWriter {
     if (!this.#database.isTransaction) return [];
     const finished = this.#finished;
     this.#orRollBack(() => {
+      this.backlog.storePositions();
       this.#store.flush();
       this.#database.exec("COMMIT");
     });
@@ -379,30 +359,21 @@ export class IndexWriter {
     return finished;
   }
 
-  /** Adds captures and commits them. */
-  commit(blob: SourceBlob, entries: readonly BatchEntry[], cursor: IndexCursor): void {
-    this.add(blob, entries, cursor);
+  /** Adds captures of a blob that is not in the backlog, and commits them. */
+  commit(blob: SourceBlob, entries: readonly BatchEntry[]): void {
+    this.add(blob, entries);
+    this.backlog.noteListed(blob.sequence);
     this.flush();
   }
 
-  /**
-   * Records that an attempt begins at the cursor. The record survives a crash, unless a batch is open.
-   *
-   * @returns how many attempts began there, this one included
-   */
-  begin(): number {
-    return Number(this.#sql.begin.get()?.["attempts"]);
-  }
-
-  /** Discounts the last attempt at a new, skipped or renewed blob, because it ended for a reason unrelated to the blob. */
+  /** Discounts the last attempt at a waiting or renewed blob, because it ended for a reason unrelated to the blob. */
   discountAttempt(): void {
-    this.#sql.discountAttempt.run();
-    this.skipped.discountAttempt();
+    this.backlog.discountAttempt();
     this.#renewal.countAttempt(-1);
   }
 
   /**
-   * Sets a blob aside and moves the cursor past it.
+   * Sets a blob aside, and takes it from the backlog.
    *
    * @param program - version of the program that gave up, or the retry period in which the bucket read failed: `bucket`
    * and a number
@@ -410,7 +381,7 @@ export class IndexWriter {
   fail({ sequence, hash }: SourceBlob, reason: string, program: string): void {
     this.#transaction(() => {
       this.#sql.fail.run({ sequence, hash, reason, program });
-      this.#sql.moveCursor.run(sequence, 0);
+      this.backlog.remove(sequence);
     });
   }
 
@@ -454,8 +425,13 @@ export class IndexWriter {
   /** Works in the transaction that the next {@link flush} commits. */
   #inBatch(work: () => void): void {
     if (!this.#database.isTransaction) this.#database.exec("BEGIN IMMEDIATE");
-    this.#onlySkips = false;
     this.#orRollBack(work);
+  }
+
+  /** Opens no batch. A crash would undo the count of the next attempt together with it. */
+  #besideBatch(work: () => void): void {
+    if (this.hasBatch) this.#orRollBack(work);
+    else this.#transaction(work);
   }
 
   /** Runs part of a transaction. On failure, the whole transaction is rolled back. */
@@ -467,6 +443,7 @@ export class IndexWriter {
       this.#finished = [];
       // A full disk has ended the transaction already.
       if (this.#database.isTransaction) this.#database.exec("ROLLBACK");
+      this.backlog.reload();
       throw error;
     }
   }

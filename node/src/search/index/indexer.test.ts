@@ -26,17 +26,24 @@ const STALL_SECONDS = FULL ? 6 : 2;
 const databaseIn = (dir: string): string => join(dir, "fulltext.db");
 const listIn = (dir: string): string => join(dir, "captures.jsonl");
 
-function addFile(dir: string, sequence: number, text: string): Promise<void> {
+function addFile(dir: string, sequence: number, text: string, kind = "upload"): Promise<void> {
   const url = `https://example.org/${sequence}`;
   const capture = { url, timestamp: "20240101000000", digest: url, mime: "text/plain", text };
-  return listBlob(listIn(dir), { sequence, hash: String(sequence), collection: "web", captures: [capture] });
+  return listBlob(listIn(dir), {
+    sequence,
+    hash: String(sequence),
+    collection: "web",
+    origin: { kind },
+    captures: [capture],
+  });
 }
 
 /** Records attempts at the first file, as threads do that crash on it. This saves starting them. */
 function recordAttempts(dir: string, attempts: number): void {
   using database = openWriter(databaseIn(dir));
   const writer = new IndexWriter(database);
-  for (let attempt = 0; attempt < attempts; attempt += 1) writer.begin();
+  writer.list([{ sequence: 1, hash: "1", collection: "web" }]);
+  for (let attempt = 0; attempt < attempts; attempt += 1) writer.backlog.countAttempt(1, 1);
 }
 
 /** @param onExit - called when a thread has exited unexpectedly, and the next one is scheduled */
@@ -144,16 +151,20 @@ test("pauses between failing threads double up to a minute", () => {
   ]);
 });
 
-test("indexing begins when a load ends, without waiting for the next poll", async () => {
+test("the files of a load wait for its end, but not for the next poll, and an upload waits for neither", async () => {
   await using dir = await tempDir("indexer");
-  await addFile(dir.path, 1, "first");
+  await addFile(dir.path, 1, "first", "source");
   await writeFile(loadingMarker(listIn(dir.path)), "");
   await using running = await startIndexer(dir.path, TEST_MS, () => {}, { pollMs: 2 * TEST_MS });
   await listBlob(listIn(dir.path), { sequence: 2, blob: 99 });
   running.wake();
   await waitUntil("the withdrawal", () => running.events.some(({ kind }) => kind === "withdrawn"), WAIT);
+  const indexed = () => running.events.flatMap((event) => (event.kind === "indexed" ? [event.sequence] : []));
+  await addFile(dir.path, 3, "third");
+  await waitUntil("the upload", () => indexed().length > 0, WAIT);
+  expect(indexed()).toEqual([3]);
   await rm(loadingMarker(listIn(dir.path)));
-  await waitUntil("the file", () => running.events.some(({ kind }) => kind === "indexed"), WAIT);
+  await waitUntil("the file", () => indexed().includes(1), WAIT);
 });
 
 test("an idle thread exits, and the next file starts another, which is not a restart", async () => {

@@ -10,6 +10,7 @@ import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { NO_FENCE, type WriteFence } from "../../platform/lifecycle/write-fence.ts";
 import { backoffMs } from "../../platform/scheduling/backoff.ts";
 import { watchWork } from "../../platform/threads/work-limits.ts";
+import type { BacklogState } from "./backlog-state.ts";
 import { FullTextError } from "./errors.ts";
 import type { SetAside } from "./index-writer.ts";
 import { isDatabaseError } from "./schema.ts";
@@ -74,7 +75,9 @@ export function heartbeatMs(stallMs: number): number {
 const START_MS = 60_000;
 
 export type IndexerEvent =
+  /** All files up to `sequence` are done. */
   | { readonly kind: "ready"; readonly sequence: number; readonly withdrawn: number }
+  /** This and the next event say nothing about earlier files. */
   | { readonly kind: "indexed"; readonly sequence: number; readonly hash: string; readonly captures: number }
   | { readonly kind: "failed"; readonly sequence: number; readonly hash: string; readonly reason: string }
   /** Number of files to read again because an earlier version extracted their text. 0 when done. */
@@ -89,8 +92,8 @@ export type IndexerEvent =
   | { readonly kind: "set-aside"; readonly blobs: readonly SetAside[] }
   /** A change of that list. Only the thread sends it: observers get the whole list. */
   | { readonly kind: "one-set-aside"; readonly blob: SetAside }
-  /** By collection, the first blob that was passed while its full text was switched off and is not indexed yet. */
-  | { readonly kind: "skipped"; readonly firsts: ReadonlyMap<string, number> }
+  /** The files that wait. All up to `sequence` are done, or in collections whose full text is off. Precedes `ready`. */
+  | ({ readonly kind: "backlog"; readonly sequence: number } & BacklogState)
   | { readonly kind: "export"; readonly state: ExportState };
 
 /** The thread has nothing to do, now or later, after it has received this many commands. */

@@ -8,9 +8,10 @@ import { releaseMemoryWhenIdle } from "../../platform/lifecycle/idle-memory.ts";
 import { spareMemoryBytes } from "../../platform/limits/machine.ts";
 import { threadMain } from "../../platform/threads/this-thread.ts";
 import { createDocumentPool } from "../documents/document-pool.ts";
-import { CommitSchedule, commit, removeWithdrawn, reportSetAside, reportSkipped } from "./commits.ts";
+import { completeUpTo } from "./backlog-state.ts";
+import { CommitSchedule, commit, removeWithdrawn, reportSetAside } from "./commits.ts";
 import { FullTextError } from "./errors.ts";
-import { type FollowDeps, followBlobs, indexSkipped, retryFailed } from "./follow-blobs.ts";
+import { type FollowDeps, followBlobs, givingWay, measureBacklog } from "./follow-blobs.ts";
 import { resolveDueRevisits } from "./index-blob.ts";
 import { openEmbeddedTarget } from "./index-target.ts";
 import {
@@ -42,10 +43,8 @@ async function catchUp(deps: FollowDeps, signal: AbortSignal): Promise<void> {
   await removeWithdrawn(deps, signal);
   await followBlobs(deps, signal);
   // After a withdrawal, another file may hold their originals.
-  await resolveDueRevisits(deps, new CommitSchedule(deps.nowMs), signal);
+  await resolveDueRevisits(deps, { pace: new CommitSchedule(deps.nowMs), giveWay: givingWay(deps, signal) }, signal);
   commit(deps);
-  await indexSkipped(deps, signal);
-  await retryFailed(deps, signal);
   // Also before a renewal, which can take days.
   await packAttributes(deps, signal);
   await classifyDocuments(deps, signal);
@@ -66,6 +65,7 @@ export const main = await threadMain(async (options: IndexerThreadData, port) =>
   let awake = true;
   let rebuild = false;
   let withoutText = new Set(options.withoutText);
+  const isOff = (collection: string): boolean => withoutText.has(collection);
   let commands = 0;
   let lastCommandMs = performance.now();
   const waitingWrites: (() => void)[] = [];
@@ -109,7 +109,8 @@ export const main = await threadMain(async (options: IndexerThreadData, port) =>
     if (options.idleMs === undefined || performance.now() < lastCommandMs + options.idleMs) return false;
     if (writer.setAside(1).length > 0 || writer.revisits.nextDue(Number.MAX_SAFE_INTEGER) !== undefined) return false;
     if (writer.omissions.isWaiting) return false;
-    const waiting = await source.blobsAfter(writer.cursor.sequence, 1);
+    if (!writer.backlog.collections.every(isOff)) return false;
+    const waiting = await source.blobsAfter(writer.backlog.listed, 1);
     return waiting.length === 0;
   }
 
@@ -148,13 +149,14 @@ export const main = await threadMain(async (options: IndexerThreadData, port) =>
       pause: sleep,
       program,
       lastEnd,
-      isOff: (collection) => withoutText.has(collection),
+      isOff,
     };
     // Readers must not see withdrawn text, and a power cut may have undone the last removals.
     await removeWithdrawn(deps, stop.signal);
     reportSetAside(deps);
-    if (writer.skipped.firsts().size > 0) reportSkipped(deps);
-    target.post({ kind: "ready", sequence: writer.cursor.sequence, withdrawn: writer.withdrawn });
+    commit(deps);
+    target.post({ kind: "ready", sequence: completeUpTo(writer.backlog.state, isOff), withdrawn: writer.withdrawn });
+    await measureBacklog(deps, stop.signal);
     while (!stop.signal.aborted) {
       const handled = commands;
       await catchUp(deps, stop.signal);

@@ -4,6 +4,7 @@
  */
 import { Histogram, type Registry } from "prom-client";
 import { addCounter, addReading } from "../../platform/observability/metric-kinds.ts";
+import { type BacklogState, backlogAfter, type IsOff, waitingIn } from "./backlog-state.ts";
 import type { IndexerEvent } from "./indexer.ts";
 
 export interface FullTextMetrics {
@@ -23,7 +24,11 @@ const MAX_PENDING = 100_000;
  *
  * @param nowMs - monotonic clock, milliseconds
  */
-export function createFullTextMetrics(registry: Registry, nowMs: () => number): FullTextMetrics {
+export function createFullTextMetrics(
+  registry: Registry,
+  nowMs: () => number,
+  isOff: IsOff = () => false,
+): FullTextMetrics {
   const registers = [registry];
   const lag = new Histogram({
     name: "archivestream_index_lag_seconds",
@@ -45,11 +50,29 @@ export function createFullTextMetrics(registry: Registry, nowMs: () => number): 
     help: "Documents that could not be read: they are found only by the words of their URL",
   });
   const pending = new Map<number, number>();
+  let backlog = backlogAfter(0);
   addReading(registry, {
     name: "archivestream_index_pending_files",
-    help: "Files stored since this start that wait for the indexer; at most 100,000",
-    read: () => pending.size,
+    help: "Files that wait for the indexer, without collections whose full text is switched off",
+    read: () => {
+      const unlisted = pending.keys().filter((sequence) => sequence > backlog.listed);
+      return waitingIn(backlog, isOff).files + unlisted.reduce((count) => count + 1, 0);
+    },
   });
+  const noteBacklog = (state: BacklogState & { readonly sequence: number }): void => {
+    backlog = state;
+    // What is left up to there is in collections whose full text is switched off.
+    for (const sequence of pending.keys()) {
+      if (sequence > state.sequence) break;
+      pending.delete(sequence);
+    }
+  };
+  const noteFile = (outcome: "indexed" | "failed", sequence: number): void => {
+    blobs.inc({ outcome });
+    const committedMs = pending.get(sequence);
+    pending.delete(sequence);
+    if (committedMs !== undefined && outcome === "indexed") lag.observe((nowMs() - committedMs) / 1_000);
+  };
   let setAside = 0;
   addReading(registry, {
     name: "archivestream_index_set_aside_files",
@@ -62,19 +85,10 @@ export function createFullTextMetrics(registry: Registry, nowMs: () => number): 
     },
     observe: (event) => {
       if (event.kind === "set-aside") setAside = event.blobs.length;
-      if (event.kind === "withdrawn") {
-        pending.delete(event.blob);
-        return;
-      }
-      if (event.kind === "unread") {
-        unread.inc();
-        return;
-      }
-      if (event.kind !== "indexed" && event.kind !== "failed") return;
-      blobs.inc({ outcome: event.kind });
-      const committedMs = pending.get(event.sequence);
-      pending.delete(event.sequence);
-      if (committedMs !== undefined && event.kind === "indexed") lag.observe((nowMs() - committedMs) / 1_000);
+      else if (event.kind === "backlog") noteBacklog(event);
+      else if (event.kind === "withdrawn") pending.delete(event.blob);
+      else if (event.kind === "unread") unread.inc();
+      else if (event.kind === "indexed" || event.kind === "failed") noteFile(event.kind, event.sequence);
     },
     restarted: () => restarts.inc(),
   };

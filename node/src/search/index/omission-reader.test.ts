@@ -28,7 +28,7 @@ test("a rule that hides the address of a form also hides its response, and the r
   using database = openWriter(file);
   const writer = new IndexWriter(database);
   const form = entryOf("https://a.example/?z=1", "example,a)/?__wb_method=post&z=1");
-  writer.add(BLOB, [form], writer.cursor);
+  writer.add(BLOB, [form]);
   const revisit = { blob: BLOB, timestamp: form.timestamp, original: { ...form, blob: BLOB } };
   writer.addBorrowed(revisit, entryOf("https://b.example/", "example,b)/"));
   writer.flush();
@@ -42,10 +42,10 @@ test("a visible capture is found behind many hidden ones, and follows changes of
   using database = openWriter(file);
   const writer = new IndexWriter(database);
   const hidden = Array.from({ length: 80 }, (_none, n) => entryOf(`https://a.example/${n}`, `example,a)/${n}`));
-  writer.commit(BLOB, hidden, writer.cursor);
+  writer.commit(BLOB, hidden);
   const reader = new OmissionReader(file);
   expect(await isAffected(reader, ["example,a)/"])).toBe(false);
-  writer.commit(BLOB, [entryOf("https://b.example/", "example,b)/", "20200101000000")], writer.cursor);
+  writer.commit(BLOB, [entryOf("https://b.example/", "example,b)/", "20200101000000")]);
   reader.changed();
   expect(await isAffected(reader, ["example,a)/"])).toBe(true);
   expect(await isAffected(reader, ["example,a)/"], "20191231000000")).toBe(false);
@@ -65,13 +65,13 @@ test("a capture counts from the second in which its embargo ends, and so does a 
   using database = openWriter(file);
   const writer = new IndexWriter(database);
   const at = (name: string, time: string) => entryOf(`https://${name}.example/`, `example,${name})/`, time);
-  writer.commit(BLOB, [at("a", "20200101010000"), at("b", "20200101130000"), at("c", "20200101120000")], writer.cursor);
+  writer.commit(BLOB, [at("a", "20200101010000"), at("b", "20200101130000"), at("c", "20200101120000")]);
   const reader = new OmissionReader(file);
   const isAffectedAt = (cutoff: string) => isAffected(reader, ["example,a)/"], cutoff);
   expect(await isAffectedAt("20200101115959")).toBe(false);
   expect(await isAffectedAt("20200101120000")).toBe(true);
   expect(await isAffectedAt("20200101110000")).toBe(false);
-  writer.commit(BLOB, [at("b", "20190101000000")], writer.cursor);
+  writer.commit(BLOB, [at("b", "20190101000000")]);
   reader.changed();
   expect(await isAffectedAt("20200101110000")).toBe(true);
 });
@@ -81,7 +81,7 @@ test("hidden omissions do not name a collection, however many they are and altho
   const file = join(dir.path, "fulltext.db");
   using database = openWriter(file);
   const writer = new IndexWriter(database);
-  writer.commit(BLOB, [entryOf("https://a.example/", "example,a)/")], writer.cursor);
+  writer.commit(BLOB, [entryOf("https://a.example/", "example,a)/")]);
   // Copies of the document, without captures.
   database.exec(`WITH RECURSIVE copies(n) AS (SELECT 2 UNION ALL SELECT n + 1 FROM copies WHERE n < 20000)
     INSERT INTO docs(page, digest, url, host, mime, title, title_words, length, depth, first, last, simhash_a, simhash_b,
@@ -89,7 +89,7 @@ test("hidden omissions do not name a collection, however many they are and altho
     INSERT OR IGNORE INTO omissions(doc, collection, reason, retries) SELECT id, 'web', 'encrypted', 0 FROM docs`);
   const reader = new OmissionReader(file);
   const first = isAffected(reader, ["example,a)/"]);
-  writer.commit(BLOB, [entryOf("https://a.example/", "example,a)/", "20100101000000")], writer.cursor);
+  writer.commit(BLOB, [entryOf("https://a.example/", "example,a)/", "20100101000000")]);
   reader.changed();
   expect(await first).toBe(false);
 });
@@ -101,10 +101,10 @@ test("a new capture that is hidden too does not make a search repeat the scan", 
   const writer = new IndexWriter(database);
   const at = (n: number, time: string) => entryOf(`https://a.example/${n}`, `example,a)/${n}`, time);
   const hidden = Array.from({ length: 80 }, (_none, n) => at(n, "20220101000000"));
-  writer.commit(BLOB, hidden, writer.cursor);
+  writer.commit(BLOB, hidden);
   const reader = new OmissionReader(file);
   expect(await isAffected(reader, [], "20200101000000")).toBe(false);
-  writer.commit(BLOB, [at(0, "20210101000000")], writer.cursor);
+  writer.commit(BLOB, [at(0, "20210101000000")]);
   reader.changed();
   // A scan of several batches yields between them.
   expect(await Promise.race([setImmediate("scanning"), isAffected(reader, [], "20200101000000")])).toBe(false);

@@ -12,6 +12,8 @@ import { isIndexFile, type SourceBlob, type SourceCapture } from "./source.ts";
 const MAX_BYTES = 12 * 1024 ** 2;
 /** The queue fills gradually, so that commits and withdrawals do not wait for it. */
 const READS_PER_TURN = 4;
+/** Passing the captures that are committed can take hours, so the caller gets a break after this many. */
+const SKIPS_PER_BREAK = 64;
 
 interface ReadAheadDeps extends Pick<CommitDeps, "source" | "writer"> {
   readonly pages: PagePool;
@@ -38,6 +40,7 @@ interface QueuedCapture {
 
 type Queued =
   | QueuedCapture
+  | { readonly kind: "break" }
   | { readonly kind: "end"; readonly next: SourceBlob | undefined }
   | { readonly kind: "error"; readonly error: unknown };
 
@@ -57,8 +60,8 @@ export class ReadAhead implements AsyncDisposable {
     this.#deps = deps;
   }
 
-  /** Each capture must be added to the index before the next is requested. */
-  async *captures(reading: BlobReading, signal: AbortSignal): AsyncGenerator<ReadCapture, void> {
+  /** Each capture must be added to the index before the next is requested. `undefined` offers a break. */
+  async *captures(reading: BlobReading, signal: AbortSignal): AsyncGenerator<ReadCapture | undefined, void> {
     const { blob, skip, isRenewed } = reading;
     // After a withdrawal, the queue may have captures of a blob that is gone.
     const isQueued = this.#next === blob && skip === 0 && this.#withdrawn === this.#deps.writer.withdrawn;
@@ -72,6 +75,10 @@ export class ReadAhead implements AsyncDisposable {
         this.#next = item.next;
         return;
       }
+      if (item.kind === "break") {
+        yield undefined;
+        continue;
+      }
       if (item.isKnown && !this.#holds(blob, item.read.capture, isRenewed)) {
         // Its text was withdrawn meanwhile, so its payload is needed after all.
         await this.#open({ ...reading, skip: ordinal }, signal);
@@ -83,7 +90,8 @@ export class ReadAhead implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#deps.pages.recall();
+    // The batches may be those of a blob that this one has interrupted.
+    if (this.#queue.length > 0) this.#deps.pages.recall();
     this.#keys.clear();
     this.#bytes = 0;
     this.#next = undefined;
@@ -118,17 +126,19 @@ export class ReadAhead implements AsyncDisposable {
 
   async *#readBlobs(reading: BlobReading, signal: AbortSignal): AsyncGenerator<Queued, void> {
     const blobs = [reading.blob, ...reading.following()];
+    let { skip } = reading;
     for (const [index, blob] of blobs.entries()) {
-      let skip = index === 0 ? reading.skip : 0;
       try {
         for await (const capture of this.#deps.source.captures(blob, signal)) {
           signal.throwIfAborted();
           if (skip-- <= 0) yield await this.#read(blob, capture, reading.isRenewed);
+          else if (skip % SKIPS_PER_BREAK === 0) yield { kind: "break" };
         }
       } catch (error) {
         yield { kind: "error", error };
         return;
       }
+      skip = 0;
       yield { kind: "end", next: blobs[index + 1] };
     }
   }

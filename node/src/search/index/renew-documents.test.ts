@@ -119,11 +119,7 @@ test("after an upgrade, a ledger exports the documents with revisits again", { t
   const revisit = { timestamp: "20200101000000", bringsText: false, document: undefined };
   {
     using former = open();
-    former.writer.add(
-      blob,
-      [...entries, ...entries.slice(1).map((entry) => ({ ...entry, ...revisit }))],
-      former.writer.cursor,
-    );
+    former.writer.add(blob, [...entries, ...entries.slice(1).map((entry) => ({ ...entry, ...revisit }))]);
     former.writer.flush();
     former.acknowledge([...former.changes(10)]);
   }
@@ -186,7 +182,7 @@ test("a document that was replaced keeps its number in OpenSearch", async () => 
   using ledger = new Ledger(join(dir.path, "ledger.db"), "source", { encode: exportedContent, onFlush: () => {} });
   const { writer } = ledger;
   const blob = { sequence: 1, hash: "a".repeat(64), collection: "web" };
-  for (const body of ["fern", "fern and moss"]) writer.commit(blob, [entryOf("a", body)], writer.cursor);
+  for (const body of ["fern", "fern and moss"]) writer.commit(blob, [entryOf("a", body)]);
   const lines = [...ledger.changes(10)].flatMap((change) => bulkLines(change).toString().trim().split("\n"));
   expect(lines.map((line) => JSON.parse(line) as unknown)).toMatchObject([
     { delete: { _id: "1" } },
@@ -203,7 +199,7 @@ test("a text that got too little time is read again a few times, and replaced if
   const add = (body: string, omission?: "too-slow") => {
     const text = { title: "", headings: "", body, declaredLanguage: undefined, omission };
     const document = makeDocument({ url: "https://a.example/", mime: "text/html" }, text);
-    writer.commit(blob, [{ ...key, document }], writer.cursor);
+    writer.commit(blob, [{ ...key, document }]);
     return database.prepare("SELECT length, reason FROM docs LEFT JOIN omissions ON doc = id").all();
   };
   const claimAfter = (days: number) => writer.omissions.claim(Date.now() + days * DAY_MS);
@@ -244,7 +240,7 @@ test.each([
   using database = openWriter(":memory:");
   const { deps, hooks } = await beforeRenewal(database);
   const blob = { sequence: 1, hash: "1".repeat(64), collection: "web" };
-  for (const body of ["a", "a b", "a b c"]) deps.writer.commit(blob, [entryOf("a", body)], deps.writer.cursor);
+  for (const body of ["a", "a b", "a b c"]) deps.writer.commit(blob, [entryOf("a", body)]);
   database.exec(`UPDATE docs SET rev = ${rev}`);
   let read = 0;
   hooks.read = (sequence) => {
@@ -268,7 +264,7 @@ test("further attempts purge after the last file, not after each", async () => {
   const { writer } = deps;
   writer.renewal.end();
   for (const blob of await deps.source.blobsAfter(0, 2))
-    for (const body of ["a", "a b"]) writer.commit(blob, [entryOf(`s${blob.sequence}`, body)], writer.cursor);
+    for (const body of ["a", "a b"]) writer.commit(blob, [entryOf(`s${blob.sequence}`, body)]);
   database.exec("UPDATE omissions SET due_ms = 0");
   const unpurged = () => database.prepare("SELECT sum(in_postings) AS n FROM removed_docs").get()?.["n"];
   const before: unknown[] = [];

@@ -5,20 +5,11 @@
  */
 import { setImmediate } from "node:timers/promises";
 import { messageOf } from "../../contract/coded-error.ts";
-import { CommitSchedule, commit, reportFailure, reportSkipped } from "./commits.ts";
-import {
-  afterBlob,
-  type FollowDeps,
-  followBlobs,
-  indexSkipped,
-  pauseAfter,
-  refuseAfterCrashes,
-  retryFailed,
-  retryMarker,
-  unavailableSource,
-} from "./follow-blobs.ts";
-import { indexBlob, resolveDueRevisits } from "./index-blob.ts";
-import { isDatabaseError } from "./schema.ts";
+import { CommitSchedule, commit, reportFailure } from "./commits.ts";
+import { type AwaySources, crashReason, pauseAfter, retryMarker, unavailableSource } from "./failed-blobs.ts";
+import { afterBlob, type FollowDeps, followBlobs, givingWay, type Interruptible, readAgain } from "./follow-blobs.ts";
+import { resolveDueRevisits } from "./index-blob.ts";
+import { blobAt } from "./source.ts";
 import { salvageDocuments, upgradeFromStoredTexts } from "./upgrade-documents.ts";
 
 /** Their new texts usually arrive in the transaction that removes the old ones. */
@@ -29,7 +20,7 @@ export async function renewDocuments(deps: FollowDeps, signal: AbortSignal): Pro
   const { renewal } = writer;
   if (renewal.isDone) return;
   post({ kind: "renewing", files: Math.max(1, renewal.filesLeft) });
-  const away = new Set<string | undefined>();
+  const away: AwaySources = new Set();
   for (let sequence = renewal.next(); sequence !== undefined; sequence = renewal.next()) {
     const failure = await renewFile(deps, sequence, signal);
     if (signal.aborted) return void renewal.countAttempt(-1);
@@ -47,16 +38,17 @@ export async function renewDocuments(deps: FollowDeps, signal: AbortSignal): Pro
 /** Reads a file only if the stored texts are not enough. @returns why the file was set aside */
 async function renewFile(deps: FollowDeps, sequence: number, signal: AbortSignal): Promise<unknown> {
   const { renewal, stemOnly } = deps.writer;
-  const crashes = renewal.countAttempt(1) - 1;
-  await upgradeFromStoredTexts(deps, sequence, signal);
+  const countAttempt = (step: 1 | -1): number => renewal.countAttempt(step);
+  const crashes = countAttempt(1) - 1;
+  await upgradeFromStoredTexts(deps, sequence, givingWay(deps, signal, { countAttempt }), signal);
   const isOutdated = stemOnly.hasPayloadIn(sequence) || renewal.isFileOutdated(sequence);
-  return isOutdated && !signal.aborted ? renewBlob(deps, sequence, crashes, signal) : setImmediate();
+  return isOutdated && !signal.aborted ? renewBlob(deps, sequence, { crashes, countAttempt }, signal) : setImmediate();
 }
 
 /** Renews borrowed texts, and then the documents without written forms that are left. @returns false if it was interrupted */
 async function renewRest(deps: FollowDeps, signal: AbortSignal): Promise<boolean> {
   while (deps.writer.dropOutdatedBorrowers(BORROWERS_PER_STEP)) {
-    await resolveDueRevisits(deps, new CommitSchedule(deps.nowMs), signal);
+    await resolveDueRevisits(deps, { pace: new CommitSchedule(deps.nowMs), giveWay: givingWay(deps, signal) }, signal);
     commit(deps);
     if (!(await yieldToNewFiles(deps, signal))) return false;
   }
@@ -84,7 +76,7 @@ export async function retryOmissions(deps: FollowDeps, signal: AbortSignal): Pro
   let sequence = claim();
   if (sequence === undefined) return;
   for (; sequence !== undefined; sequence = claim()) {
-    await renewBlob(deps, sequence, 0, signal);
+    await renewBlob(deps, sequence, { crashes: 0 }, signal);
     await purgeIfDue(deps, signal);
     await yieldToNewFiles(deps, signal);
   }
@@ -100,8 +92,6 @@ export async function retryOmissions(deps: FollowDeps, signal: AbortSignal): Pro
 async function yieldToNewFiles(deps: FollowDeps, signal: AbortSignal): Promise<boolean> {
   await afterBlob(deps, signal);
   await followBlobs(deps, signal);
-  await indexSkipped(deps, signal);
-  await retryFailed(deps, signal);
   return !signal.aborted;
 }
 
@@ -129,33 +119,29 @@ async function inSteps(step: () => boolean, deps: FollowDeps, signal: AbortSigna
   return false;
 }
 
-/**
- * @param crashes - earlier attempts that did not end
- * @returns why the file was set aside
- */
-async function renewBlob(deps: FollowDeps, sequence: number, crashes: number, signal: AbortSignal): Promise<unknown> {
-  const { writer, source, nowMs } = deps;
-  const [blob] = await source.blobsAfter(sequence - 1, 1);
-  if (blob?.sequence !== sequence) return undefined;
-  if (deps.isOff?.(blob.collection)) {
-    writer.skipped.add(blob);
-    reportSkipped(deps);
-    return undefined;
-  }
-  const { cursor } = writer;
-  const cursors = { skip: 0, inside: () => cursor, behind: cursor, isRenewed: true };
-  try {
-    refuseAfterCrashes(deps, crashes);
-    await indexBlob(deps, { blob, pace: new CommitSchedule(nowMs) }, cursors, signal);
-  } catch (error) {
-    if (isDatabaseError(error)) throw error;
-    commit(deps);
-    if (signal.aborted) return undefined;
-    // Its documents stay unchanged until a retry succeeds.
-    writer.failSkipped(blob, messageOf(error), retryMarker(deps, error));
-    reportFailure(deps, blob.sequence);
-    return error;
-  }
-  commit(deps);
-  return undefined;
+interface Attempts extends Pick<Interruptible, "countAttempt"> {
+  /** Earlier attempts that did not end. */
+  readonly crashes: number;
+}
+
+/** @returns why the file was set aside */
+async function renewBlob(
+  deps: FollowDeps,
+  sequence: number,
+  attempts: Attempts,
+  signal: AbortSignal,
+): Promise<unknown> {
+  const blob = await blobAt(deps.source, sequence);
+  if (blob === undefined) return undefined;
+  const giveWay = givingWay(deps, signal, { ...attempts, size: blob.size });
+  const refusal = crashReason(deps, attempts.crashes);
+  const failure =
+    refusal === undefined
+      ? await readAgain(deps, { blob, pace: new CommitSchedule(deps.nowMs), giveWay }, signal)
+      : { error: new Error(refusal) };
+  if (failure === undefined || signal.aborted) return undefined;
+  // Its documents stay unchanged until a retry succeeds.
+  deps.writer.fail(blob, messageOf(failure.error), retryMarker(deps, failure.error));
+  reportFailure(deps, blob.sequence);
+  return failure.error;
 }

@@ -8,7 +8,7 @@ import { messageOf } from "../../contract/coded-error.ts";
 import { DAY_MS } from "../../contract/time-units.ts";
 import { isStall } from "../../platform/threads/errors.ts";
 import type { DueRevisit, ResolvedRevisit } from "./borrowed-texts.ts";
-import { type CommitDeps, type CommitSchedule, commit, removeWithdrawn } from "./commits.ts";
+import { type CommitDeps, type CommitSchedule, commitIfDue, removeWithdrawn } from "./commits.ts";
 import type { BatchDeps } from "./index-batch.ts";
 import type { WritableEntry } from "./index-writer.ts";
 import { loadExtraction } from "./load-extraction.ts";
@@ -24,10 +24,17 @@ const REVISITS_PER_YIELD = 16;
 /** Limits for the originals that are read before the first of them is added, so that other threads can prepare them. */
 const GROUP = { revisits: 256, bytes: 4 * 1024 ** 2, ms: 500 };
 
-export interface RevisitDeps extends CommitDeps {
+export interface RevisitWork {
+  readonly pace: CommitSchedule;
+  /** See `Work`. */
+  readonly giveWay: () => Promise<void>;
+  /** A blob that interrupts other work. After its own revisits, only a few others are resolved. */
+  readonly urgentBlob?: number | undefined;
+}
+
+export interface RevisitDeps extends CommitDeps, RevisitWork {
   /** How the captures of a blob are read. */
   readonly extractionOf: (blob: SourceBlob) => BatchDeps;
-  readonly pace: CommitSchedule;
   readonly pages: PagePool;
 }
 
@@ -38,36 +45,47 @@ interface ReadRevisit {
   readonly read: ReadCapture | undefined;
 }
 
-/**
- * Resolves all revisits that are due. The caller commits.
- *
- * @returns the sequences of the blobs that were withdrawn meanwhile
- */
-export async function resolveRevisits(deps: RevisitDeps, signal: AbortSignal): Promise<ReadonlySet<number>> {
-  const withdrawn = new Set<number>();
+/** Resolves the revisits that are due. The caller commits. */
+export async function resolveRevisits(deps: RevisitDeps, signal: AbortSignal): Promise<void> {
   await using _originals = { [Symbol.asyncDispose]: async () => deps.source.release?.() };
-  for (let count = 0; !signal.aborted && deps.writer.revisits.nextDue(Date.now()) !== undefined; ) {
-    const group = await readGroup(deps, signal);
-    for (const one of group) await addRevisit(deps, one, signal);
-    if (deps.pace.isDue(deps.writer.pendingBytes)) {
-      commit(deps);
-      deps.pace.next();
-    }
-    count += group.length;
-    if (count < REVISITS_PER_YIELD) continue;
-    count = 0;
-    await setImmediate();
-    for (const blob of await removeWithdrawn(deps, signal)) withdrawn.add(blob);
-  }
-  return withdrawn;
+  const { urgentBlob } = deps;
+  if (urgentBlob === undefined) return resolveUpTo(deps, Number.POSITIVE_INFINITY, undefined, signal);
+  await resolveUpTo(deps, Number.POSITIVE_INFINITY, urgentBlob, signal);
+  await resolveUpTo(deps, GROUP.revisits, undefined, signal);
 }
 
-async function readGroup(deps: RevisitDeps, signal: AbortSignal): Promise<readonly ReadRevisit[]> {
+/** @param blob - leaves out the revisits of other blobs */
+async function resolveUpTo(
+  deps: RevisitDeps,
+  most: number,
+  blob: number | undefined,
+  signal: AbortSignal,
+): Promise<void> {
+  for (let [count, yielded] = [0, 0]; count < most && !signal.aborted; ) {
+    const group = await readGroup(deps, blob, signal);
+    if (group.length === 0) return;
+    for (const one of group) await addRevisit(deps, one, signal);
+    commitIfDue(deps, deps.pace);
+    count += group.length;
+    if (count < yielded + REVISITS_PER_YIELD) continue;
+    yielded = count;
+    await setImmediate();
+    await removeWithdrawn(deps, signal);
+    await deps.giveWay();
+  }
+}
+
+async function readGroup(
+  deps: RevisitDeps,
+  blob: number | undefined,
+  signal: AbortSignal,
+): Promise<readonly ReadRevisit[]> {
   const { revisits } = deps.writer;
   const group: ReadRevisit[] = [];
   const endMs = performance.now() + GROUP.ms;
+  const limit = deps.pages.extraThreads > 0 ? GROUP.revisits : 1;
   let bytes = 0;
-  for (const revisit of revisits.due(Date.now(), deps.pages.extraThreads > 0 ? GROUP.revisits : 1)) {
+  for (const revisit of revisits.due(Date.now(), limit, blob)) {
     const resolved = revisits.resolve(revisit);
     const read =
       resolved &&

@@ -18,7 +18,7 @@ const DAMAGE_CODES = new Set([11, 26]);
 
 const TABLES = `
 CREATE TABLE meta(key TEXT PRIMARY KEY, value TEXT NOT NULL) WITHOUT ROWID;
--- 'attempts': threads that started at this position; more than a few mean that the capture here crashes them.
+-- 'sequence': the files up to here are indexed, set aside, or in the backlog. Only earlier versions use the next two columns.
 -- 'withdrawn': the last withdrawal whose text has been removed.
 CREATE TABLE cursor(id INTEGER PRIMARY KEY CHECK (id = 1), sequence INTEGER NOT NULL, ordinal INTEGER NOT NULL,
   attempts INTEGER NOT NULL, withdrawn INTEGER NOT NULL);
@@ -125,6 +125,23 @@ ALTER TABLE sightings ADD COLUMN digest BLOB;
 const DIGEST_HINTS = `
 -- The CRC-32 of each digest in the sightings of a page, for pages with many captures (sightings.ts).
 CREATE TABLE IF NOT EXISTS digest_hints(page INTEGER NOT NULL, hint INTEGER NOT NULL, PRIMARY KEY(page, hint)) WITHOUT ROWID;
+`;
+
+const BACKLOG = `
+-- Files that wait (backlog.ts). 'created': the date of the first record. 'ordinal': captures that are committed. 'attempts':
+-- threads that started at that position; more than a few mean that the capture there crashes them.
+CREATE TABLE backlog(blob INTEGER PRIMARY KEY, collection TEXT NOT NULL, size INTEGER NOT NULL DEFAULT 0,
+  captures INTEGER NOT NULL DEFAULT 0, created INTEGER NOT NULL DEFAULT 0, from_source INTEGER NOT NULL DEFAULT 0,
+  ordinal INTEGER NOT NULL DEFAULT 0, attempts INTEGER NOT NULL DEFAULT 0, renews INTEGER NOT NULL DEFAULT 0);
+CREATE INDEX backlog_by_collection ON backlog(collection);
+CREATE INDEX backlog_begun ON backlog(blob) WHERE (ordinal > 0 OR attempts > 0);
+-- Earlier versions kept the files whose full text was switched off in this table. A file in whose middle they stopped is
+-- beyond the cursor, and is read again from its start.
+CREATE TABLE IF NOT EXISTS skipped(blob INTEGER PRIMARY KEY, collection TEXT NOT NULL);
+INSERT INTO backlog(blob, collection, captures, renews)
+  SELECT blob, collection, -1, blob IN (SELECT blob FROM blob_stats) FROM skipped;
+DROP TABLE skipped;
+UPDATE cursor SET ordinal = 0, attempts = 0;
 `;
 
 /** Ids in one block of attributes. It is part of the stored format. */
@@ -293,11 +310,14 @@ function migrate(database: DatabaseSync, version: string | undefined): void {
     hasAttributeBlocks(database) ? "" : ATTRIBUTE_BLOCKS,
     hasSightingDigests(database) ? "" : SIGHTING_DIGESTS,
     DIGEST_HINTS,
+    hasTable(database, "backlog") ? "" : BACKLOG,
     version === VERSION_7 && hasTable(database, "export") ? EXPORT_REVISITS : "",
     version === VERSION ? "" : NOTE_STEM_ONLY_DOCS,
   ];
   database.exec(`BEGIN; ${steps.join(";")}; INSERT OR REPLACE INTO meta VALUES ('version', '${VERSION}'); COMMIT`);
 }
+
+const ADDED_IN_9 = ["digest_hints", "backlog"];
 
 function openCurrent(file: string): Opened {
   const database = new DatabaseSync(file);
@@ -305,7 +325,7 @@ function openCurrent(file: string): Opened {
     configure(database, true);
     const version = versionOf(database);
     const additions = [hasOmissions, hasArrivals, hasClasses, hasReaders, hasAttributeBlocks, hasSightingDigests];
-    const isComplete = additions.every((has) => has(database)) && hasTable(database, "digest_hints");
+    const isComplete = additions.every((has) => has(database)) && ADDED_IN_9.every((name) => hasTable(database, name));
     if (version === VERSION && isComplete) return database;
     if (version === VERSION || version === VERSION_8 || version === VERSION_7 || version === undefined) {
       migrate(database, version);

@@ -9,7 +9,11 @@ export interface SourceBlob {
   readonly hash: string;
   readonly collection: string;
   /** An index file is indexed under the hash of its original, which peers know. */
-  readonly origin?: { readonly original?: string } | undefined;
+  readonly origin?: { readonly kind?: string; readonly original?: string } | undefined;
+  /** These three only decide when its turn comes, and how long the backlog is estimated to take. */
+  readonly size?: number;
+  readonly captureCount?: number;
+  readonly createdSeconds?: number | undefined;
 }
 
 /** It may replace an index file that had no text for the same payload. */
@@ -109,6 +113,27 @@ export interface IndexSource {
   /** Withdrawals after a sequence number, ascending. Once one is listed here, the other methods leave out its blob. */
   readonly withdrawnAfter: (sequence: number, limit: number) => Promise<readonly WithdrawnBlob[]>;
   readonly close: () => Promise<void>;
+}
+
+/** `undefined` if it was withdrawn. */
+export async function blobAt(source: IndexSource, sequence: number): Promise<SourceBlob | undefined> {
+  const [blob] = await source.blobsAfter(sequence - 1, 1);
+  return blob?.sequence === sequence ? blob : undefined;
+}
+
+/** By sequence number. Blobs that follow each other take one call. */
+export async function blobsAt(
+  source: IndexSource,
+  sequences: readonly number[],
+): Promise<ReadonlyMap<number, SourceBlob>> {
+  const following = await source.blobsAfter(Math.min(...sequences) - 1, sequences.length);
+  const known = new Map(following.map((blob) => [blob.sequence, blob]));
+  const blobs = new Map<number, SourceBlob>();
+  for (const sequence of sequences) {
+    const blob = known.get(sequence) ?? (await blobAt(source, sequence));
+    if (blob !== undefined) blobs.set(sequence, blob);
+  }
+  return blobs;
 }
 
 /** The function that a source module exports as `openIndexSource`; `options` came through `workerData`. */

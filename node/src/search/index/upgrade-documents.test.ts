@@ -12,7 +12,7 @@ import { type DocumentText, unreadText } from "../documents/document-text.ts";
 import { DEFAULT_CAPS } from "../text/extraction-caps.ts";
 import { extractText, pageOfDocument } from "../text/text-extractor.ts";
 import { makeDocument } from "./document.ts";
-import { type FollowDeps, followBlobs, retryFailed } from "./follow-blobs.ts";
+import { type FollowDeps, followBlobs } from "./follow-blobs.ts";
 import { IndexWriter } from "./index-writer.ts";
 import { packPassage } from "./passages.ts";
 import { releasedChecksum } from "./released-checksum.ts";
@@ -203,7 +203,7 @@ test("an unreadable file does not hold up the upgrade, and is read when it is ba
   expect([deps.writer.renewal.isDone, stemOnlyIn(deps.database)]).toEqual([true, []]);
   expect(contentsOf(deps.database)).not.toEqual(archive.indexed);
   archive.hooks.open = () => {};
-  await retryFailed({ ...deps, nowMs: () => DAY_MS }, NEVER);
+  await followBlobs({ ...deps, nowMs: () => DAY_MS }, NEVER);
   expect(contentsOf(deps.database)).toEqual(archive.indexed);
 });
 

@@ -1,7 +1,7 @@
 /** The steps of a renewal that give the documents of earlier versions their written forms from stored texts. */
-import { CommitSchedule, commit } from "./commits.ts";
+import { CommitSchedule, commit, commitIfDue } from "./commits.ts";
 import type { IndexDocument } from "./document.ts";
-import { afterBlob, type FollowDeps } from "./follow-blobs.ts";
+import { afterBlob, type FollowDeps, givingWay } from "./follow-blobs.ts";
 import type { StoredRow } from "./stored-texts.ts";
 
 /** After this many documents, yield to commands and the heartbeat, and check for withdrawals. */
@@ -11,7 +11,12 @@ const DOCUMENTS_PER_YIELD = 16;
 const loadStoredTexts = () => import("./stored-texts.ts");
 
 /** Replaces the documents of a file for which the stored text gives the same result as the payload. */
-export async function upgradeFromStoredTexts(deps: FollowDeps, blob: number, signal: AbortSignal): Promise<void> {
+export async function upgradeFromStoredTexts(
+  deps: FollowDeps,
+  blob: number,
+  giveWay: () => Promise<void>,
+  signal: AbortSignal,
+): Promise<void> {
   const { stemOnly } = deps.writer;
   // The checksums of a ledger are of another encoding, and its texts are in OpenSearch.
   const docs = deps.exportedWords === undefined ? stemOnly.ofFile(blob) : [];
@@ -19,7 +24,7 @@ export async function upgradeFromStoredTexts(deps: FollowDeps, blob: number, sig
   const { mayBeProven, provenDocument } = await loadStoredTexts();
   const documentOf = (row: StoredRow) =>
     mayBeProven(row) ? provenDocument(row, stemOnly.passages(row.doc)) : undefined;
-  await replaceEach(deps, docs, documentOf, signal);
+  await replaceEach(deps, docs, { documentOf, giveWay }, signal);
 }
 
 /**
@@ -48,27 +53,33 @@ export async function salvageDocuments(
     stemOnly.markOutdated(row.doc);
     return salvagedDocument(row, stored);
   };
-  await replaceEach(deps, group, documentOf, signal);
+  await replaceEach(deps, group, { documentOf, giveWay: givingWay(deps, signal) }, signal);
   return group.at(-1);
+}
+
+interface Replacing {
+  readonly documentOf: (row: StoredRow) => IndexDocument | undefined;
+  readonly giveWay: () => Promise<void>;
 }
 
 async function replaceEach(
   deps: FollowDeps,
   docs: readonly number[],
-  documentOf: (row: StoredRow) => IndexDocument | undefined,
+  { documentOf, giveWay }: Replacing,
   signal: AbortSignal,
 ): Promise<void> {
   const { writer } = deps;
   const pace = new CommitSchedule(deps.nowMs);
   for (const [at, doc] of docs.entries()) {
-    if (at % DOCUMENTS_PER_YIELD === DOCUMENTS_PER_YIELD - 1) await afterBlob(deps, signal);
+    if (at % DOCUMENTS_PER_YIELD === DOCUMENTS_PER_YIELD - 1) {
+      await afterBlob(deps, signal);
+      await giveWay();
+    }
     if (signal.aborted) break;
     const row = writer.stemOnly.row(doc);
     const document = row && documentOf(row);
     if (document !== undefined) writer.replace(doc, document);
-    if (!pace.isDue(writer.pendingBytes)) continue;
-    commit(deps);
-    pace.next();
+    commitIfDue(deps, pace);
   }
   commit(deps);
 }

@@ -10,6 +10,7 @@ import type { Report } from "../../platform/lifecycle/node-state.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { background } from "../../platform/scheduling/background.ts";
 import { type FullTextEngine, type Indexing, Progress } from "../engine.ts";
+import { backlogAfter } from "../index/backlog-state.ts";
 import type { ExportOptions, ExportState } from "../index/indexer.ts";
 import { removeDatabase } from "../index/schema.ts";
 import { Availability } from "./availability.ts";
@@ -84,7 +85,7 @@ export class OpenSearchEngine {
       allSetAside: () => this.#serving?.allSetAside() ?? [],
       omitted: () => this.#serving?.omitted(),
       isRenewing: () => this.#indexers.some((indexing) => indexing.isRenewing()),
-      isSkipped: (file) => this.#serving?.isSkipped(file) === true,
+      backlog: () => this.#serving?.backlog() ?? backlogAfter(this.#lastSequence.sequence),
       gapsUpTo: (sequence) => this.#gapsUpTo(sequence),
       searchable: async (sequence, signal) => this.#serving?.searchable(sequence, signal),
       resume: () => {

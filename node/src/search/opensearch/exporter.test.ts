@@ -24,7 +24,7 @@ test("the indexer pauses while the outbox is full, and a withdrawal takes text o
   };
   const add = (sequence: number): void => {
     const entry = pageEntry(`https://example.org/${sequence}`, { body: "" });
-    ledger.writer.commit({ sequence, hash: String(sequence), collection: "web" }, [entry], { sequence, ordinal: 0 });
+    ledger.writer.commit({ sequence, hash: String(sequence), collection: "web" }, [entry]);
   };
   add(1);
   expect(await hasRoom()).toBe(true);

@@ -39,12 +39,13 @@ export interface ExporterDeps {
 /** An event of the indexer that is true once OpenSearch shows this revision. */
 interface HeldEvent {
   readonly rev: number;
-  readonly event: IndexerEvent & { readonly kind: "ready" | "indexed" | "failed" | "withdrawn" };
+  readonly event: IndexerEvent & { readonly kind: "ready" | "backlog" | "indexed" | "failed" | "withdrawn" };
 }
 
 export class Exporter {
   readonly #deps: ExporterDeps;
   #held: HeldEvent[] = [];
+  #hasPostedBacklog = false;
   #phase: ExportState["phase"] = "Copying";
   #writeFault: Fault | undefined;
   #verifyFault: Fault | undefined;
@@ -69,7 +70,14 @@ export class Exporter {
     const { ledger, post } = this.#deps;
     // The node starts without waiting for OpenSearch.
     if (event.kind === "ready") post({ kind: "ready", ...ledger.published });
-    if (event.kind === "ready" || event.kind === "indexed" || event.kind === "failed" || event.kind === "withdrawn") {
+    if (event.kind === "backlog" && !this.#hasPostedBacklog) {
+      // The ledger may have later files that OpenSearch does not show yet.
+      const listed = Math.min(event.listed, ledger.published.sequence);
+      post({ ...event, listed, sequence: Math.min(event.sequence, listed) });
+      this.#hasPostedBacklog = true;
+    }
+    const { kind } = event;
+    if (kind === "ready" || kind === "backlog" || kind === "indexed" || kind === "failed" || kind === "withdrawn") {
       this.#held.push({ rev: ledger.committedRev, event });
       this.#wake.abort();
     } else post(event);
@@ -176,7 +184,7 @@ export class Exporter {
     let { sequence, withdrawn } = ledger.published;
     for (const { event } of due) {
       if (event.kind === "withdrawn") withdrawn = event.sequence;
-      else sequence = Math.max(sequence, event.sequence);
+      else if (event.kind === "backlog") sequence = event.sequence;
       if (event.kind === "ready") withdrawn = event.withdrawn;
     }
     ledger.published = { sequence, withdrawn };

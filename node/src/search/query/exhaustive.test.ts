@@ -219,7 +219,6 @@ test("totals, facets and the first ten hits are those of an exhaustive search", 
     writer.commit(
       blob,
       texts.map(({ entry }) => entry),
-      { sequence, ordinal: 0 },
     );
   };
   const compare = (seed: number): void => {

@@ -27,16 +27,12 @@ function entry(url: string, digest: string, timestamp: string, mime = "text/html
 test("counts a page once, by host and type of its newest text, and in the year of each text", async () => {
   await using dir = await tempDir("facets");
   const database = openWriter(`${dir.path}/fulltext.db`);
-  new IndexWriter(database).commit(
-    BLOB,
-    [
-      entry("https://a.example/1", "old", "20100101000000"),
-      entry("https://a.example/1", "new", "20150101000000"),
-      entry("https://a.example/2.pdf", "x", "20150101000000", "application/pdf"),
-      entry("https://b.example/3", "y", "20160101000000"),
-    ],
-    { sequence: 1, ordinal: 0 },
-  );
+  new IndexWriter(database).commit(BLOB, [
+    entry("https://a.example/1", "old", "20100101000000"),
+    entry("https://a.example/1", "new", "20150101000000"),
+    entry("https://a.example/2.pdf", "x", "20150101000000", "application/pdf"),
+    entry("https://b.example/3", "y", "20160101000000"),
+  ]);
   const columns = new DocColumns();
   columns.refresh(database);
   const visibility = new Visibility(database, columns, { scopes: [], from: undefined, to: undefined });

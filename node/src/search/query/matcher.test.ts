@@ -53,16 +53,12 @@ async function withPages<T>(ask: (matcher: Matcher) => T): Promise<T> {
   const page = entry(2, "page", weak);
   const pages = Array.from({ length: PAGES }, (_none, at) => ({ ...page, urlkey: `${page.urlkey}/${at}` }));
   const writer = openWriter(file);
-  new IndexWriter(writer).commit(
-    BLOB,
-    [
-      entry(0, "zebra zebra", "zebra ".repeat(50)),
-      entry(1, "zebra stripe", "zebra stripe ".repeat(20)),
-      ...pages,
-      entry(3, "codes", Array.from({ length: PREFIX_TERMS + 1 }, (_none, at) => `code${at}`).join(" ")),
-    ],
-    { sequence: 1, ordinal: 0 },
-  );
+  new IndexWriter(writer).commit(BLOB, [
+    entry(0, "zebra zebra", "zebra ".repeat(50)),
+    entry(1, "zebra stripe", "zebra stripe ".repeat(20)),
+    ...pages,
+    entry(3, "codes", Array.from({ length: PREFIX_TERMS + 1 }, (_none, at) => `code${at}`).join(" ")),
+  ]);
   const reader = openReader(file);
   try {
     return ask(new Matcher(reader, () => 0));
@@ -107,10 +103,7 @@ test("at the deadline, the best matches scored so far are returned and marked as
   const page = entry(1, "page", "zebra filler");
   const pages = Array.from({ length: MANY_PAGES }, (_none, at) => ({ ...page, urlkey: `${page.urlkey}/${at}` }));
   const strong = [entry(0, "zebra zebra", "zebra ".repeat(50)), entry(2, "zebra", "zebra ".repeat(20))];
-  new IndexWriter(writer).commit(BLOB, [...strong.slice(0, 1), ...pages, ...strong.slice(1)], {
-    sequence: 1,
-    ordinal: 0,
-  });
+  new IndexWriter(writer).commit(BLOB, [...strong.slice(0, 1), ...pages, ...strong.slice(1)]);
   using reader = openReader(file);
   /** @param looks - number of deadline checks after which the time is up */
   const ask = (looks: number) => {
@@ -160,7 +153,7 @@ test("the order does not depend on the size of a page of results, although pages
     const other = entry(at + 1, "", `zebra stripe word${at} other${at} more${at}`);
     return { ...other, document: { ...other.document, host: `${at}.example` } };
   });
-  new IndexWriter(writer).commit(BLOB, [...versions, ...others], { sequence: 1, ordinal: 0 });
+  new IndexWriter(writer).commit(BLOB, [...versions, ...others]);
   using reader = openReader(file);
   const matcher = new Matcher(reader, () => 0);
   const docsOf = (offset: number, limit: number) =>
@@ -175,11 +168,8 @@ test("suggestions do not reveal whether hidden pages contain a word", async () =
   const file = `${dir.path}/fulltext.db`;
   using writer = openWriter(file);
   const index = new IndexWriter(writer);
-  index.commit(BLOB, [entry(1, "open", "mountain")], { sequence: 1, ordinal: 0 });
-  index.commit({ ...BLOB, sequence: 2, collection: "closed" }, [entry(2, "hidden", "mountaim")], {
-    sequence: 2,
-    ordinal: 0,
-  });
+  index.commit(BLOB, [entry(1, "open", "mountain")]);
+  index.commit({ ...BLOB, sequence: 2, collection: "closed" }, [entry(2, "hidden", "mountaim")]);
   using reader = openReader(file);
   const matcher = new Matcher(reader, () => 0);
   for (const word of ["mountaim", "mountaik"]) {
@@ -193,7 +183,7 @@ test("a suggestion has the ending that was typed, whichever page has it", async 
   const file = `${dir.path}/fulltext.db`;
   using writer = openWriter(file);
   const pages = [entry(1, "first", "isolate"), entry(2, "second", "isolation")];
-  new IndexWriter(writer).commit(BLOB, pages, { sequence: 1, ordinal: 0 });
+  new IndexWriter(writer).commit(BLOB, pages);
   using reader = openReader(file);
   const found = new Matcher(reader, () => 0).match(query({ groups: words("isolatoin") }), FIRST, NO_DEADLINE_MS);
   expect(found.corrections).toEqual([{ word: "isolatoin", replacement: "isolation" }]);

@@ -38,7 +38,7 @@ test("a sentence keeps its long words when time is up, and is refused as a phras
   using database = openWriter(":memory:");
   const sentence = "it is one of the few okapis in a zoological garden";
   const entries = [entry(0, sentence), entry(1, "it is one of the few")];
-  new IndexWriter(database).commit({ sequence: 1, hash: "", collection: "web" }, entries, { sequence: 1, ordinal: 0 });
+  new IndexWriter(database).commit({ sequence: 1, hash: "", collection: "web" }, entries);
   const ask = (q: string, deadlineMs: number, budgetBytes?: number) => {
     const query = parseQuery(q, {}, [{ name: "web", cutoff: undefined }]);
     return new Matcher(database, () => 0, budgetBytes).match(query, { offset: 0, limit: 10 }, deadlineMs);
@@ -53,7 +53,7 @@ test("a sentence keeps its long words when time is up, and is refused as a phras
 test("removed documents whose words are not purged yet do not use up the time of a phrase", () => {
   using database = openWriter(":memory:");
   const entries = Array.from({ length: PAGES }, (_none, n) => entry(n, "grey heron"));
-  new IndexWriter(database).commit({ sequence: 1, hash: "", collection: "web" }, entries, { sequence: 1, ordinal: 0 });
+  new IndexWriter(database).commit({ sequence: 1, hash: "", collection: "web" }, entries);
   database.exec(`DELETE FROM docs WHERE id <> ${PAGES - 1}`);
   const query = parseQuery('"grey heron"', {}, [{ name: "web", cutoff: undefined }]);
   expect(new Matcher(database, () => 0).match(query, { offset: 0, limit: 10 }, -1).total).toBe(1);
@@ -80,7 +80,7 @@ test("the commonest words of a query that is too large are dropped and reported"
   using writer = openWriter(file);
   const entries = Array.from({ length: PAGES }, (_none, n) => entry(n));
   const index = new IndexWriter(writer);
-  index.commit({ sequence: 1, hash: "", collection: "web" }, entries, { sequence: 1, ordinal: 0 });
+  index.commit({ sequence: 1, hash: "", collection: "web" }, entries);
   using reader = openReader(file);
   const ask = (q: string, budgetBytes = BUDGET_BYTES, name = "web") => {
     const scopes = [{ name, cutoff: undefined }];
@@ -109,7 +109,7 @@ test("the commonest words of a query that is too large are dropped and reported"
 
   // Pages of another collection do not cut a prefix, but those that the caller may see do.
   const open = [entry(-1, `${common.join(" ")} okapi`), entry(-2, `${"filler ".repeat(200)} okapi common59x`)];
-  index.commit({ sequence: 2, hash: "", collection: "open" }, open, { sequence: 2, ordinal: 0 });
+  index.commit({ sequence: 2, hash: "", collection: "open" }, open);
   const unlimited = ask("okapi common*", 1e9, "open");
   expect(unlimited).toMatchObject({ total: 2, totalIsLowerBound: false, isPrefixCut: false });
   expect(ask("okapi common*", BUDGET_BYTES, "open")).toEqual(unlimited);

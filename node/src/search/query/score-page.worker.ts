@@ -42,7 +42,7 @@ export const main = await threadMain(() => {
       );
       if (entry?.document === undefined) return undefined;
       const database = openWriter(":memory:");
-      new IndexWriter(database).commit(BLOB, [entry], { sequence: BLOB.sequence, ordinal: 0 });
+      new IndexWriter(database).commit(BLOB, [entry]);
       const matcher = new Matcher(database, () => 0);
       const [hit] = matcher.candidates({ ...query, scopes: SCOPES }, RANGE, Number.POSITIVE_INFINITY).candidates;
       database.close();

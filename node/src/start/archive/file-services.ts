@@ -15,6 +15,7 @@ import type { BlobStore } from "../../archive/storage/blob-store.ts";
 import { StorageError } from "../../archive/storage/errors.ts";
 import type { FileEvents } from "../../archive/storage/file-events.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
+import { isWaiting } from "../../search/index/backlog-state.ts";
 import type { FullText } from "./full-text.ts";
 import { catalogFilesOf } from "./integrity.ts";
 
@@ -77,8 +78,7 @@ export function infoOf({ fullText, integrity }: FileEngines, blob: CatalogBlob):
   const setAside = fullText.setAside(sequence);
   if (setAside !== undefined)
     return { ...info, state: "captured", reason: `not all pages are searchable: ${setAside}` };
-  const isSearchable = sequence <= fullText.searchableUpTo() && !fullText.isSkipped(blob);
-  return { ...info, state: isSearchable ? "searchable" : "captured" };
+  return { ...info, state: isWaiting(fullText.backlog(), sequence) ? "captured" : "searchable" };
 }
 
 /** See `StoredFiles.sourceOf`. It does not look at the volume in an archive that never had such a source. */

@@ -66,12 +66,12 @@ export function createFullText(
   taggedKeys: NonNullable<LocalSearchDeps["taggedKeys"]>,
 ): FullText {
   const { config, registry } = parts;
-  const metrics = createFullTextMetrics(registry, () => performance.now());
+  const isOff = (collection: string): boolean => parts.switchedOff.reasonOf(collection) !== undefined;
+  const metrics = createFullTextMetrics(registry, () => performance.now(), isOff);
   const ofOpenSearch = createOpenSearchMetrics(registry, () => openSearch?.status());
   const openSearch: OpenSearchEngine | undefined =
     config.openSearch && openSearchEngine(parts, config.openSearch, { metrics, ofOpenSearch });
   const { index, ...indexing } = openSearch?.engine ?? embeddedEngine(parts, metrics);
-  const isOff = (collection: string): boolean => parts.switchedOff.reasonOf(collection) !== undefined;
   const requested = {
     index,
     scopeOf: (collection: string) => {
@@ -85,8 +85,8 @@ export function createFullText(
   const unindexed = createUnindexed({
     plan: parts.switchedOff,
     catalog: parts.catalog,
-    listed: () => indexing.searchableUpTo(),
-    firstWaiting: () => undefined,
+    listed: () => indexing.backlog().listed,
+    firstWaiting: (collection) => indexing.backlog().collections.get(collection)?.first,
     nowMs: () => Date.now(),
   });
   return {

@@ -9,6 +9,7 @@ import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { type Indexing, Progress } from "../../search/engine.ts";
 import type { ArchiveSourceOptions } from "../../search/index/archive-source.ts";
+import { backlogAfter, completeUpTo } from "../../search/index/backlog-state.ts";
 import { IndexGaps } from "../../search/index/index-gaps.ts";
 import type { SetAside } from "../../search/index/index-writer.ts";
 import { Indexer, type IndexerEvent, type IndexerOptions } from "../../search/index/indexer.ts";
@@ -57,7 +58,11 @@ export function createIndexing(
   const gaps = new IndexGaps();
   const omitted = new OmissionReader(target.file);
   let setAside: readonly SetAside[] = [];
-  let firstSkipped: ReadonlyMap<string, number> = new Map();
+  let backlog = backlogAfter(0);
+  const updateProgress = (): void => {
+    const off = new Set(switchedOff.list());
+    progress.moveTo(completeUpTo(backlog, (name) => off.has(name)));
+  };
   let unsubscribe = (): void => {};
   const note = state.reporter("text-not-indexed");
   const reserve = new IndexerReserve(config.dataDir);
@@ -67,7 +72,10 @@ export function createIndexing(
       setAside = event.blobs;
       note(isReported() ? setAsideText(event.blobs) : undefined);
     } else if (event.kind === "withdrawn") withdrawn.reached(event.sequence);
-    else if ("sequence" in event) progress.reached(event.sequence);
+    else if (event.kind === "backlog") {
+      backlog = event;
+      updateProgress();
+    }
     if (event.kind === "ready") withdrawn.reached(event.withdrawn);
   };
   const report = (event: IndexerEvent): void => {
@@ -91,7 +99,6 @@ export function createIndexing(
       fence: state.fence,
       onEvent: (event) => {
         if (isReported()) report(event);
-        if (event.kind === "skipped") firstSkipped = event.firsts;
         follow(event);
         gaps.observe(event);
         if (event.kind === "ready") reserve.ready();
@@ -114,7 +121,7 @@ export function createIndexing(
     allSetAside: () => setAside.map(({ sequence }) => sequence),
     omitted: () => omitted,
     isRenewing: () => gaps.isRenewing,
-    isSkipped: ({ collection, sequence }) => sequence >= (firstSkipped.get(collection) ?? Number.POSITIVE_INFINITY),
+    backlog: () => backlog,
     gapsUpTo: (sequence) => gaps.upTo(sequence, switchedOff.list()),
     searchable: (sequence, signal) => progress.until(sequence, signal),
     withdrew: () => {
@@ -132,7 +139,10 @@ export function createIndexing(
     rebuild: (inode) => indexer.rebuild(inode),
     start: (signal) => {
       indexer.switchOff(switchedOff.list());
-      unsubscribe = switchedOff.onChange(() => indexer.switchOff(switchedOff.list()));
+      unsubscribe = switchedOff.onChange(() => {
+        indexer.switchOff(switchedOff.list());
+        updateProgress();
+      });
       return indexer.start(signal);
     },
     stop: () => {

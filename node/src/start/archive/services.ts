@@ -200,9 +200,11 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
     pages: engines.pages,
     texts: engines.texts,
     search: fullText.search,
-    pendingText: (names, signal) => {
+    pendingText: async (names, signal) => {
       const collections = names.filter((name) => !fullText.isOff(name));
-      return index.read("withFilesAfter", { collections, sequence: fullText.searchableUpTo() }, signal);
+      const backlog = fullText.backlog();
+      const unlisted = await index.read("withFilesAfter", { collections, sequence: backlog.listed }, signal);
+      return [...new Set([...unlisted, ...collections.filter((name) => backlog.collections.has(name))])].sort();
     },
     leaf: fullText.leaf,
     omissions: fullText.omissions,
