@@ -123,8 +123,9 @@ ALTER TABLE sightings ADD COLUMN digest BLOB;
 `;
 
 const DIGEST_HINTS = `
--- The CRC-32 of each digest in the sightings of a page, for pages with many captures (sightings.ts).
-CREATE TABLE IF NOT EXISTS digest_hints(page INTEGER NOT NULL, hint INTEGER NOT NULL, PRIMARY KEY(page, hint)) WITHOUT ROWID;
+-- The CRC-32 of the digest in each sighting of a page, for pages with many captures (sightings.ts).
+CREATE TABLE IF NOT EXISTS digest_times(page INTEGER NOT NULL, hint INTEGER NOT NULL, timestamp INTEGER NOT NULL,
+  PRIMARY KEY(page, hint, timestamp)) WITHOUT ROWID;
 `;
 
 const BACKLOG = `
@@ -317,7 +318,7 @@ function migrate(database: DatabaseSync, version: string | undefined): void {
   database.exec(`BEGIN; ${steps.join(";")}; INSERT OR REPLACE INTO meta VALUES ('version', '${VERSION}'); COMMIT`);
 }
 
-const ADDED_IN_9 = ["digest_hints", "backlog"];
+const ADDED_IN_9 = ["digest_times", "backlog"];
 
 function openCurrent(file: string): Opened {
   const database = new DatabaseSync(file);

@@ -1,7 +1,7 @@
 /**
  * The captures of documents, each with the digest of its payload. The digests have no index, which would nearly double
  * the size of a repeated crawl, so a payload is found among the captures of its page. A page with many captures has
- * hints, which show without such a scan that a payload is new.
+ * hints, which lead to the captures of a payload without such a scan.
  */
 import type { DatabaseSync } from "node:sqlite";
 import { crc32 } from "node:zlib";
@@ -50,12 +50,15 @@ const statements = (database: DatabaseSync) => ({
     `INSERT INTO sightings(page, timestamp, doc, blob, text, digest) VALUES (?, ?, ?, ?, ?, ?)
      ON CONFLICT DO UPDATE SET text = excluded.text, digest = excluded.digest WHERE excluded.text > text`,
   ),
-  hasHints: database.prepare("SELECT 1 FROM digest_hints WHERE page = ? LIMIT 1"),
-  hasHint: database.prepare("SELECT 1 FROM digest_hints WHERE page = ? AND hint = ?"),
-  addHint: database.prepare("INSERT OR IGNORE INTO digest_hints(page, hint) VALUES (?, ?)"),
-  dropHints: database.prepare("DELETE FROM digest_hints WHERE page = ?"),
+  hasHints: database.prepare("SELECT 1 FROM digest_times WHERE page = ? LIMIT 1"),
+  hinted: database.prepare(
+    `SELECT doc FROM digest_times h CROSS JOIN sightings s USING (page, timestamp)
+     WHERE h.page = ? AND hint = ? AND digest = ? ORDER BY h.timestamp DESC LIMIT 1`,
+  ),
+  addHint: database.prepare("INSERT OR IGNORE INTO digest_times(page, hint, timestamp) VALUES (?, ?, ?)"),
+  dropHints: database.prepare("DELETE FROM digest_times WHERE page = ?"),
   isCrowded: database.prepare(`SELECT 1 FROM sightings WHERE page = ? LIMIT 1 OFFSET ${MAX_SCANNED}`),
-  digests: database.prepare("SELECT digest FROM sightings WHERE page = ? AND digest IS NOT NULL"),
+  digests: database.prepare("SELECT digest, timestamp FROM sightings WHERE page = ? AND digest IS NOT NULL"),
   dropOfBlob: database.prepare("DELETE FROM sightings WHERE blob = ? AND page = ?"),
   has: database.prepare("SELECT 1 FROM sightings WHERE page = ? AND timestamp = ? AND doc = ? AND blob = ?"),
   payloads: database.prepare(
@@ -64,10 +67,18 @@ const statements = (database: DatabaseSync) => ({
   ),
   other: database.prepare(`SELECT 1 FROM sightings WHERE ${OF_DOC} AND digest IS NOT :stored LIMIT 1`),
   take: database.prepare(`DELETE FROM sightings WHERE ${OF_DOC} AND digest IS :stored RETURNING timestamp, blob, text`),
+  takeHinted: database.prepare(
+    `DELETE FROM sightings WHERE page = :page AND doc = :doc AND digest = :stored
+       AND timestamp IN (SELECT timestamp FROM digest_times WHERE page = :page AND hint = :hint)
+     RETURNING timestamp, blob, text`,
+  ),
+  // Each part stops at its first row, because a renewal runs this for every payload of a document.
   remainder: database.prepare(
-    `SELECT min(timestamp) AS first, max(timestamp) AS last, max(iif(text, blob, NULL)) AS holder,
-       max(text > 0 AND blob = :owner) AS has_owner
-     FROM sightings WHERE ${OF_DOC}`,
+    `SELECT (SELECT min(timestamp) FROM sightings WHERE ${OF_DOC}) AS first,
+       (SELECT max(timestamp) FROM sightings WHERE ${OF_DOC}) AS last,
+       coalesce(
+         (SELECT blob FROM sightings INDEXED BY sightings_by_blob WHERE blob = :owner AND ${OF_DOC} AND text > 0 LIMIT 1),
+         (SELECT blob FROM sightings WHERE ${OF_DOC} AND text > 0 ORDER BY timestamp DESC LIMIT 1)) AS holder`,
   ),
 });
 
@@ -90,8 +101,9 @@ export class Sightings {
     const unshared = this.#sql.unshared.get(page, digest);
     if (unshared !== undefined) return { page, doc: Number(unshared["id"]), stored: null };
     const stored = packDigest(digest);
-    if (this.#sql.hasHints.get(page) && !this.#sql.hasHint.get(page, crc32(stored))) return undefined;
-    const shared = this.#sql.shared.get(page, stored);
+    const shared = this.#sql.hasHints.get(page)
+      ? this.#sql.hinted.get(page, crc32(stored), stored)
+      : this.#sql.shared.get(page, stored);
     return shared && { page, doc: Number(shared["doc"]), stored };
   }
 
@@ -99,9 +111,11 @@ export class Sightings {
   add({ page, doc, stored }: HeldPayload, { timestamp, blob, text }: StoredSighting): void {
     this.#sql.add.run(page, timestamp, doc, blob, text, stored);
     if (stored === null) return;
-    if (this.#sql.hasHints.get(page)) this.#sql.addHint.run(page, crc32(stored));
+    if (this.#sql.hasHints.get(page)) this.#sql.addHint.run(page, crc32(stored), timestamp);
     else if (this.#sql.isCrowded.get(page)) {
-      for (const { digest } of this.#sql.digests.all(page)) this.#sql.addHint.run(page, crc32(digest as PackedDigest));
+      for (const row of this.#sql.digests.all(page)) {
+        this.#sql.addHint.run(page, crc32(row["digest"] as PackedDigest), Number(row["timestamp"]));
+      }
     }
   }
 
@@ -131,8 +145,12 @@ export class Sightings {
 
   /** Removes the captures of a payload, and returns them. */
   take({ page, doc, stored }: HeldPayload): readonly StoredSighting[] {
+    const rows =
+      stored !== null && this.#sql.hasHints.get(page)
+        ? this.#sql.takeHinted.all({ page, doc, stored, hint: crc32(stored) })
+        : this.#sql.take.all({ page, doc, stored });
     // The columns are those of the type.
-    return this.#sql.take.all({ page, doc, stored }) as unknown as StoredSighting[];
+    return rows as unknown as StoredSighting[];
   }
 
   /**
@@ -140,13 +158,9 @@ export class Sightings {
    * @returns `undefined` if the document has no captures
    */
   remainderOf({ page, doc }: DocumentPlace, owner: number): Remainder | undefined {
-    const { first, last, holder, has_owner: hasOwner } = this.#sql.remainder.get({ page, doc, owner }) ?? {};
+    const { first, last, holder } = this.#sql.remainder.get({ page, doc, owner }) ?? {};
     if (typeof first !== "number") return undefined;
-    return {
-      first,
-      last: Number(last),
-      holder: hasOwner === 1 ? owner : ((holder ?? undefined) as number | undefined),
-    };
+    return { first, last: Number(last), holder: (holder ?? undefined) as number | undefined };
   }
 
   /** @param text - the highest value in that column */
